@@ -50,6 +50,20 @@ class StressVerdicts(unittest.TestCase):
         text = self.said("stress", *LOAD, "--fail-if", "p99 > 1 h", "--fail-if", "rate > 0", status=1)
         self.assertRegex(text, r"Did not fail on p99 > 1 h: p99 is \d.*Failed on rate > 0: rate is \d")
 
+    def test_a_lower_bound_does_not_keep_an_upper_limit(self):
+        load = ("stress/slow-consumer", "--set", "/load/work=0.1", "--duration", "0.01")
+        text = self.said("stress", *load, "--fail-if", "p99 > 1 h", status=1)
+        self.assertRegex(text, "p99 (is at least .* may exceed the limit|was not measured)")
+
+    def test_a_limit_on_rounds_names_its_clock(self):
+        words = ("stress", self.network(protocol={"deadline": 100}), "--messages", "1", "--fail-if")
+        self.assertRegex(self.said(*words, "p99 > 1 h"), "real rounds on this machine.*to compare speeds")
+        self.assertNotIn("real rounds", self.said(*words, "memory > 1 TB"))
+
+    def test_refused_messages_are_not_lost(self):
+        load = ("stress/drop-oldest", *LOAD[1:], "--threads", "1", "--set", "/runtime/mailbox/when_full=refuse")
+        self.assertRegex(self.said("stress", *load), "refused .* tried again.*no message lost: held")
+
     def test_a_rate_may_have_its_unit(self):
         for rate in ("1e15/s", "1,000,000,000,000 messages per second"):
             self.assertIn("Failed on", self.said("stress", *LOAD, "--fail-if", f"rate < {rate}", status=1))

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/config/condition.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -118,19 +119,31 @@ Clause lead_of_fastest(const StressReport& report) {
              *is_clear ? "clearly" : "not clearly", name_of_cell(cells[1]));
 }
 
+// A user may take a limit on the time of a round for one on the network that the config describes.
+Clause clock_of_limits(const StressReport& report) {
+  const auto is_on_time = [](const std::string& line) {
+    const auto figure = config::figure_of_condition(line);
+    return figure.starts_with('p') || figure == "longest";
+  };
+  if (report.load != "network" || std::ranges::none_of(report.kept_limits, is_on_time)) return {};
+  return "`--fail-if` has judged real rounds on this machine, with the config's delays multiplied by `delay_scale`. "
+         "The command `run` says how long a round of your network takes.";
+}
+
 // No invariant forbids this, so a test that has passed would otherwise seem to have delivered everything.
 void add_undelivered_findings(const StressReport& report, Findings& findings) {
-  const auto add = [&](const char* key, std::uint64_t stress::QueueFigures::*member) {
+  const auto add = [&](const char* key, std::uint64_t stress::QueueFigures::*member, const char* effect) {
     const auto count = [&](const stress::StressCell& cell) { return cell.queues ? (*cell.queues).*member : 0; };
     const auto most = std::ranges::max_element(report.cells, {}, count);
     if (most == report.cells.end() || count(*most) == 0) return;
     findings.add("mailboxes", FindingRank::answer,
-                 say("Full mailboxes {} {}{} {}, as their policy allows.", key, report.cells.size() > 1 ? "up to " : "",
+                 say("Full mailboxes {} {}{} {}, as their policy allows.{}", key,
+                     report.cells.size() > 1 ? "up to " : "",
                      count_of_cell(report, *most, fmt::format("mailboxes/{}", key), static_cast<double>(count(*most))),
-                     report.cells.size() > 1 ? "messages in a test" : "messages"));
+                     report.cells.size() > 1 ? "messages in a test" : "messages", effect));
   };
-  add("dropped", &stress::QueueFigures::dropped);
-  add("refused", &stress::QueueFigures::refused);
+  add("dropped", &stress::QueueFigures::dropped, "");
+  add("refused", &stress::QueueFigures::refused, " Their senders paused and tried again, so these are not lost.");
 }
 
 void add_mailbox_findings(const StressReport& report, Findings& findings) {
@@ -156,6 +169,9 @@ Findings findings_of(const StressReport& report) {
   Findings findings;
   add_stress_verdict(report, findings);
   findings.add("rounding", FindingRank::warning, rounding_of_work(report));
+  findings.add("limits", FindingRank::warning, clock_of_limits(report));
+  if (report.load == "network" && std::ranges::any_of(report.cells, &stress::StressCell::is_out_of_time))
+    findings.add("duration", FindingRank::basis, "A longer `--duration` checks more.");
   add_undelivered_findings(report, findings);
   add_mailbox_findings(report, findings);
   findings.add("coverage", FindingRank::basis, describe_coverage(report));

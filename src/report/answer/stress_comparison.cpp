@@ -74,9 +74,10 @@ void add_sentences_on_undelivered(const StoredStress& test, std::vector<std::str
     double most = 0;
     for (const config::Value& cell : test.cells()) most = std::max(most, undelivered_in(cell, figure));
     if (most > 0)
-      sentences.push_back(fmt::format("`{}` {} {}{} in a run.", test.name, figure,
+      sentences.push_back(fmt::format("`{}` {} {}{} in a run{}.", test.name, figure,
                                       test.cells().size() > 1 ? "up to " : "",
-                                      plural(static_cast<std::uint64_t>(most), "message")));
+                                      plural(static_cast<std::uint64_t>(most), "message"),
+                                      figure == "refused" ? ", which their senders tried again" : ""));
   }
 }
 

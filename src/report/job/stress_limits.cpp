@@ -94,13 +94,15 @@ StressLimit::Verdict StressLimit::judge(std::span<const StressCell> tests) const
       worst = value;
   const bool is_too_low = figure.dimension == config::Dimension::duration && tests.front().queues &&
                           std::ranges::any_of(tests, &StressCell::is_out_of_time);
-  return {.fails = !worst || condition_.holds(*worst),
+  const bool is_undecided = worst && is_too_low && is_upper_limit && !condition_.holds(*worst);
+  return {.fails = !worst || is_undecided || condition_.holds(*worst),
           .line = fmt::format(
-              "{}: {} with {} on {}{}", text_,
+              "{}: {} with {} on {}{}{}", text_,
               worst ? fmt::format("{} is {}{}", name, is_too_low ? "at least " : "", stress_figure_text(figure, *worst))
                     : name + " was not measured",
               plural(tests.front().nodes, "node"), plural(tests.front().threads, "thread"),
-              tests.size() > 1 ? fmt::format(", in the worst of {} repetitions", tests.size()) : "")};
+              tests.size() > 1 ? fmt::format(", in the worst of {} repetitions", tests.size()) : "",
+              is_undecided ? ", and may exceed the limit, since a round was cut short" : "")};
 }
 
 std::vector<StressLimit> stress_limits(const std::vector<std::string>& texts) {

@@ -23,7 +23,8 @@ class StressLimit {
     bool fails = false;
     std::string line;  ///< the condition and the value
   };
-  /// Judges by the worst repetition of a test. A figure that was not measured fails. \param tests at least one.
+  /// Judges by the worst repetition of a test. A figure that was not measured fails, and so does an upper limit on a
+  /// figure of which only a lower bound is known. \param tests at least one.
   [[nodiscard]] Verdict judge(std::span<const stress::StressCell> tests) const;
 
  private:

@@ -11,6 +11,9 @@ const ofTest = (one) => (isComparison ? `${one.test}: ` : '');
 const label = (cell) => `${ofTest(cell)}${plural(cell.nodes, 'node')}, ${plural(cell.threads, 'thread')}`;
 const looked = invariants.filter((one) => one.checks > 0 || one.broken > 0);
 const broken = looked.filter((one) => one.broken > 0);
+const measuredTime = data.load === 'questions' || cells.every((cell) => !cell.mailboxes) ? 'real time of a round'
+  : ['timers', 'cancel_storm'].includes(data.load) ? 'time by which a timer was late'
+    : isComparison ? 'wait for a message, a timer or a round' : 'time that a message waited for its receiver';
 const best = cells.reduce((a, b) => (a.messages_a_second >= b.messages_a_second ? a : b));
 
 // The least and the greatest value of the repetitions; nothing for a single test.
@@ -33,7 +36,7 @@ function addCards() {
   addCard('Messages', count(cells.reduce((sum, cell) => sum + cell.messages, 0)), plural(cells.length, 'run'));
   addCard('Fastest', rate(best.messages_a_second), label(best));
   const waits = cells.map((cell) => cell.longest_wait_s).filter((wait) => wait !== undefined);
-  if (waits.length) addCard('Longest wait', duration(Math.max(...waits)), 'time that a message waited for its receiver');
+  if (waits.length) addCard('Longest wait', duration(Math.max(...waits)), measuredTime);
   if (!isComparison) addCard('Cores', count(data.cores), 'more threads than cores slow each other down');
 }
 
@@ -54,7 +57,7 @@ function addThroughput() {
   add('Messages per second', (cell) => cell.messages_a_second, rate, `The highest rate is ${rate(best.messages_a_second)}, with ${label(best)}.`);
   const k = quantiles.indexOf(0.99);
   if (cells.every((cell) => cell.corrected_latency_s[k] > 0))
-    add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, 'Time from sending to receiving a message, corrected for coordinated omission.', {logY: true});
+    add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, `The ${measuredTime}, corrected for coordinated omission.`, {logY: true});
   const timed = cells.filter((cell) => cell.course.length > 2).slice(0, kStyles.length);
   if (!timed.length) return;
   const courses = timed.map((cell, i) => ({name: label(cell), colour: kStyles[i][0], dash: kStyles[i][1],

@@ -79,8 +79,11 @@ std::string describe_coverage(const StressReport& report) {
                                  plural(sum.runs, "run"), met.empty() ? "" : ", with " + listed_words(met));
   if (!missing.empty()) text += fmt::format(" Not exercised: {}.", listed_words(missing));
   if (sum.most_pace == 0) return text;
-  return text + fmt::format(" The test chose a delay_scale of {:.2g}{}.", sum.least_pace,
-                            sum.most_pace > sum.least_pace ? fmt::format(" to {:.2g}", sum.most_pace) : "");
+  return text + fmt::format(" The test chose a delay_scale of {:.2g}{}.{}", sum.least_pace,
+                            sum.most_pace > sum.least_pace ? fmt::format(" to {:.2g}", sum.most_pace) : "",
+                            report.chaos_seed
+                                ? ""
+                                : " Its speed depends on that, so set /runtime/delay_scale to compare speeds.");
 }
 
 std::string describe_surplus(const StressReport& report) {
