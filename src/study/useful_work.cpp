@@ -65,6 +65,21 @@ bool may_change_work_of_shard(const std::vector<std::string>& path) {
          (path[1].starts_with("shard_") && path[1] != "shard_size");
 }
 
+bool waits_for_shared_link(const experiment::Summary& summary) {
+  return summary.waits && std::ranges::any_of(summary.waits->causes, [](const auto& cause) {
+           return cause.name == "shared_link" && cause.share > kNotableLinkWait;
+         });
+}
+
+// The mean time of all rounds, divided by that of the second half.
+double slowdown_by_first_half(const std::vector<experiment::RoundRecord>& rounds) {
+  if (rounds.size() < 2) return 1;
+  const experiment::RoundRecord &middle = rounds[rounds.size() / 2 - 1], &last = rounds.back();
+  const double all_s = last["virtual_time_s"].value_or(0), late_s = all_s - middle["virtual_time_s"].value_or(0);
+  if (late_s <= 0) return 1;
+  return all_s / late_s * static_cast<double>(last.round - middle.round) / static_cast<double>(last.round);
+}
+
 }  // namespace
 
 bool is_decided_by_start(const experiment::RunResult& result) {
@@ -75,8 +90,9 @@ bool is_decided_by_start(const experiment::RunResult& result) {
     // does not count, which is 5 % of ten.
     constexpr double kFewestTurns = 10;
     const auto rounds = static_cast<double>(staleness.rounds);
+    const bool gets_faster = waits_for_shared_link(result.summary) && slowdown_by_first_half(result.rounds) > kNotable;
     return totals["results"].count() < 2 * result.summary.miners ||
-           rounds < kFewestTurns * staleness.sum.value() / rounds;
+           rounds < (gets_faster ? kTurnsOnSharedLink : kFewestTurns) * staleness.sum.value() / rounds;
   }
   if (result.rounds.size() < 2 || result.rounds.size() < result.summary.rounds) return false;
   const experiment::RoundRecord& first = result.rounds.front();

@@ -15,6 +15,10 @@ namespace stakemine::study {
 /// A design may do this share less useful work than the one that does most.
 inline constexpr double kToleratedShortfall = 0.1;
 
+/// Asynchronous miners begin together. If they wait for a shared link for over this share of the time, they drift
+/// apart only slowly, and the start can cost each of them a tenth of this many turns.
+inline constexpr double kNotableLinkWait = 0.05, kTurnsOnSharedLink = 100;
+
 /// What a run has done. A journal keeps it behind the other values of the run.
 struct RunWork {
   double useful = 0, assigned = 0, rounds = 0, lost_share = 0;
@@ -31,7 +35,7 @@ struct RunWork {
 [[nodiscard]] bool have_different_shards(std::span<const RunWork> runs);
 
 /// Whether more rounds would change the time of a round: the first one sends much more and takes longer than any other,
-/// or an asynchronous run ends before each miner has had two turns.
+/// or an asynchronous run has too few turns of each miner, or is still getting faster on a shared link.
 [[nodiscard]] bool is_decided_by_start(const experiment::RunResult& result);
 
 /// Has nothing about the start and the regions. Before 0.6.0, all accepted shards count as useful.

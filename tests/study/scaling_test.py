@@ -238,7 +238,7 @@ class Causes(Case):
         self.assertNotIn("is computing", self.scale(MODEL, "100,400", "--verbose"))
 
     def test_an_asynchronous_study_names_the_wait_that_grows(self):
-        text = self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "640")
+        text = self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "3200")
         self.assertIn("Efficiency falls as the wait for the coordinator's link grows", text)
 
     def test_too_few_shards_are_named(self):
@@ -256,8 +256,24 @@ class Causes(Case):
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
-        self.assertIn("use `--rounds 200`", self.scale(network, "20", "--no-advice"))
-        self.assertNotIn("start", self.scale(network, "20", "--no-advice", "--rounds", "200", "--force"))
+        self.assertIn("use `--rounds 1000`", self.scale(network, "20", "--no-advice"))
+        self.assertNotIn("start", self.scale(network, "20", "--no-advice", "--rounds", "1000", "--force"))
+
+    def test_a_start_on_a_shared_link_takes_many_turns(self):
+        # The link allows an update every 32 ms at both sizes. 1,280 rounds are 20 turns of 64 miners.
+        network = MODEL | {"task": MODEL["task"] | {"step_time": "0.4 s"}, "protocol": {"mode": "asynchronous"}}
+        words = ("16,64", "--no-advice", "--set", NOISE, "--force", "--rounds")
+        text = self.scale(network, *words, "1280")
+        self.assertIn("use `--rounds 6400`", text)
+        self.assertNotIn("slower", text)
+        self.assertNotRegex(self.scale(network, *words, "6400"), "slower|--rounds")
+
+    def test_a_plan_warns_of_a_start_on_a_shared_link(self):
+        task = MODEL["task"] | {"step_time": "1.6 s"}
+        self.write("network.json", MODEL | {"task": task, "protocol": {"mode": "asynchronous"}})
+        plan = ("plan", "network.json", "--set", NOISE, "--seeds", "1", "--require", "efficiency >= 70%", "--most")
+        self.assertIn("the start of the run", self.call(*plan, "/miners/0/count=30,50", "--rounds", "500"))
+        self.assertNotIn("the start of the run", self.call(*plan, "/miners/0/count=30,50", "--rounds", "5000"))
 
     def test_short_asynchronous_rounds_do_not_blame_the_upload(self):
         miners = [{"speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]

@@ -12,6 +12,7 @@
 #include "report/answer/wait_words.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/limit_words.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <array>
@@ -51,6 +52,10 @@ std::string nodes_that(const ScaleSizes& sizes, std::string_view if_one, std::st
 
 std::string nodes_of(const ScaleSize& size) {
   return plural(size.nodes(), "node");
+}
+
+bool queues_on_link(const ScaleSize& size) {
+  return size.mean("wait_shared_link_s") > study::kNotableLinkWait * size.mean(kRoundColumn).value_or(0);
 }
 
 class CurveFindings {
@@ -104,11 +109,11 @@ class CurveFindings {
   // All miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
   // them a few turns, and a larger network has fewer turns in the same rounds.
   [[nodiscard]] bool may_be_slower_by_start(const ScaleSize& size, const ScaleSize& other, const char* measure) const {
-    constexpr double kLostTurns = 3;
+    const double lost_turns = queues_on_link(size) ? study::kTurnsOnSharedLink / 10 : 3;
     if (!report_.is_asynchronous || report_.target || size.nodes() <= other.nodes()) return false;
     const double turns =
         size.mean("participants").value_or(0) * size.mean("rounds").value_or(0) / static_cast<double>(size.nodes());
-    return turns > 0 && size.mean(measure).value_or(0) * turns / (turns + kLostTurns) < other.mean(measure).value_or(0);
+    return turns > 0 && size.mean(measure).value_or(0) * turns / (turns + lost_turns) < other.mean(measure).value_or(0);
   }
 
   // One real time has no spread, so it shows no difference.
@@ -284,7 +289,8 @@ class CurveFindings {
     const double updates = all_.empty() ? 0 : all_.back().mean("participants").value_or(0);
     if (!report_.is_asynchronous || updates <= 0)
       return "This answer describes only the start of the run; set more `/rounds`.";
-    const double rounds = std::ceil(kEnoughTurns * static_cast<double>(all_.back().nodes()) / updates);
+    const double turns = queues_on_link(all_.back()) ? study::kTurnsOnSharedLink : kEnoughTurns;
+    const double rounds = std::ceil(turns * static_cast<double>(all_.back().nodes()) / updates);
     return fmt::format(
         "But with {}, each sends so few updates that the start of the run distorts the speed; use "
         "`--rounds {:.0f}`.",
