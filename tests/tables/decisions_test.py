@@ -109,6 +109,37 @@ class Decisions(InFolder):
         said = " ".join(self.command("report", "lazy", "honest").stderr.split())
         self.assertRegex(said, r"^Dishonest miners' share .* is 0 % for `[^`]*honest[^`]*`, and 20.0 % for `[^`]*lazy")
 
+    def test_equal_pay_of_identities_is_not_equal_pay_of_owners(self):
+        miners = [{"count": 4, "stake": 100}, {"name": "sybil", "stake": 100, "identities": 6}]
+        base = {"seed": 1, "rounds": 2, "task": {"type": "synthetic", "shards": 300}, "miners": miners}
+        axis = ("/allocation/weighting", ["stake", "equal"])
+        self.assertRegex(self.sweep(base, *axis, "/rewards/gini"), "^Nothing is recommended.*`sybil` as 6")
+        self.assertEqual(advice_in("out"), [])
+        self.assertRegex(self.sweep(base, *axis, "/splitting/0/pay/gain"), "^Choose `stake`")
+        for weighting in axis[1]:
+            found = self.findings(base | {"allocation": {"weighting": weighting}})
+            Path("run").rename(weighting)
+        self.assertIn("All 10 identities are paid alike", found)
+        said = " ".join(self.command("report", "stake", "equal").stderr.split())
+        self.assertRegex(said, r"^The gain in pay from several identities is 0 %.* and 200(\.0)? %")  # 6/10 for 1/5
+
+    def test_a_wide_tie_asks_for_more_seeds(self):
+        miners = [{"count": 10, "stake": {"type": "pareto", "minimum": 10, "alpha": 1}}]
+        base = {"seed": 1, "rounds": 1, "task": {"type": "synthetic", "shards": 100}, "miners": miners}
+        axis = ("/allocation/weighting", ["stake", "equal"])
+        self.assertRegex(self.sweep(base, *axis, "round_s"), "no clear difference.*set more `repetitions`")
+        self.assertNotIn("`repetitions`", self.sweep(base | {"miners": [{"count": 10}]}, *axis, "round_s"))
+
+    def test_a_small_turn_far_from_the_limit_promises_nothing(self):
+        miners = [{"count": 20}, {"behavior": {"type": "sign_flip", "scale": 8}}]
+        task = {"type": "learning", "data": CLASSES | {"class_sep": 2}, "placement": "iid"}
+        Path("base.json").write_text(json.dumps({"seed": 1, "rounds": 5, "task": task, "miners": miners}))
+        goal = ("--most=/miners/1/count=1,20", "--require=test_accuracy >= 60%")
+        self.command("plan", "base.json", *goal, "--seeds=2", "--out=out", "--threads=1")
+        summary = json.loads(Path("out/summary.json").read_text())
+        self.assertFalse(summary["monotonic"])
+        self.assertNotIn("better values", summary["answer"])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -204,10 +204,20 @@ std::string by_pay(const std::vector<StoredRun>& runs, const std::vector<std::st
     return one.consensus && one.consensus->epochs > 0 ? std::optional{one.consensus->honest_share} : std::nullopt;
   };
   const auto validators = [](const Summary& one) { return one.consensus ? one.consensus->validators_share : 0; };
-  const auto gini = [](const Summary& one) { return one.rewards.gini; };
+  const auto splitting = [](const Summary& one) {
+    double most = 0;
+    for (const experiment::SplitGain& split : one.splitting)
+      if (split.pay) most = std::max(most, split.pay->mean);
+    return one.splitting.empty() ? std::nullopt : std::optional{most};
+  };
+  // The coefficient counts identities, so it says little about owners that have several.
+  const auto gini = [](const Summary& one) {
+    return one.splitting.empty() ? std::optional{one.rewards.gini} : std::nullopt;
+  };
   for (const std::string& text : {range_of_pay(runs, names, "Dishonest miners' share of the miners' pay", dishonest),
                                   range_of_pay(runs, names, "Honest members' share of all pay", honest),
                                   range_of_pay(runs, names, "Validators' share of all pay", validators),
+                                  range_of_pay(runs, names, "The gain in pay from several identities", splitting),
                                   range_of_pay(runs, names, "The Gini coefficient of the miners' pay", gini)})
     if (!text.empty()) return text;
   return {};

@@ -24,6 +24,23 @@ namespace {
 
 using study::PlanAttempt;
 
+// Whether the figure both rises and falls by over a tenth of its distance from the limit. A smaller change, such as
+// noise among models that have learned nothing, is no sign that other values meet the condition.
+bool turns_near_limit(const PlanReport& report) {
+  constexpr double kLeastShare = 0.1;
+  const double limit = report.condition.limit;
+  bool rises = false, falls = false;
+  for (const PlanAttempt& low : report.result.attempts) {
+    for (const PlanAttempt& high : report.result.attempts) {
+      if (low.number >= high.number || !low.mean || !high.mean) continue;
+      const double least = kLeastShare * std::min(std::abs(*low.mean - limit), std::abs(*high.mean - limit));
+      rises = rises || *high.mean - *low.mean > least;
+      falls = falls || *low.mean - *high.mean > least;
+    }
+  }
+  return rises && falls;
+}
+
 std::string value_of_attempt(const config::Value& value) {
   return config::label_of(config::in_large_unit(value));
 }
@@ -185,7 +202,7 @@ Findings findings_of(const PlanReport& report) {
       findings.add("start", warning, kStartWarning);
     findings.add("outcome", warning, early_end_of_answer(report));
   }
-  if (!result.monotonic)
+  if (!result.monotonic && turns_near_limit(report))
     findings.add("plan", warning,
                  say("The {} both rises and falls in this range, so better values may lie between those tried.",
                      figure_of(report.condition.figure).label));

@@ -68,6 +68,7 @@ bool are_paid_alike(const JudgedRun& run) {
 
 Clause who_is_paid(const JudgedRun& run) {
   const experiment::Summary& summary = run.summary;
+  const char* counted = summary.splitting.empty() ? "miners" : "identities";
   Clause sentence;
   if (summary.rewards.nakamoto == 0) {
     sentence = "No miner is paid";
@@ -75,10 +76,11 @@ Clause who_is_paid(const JudgedRun& run) {
     sentence = say("Dishonest miners hold {} of the miners' stake and get {} of their pay",
                    run.at("attack/stake_share"), run.at("attack/reward_share"));
   } else if (are_paid_alike(run)) {
-    sentence = summary.miners == 1 ? "The only miner is paid" : say("All {} miners are paid alike", run.at("miners"));
+    sentence =
+        summary.miners == 1 ? "The only miner is paid" : say("All {} {} are paid alike", run.at("miners"), counted);
   } else {
-    sentence = say("{} of {} miners {} more than half of the miners' pay", run.at("rewards/nakamoto"), run.at("miners"),
-                   summary.rewards.nakamoto == 1 ? "gets" : "get");
+    sentence = say("{} of {} {} {} more than half of the miners' pay", run.at("rewards/nakamoto"), run.at("miners"),
+                   counted, summary.rewards.nakamoto == 1 ? "gets" : "get");
   }
   if (summary.consensus && summary.consensus->epochs > 0)
     sentence += say("; validators get {} of all pay", run.at("consensus/validators_share"));

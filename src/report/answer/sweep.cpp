@@ -23,6 +23,14 @@
 namespace stakemine::report {
 namespace {
 
+// Whether all options tie although their means are far apart, so that the seeds were too few.
+bool has_wide_tie(const AxisRanking& ranking) {
+  constexpr double kWideGap = 0.1;
+  const double best = ranking.ranked.front().mean, worst = ranking.ranked.back().mean;
+  return std::ranges::none_of(ranking.ranked, &Candidate::is_clearly_worse) &&
+         std::abs(best - worst) > kWideGap * std::max(std::abs(best), std::abs(worst));
+}
+
 // Collects the findings of a sweep that has at least one finished run.
 class SweepFindings {
  public:
@@ -125,6 +133,8 @@ class SweepFindings {
     }
     has_tie_ = std::ranges::count(ranking.ranked, false, &Candidate::is_clearly_worse) > 1;
     find_recommendation(ranking);
+    if (seeds_ > 1 && has_wide_tie(ranking))
+      findings_.add("check", FindingRank::basis, "These means are over a tenth apart; set more `repetitions` to decide.");
     find_failed_options(ranking);
     const auto values_of = [&](std::uint64_t row) { return std::span{report_.result.records[row].values}; };
     if ((judged_.gains_from_loss() || judged_.figure().path == "useful_rate" ||

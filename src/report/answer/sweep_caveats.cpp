@@ -9,6 +9,7 @@
 #include "study/goal.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cmath>
 #include <set>
@@ -116,6 +117,25 @@ bool varies_use_of_model(const study::Sweep& sweep, std::string_view model) {
   });
 }
 
+// Measures of inequality count identities, so they improve under a rule that favours an owner with many.
+Clause split_owners_sentence(const JudgedSweep& judged) {
+  constexpr std::array<std::string_view, 6> kInequalities{"gini", "/hhi", "nakamoto", "/entropy", "/theil", "/jain"};
+  const std::string_view path = judged.figure().path;
+  if (std::ranges::none_of(kInequalities, [&](std::string_view name) { return path.ends_with(name); })) return {};
+  const std::optional<AxisRanking> ranking = rank_choices(judged);
+  if (!ranking) return {};
+  for (const std::uint64_t first : first_cells_of(judged.sweep(), ranking->axes)) {
+    const experiment::ExperimentConfig config = judged.sweep().config(first + ranking->chosen().cell);
+    for (const auto& group : config.miners)
+      if (group.identities > 1)
+        return say(
+            "Nothing is recommended, because this metric counts an owner in `{}` as {}. Make "
+            "`/splitting/0/pay/gain` the first metric, or give each owner one identity.",
+            group.name, plural(group.identities, "separate miner"));
+  }
+  return {};
+}
+
 }  // namespace
 
 // Many figures improve if small miners cannot take part.
@@ -153,7 +173,7 @@ Clause unfit_metric_sentence(const SweepReport& report, const JudgedSweep& judge
   if (is_loss && varies_use_of_model(judged.sweep(), "linear_svm"))
     return "These losses cannot be compared: `linear_svm` has another loss function than the other models. Make "
            "`test_accuracy` the first metric.";
-  if (path != "consensus/unpaid_honest_miners") return {};
+  if (path != "consensus/unpaid_honest_miners") return split_owners_sentence(judged);
   const std::optional<AxisRanking> ranking = rank_choices(judged);
   const Clause shut_out = ranking ? shut_out_sentence(report, *ranking) : Clause{};
   if (shut_out.empty()) return {};
