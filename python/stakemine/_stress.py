@@ -22,7 +22,7 @@ class Stress:
     """The result of a stress test.
 
     passed     whether all invariants and limits held, as far as they were checked
-    unchecked  what the test has not checked, because it was interrupted or its time ran out
+    unchecked  what the test has not checked, for example because it was interrupted or its time ran out
     summary    the content of summary.json
     table      a DataFrame with the columns of stress.csv
     """

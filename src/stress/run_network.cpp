@@ -112,6 +112,17 @@ void add_violations(const Verdicts& simulated, Verdicts& verdicts) {
     for (const std::string& example : outcome.examples) verdicts.broken(outcome.invariant, "in virtual time: " + example);
 }
 
+// Rounds that give up their work can be short, so a broken network could seem faster than a sound one.
+bool loses_most_shards(const experiment::ExperimentConfig& config, const experiment::RunResult& run) {
+  double shards = 0, lost = 0;
+  for (const protocol::RoundRecord& round : run.rounds) {
+    shards += round["shards"].value_or(0);
+    lost += round["lost_shards"].value_or(0);
+  }
+  // An asynchronous round counts only the shards that have arrived.
+  return lost > (config.protocol.is_asynchronous() ? shards : shards - lost);
+}
+
 }  // namespace
 
 StressCell run_network(const NetworkStress& network, const StressOptions& options) {
@@ -184,6 +195,8 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   if (cell.interrupted) cell.elapsed_s += began_s;
   if (network.replay.empty() && verdicts.clean()) {
     cell.unchecked = trials.unchecked();
+    if (cell.left_out.empty() && loses_most_shards(whole, trials.simulated()))
+      cell.unchecked.emplace_back("the speed of complete rounds, since the simulated ones lost most of their shards");
     cell.is_out_of_time = !cell.interrupted && trials.lacked_time();
   }
   meter.report(cell);

@@ -91,6 +91,34 @@ class StressVerdicts(unittest.TestCase):
             deepest = self.summary("run")["waits"]["deepest_queue"]
             self.assertEqual(self.summary("out")["cells"][0]["deepest_queue"], deepest)
 
+    def test_a_deadline_does_not_hide_the_queue(self):
+        network = self.network(miners=[{"count": 40}], protocol={"deadline": 1e6})
+        text = self.said("stress", network, "--messages", "1", "--fail-if", "deepest > 0", status=1)
+        self.assertRegex(text, "deepest is [1-9]")
+
+    def test_a_limit_on_a_queue_that_cannot_grow_gets_a_warning(self):
+        network = self.network(exchange={"type": "tree", "aggregators": 2})
+        words = ("stress", network, "--messages", "1")
+        self.assertIn("/protocol/message_time", self.said(*words, "--fail-if", "deepest > 1"))
+        self.assertNotIn("/protocol/message_time", self.said(*words))
+
+    def test_rounds_that_lose_their_work_do_not_pass_for_fast_ones(self):
+        task = {"type": "synthetic", "shards": 4, "shard_work": "10 Gflop"}
+        for fast in (1, 3):
+            miners = [{"count": fast, "speed": "100 Gflop/s"}, {"count": 4 - fast, "speed": "1 Gflop/s"}]
+            network = self.network(task=task, miners=miners, protocol={"deadline": 5})
+            self.assertEqual("lost most of their shards" in self.said("stress", network, "--messages", "1"), fast == 1)
+
+    def test_ranges_that_lie_apart_are_not_within_the_spread(self):
+        for name, rates in (("a", [63, 79, 99]), ("b", [25, 29, 45]), ("c", [60, 70, 80])):
+            self.said("stress", *LOAD, "--out", name)
+            summary = self.summary(name)
+            summary["cells"][0]["repetitions"] = [{"messages_a_second": rate} for rate in rates]
+            summary["cells"][0]["messages_a_second"] = rates[1]
+            (self.folder / name / "summary.json").write_text(json.dumps(summary))
+        self.assertIn("needs more repetitions", self.said("diff", "a", "b"))
+        self.assertIn("within the spread", self.said("diff", "a", "c"))
+
     def test_two_tests_are_compared_by_their_spread(self):
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "a")
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "b")

@@ -75,7 +75,9 @@ void LiveRun::receive(const engine::Message& message, engine::Context& context) 
   } else {
     const auto reply = message.body.as<LiveNodes::Reply>();
     event = {Recording::Kind::reply, reply.errand, recorded_value(from_real(reply.finished))};
-    if (parts_.setup.real_time->pace == 0) {  // Otherwise the response has yet to cross its link.
+    // If the config has a delay_scale, the response has yet to cross its link.
+    const bool is_paced_by_test = recording_ != nullptr && recording_->pace > 0;
+    if (parts_.setup.real_time->pace == 0 || is_paced_by_test) {
       mailbox_.add(reply.finished, context.now());
       parts_.path.note_depth(mailbox_.take(reply.finished));
     }

@@ -130,6 +130,14 @@ Clause clock_of_limits(const StressReport& report) {
          "The command `run` says how long a round of your network takes.";
 }
 
+// A simulated coordinator has no queue unless its config gives it something to do.
+Clause limit_on_empty_queue(const StressReport& report) {
+  const auto is_on_queue = [](const std::string& line) { return config::figure_of_condition(line) == "deepest"; };
+  const auto is_empty = [](const stress::StressCell& cell) { return cell.deepest_queue == 0U; };
+  if (std::ranges::none_of(report.kept_limits, is_on_queue) || !std::ranges::all_of(report.cells, is_empty)) return {};
+  return "No message waited. Here, a limit on `deepest` tests the coordinator only if /protocol/message_time is set.";
+}
+
 // No invariant forbids this, so a test that has passed would otherwise seem to have delivered everything.
 void add_undelivered_findings(const StressReport& report, Findings& findings) {
   const auto add = [&](const char* key, std::uint64_t stress::QueueFigures::*member, const char* effect) {
@@ -170,7 +178,9 @@ Findings findings_of(const StressReport& report) {
   add_stress_verdict(report, findings);
   findings.add("rounding", FindingRank::warning, rounding_of_work(report));
   findings.add("limits", FindingRank::warning, clock_of_limits(report));
-  if (report.load == "network" && std::ranges::any_of(report.cells, &stress::StressCell::is_out_of_time))
+  findings.add("limits", FindingRank::warning, limit_on_empty_queue(report));
+  const auto lacked_time = [](const stress::StressCell& cell) { return cell.is_out_of_time && cell.clean(); };
+  if (report.load == "network" && std::ranges::any_of(report.cells, lacked_time))
     findings.add("duration", FindingRank::basis, "A longer `--duration` checks more.");
   add_undelivered_findings(report, findings);
   add_mailbox_findings(report, findings);

@@ -45,6 +45,11 @@ std::vector<double> repeated_figure_of(const config::Value& cell, std::optional<
   return values;
 }
 
+bool ranges_lie_apart(const std::vector<double>& a, const std::vector<double>& b) {
+  if (a.empty() || b.empty()) return false;
+  return std::ranges::max(a) < std::ranges::min(b) || std::ranges::max(b) < std::ranges::min(a);
+}
+
 std::string name_of_stored_cell(const config::Value& cell) {
   const auto count = [&](std::string_view key) {
     const config::Value* const value = cell.find(key);
@@ -133,7 +138,8 @@ std::string StressChange::change() const {
 std::string_view StressChange::certainty() const {
   if (!is_clear) return "spread unknown";
   if (counts_undelivered(*this)) return "only in one test";
-  return *is_clear ? "beyond the spread" : "within the spread";
+  if (*is_clear) return "beyond the spread";
+  return is_apart ? "needs more repetitions" : "within the spread";
 }
 
 std::vector<StressChange> stress_changes(const StoredStress& before, const StoredStress& after) {
@@ -148,10 +154,10 @@ std::vector<StressChange> stress_changes(const StoredStress& before, const Store
       cell = fmt::format("{} against {}", other, cell);
     for (const auto& [figure, quantile] : kFigures) {
       const double from = speed_figure_of(first, quantile), to = speed_figure_of(*second, quantile);
+      const auto earlier = repeated_figure_of(first, quantile), later = repeated_figure_of(*second, quantile);
       if (from > 0 && to > 0)
         changes.push_back(
-            {cell, figure, from, to,
-             differ_beyond_spread(repeated_figure_of(first, quantile), repeated_figure_of(*second, quantile))});
+            {cell, figure, from, to, differ_beyond_spread(earlier, later), ranges_lie_apart(earlier, later)});
     }
     for (const std::string_view figure : kUndeliveredFigures) {
       const double from = undelivered_in(first, figure), to = undelivered_in(*second, figure);

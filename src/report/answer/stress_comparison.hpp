@@ -31,6 +31,7 @@ struct StressChange {
   std::string figure;  ///< "rate", "p50", "p99", or the messages that were "dropped" or "refused" in a repetition
   double before = 0, after = 0;
   std::optional<bool> is_clear;  ///< beyond the spread of the repetitions; absent if a test has none
+  bool is_apart = false;         ///< all repetitions of one test lie above those of the other
 
   [[nodiscard]] std::string text_of(double value) const;
   /// Such as "+12 %".
