@@ -273,6 +273,8 @@ class Causes(Case):
         self.write("network.json", MODEL | {"task": task, "protocol": {"mode": "asynchronous"}})
         plan = ("plan", "network.json", "--set", NOISE, "--seeds", "1", "--require", "efficiency >= 70%", "--most")
         self.assertIn("the start of the run", self.call(*plan, "/miners/0/count=30,50", "--rounds", "500"))
+        self.assertIn("the start of the run", self.call(*plan, "/miners/0/count=55,60", "--rounds", "500", status=1))
+        self.assertIn("the start of the run", self.call(*plan[:2], *plan[4:], "/miners/0/count=4,50", "--rounds=500"))
         self.assertNotIn("the start of the run", self.call(*plan, "/miners/0/count=30,50", "--rounds", "5000"))
 
     def test_short_asynchronous_rounds_do_not_blame_the_upload(self):

@@ -100,6 +100,14 @@ std::string defect_of_attempt(const PlanAttempt& attempt) {
                      outcome_words(worst));
 }
 
+// The start can also be the reason why the next value, or every value, misses a condition.
+bool depends_on_start(const study::PlanResult& result) {
+  const auto is_short = [](const std::optional<PlanAttempt>& attempt) {
+    return attempt && std::ranges::all_of(attempt->runs, study::has_decisive_start, &study::PlanRun::further_figures);
+  };
+  return is_short(result.meets) || is_short(result.fails);
+}
+
 // Warns if runs of the answer end early, unless a condition is on their rounds.
 std::string early_end_of_answer(const PlanReport& report) {
   const std::vector<config::Condition>& further = report.plan.further_conditions;
@@ -198,10 +206,10 @@ Findings findings_of(const PlanReport& report) {
   if (result.meets) {
     if (std::ranges::any_of(result.meets->runs, study::has_untimed_messages, &study::PlanRun::further_figures))
       findings.add("coordinator", FindingRank::warning, experiment::kUntimedMessages);
-    if (std::ranges::all_of(result.meets->runs, study::has_decisive_start, &study::PlanRun::further_figures))
-      findings.add("start", warning, kStartWarning);
     findings.add("outcome", warning, early_end_of_answer(report));
   }
+  if (depends_on_start(result) || (report.with_noise && depends_on_start(*report.with_noise)))
+    findings.add("start", warning, kStartWarning);
   if (!result.monotonic && turns_near_limit(report))
     findings.add("plan", warning,
                  say("The {} both rises and falls in this range, so better values may lie between those tried.",
