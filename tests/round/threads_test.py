@@ -86,6 +86,15 @@ class RealThreads(unittest.TestCase):
         summary = json.loads(command("stress", config, "summary.json", "--messages", "10"))
         self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
 
+    def test_stress_accepts_prefetched_chunks_that_overtake_lost_ones(self):
+        config = BASE | {
+            "task": {"type": "synthetic", "shards": 60, "shard_time": 1},
+            "faults": {"loss": {"rate": 0.2}},
+            "protocol": {"dispatch": {"prefetch": 2, "probe": True}, "deadline": 5},
+        }
+        summary = json.loads(command("stress", config, "summary.json", "--messages", "500"))
+        self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
+
     def test_a_duplicate_advances_momentum_once(self):
         config = BASE | {"task": TASK | {"training": {"type": "distributed_gradient", "worker_momentum": 0.9}}}
         real = run_tables(PROGRAM, config | {"faults": {"duplicates": {"rate": 0.9}}}, ["--clock", "wall"])["rounds"]

@@ -24,7 +24,7 @@ ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
       depth_(shape.depth),
       slots_(std::size_t{shape.workers} * shape.depth),
       miners_(shape.places),
-      last_work_(shape.depth > 1 ? shape.workers : 0, {VirtualTime{}, VirtualTime{}}),
+      timelines_(shape.depth > 1 ? shape.workers : 0),
       model_arrives_(has_one_slot_each() ? 0 : miners_.size()) {
   parts.exchange.begin_round(round);
   if (!has_one_slot_each()) parts.path.allow_several_trips();
@@ -197,17 +197,22 @@ std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arriv
 void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
   WorkTimes& times = slots_[slot].work.times;
   times.done = done;
-  if (depth_ == 1 || times.began == kNever) return;
-  WorkTimes& last = last_work_[slot / depth_];
-  if (times.began < last.began) {  // A later chunk has overtaken its response.
-    times.done = std::min(times.done, last.began);
-    return;
+  if (depth_ == 1) return;
+  WorkerTimeline& timeline = timelines_[slot / depth_];
+  const bool has_begun = times.began != kNever;
+  if (has_begun) {
+    const WorkerTimeline::Interval interval = timeline.add(times.began, done);
+    times.began = interval.began;
+    times.done = interval.done;
+    slots_[slot].ready = interval.ready;
   }
-  times.began = std::min(times.done, std::max(times.began, last.done));
-  slots_[slot].ready = last.done;
-  if (times.done != kNever) last = times;
-  for (Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_))
-    if (times.done == kNever && other.is_open && other.tag > slots_[slot].tag) other.work.times.began = kNever;
+  VirtualTime oldest_sent = kNever;
+  for (Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_)) {
+    if (!other.is_open || &other == &slots_[slot]) continue;
+    oldest_sent = std::min(oldest_sent, other.sent);
+    if (has_begun && done == kNever && other.tag > slots_[slot].tag) other.work.times.began = kNever;
+  }
+  timeline.forget_before(oldest_sent);
 }
 
 // The books have the time of the whole machine, of which a core is a part.

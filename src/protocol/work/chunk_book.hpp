@@ -7,6 +7,7 @@
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/post.hpp"
 #include "protocol/work/open_assignment.hpp"
+#include "protocol/work/worker_timeline.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -109,8 +110,8 @@ class ChunkBook {
   bool per_core_, reuses_places_;
   std::uint32_t depth_;
   std::vector<Slot> slots_;
-  std::vector<Miner> miners_;         // [places]
-  std::vector<WorkTimes> last_work_;  // [workers] with prefetching: of the latest chunk that has ended on a real thread
+  std::vector<Miner> miners_;               // [places]
+  std::vector<WorkerTimeline> timelines_;   // [workers] with prefetching
   std::vector<VirtualTime> model_arrives_;  // [places] kNever: not known yet; empty with one slot each
 
   // These members describe the chunks since begin().

@@ -98,6 +98,8 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
   std::uint64_t missed = 0, largest_delivered = 0;
   for (const Assignment* work : own) {
+    // A response that overtakes the overdue chunk ends the series of misses before that chunk.
+    if (missed > 0 && work->arrived_s <= overdue->ended_s) missed = 1;
     // It was prefetched, or taken back at once.
     if ((overdue != nullptr && work->sent_s < overdue->ended_s) || work->ended_s == work->sent_s) continue;
     // A miner that comes back announces itself.

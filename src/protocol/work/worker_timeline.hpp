@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// When a worker with prefetched chunks has computed on a real thread. Responses can be lost or overtake each other, so
+/// the coordinator learns of the chunks' ends in any order.
+#pragma once
+
+#include "stakemine/core/time.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class WorkerTimeline {
+ public:
+  struct Interval {
+    VirtualTime began{}, done{};
+    VirtualTime ready{};  ///< when the chunk before it was done
+  };
+
+  /// Shortens a chunk's computing so that it overlaps no other. \param done kNever if it is unfinished.
+  Interval add(VirtualTime began, VirtualTime done) {
+    const auto next = std::ranges::upper_bound(intervals_, done, {}, &Interval::done);
+    if (next != intervals_.end()) done = std::min(done, next->began);
+    const VirtualTime ready = next == intervals_.begin() ? VirtualTime{} : std::prev(next)->done;
+    const Interval added{.began = std::min(done, std::max(began, ready)), .done = done, .ready = ready};
+    if (done != kNever) intervals_.insert(next, added);
+    return added;
+  }
+
+  void forget_before(VirtualTime time) {
+    intervals_.erase(intervals_.begin(), std::ranges::lower_bound(intervals_, time, {}, &Interval::done));
+  }
+
+ private:
+  std::vector<Interval> intervals_;  // ascending
+};
+
+}  // namespace stakemine::protocol
