@@ -95,6 +95,18 @@ class RealThreads(unittest.TestCase):
         summary = json.loads(command("stress", config, "summary.json", "--messages", "500"))
         self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
 
+    def test_a_small_chunk_that_overtakes_an_unfinished_one_has_a_beginning(self):
+        config = BASE | {
+            "rounds": 1,
+            "task": {"type": "synthetic", "shards": 3, "shard_time": 1, "shard_size": "1 MB", "result_size": "100 MB"},
+            "miners": [{"count": 1}],
+            "faults": {"churn": [{"from": 2.5, "effect": "crash"}]},
+            "protocol": {"dispatch": {"prefetch": 1, "chunk": 2}, "deadline": 5},
+            "runtime": {"delay_scale": 0.05},
+        }
+        summary = json.loads(command("stress", config, "summary.json", "--messages", "1"))
+        self.assertGreater(summary["cells"][0]["coverage"]["rounds"], 0)
+
     def test_a_duplicate_advances_momentum_once(self):
         config = BASE | {"task": TASK | {"training": {"type": "distributed_gradient", "worker_momentum": 0.9}}}
         real = run_tables(PROGRAM, config | {"faults": {"duplicates": {"rate": 0.9}}}, ["--clock", "wall"])["rounds"]

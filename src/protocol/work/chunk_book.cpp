@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <iterator>
 #include <numeric>
+#include <utility>
 
 namespace stakemine::protocol {
 
@@ -196,21 +197,25 @@ std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arriv
 // A thread computes a worker's chunks one after another, and may take longer for each than the config says.
 void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
   WorkTimes& times = slots_[slot].work.times;
-  times.done = done;
+  const VirtualTime planned = std::exchange(times.done, done);
   if (depth_ == 1) return;
+  const bool follows_unfinished = slots_[slot].follows_unfinished;
+  if (follows_unfinished && done == kNever) times.began = kNever;
   WorkerTimeline& timeline = timelines_[slot / depth_];
   const bool has_begun = times.began != kNever;
   if (has_begun) {
     const WorkerTimeline::Interval interval = timeline.add(times.began, done);
     times.began = interval.began;
-    times.done = interval.done;
+    // If it has overtaken an unfinished chunk, the books already say that that one began as planned.
+    times.done = follows_unfinished ? std::clamp(planned, interval.began, interval.done) : interval.done;
     slots_[slot].ready = interval.ready;
   }
   VirtualTime oldest_sent = kNever;
   for (Slot& other : std::span{slots_}.subspan(slot - slot % depth_, depth_)) {
     if (!other.is_open || &other == &slots_[slot]) continue;
     oldest_sent = std::min(oldest_sent, other.sent);
-    if (has_begun && done == kNever && other.tag > slots_[slot].tag) other.work.times.began = kNever;
+    if (has_begun && done == kNever && other.tag > slots_[slot].tag && other.work.times.began != kNever)
+      other.follows_unfinished = true;
   }
   timeline.forget_before(oldest_sent);
 }

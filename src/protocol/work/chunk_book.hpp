@@ -79,7 +79,8 @@ class ChunkBook {
     std::uint32_t place = 0;
     Model found = Model::none;  // when it was sent
     bool is_open = false;
-    bool awaits_model = false;  // which another chunk carries
+    bool awaits_model = false;        // which another chunk carries
+    bool follows_unfinished = false;  // A real thread has not finished a chunk that was sent before it.
 
     [[nodiscard]] bool carries_model() const { return found == Model::none || found == Model::of_last_round; }
   };
