@@ -195,6 +195,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   if (cell.interrupted) cell.elapsed_s += began_s;
   if (network.replay.empty() && verdicts.clean()) {
     cell.unchecked = trials.unchecked();
+    if (network.config.stop_when) cell.unchecked.emplace_back("`stop_when`, since all runs must have the same rounds");
     if (cell.left_out.empty() && loses_most_shards(whole, trials.simulated()))
       cell.unchecked.emplace_back("the speed of complete rounds, since the simulated ones lost most of their shards");
     cell.is_out_of_time = !cell.interrupted && trials.lacked_time();

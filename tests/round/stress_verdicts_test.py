@@ -91,6 +91,10 @@ class StressVerdicts(unittest.TestCase):
             deepest = self.summary("run")["waits"]["deepest_queue"]
             self.assertEqual(self.summary("out")["cells"][0]["deepest_queue"], deepest)
 
+    def test_an_ignored_condition_to_stop_is_named(self):
+        network = self.network(stop_when="round >= 1")
+        self.assertIn("stop_when", self.said("stress", network, "--messages", "1"))
+
     def test_a_deadline_does_not_hide_the_queue(self):
         network = self.network(miners=[{"count": 40}], protocol={"deadline": 1e6})
         text = self.said("stress", network, "--messages", "1", "--fail-if", "deepest > 0", status=1)
