@@ -343,8 +343,8 @@ Violations guard_violations(const SourceFile& file) {
       {{"::write", "dprintf", "open(", "stdio", "/dev/", "rdbuf", "\\x1", "\\033"},
        std::regex(R"re([^\w>]::write\(|\b(dprintf|fdopen|freopen|sync_with_stdio)\(|/dev/(tty|std(out|err))|)re"
                   R"re(\bc(out|err)\.rdbuf\(.+\)|\\x1[bB]|\\033)re"),
-       {"src/core/byte_source.cpp", "src/core/file_descriptor.cpp", "src/report/text/progress.cpp",
-        "tools/stakemine/check_processor.cpp", "tools/stakemine/terminal.cpp"},
+       {"src/core/byte_source.cpp", "src/core/file_descriptor.cpp", "src/core/platform/crash_catcher.cpp",
+        "src/report/text/progress.cpp", "tools/stakemine/check_processor.cpp", "tools/stakemine/terminal.cpp"},
        "goes around the terminal's filter (print to stdout or stderr)"},
       {{"std::c", "stdout", "stderr", "print"},
        std::regex(R"re(\bstd::c(out|err|log)\b|\bstd(out|err)\b|fmt::print\(|\bprintf\()re"),

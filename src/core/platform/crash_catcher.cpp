@@ -45,8 +45,7 @@ void hold_crashed_thread(int signal) {
   constexpr std::string_view kLine =
       "stakemine: the test failed: your code has most likely crashed and damaged the memory; build it with "
       "-fsanitize=address to find the line\n";
-  [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, kLine.data(), kLine.size());
-  ::_exit(1);
+  exit_with_text(kLine);
 }
 
 void replace_crash_handlers(void (*from)(int), void (*to)(int)) {
@@ -81,6 +80,11 @@ class SignalStack {
 };
 
 }  // namespace
+
+void exit_with_text(std::string_view text) {
+  [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, text.data(), text.size());
+  ::_exit(1);
+}
 
 CrashCatcher::CrashCatcher() {
   const std::scoped_lock lock{caught_crash.mutex};

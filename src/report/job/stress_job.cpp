@@ -11,6 +11,8 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include "core/platform/crash_catcher.hpp"
+#include "core/printable.hpp"
 #include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
@@ -333,20 +335,20 @@ struct StressJob::State {
   // The thread of run() cannot leave its test meanwhile, because it would wait for the guard that calls this.
   [[noreturn]] void end_process(stress::StressCell failed) {
     is_ending = true;
+    std::string unsaid;
     try {
       (finished.empty() ? finished.emplace_back() : finished[current_cell]).push_back(std::move(failed));
       finish();
       if (options.before_exit) {
         options.before_exit(result);
       } else {
-        std::fputs(stress_conclusion(result.report).c_str(), stderr);
+        unsaid = stress_conclusion(result.report);
       }
     } catch (const std::exception& error) {
-      fmt::print(stderr, "{}stakemine: {}\n", stress_conclusion(result.report), error.what());
+      unsaid = fmt::format("{}stakemine: {}\n", stress_conclusion(result.report), error.what());
     }
-    std::fflush(stdout);
-    std::fflush(stderr);
-    std::_Exit(1);
+    std::fflush(nullptr);
+    platform::exit_with_text(printable(unsaid));
   }
 };
 
