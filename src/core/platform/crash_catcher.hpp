@@ -26,7 +26,7 @@ class CrashCatcher {
   [[nodiscard]] static std::optional<Crash> first_crash();
 };
 
-/// Prints an error and ends the process with status 1, without any lock. \param text is constant, or from printable().
+/// Prints an error and ends the process with status 1, without any lock. \param text is constant or filtered.
 [[noreturn]] void exit_with_text(std::string_view text);
 
 }  // namespace stakemine::platform

@@ -348,7 +348,7 @@ struct StressJob::State {
       unsaid = fmt::format("{}stakemine: {}\n", stress_conclusion(result.report), error.what());
     }
     std::fflush(nullptr);
-    platform::exit_with_text(printable(unsaid));
+    platform::exit_with_text(printable_lines(unsaid));
   }
 };
 

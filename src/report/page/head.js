@@ -26,7 +26,7 @@ function fillHead({title, kicker, story, notice = false}) {
   byId('basis').append(...withNames(data.answer_basis));
   byId('title').textContent = title;
   byId('story').textContent = story.join(' ');
-  if (notice) byId('story').className = 'notice';
+  if (notice && story.length) byId('story').className = 'notice';
 }
 
 function addCard(name, value, note = '') {
