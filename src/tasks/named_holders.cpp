@@ -92,7 +92,7 @@ class HolderMatching {
     miner_of_[value] = miner;
   }
 
-  // Of several miners with one name, the first gets the rows.
+  // If several miners have the same name, the first one gets the rows.
   void match_keys(const MinersByName& names, std::string (*key_of)(std::string_view)) {
     if (names.empty()) return;
     MinersByName values, takers;

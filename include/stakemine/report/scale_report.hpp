@@ -45,7 +45,7 @@ struct ScaleReport {
   std::map<std::string, std::string> assumed_values{};
   bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
   bool is_asynchronous = false;
-  /// Of all miners of the largest network, at most 2^32 - 1; 0 if they hold the data, so that no shards are handed out.
+  /// Counts the cores of the largest network, up to 2^32 - 1. It is 0 if the miners hold the data.
   std::uint32_t cores = 0;
 };
 

@@ -98,7 +98,7 @@ struct StressCell {
   std::string rounding{};       ///< where a user's own work has repeated only within the tolerance; else empty
   /// Empty for a single test. Otherwise the rate and the percentiles above are their medians, and counts their sums.
   std::vector<Repetition> repetitions{};
-  /// Of a network: the most messages that waited for its coordinator, in the runs without random faults or pauses.
+  /// Counts the most messages that waited for a network's coordinator, in the runs without random faults or pauses.
   /// It is simulated if the threads leave out a part of the network, or its time for a message.
   std::optional<std::uint64_t> deepest_queue{};
 

@@ -17,7 +17,7 @@ struct TraceColumns {
   std::size_t time = 0;                ///< of the event, or the beginning of the outage
   std::optional<std::size_t> event{};  ///< absent: each row is an outage
   std::size_t up_at = 0;               ///< only of outages
-  /// What a row without an event has in the columns `time` and `up_at`.
+  /// Says what the columns `time` and `up_at` mean in a row without an event.
   enum class Period : std::uint8_t { outage, start_and_length, session };
   Period period = Period::outage;
   bool is_named_plainly = false;  ///< the columns have names such as "start", which other tables also have
