@@ -34,11 +34,11 @@ TEST_P(ShippedStress, ViolatesNothingOnMoreThreadsThanCores) {
   const StressCell cell = run_load(config, {});
   EXPECT_TRUE(cell.clean()) << broken_text(cell);
   EXPECT_FALSE(cell.interrupted);
-  if (cell.is_out_of_time) return;  // The machine is too slow for a whole round.
   EXPECT_GT(cell.messages, 0U);
   EXPECT_EQ(cell.threads, 8U);
   EXPECT_GT(checks_of(cell, Invariant::one_at_a_time), 0U);
-  EXPECT_GT(checks_of(cell, Invariant::bounds_held), 0U);
+  // A slow machine may stop the round before the mailboxes can be checked.
+  EXPECT_TRUE(checks_of(cell, Invariant::bounds_held) > 0 || cell.is_out_of_time);
   EXPECT_EQ(checks_of(cell, Invariant::equals_virtual) > 0,
             config.runtime.mailbox.when_full == experiment::WhenFull::block);
 }
