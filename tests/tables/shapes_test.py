@@ -143,6 +143,21 @@ class Stakes(Shapes):
             self.run_file(content, *words)
             self.assertEqual(dict(zip(self.miners("name", str), self.miners("stake"), strict=True)), STAKES)
 
+    def test_columns_as_pandas_writes_them(self):
+        columns = {"name": list(STAKES), "age": [7, 8, 9], "stake": list(STAKES.values())}
+        for content in (
+            columns,
+            {name: dict(enumerate(cells)) for name, cells in columns.items()},
+            {"note": dict.fromkeys(STAKES, "new"), "stake": STAKES},
+            {"columns": list(columns), "index": [0, 1, 2], "data": list(zip(*columns.values(), strict=True))},
+            {"columns": ["stake"], "index": list(STAKES), "data": [[stake] for stake in STAKES.values()]},
+        ):
+            self.assert_stakes(content)
+
+    def test_hexadecimal_balances(self):
+        accounts = {name: {"balance": hex(stake)} for name, stake in STAKES.items()}
+        self.assert_stakes({"config": {"chainId": 5}, "gasLimit": "0x47b760", "alloc": accounts})
+
     def test_addresses_with_amounts(self):
         pairs = list(STAKES.items())
         for content in (

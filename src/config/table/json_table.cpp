@@ -7,9 +7,11 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/table/json_columns.hpp"
 #include "config/table/quantity_cells.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -31,6 +33,17 @@ using JsonParts = std::map<std::string, const Value*>;
 
 bool is_list_of_objects(const Value& value) {
   return value.is_array() && !value.array().empty() && value.array().front().is_object();
+}
+
+// Ethereum writes balances as hexadecimal numbers. In other columns, such texts are addresses or hashes.
+std::string cell_of_value(const Value& value, std::string_view column) {
+  std::string text = text_of_value(value);
+  const bool is_amount = column.ends_with("balance") || column.ends_with("stake") || column.ends_with("amount");
+  if (!is_amount || !text.starts_with("0x")) return text;
+  double amount = 0;
+  const char* const end = text.data() + text.size();
+  const std::from_chars_result read = std::from_chars(text.data() + 2, end, amount, std::chars_format::hex);
+  return read.ec == std::errc{} && read.ptr == end ? fmt::format("{:.0f}", amount) : text;
 }
 
 class JsonRows {
@@ -102,7 +115,7 @@ class JsonRows {
     }
     const std::size_t column = columns_.try_emplace(name, columns_.size()).first->second;
     cells_.resize(columns_.size());
-    cells_[column] = text_of_value(value);
+    cells_[column] = cell_of_value(value, name);
   }
 
   // Line breaks become spaces, so that an object has one line.
@@ -313,6 +326,13 @@ TextFile csv_without_lists(const std::string& path, const Value& document, const
                            const std::optional<std::string>& list) {
   if (const Value::Array joined = list ? Value::Array{} : joined_amounts(plain); !joined.empty() && !plain.contains(""))
     return csv_of_entries(path, joined);
+  // A single list of names and amounts by turns is not a column.
+  const bool is_one_part = plain.size() == 1 && document.is_object() && document.object().size() == 1;
+  if (const Value::Array rows = list || is_one_part ? Value::Array{} : rows_of_columns(document); !rows.empty()) {
+    note_input(path,
+               fmt::format("it is read as columns with {} rows; messages call the first one line 2", rows.size()));
+    return csv_of_objects(path, rows);
+  }
   const Value* keyed = nullptr;
   JsonRows::find_keyed_rows(document, keyed);
   if (keyed == nullptr) return csv_of_entries(path, plain_rows(chosen_part(path, plain, list)));

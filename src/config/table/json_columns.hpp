@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tables that JSON stores column by column, as pandas and R write them.
+#pragma once
+
+#include "stakemine/config/value.hpp"
+
+namespace stakemine::config {
+
+/// Returns an object for each row of {"stake": [5, 3]}, of {"stake": {"0": 5, "1": 3}}, and of
+/// {"columns": ["stake"], "data": [[5], [3]]}. Names of rows get the key "key". Empty for any other shape.
+[[nodiscard]] Value::Array rows_of_columns(const Value& document);
+
+}  // namespace stakemine::config
