@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _config, _core, _page, _shard_work
+from . import _config, _core, _long_calls, _page, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, warn_of, whole_number
 from ._errors import Interrupted
 from ._progress import Line
@@ -94,7 +94,7 @@ def stress(
         "out": None if out is None else path_text("out", out),
         "force": bool(force),
     }
-    with Line(progress) as line:
+    with Line(progress) as line, _long_calls.reported():
         made = _core.stress(request, options, line and line.show)
     warn_of(made["notes"])
     result = Stress(summary=made["summary"], table=made["table"], page=made["page"])

@@ -6,9 +6,11 @@ from __future__ import annotations
 import collections
 import pathlib
 import tempfile
+import threading
 import traceback
 import unittest
 from typing import Any
+from unittest import mock
 
 import manual_examples
 import numpy
@@ -136,6 +138,18 @@ class OwnWork(unittest.TestCase):
         self.assertTrue(sm.stress(network(Listing()), messages=1).passed)
         wrong = sm.stress(network(listing_with(merge=lambda _, merged, following: following + merged)), messages=1)
         self.assertRegex(str(wrong.summary), "The fault is in your code.*round 1, miner 1")
+
+    def test_stress_says_where_a_call_hangs(self) -> None:
+        told = threading.Event()
+
+        def merge(_, merged, following):
+            self.assertTrue(told.wait(60))
+            return merged + following
+
+        with mock.patch("stakemine._long_calls.PATIENCE_S", 0.2), mock.patch("sys.stderr") as stderr:
+            stderr.write.side_effect = lambda text: "`merge` has not" in text and "told.wait" in text and told.set()
+            self.assertTrue(sm.stress(network(listing_with(merge=merge)), messages=1, progress=False).passed)
+        self.assertTrue(told.is_set())
 
     def test_options_metrics_and_the_final_file(self) -> None:
         config = network({"type": Shrinking(), "options": {"factor": 0.25}}, rounds=9, stop_when="value < 0.02", seed=7)
