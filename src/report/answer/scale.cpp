@@ -85,8 +85,9 @@ std::string round_and_cost_sentence(const Remedy& remedy, const std::string& cur
   const std::string cost =
       costs ? fmt::format(", and the run costs {} instead of {}", text(costs->after), text(costs->before)) : "";
   const bool is_longer = remedy.factor && round_s->after > round_s->before;
-  return fmt::format("A round then takes {} instead of {}{}.{}", format_duration(round_s->after),
-                     format_duration(round_s->before), cost,
+  const std::string after = format_duration(round_s->after), before = format_duration(round_s->before);
+  if (after == before) return fmt::format("A round still takes {}{}.", after, cost);
+  return fmt::format("A round then takes {} instead of {}{}.{}", after, before, cost,
                      is_longer ? " The longer round does more accepted work." : "");
 }
 
