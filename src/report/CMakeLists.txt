@@ -38,7 +38,7 @@ stakemine_module(NAME report
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
-    answer/sweep_caveats.cpp
+    answer/sweep_caveats.cpp answer/unfit_figures.cpp
     answer/sweep_figures.cpp
     answer/sweep_ranking.cpp
     answer/sweep_sizes.cpp

@@ -101,6 +101,33 @@ class Decisions(InFolder):
         self.assertRegex(said, "^Nothing is recommended.*6 of 10")
         self.assertEqual(advice_in("out"), [])
 
+    def assert_goal_warns(self, base, pointer, values, figure, warning):
+        Path("base.json").write_text(json.dumps(base))
+        goal = {"base": "base.json", "axes": [{"pointer": pointer, "values": values}], "least": figure}
+        Path("goal.json").write_text(json.dumps(goal | {"repetitions": 2}))
+        for command in ("plan", "sweep"):
+            done = self.command(command, "goal.json", f"--out={command}", "--force", "--threads=1")
+            self.assertRegex(" ".join(done.stdout.split()), warning)
+        self.assertRegex(advice_in("sweep")[0]["caveat"], warning)
+
+    def test_a_goal_says_that_its_choice_shuts_miners_out(self):
+        small, large = SUBNET["miners"]
+        base = SUBNET | {"miners": [small | {"latency": "1000 s"}, large]}
+        self.assert_goal_warns(base, "/identity/minimum_stake", [0, 50], "round_s", "shuts out honest.*6 of 10")
+        done = self.command("plan", "base.json", "--least=/identity/minimum_stake=0,50", "--require=round_s <= 900 s")
+        self.assertRegex(" ".join(done.stdout.split()), "shuts out honest.*6 of 10")
+
+    def test_a_goal_says_that_its_figure_counts_identities(self):
+        miners = [{"count": 4, "stake": 100}, {"name": "sybil", "stake": 100, "identities": 6}]
+        base = {"seed": 1, "rounds": 2, "task": {"type": "synthetic", "shards": 300}, "miners": miners}
+        self.assert_goal_warns(base, "/allocation/weighting", ["stake", "equal"], "/rewards/gini", "`sybil` as 6")
+        done = self.command("plan", "base.json", "--least=/task/shards=100,300", "--require=/rewards/gini <= 0.9")
+        self.assertRegex(" ".join(done.stdout.split()), "`sybil` as 6")
+
+    def test_a_goal_says_that_its_losses_differ_in_kind(self):
+        models = ["softmax_regression", "linear_svm"]
+        self.assert_goal_warns(visits(), "/task/model", models, "train_loss", "cannot be compared")
+
     def test_a_comparison_of_subnets_begins_with_pay(self):
         miners = [{"count": 8}, {"count": 2, "behavior": "free_rider"}]
         for behavior in ("honest", "lazy"):

@@ -22,6 +22,7 @@ struct PlanReport {
   /// The result with 5 % of noise in the speeds of exactly equal miners, if its answer differs by over a tenth.
   std::optional<study::PlanResult> with_noise{};
   bool assumes_work = false;  ///< the time of a user's own work is neither given nor measured
+  std::string caveat{};       ///< why the figures of the answer may mislead
 };
 
 /// Reads a condition on a number of summary.json, such as "virtual_time_s <= 20 s". \param place names the text in

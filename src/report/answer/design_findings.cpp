@@ -138,6 +138,7 @@ class DesignFindings {
           say("But a run of it {}; add a condition on the model.", outcome_words(experiment::Outcome::not_learned)));
     if (std::ranges::any_of(chosen.runs, study::has_forged_rounds, &study::DesignRun::values))
       findings_.add("forgery", FindingRank::warning, "But it commits forged rounds.");
+    findings_.add("caveat", FindingRank::warning, study_->caveat);
     find_early_end();
     find_start();
     find_check(criteria);

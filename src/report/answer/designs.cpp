@@ -8,6 +8,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/sweep_ranking.hpp"
+#include "report/answer/unfit_figures.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/text_width.hpp"
 
@@ -69,6 +70,22 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
 }
 
 constexpr std::string_view kTooClose = "too close";
+
+Clause caveat_of_design(const DesignStudy& designs, experiment::ExperimentConfig config) {
+  std::vector<std::string> paths{designs.goal.objective.path};
+  for (const study::Requirement& one : designs.goal.requirements) paths.push_back(one.figure.path);
+  for (const std::string& path : paths) {
+    if (Clause sentence = unlike_models_sentence(*designs.sweep, path); !sentence.empty()) return sentence;
+    if (Clause sentence = split_owner_sentence(config, path); !sentence.empty()) return sentence;
+  }
+  if (std::ranges::none_of(designs.sweep->axes(), varies_admission)) return {};
+  const study::Design& chosen = designs.chosen_design();
+  for (const study::DesignRun& run : chosen.runs) {
+    config.seed = run.seed;
+    if (Clause sentence = shut_out_sentence(config, designs.name_of(chosen)); !sentence.empty()) return sentence;
+  }
+  return {};
+}
 
 }  // namespace
 
@@ -164,6 +181,7 @@ void complete_study(DesignStudy& designs) {
   designs.servers = experiment::hub_of_config(config).servers.value_or(1);
   designs.miners = config.miner_count();
   designs.due_rounds = config.stop_when ? 0 : config.rounds;
+  designs.caveat = caveat_of_design(designs, config);
 }
 
 DesignStudy designs_of_sweep(const SweepReport& report) {

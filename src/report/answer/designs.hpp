@@ -29,6 +29,7 @@ struct DesignStudy {
   std::string currency{};
   std::uint64_t servers = 0, miners = 0;  ///< of the chosen design
   std::uint64_t due_rounds = 0;           ///< of its config; 0 if "stop_when" may end it earlier
+  Clause caveat{};                        ///< why its figures may mislead
 
   [[nodiscard]] const study::Design& chosen_design() const { return result.designs[result.chosen.value_or(0)]; }
   [[nodiscard]] bool is_met() const { return study::standing_of(goal, chosen).meets(); }

@@ -189,6 +189,7 @@ Findings findings_of(const PlanReport& report) {
   const study::PlanResult& result = report.result;
   Findings findings;
   findings.add("plan", answer, outcome_of_plan(report));
+  findings.add("caveat", warning, report.caveat);
   if (const auto& noisy = report.with_noise)
     findings.add("noise", warning,
                  say("{} With 5 % of noise in their speed, {}. {}", experiment::kEqualMinersInStep,

@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/sweep_caveats.hpp"
 
-#include "stakemine/config/json.hpp"
-#include "stakemine/experiment/population.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/sweep_figures.hpp"
+#include "report/answer/unfit_figures.hpp"
 #include "study/goal.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <cmath>
 #include <set>
@@ -103,76 +101,34 @@ std::string failing_values(const config::Axis& axis, const std::set<std::size_t>
   return points.size() <= kMostNamed ? ", all with " + list_clauses(settings, "or").text : "";
 }
 
-// Whether some values of an axis choose this model, and others do not.
-bool varies_use_of_model(const study::Sweep& sweep, std::string_view model) {
-  const auto names_model = [&](const config::Override& change) {
-    return change.path.front() == "task" &&
-           config::to_json(change.value).find('"' + std::string{model} + '"') != std::string::npos;
-  };
-  const auto uses_model = [&](const config::AxisPoint& point) {
-    return std::ranges::any_of(point.changes, names_model);
-  };
-  return std::ranges::any_of(sweep.axes(), [&](const config::Axis& axis) {
-    return std::ranges::any_of(axis.points, uses_model) && !std::ranges::all_of(axis.points, uses_model);
-  });
-}
-
-// Measures of inequality count identities, so they improve under a rule that favours an owner with many.
 Clause split_owners_sentence(const JudgedSweep& judged) {
-  constexpr std::array<std::string_view, 6> kInequalities{"gini", "/hhi", "nakamoto", "/entropy", "/theil", "/jain"};
-  const std::string_view path = judged.figure().path;
-  if (std::ranges::none_of(kInequalities, [&](std::string_view name) { return path.ends_with(name); })) return {};
+  if (!counts_identities(judged.figure().path)) return {};
   const std::optional<AxisRanking> ranking = rank_choices(judged);
   if (!ranking) return {};
-  for (const std::uint64_t first : first_cells_of(judged.sweep(), ranking->axes)) {
-    const experiment::ExperimentConfig config = judged.sweep().config(first + ranking->chosen().cell);
-    for (const auto& group : config.miners)
-      if (group.identities > 1)
-        return say(
-            "Nothing is recommended, because this metric counts an owner in `{}` as {}. Make "
-            "`/splitting/0/pay/gain` the first metric, or give each owner one identity.",
-            group.name, plural(group.identities, "separate miner"));
-  }
+  for (const std::uint64_t first : first_cells_of(judged.sweep(), ranking->axes))
+    if (const Clause words = split_owner_words(judged.sweep().config(first + ranking->chosen().cell)); !words.empty())
+      return say("Nothing is recommended, because this metric {}", words);
   return {};
 }
 
 }  // namespace
 
-// Many figures improve if small miners cannot take part.
 Clause shut_out_sentence(const SweepReport& report, const AxisRanking& ranking) {
   const study::Sweep& sweep = *report.sweep;
-  const auto is_of_identity = [&](std::size_t axis) {
-    return std::ranges::any_of(sweep.axes()[axis].points.front().changes,
-                               [](const config::Override& change) { return change.path.front() == "identity"; });
-  };
-  const Candidate& chosen = ranking.chosen();
-  if (std::ranges::none_of(ranking.axes, is_of_identity)) return {};
-  for (const std::uint64_t row : chosen.rows) {
+  if (std::ranges::none_of(ranking.axes, [&](std::size_t axis) { return varies_admission(sweep.axes()[axis]); }))
+    return {};
+  for (const std::uint64_t row : ranking.chosen().rows) {
     const study::Trial trial = sweep.trial(report.result.records[row].trial);
     experiment::ExperimentConfig config = sweep.config(trial.cell);
     config.seed = trial.seed;
-    const protocol::Population miners = experiment::build_population(config, config.network.make()->link());
-    std::uint64_t refused = 0;
-    for (MinerIndex miner = 0; miner < miners.refused.size(); ++miner)
-      if (miners.behavior(miner).is_honest() && config.miners[miners.group[miner]].identities == 1)
-        refused += miners.refused[miner];
-    if (refused > 0)
-      return say("But `{}` shuts out honest miners, who get no work and no pay: {} of {} in one of its runs.",
-                 chosen.name, format_count(refused), plural(miners.size(), "miner"));
+    if (Clause sentence = shut_out_sentence(config, ranking.chosen().name); !sentence.empty()) return sentence;
   }
   return {};
 }
 
 Clause unfit_metric_sentence(const SweepReport& report, const JudgedSweep& judged) {
   const std::string_view path = judged.figure().path;
-  const bool is_loss = path.ends_with("train_loss") || path.ends_with("test_loss");
-  const bool is_quality = is_loss || path.ends_with("test_rmse") || path.ends_with("test_accuracy");
-  if (is_quality && varies_use_of_model(judged.sweep(), "linear_regression"))
-    return "These models cannot be compared: `linear_regression` predicts a number, and the others take each value of "
-           "the label for a class. Keep only the kind that fits your label.";
-  if (is_loss && varies_use_of_model(judged.sweep(), "linear_svm"))
-    return "These losses cannot be compared: `linear_svm` has another loss function than the other models. Make "
-           "`test_accuracy` the first metric.";
+  if (Clause sentence = unlike_models_sentence(judged.sweep(), path); !sentence.empty()) return sentence;
   if (path != "consensus/unpaid_honest_miners") return split_owners_sentence(judged);
   const std::optional<AxisRanking> ranking = rank_choices(judged);
   const Clause shut_out = ranking ? shut_out_sentence(report, *ranking) : Clause{};

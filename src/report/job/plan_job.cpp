@@ -16,6 +16,7 @@
 #include "experiment/summary/equal_miners.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/goal.hpp"
+#include "report/answer/unfit_figures.hpp"
 #include "report/job/study_session.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/store/library_command.hpp"
@@ -136,6 +137,21 @@ std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& repor
                                         experiment::kToleratedNoiseEffect * std::abs(answer->number);
   if (stays || noisy.outcome == study::PlanOutcome::unfinished) return std::nullopt;
   return noisy;
+}
+
+std::string caveat_of_plan(const PlanReport& report, const study::PlanSubject& subject) {
+  const study::PlanConfig& plan = report.plan;
+  const std::optional<study::PlanAttempt>& answer = report.result.meets;
+  if (!answer) return {};
+  experiment::ExperimentConfig config = subject.config(answer->value);
+  Clause caveat = split_owner_sentence(config, report.condition.figure);
+  for (const config::Condition& condition : plan.further_conditions)
+    if (caveat.empty()) caveat = split_owner_sentence(config, condition.figure);
+  for (std::uint64_t run = 0; caveat.empty() && run < plan.seeds && plan.pointer.starts_with("/identity/"); ++run) {
+    config.seed = plan.first_seed + run;
+    caveat = shut_out_sentence(config, config::label_of(answer->value));
+  }
+  return caveat.text;
 }
 
 }  // namespace
@@ -263,6 +279,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   trials.inputs = &inputs_;
   report.result = study::run_plan(plan, report.condition, subject(), session.journal(), trials);
   if (report.result.outcome != study::PlanOutcome::unfinished) {
+    report.caveat = caveat_of_plan(report, subject());
     report.with_noise = other_answer_with_noise(report, subject(), trials);
     result.is_complete = !experiment::may_stay_in_step(first) || !stop.stop_requested();
   }

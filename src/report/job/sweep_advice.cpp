@@ -138,6 +138,7 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
                                                       {"mean", best.mean(objective.metric).value_or(0)},
                                                       {"seeds", std::uint64_t{best.runs.size()}}})
                               .object();
+  if (!designs.caveat.empty()) result.advice.details.push_back({"caveat", designs.caveat.text});
   return result;
 }
 
