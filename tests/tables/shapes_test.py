@@ -222,6 +222,7 @@ class Traces(Shapes):
         expected = self.digest_with("miner,down_from,up_at\n1,2,9\n")
         self.assertNotEqual(self.digest_with("miner,down_from,up_at\n1,2,4\n"), expected)
         for text in (
+            "down_from [s];up_at_ms;node;comment\n2;9000;1;a b\n",
             "node_id,event_time,event_type\n1,2,fault_start\n1,3,fault_start\n1,4,fault_end\n1,9,fault_end\n",
             "node,time,event,fault.class\n1,2,start,fan\n1,9,end,fan\n",
             "node,time,event\n1,0,start\n1,2,stop\n1,9,start\n",

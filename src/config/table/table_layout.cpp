@@ -143,7 +143,9 @@ Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableR
       std::ranges::all_of(spaced.records, [](const HeadRecord& record) { return is_one_number(record.cells.back()); });
   const bool beats_commas =
       best.separator == TableSeparator::comma && (agreeing_rows(spaced) > agreeing_rows(best) || frees_numbers);
-  const bool is_better = best.width <= 1 || fits(spaced) || beats_commas;
+  // In "down_from [min];up_at;node", a space sets a wanted name apart only by chance.
+  const bool divides_less = spaced.width < best.width && best.agreeing == best.records.size();
+  const bool is_better = best.width <= 1 || (fits(spaced) && !divides_less) || beats_commas;
   if (is_regular && is_better) return spaced;
   return best;
 }
