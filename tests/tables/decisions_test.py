@@ -6,7 +6,7 @@ import random
 import unittest
 from pathlib import Path
 
-from table_files import TIMING, InFolder, write_csv
+from table_files import TIMING, InFolder, column_of, write_csv
 
 SUBNET = {
     "seed": 1,
@@ -127,6 +127,15 @@ class Decisions(InFolder):
     def test_a_goal_says_that_its_losses_differ_in_kind(self):
         models = ["softmax_regression", "linear_svm"]
         self.assert_goal_warns(visits(), "/task/model", models, "train_loss", "cannot be compared")
+
+    def test_a_leave_after_the_run_does_not_change_who_completes_a_quorum(self):
+        protocol = {"deadline": "1000 s", "quorum": 0.5, "notice_leave": True}
+        base = TIMING | {"rounds": 3, "miners": [{"count": 12}], "protocol": protocol}
+        results = []
+        for churn in ([], [{"from": "1e8 s", "effect": "leave"}]):
+            self.run_config(base | {"faults": {"churn": churn}})
+            results.append(column_of("run/miners.csv", "results"))
+        self.assertEqual(*results)
 
     def test_a_comparison_of_subnets_begins_with_pay(self):
         miners = [{"count": 8}, {"count": 2, "behavior": "free_rider"}]

@@ -34,7 +34,7 @@ void RequestConversation::begin(Post& post, VirtualTime now) {
                        .slot = target,
                        .tag = tag_,
                        .bytes = request.bytes[target],
-                       .rank = request.tie_seed != 0 ? tie_rank(request.tie_seed, target) : target,
+                       .rank = request.tie_seed != 0 ? tie_rank(request.tie_seed, request.targets[target]) : target,
                        .travelling = request.travelling,
                        .body = engine::Body::of(engine::ScatterItem{tag_, target})});
   post.send(*this, errands);
