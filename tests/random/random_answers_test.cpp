@@ -125,7 +125,7 @@ class RandomAnswers : public testing::Test {
     const Outcome outcome = run_program({"scale", work_.write("case/config.json", config.dump()), "--nodes",
                                          read_json(path("run") / "summary.json").at("miners").dump(), "--repetitions",
                                          "1", "--threads", "1", "--quiet", "--force", "--out", path("scale").string()});
-    EXPECT_THAT(outcome.status, testing::AnyOf(0, 2)) << outcome.err;
+    EXPECT_THAT(outcome.status, testing::AnyOf(0, 2)) << outcome.err << config.dump();
     return outcome.status == 0;
   }
 

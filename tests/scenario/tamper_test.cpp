@@ -322,7 +322,10 @@ class Tampering : public testing::TestWithParam<Subject> {
         changed[place] = static_cast<char>(changed[place] ^ (1 << random.below(8)));
         std::ofstream{file, std::ios::binary} << changed;
         const Outcome outcome = run_program({"report", whole.string()});
-        EXPECT_TRUE(outcome.status != 0 || !outcome.err.empty()) << file << ", byte " << place;
+        // The manifest's hash is of its values. "1E-05" for "1e-05", or another 17th digit, changes none of them.
+        const bool has_same_values = file.filename() == "manifest.json" && nlohmann::json::accept(changed) &&
+                                     nlohmann::json::parse(changed) == nlohmann::json::parse(content);
+        EXPECT_TRUE(outcome.status != 0 || !outcome.err.empty() || has_same_values) << file << ", byte " << place;
       }
       std::ofstream{file, std::ios::binary} << content;
     }
