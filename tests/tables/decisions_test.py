@@ -134,7 +134,7 @@ class Decisions(InFolder):
         results = []
         for churn in ([], [{"from": "1e8 s", "effect": "leave"}]):
             self.run_config(base | {"faults": {"churn": churn}})
-            results.append(column_of("run/miners.csv", "results"))
+            results.append(column_of("run/miners.csv", "reward"))
         self.assertEqual(*results)
 
     def test_a_comparison_of_subnets_begins_with_pay(self):
