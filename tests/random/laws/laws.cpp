@@ -140,10 +140,10 @@ constexpr std::array kNeutralSettings{
     NeutralSetting{"/network/link/jitter", R"({"network": {"link": {"jitter": 0}}})"},
 };
 
-// A ring enters each region once, so its regions take the miners in their order.
+// Each exchange among miners may form rings, which enter a region once. So the regions take the miners in their order.
 Json regions_without_distance(const LawRun& base) {
   Json regions = Json::parse(R"([{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5}])");
-  if (at(base.resolved, "/exchange/type") == "all_reduce") {
+  if (at(base.resolved, "/exchange/type") != "hub") {
     const std::size_t miners = base.miners.at("group").size();
     regions = Json::array({{{"name", "a"}, {"count", miners / 2}}, {{"name", "b"}, {"count", miners - miners / 2}}});
     for (const Json& group : base.resolved.at("validators"))
