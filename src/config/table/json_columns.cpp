@@ -52,7 +52,8 @@ Value::Array rows_of_listed_columns(const Value::Object& columns) {
   return as_values(std::move(rows));
 }
 
-// An object of rows has the same shape. Columns show in numbered cells, or in one with texts beside one with numbers.
+// An object of rows has the same shape. The entries are taken for columns if their cells have numbers as keys, or if
+// one entry has only texts and another has only numbers.
 Value::Array rows_of_keyed_columns(const Value::Object& columns) {
   const Value::Object& first = columns.front().value.object();
   bool has_texts = false, has_numbers = false;

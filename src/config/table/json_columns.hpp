@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Tables that JSON stores column by column, as pandas and R write them.
+/// Tables that JSON stores column by column, as pandas writes them.
 #pragma once
 
 #include "stakemine/config/value.hpp"

@@ -326,7 +326,7 @@ TextFile csv_without_lists(const std::string& path, const Value& document, const
                            const std::optional<std::string>& list) {
   if (const Value::Array joined = list ? Value::Array{} : joined_amounts(plain); !joined.empty() && !plain.contains(""))
     return csv_of_entries(path, joined);
-  // A single list of names and amounts by turns is not a column.
+  // {"stakes": ["a", 5, "b", 3]} has pairs of a name and an amount, and is not a column.
   const bool is_one_part = plain.size() == 1 && document.is_object() && document.object().size() == 1;
   if (const Value::Array rows = list || is_one_part ? Value::Array{} : rows_of_columns(document); !rows.empty()) {
     note_input(path,
