@@ -97,8 +97,15 @@ double MessageFaults::Rate::at(VirtualTime time, const MessageHop& hop) const {
 }
 
 void MessageFaults::Cut::extend_to(VirtualTime time) {
-  while (known.empty() || (known.back().from != kNever && known.back().until <= time))
+  constexpr std::size_t kMostOutages = 30'000'000;  // They take 0.5 GB.
+  while (known.empty() || (known.back().from != kNever && known.back().until <= time)) {
+    if (known.size() == kMostOutages)
+      throw RunError(fmt::format(
+          "/faults: \"{}\" occurs more than 30 million times in the first {:.3g} s, which the run or a retransmission "
+          "reaches; make these outages rarer, or describe them by /faults/loss",
+          what, seconds(time.time_since_epoch())));
     known.push_back(process->next(key, known.size(), known.empty() ? VirtualTime{} : known.back().until));
+  }
 }
 
 Outage MessageFaults::Cut::at(VirtualTime time) {

@@ -8,6 +8,20 @@
 #include <algorithm>
 
 namespace stakemine::protocol {
+namespace {
+
+// TCP sends simultaneous messages one after another. They begin with the same miner as those of a batch.
+void draw_first_message(std::span<network::Transfer> transfers, std::uint64_t tie_seed) {
+  std::vector<std::uint64_t> sequences;
+  for (const network::Transfer& transfer : transfers)
+    if (transfer.source == kCoordinator) sequences.push_back(transfer.sequence);
+  if (sequences.empty()) return;
+  std::size_t turn = sequences.size() - tie_seed % sequences.size();
+  for (network::Transfer& transfer : transfers)
+    if (transfer.source == kCoordinator) transfer.sequence = sequences[turn++ % sequences.size()];
+}
+
+}  // namespace
 
 void NetworkTransport::send(std::span<const engine::Message> departures) {
   transfers_.clear();
@@ -28,6 +42,7 @@ void NetworkTransport::send(std::span<const engine::Message> departures) {
                           .node = miner_of(to_nodes ? message.target : message.source),
                           .direction = to_nodes ? network::Direction::to_node : network::Direction::to_hub});
   }
+  if (is_in_request_ && tie_seed_ != 0) draw_first_message(transfers_, tie_seed_);
   network_.submit(transfers_);
 }
 
@@ -43,6 +58,8 @@ void NetworkTransport::advance(VirtualTime until, std::vector<engine::Message>& 
     message.time = arrival.time;
     free_.push_back(static_cast<std::uint32_t>(arrival.id));
   }
+  if (is_in_request_ && tie_seed_ != 0)  // The network has ordered simultaneous arrivals by their drawn turns.
+    std::sort(arrivals.end() - std::ssize(arrived_), arrivals.end(), engine::CommitOrder{});
 }
 
 void NetworkTransport::cancel_late(engine::Batch::Way way, VirtualTime at, std::uint64_t bytes) {

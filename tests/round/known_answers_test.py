@@ -53,6 +53,44 @@ def outage(start: float, **fields) -> dict:
     return {"churn": [{"groups": ["b"], "from": start, **fields}]}
 
 
+class EqualMiners(unittest.TestCase):
+    def test_each_completes_a_quorum_over_tcp_equally_often(self) -> None:
+        quorum = {"deadline": 100, "quorum": 0.5}
+        places = [{"name": "near", "groups": ["b"]}, {"name": "far", "groups": ["a"], "downlink": "1 Gbit/s"}]
+        base = {"rounds": 200, "task": RING["task"] | {"parameters": 8}, "miners": ONE_APART, "protocol": quorum}
+        base["network"] = {"type": "star", "tcp": {}}
+        for fields in (
+            {},
+            {"protocol": quorum | {"notice_leave": True}, "faults": outage(1e8, effect="leave")},
+            {"exchange": "tree"},
+            {"exchange": "tree", "protocol": quorum | {"verification": "audit"}, "task": BASE["task"] | {"shard_size": 99}},
+            {"exchange": "tree", "network": {"type": "regions", "tcp": {}, "latency": 0, "regions": places}},
+        ):
+            with self.subTest(fields):
+                pay = column(run(**base | fields)["miners"], "reward")[:3]
+                self.assertGreater(min(pay), 0.7 * max(pay))
+
+
+class RoundsWithoutUpdates(unittest.TestCase):
+    def assert_deadline_costs_nothing(self, **fields) -> None:
+        tables = run(**fields)
+        self.assertIn(0, column(tables["rounds"], "results"))
+        self.assertAlmostEqual(end_s(run(**fields, protocol={"deadline": 1000})), end_s(tables))
+
+    def test_an_aggregator_says_that_its_wait_has_ended(self) -> None:
+        self.assert_deadline_costs_nothing(exchange={"type": "tree", "wait": 0.5})
+
+    def test_nobody_is_awaited_if_nobody_is_drawn(self) -> None:
+        training = {"type": "federated_averaging", "clients_per_round": 1, "client_sampling": "poisson"}
+        self.assert_deadline_costs_nothing(task={"type": "learning", "data": "make_blobs", "training": training})
+
+    def test_countless_outages_end_the_run_before_they_fill_the_memory(self) -> None:
+        faults = {"hub_outage": [{"type": "exponential", "up": "10 ms", "down": "10 ms"}]}
+        faults["loss"] = {"windows": [{"rate": 1}], "retransmit": {"backoff": 10, "attempts": 10}}
+        with self.assertRaisesRegex(RuntimeError, "more than 30 million times"):
+            run(faults=faults, protocol={"deadline": 2})
+
+
 class Stragglers(unittest.TestCase):
     def test_copies_end_the_wait(self) -> None:
         self.assertAlmostEqual(end_s(run(miners=ONE_SLOW, protocol={"replication": {"copies": 2}})), 20 * 2.02)

@@ -330,8 +330,12 @@ bool TreeHops::carry(Direction direction, HopTransfers& transfers, const BlockRu
   std::iota(nodes.begin(), nodes.end(), 0U);
   transfers.arrivals.resize(nodes.size());
   Network& network = direction == Direction::to_hub && star->upward ? *star->upward : *star->network;
-  const TransferBatch batch{
-      .direction = direction, .nodes = nodes, .starts = transfers.starts, .bytes = transfers.bytes, .runner = runner};
+  const TransferBatch batch{.direction = direction,
+                            .nodes = nodes,
+                            .starts = transfers.starts,
+                            .bytes = transfers.bytes,
+                            .runner = runner,
+                            .first = transfers.first};
   LastBatch& last = direction == Direction::to_hub ? star->last_up : star->last_down;
   const bool ends = miners_.tcp.config != nullptr ? network.carry(batch, kNever, transfers.arrivals)
                                                   : last.carry(network, batch, transfers.arrivals);
@@ -364,7 +368,7 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
   const bool shares_links_of_children = repeats_children(transfers);
   const auto turns = is_downward ? in_order_of_time(transfers.starts) : std::vector<KeyedIndex>{};
   for (std::size_t turn = 0; turn < transfers.children.size(); ++turn) {
-    const std::size_t i = turns.size() > 1 ? turns[turn].index : turn;
+    const std::size_t i = turns.size() > 1 ? turns[turn].index : (transfers.first + turn) % transfers.children.size();
     const Hop way = hop(direction, parent, transfers.children[i]);
     const auto bytes = static_cast<double>(transfers.bytes[i]);
     VirtualTime start = transfers.starts[transfers.starts.size() == 1 ? 0 : i];

@@ -128,7 +128,7 @@ bool TreeNetwork::State::carry_up(const TransferBatch& batch, std::span<VirtualT
   has_all_updates = std::all_of(top.begin(), top.end(), [&](std::uint32_t child) {
     return parents[child].updates > 0 && parents[child].arrives != kNever;
   });
-  if (!has_all_updates && !deadline) {
+  if (!has_all_updates) {
     ends_at = began;
     for (const std::uint32_t child : top) ends_at = std::max(ends_at, parents[child].arrives);
   }
@@ -229,6 +229,7 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
   const std::span<const std::uint32_t> own = children_of(parent);
   const bool is_downward = pass.batch.direction == Direction::to_node;
   transfers.parent = parent;
+  transfers.first = is_downward && !own.empty() ? round.tie_seed % own.size() : 0;
   transfers.broken.clear();
   transfers.cancelled = parents[parent].gives_up;
   transfers.children.resize(own.size());
@@ -363,8 +364,8 @@ void TreeNetwork::State::take_updates(const Pass& pass, HopTransfers& transfers)
     if (pass.level > 1) parents[own[i]].taken = transfers.arrivals[i];
   }
   parent.missing = wanted - taken;
-  const bool is_awaited_forever = !deadline && pass.level == shape.levels();
-  if (taken > 0 || is_awaited_forever) parent.answers = sends_at(transfers.parent, later(stops, message_time));
+  if (taken > 0 || pass.level == shape.levels())
+    parent.answers = sends_at(transfers.parent, later(stops, message_time));
   parent.traffic.messages += taken;
 }
 

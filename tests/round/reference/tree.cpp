@@ -60,7 +60,7 @@ bool aggregate(const Network& network, std::size_t round, Position parent, Call&
   }
   end_calls(own.below, updates == needed ? "not_needed" : "late");
   own.response_bytes = updates > 0 ? network.update_bytes : 0;
-  return updates > 0 || (parent.level == network.levels.size() && network.deadline_s == kNever);
+  return updates > 0 || parent.level == network.levels.size();
 }
 
 // An update has the outcome of the lowest hop that it did not pass. \param own is null if the node was never called.
