@@ -38,4 +38,12 @@ TEST(WorkerTimeline, AChunkWhoseResponseIsLostLiesBetweenItsNeighbours) {
   EXPECT_EQ(lost.done, at(20));
 }
 
+TEST(WorkerTimeline, TwoChunksThatOvertookAnUnfinishedOneEndBeforeIt) {
+  WorkerTimeline timeline;
+  EXPECT_EQ(timeline.add(at(1), at(20), at(2)).done, at(2));
+  const WorkerTimeline::Interval second = timeline.add(at(2), at(21), at(4));
+  EXPECT_EQ(second.began, at(2));
+  EXPECT_EQ(second.done, at(4));
+}
+
 }  // namespace stakemine::protocol::worker_timeline_test

@@ -204,10 +204,11 @@ void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
   WorkerTimeline& timeline = timelines_[slot / depth_];
   const bool has_begun = times.began != kNever;
   if (has_begun) {
-    const WorkerTimeline::Interval interval = timeline.add(times.began, done);
-    times.began = interval.began;
     // If it has overtaken an unfinished chunk, the books already say that that one began as planned.
-    times.done = follows_unfinished ? std::clamp(planned, interval.began, interval.done) : interval.done;
+    const WorkerTimeline::Interval interval =
+        timeline.add(times.began, done, follows_unfinished ? std::optional{planned} : std::nullopt);
+    times.began = interval.began;
+    times.done = interval.done;
     slots_[slot].ready = interval.ready;
   }
   VirtualTime oldest_sent = kNever;

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -19,11 +20,13 @@ class WorkerTimeline {
   };
 
   /// Shortens a chunk's computing so that it overlaps no other. \param done kNever if it is unfinished.
-  Interval add(VirtualTime began, VirtualTime done) {
+  /// \param latest when an unfinished chunk after it has begun.
+  Interval add(VirtualTime began, VirtualTime done, std::optional<VirtualTime> latest = std::nullopt) {
     const auto next = std::ranges::upper_bound(intervals_, done, {}, &Interval::done);
     if (next != intervals_.end()) done = std::min(done, next->began);
     const VirtualTime ready = next == intervals_.begin() ? VirtualTime{} : std::prev(next)->done;
-    const Interval added{.began = std::min(done, std::max(began, ready)), .done = done, .ready = ready};
+    Interval added{.began = std::min(done, std::max(began, ready)), .done = done, .ready = ready};
+    if (latest) added.done = std::clamp(*latest, added.began, added.done);
     if (done != kNever) intervals_.insert(next, added);
     return added;
   }
