@@ -78,8 +78,7 @@ class RandomAnswers : public testing::Test {
         EXPECT_GT(replay(path("scale")), 0U);
         continue;
       }
-      // Advice buys at most ten times today's value, which leaves a tenth of the planted time.
-      const double share = most / (planted->gain / (1 + (planted->gain - 1) / 10));
+      const double share = most / planted->gain;
       least_share = std::min(least_share, share);
       EXPECT_GE(share, kLeastShare) << "case " << number << ": lifting " << planted->field << " gains " << planted->gain
                                     << "; advice: " << advice.dump() << "\n"
@@ -92,7 +91,7 @@ class RandomAnswers : public testing::Test {
   struct Planted {
     Json config;
     std::string field;
-    double gain = 1;  ///< of lifting the field again
+    double gain = 1;  ///< of a value that is ten times as good, which is the most that advice buys
   };
 
   [[nodiscard]] fs::path path(const std::string& name) const { return work_ / "case" / name; }
@@ -174,7 +173,8 @@ class RandomAnswers : public testing::Test {
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
       const Json::json_pointer& field = fields.at(random.below(fields.size()));
       Json config = resolved;
-      config[field] = slower(resolved[field], 100 + 900 * random.uniform()).value_or(0);
+      const double factor = 100 + 900 * random.uniform();
+      config[field] = slower(resolved[field], factor).value_or(0);
       if (run(config, "planted").status != 0) continue;
       const Json slow = read_json(path("planted") / "summary.json");
       const double gain = slow.at("virtual_time_s").get<double>() / healthy.at("virtual_time_s").get<double>();
@@ -182,14 +182,19 @@ class RandomAnswers : public testing::Test {
         expect_no_factor(config);
       } else if (gain >= kLeastGain && learns_or_needs_not(slow) && slow.at("work") == healthy.at("work") &&
                  slow.at("metrics").at("results") == healthy.at("metrics").at("results")) {
-        return Planted{config, field.to_string(), gain};
+        Json bought = config;
+        bought[field] = slower(resolved[field], factor / 10).value_or(0);
+        EXPECT_EQ(run(bought, "bought").status, 0);
+        const double bought_s = read_json(path("bought") / "summary.json").at("virtual_time_s");
+        return Planted{config, field.to_string(), slow.at("virtual_time_s").get<double>() / bought_s};
       }
     }
     return std::nullopt;
   }
 
-  // `scale` gives no advice for a network that fails.
+  // `scale` gives no advice for a network that fails, or that misses its target.
   static bool learns_or_needs_not(const Json& summary) {
+    if (!summary.value("/stop_when/reached"_json_pointer, true)) return false;
     const std::string outcome = summary.value("/judgement/outcome"_json_pointer, "");
     return outcome == "completed" || outcome == "learned" || outcome == "not_learned";
   }

@@ -92,11 +92,13 @@ void expect_alike(const LawRun& expected, const LawRun& found, double time_facto
   const std::vector<std::string>& found_times = found.rounds.at("virtual_time_s");
   if (found_times.size() != times.size())
     throw LawIsBroken{fmt::format("there are {} rounds, not {}", found_times.size(), times.size())};
-  // Each event is rounded to a nanosecond.
-  constexpr double kRoundingS = 2e-6, kRelative = 1e-9;
+  // Each event is rounded to a nanosecond. Scaled times round in another way, and each transfer that competes with
+  // another one can double that difference.
+  constexpr double kRoundingS = 2e-6;
+  const double relative = time_factor == 1 ? 1e-9 : 1e-6;
   for (std::size_t round = 0; round < times.size(); ++round) {
     const double time_s = time_factor * std::stod(times[round]);
-    if (std::abs(std::stod(found_times[round]) - time_s) > kRoundingS + kRelative * time_s)
+    if (std::abs(std::stod(found_times[round]) - time_s) > kRoundingS + relative * time_s)
       throw LawIsBroken{fmt::format("round {} ends at {} s, not {} s", round + 1, found_times[round], time_s)};
   }
   for (const char* column : {"shards", "reward"}) expect_equal_start(expected.miners, found.miners, column);

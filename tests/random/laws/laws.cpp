@@ -78,18 +78,25 @@ bool pays_without_work(const Json& config) {
 
 // Exceptions: its stake stays locked. It earns the rewards "stake" and "weight", it is part of the total or the largest
 // stake by which weightings and penalties are scaled, and the noise of differential privacy must be able to hide its
-// update. The control variate of "scaffold" is a weighted mean over all miners.
+// update. The control variate of "scaffold" is a weighted mean over all miners. With dispatch, checkers are drawn among
+// all miners until one is present, which gives the same chances but uses other random numbers.
 bool stake_of_absent_counts(const Json& config) {
   const Json weighting = at(config, "/allocation/weighting/type");
   return pays_without_work(config) || weighting == "capped" || weighting == "power" || weighting == "collateral" ||
          at(config, "/task/training/type") == "scaffold" || config.contains("privacy") ||
-         at(config, "/incentives/slashing/correlated/correlation") > 0;
+         at(config, "/incentives/slashing/correlated/correlation") > 0 ||
+         (config["protocol"].contains("dispatch") && mentions(at(config, "/protocol/verification"), "checkers"));
 }
 
-// Exception: the usual work of the miners, which decides about TCP's slow start, includes that of absent ones.
+// Exceptions: the usual work of the miners, which decides about TCP's slow start, includes that of absent ones. An
+// asynchronous run matches speeds only once, and therefore among all miners.
+bool speed_of_absent_counts(const Json& config) {
+  return has_tcp(config) || (is_asynchronous(config) && mentions(config["task"], R"("match_speed":true)"));
+}
+
 void absent_miner_may_be_anybody(const LawCase& law_case) {
   const Json config = ready_for_absence(law_case.base.resolved);
-  require(!has_tcp(config));
+  require(!speed_of_absent_counts(config));
   const LawRun usual = law_case.runner.run("usual", with_absent(config, {{"stake", 3}}));
   expect_nothing(usual, "absent", "shards");
   expect_nothing(usual, "absent", "results");
@@ -108,7 +115,8 @@ void absent_miner_changes_nothing(const LawCase& law_case) {
   Json config = ready_for_absence(law_case.base.resolved);
   const Json network = at(config, "/network/type");
   require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
-          network != "graph" && at(config, "/exchange/formation") != "grid" && !has_tcp(config) && !has_tree(config));
+          network != "graph" && at(config, "/exchange/formation") != "grid" && !speed_of_absent_counts(config) &&
+          !has_tree(config));
   if (at(config, "/task/type") != "timing") {
     Json& task = config["task"];
     require(task["type"] == "synthetic" || at(config, "/task/placement/type") == "coordinator");
