@@ -7,10 +7,7 @@ namespace stakemine::network {
 
 void MessageQueue::send_all(VirtualTime due, const SendingOrder& order, std::span<VirtualTime> departures) {
   if (order.tie_seed != 0) {
-    std::vector<KeyedIndex> drawn(departures.size());
-    for (std::uint32_t i = 0; i < drawn.size(); ++i) drawn[i] = {tie_rank(order.tie_seed, i), i};
-    radix_sort(drawn);
-    for (const KeyedIndex& next : drawn) departures[next.index] = handle(due);
+    for (const KeyedIndex& next : in_drawn_order(departures.size(), order)) departures[next.index] = handle(due);
     return;
   }
   constexpr std::uint64_t kGoldenRatio = 0x9E3779B9, kWhole = std::uint64_t{1} << 32U;
@@ -25,6 +22,13 @@ void MessageQueue::receive_all(std::span<VirtualTime> arrivals, const BlockRunne
     if (arrival == kNever) break;
     arrivals[next.index] = receive(arrival, depth);
   }
+}
+
+std::vector<KeyedIndex> in_drawn_order(std::size_t messages, const SendingOrder& order) {
+  std::vector<KeyedIndex> drawn(messages);
+  for (std::uint32_t i = 0; i < drawn.size(); ++i) drawn[i] = {tie_rank(order.tie_seed, i), i};
+  radix_sort(drawn);
+  return drawn;
 }
 
 std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times, const BlockRunner& runner) {

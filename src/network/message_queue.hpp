@@ -50,6 +50,8 @@ class MessageQueue {
   VirtualTime free_{};
 };
 
+/// The indices of the messages in the order that the seed draws; without a seed, they ascend.
+[[nodiscard]] std::vector<KeyedIndex> in_drawn_order(std::size_t messages, const SendingOrder& order);
 /// The indices of the times, which are ≥ 0, from the earliest; the key is the time. Equal times keep their order.
 [[nodiscard]] std::vector<KeyedIndex> in_order_of_time(std::span<const VirtualTime> times,
                                                        const BlockRunner& runner = {});

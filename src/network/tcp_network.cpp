@@ -84,6 +84,8 @@ void TcpNetwork::do_submit(std::span<const Transfer> transfers) {
   };
   if (batch.direction == Direction::to_node && batch.starts.size() > 1) {
     for (const KeyedIndex& next : in_order_of_time(batch.starts)) delay(next.index);
+  } else if (batch.direction == Direction::to_node && batch.tie_seed != 0) {
+    for (const KeyedIndex& next : in_drawn_order(starts_.size(), {.tie_seed = batch.tie_seed})) delay(next.index);
   } else {
     for (std::size_t left = starts_.size(), i = batch.first; left > 0; --left, i = i + 1 == starts_.size() ? 0 : i + 1)
       delay(i);

@@ -4,21 +4,24 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "network/carried_bytes.hpp"
+#include "network/message_queue.hpp"
 
 #include <algorithm>
 
 namespace stakemine::protocol {
 namespace {
 
-// TCP sends simultaneous messages one after another. They begin with the same miner as those of a batch.
-void draw_first_message(std::span<network::Transfer> transfers, std::uint64_t tie_seed) {
-  std::vector<std::uint64_t> sequences;
-  for (const network::Transfer& transfer : transfers)
-    if (transfer.source == kCoordinator) sequences.push_back(transfer.sequence);
-  if (sequences.empty()) return;
-  std::size_t turn = sequences.size() - tie_seed % sequences.size();
+// TCP sends simultaneous messages one after another. They get the same turns as those of a batch.
+void draw_turns(std::span<network::Transfer> transfers, std::uint64_t tie_seed) {
+  std::vector<network::Transfer*> sent;
   for (network::Transfer& transfer : transfers)
-    if (transfer.source == kCoordinator) transfer.sequence = sequences[turn++ % sequences.size()];
+    if (transfer.source == kCoordinator) sent.push_back(&transfer);
+  if (sent.size() < 2) return;
+  std::vector<std::uint64_t> turns(sent.size());
+  std::ranges::transform(sent, turns.begin(), &network::Transfer::sequence);
+  auto turn = turns.begin();
+  for (const KeyedIndex& next : network::in_drawn_order(sent.size(), {.tie_seed = tie_seed}))
+    sent[next.index]->sequence = *turn++;
 }
 
 }  // namespace
@@ -42,7 +45,7 @@ void NetworkTransport::send(std::span<const engine::Message> departures) {
                           .node = miner_of(to_nodes ? message.target : message.source),
                           .direction = to_nodes ? network::Direction::to_node : network::Direction::to_hub});
   }
-  if (is_in_request_ && tie_seed_ != 0) draw_first_message(transfers_, tie_seed_);
+  if (is_in_request_ && tie_seed_ != 0) draw_turns(transfers_, tie_seed_);
   network_.submit(transfers_);
 }
 
@@ -78,7 +81,7 @@ bool NetworkTransport::carry(const engine::Batch& batch, VirtualTime before, std
                        .starts = batch.departures,
                        .bytes = batch.bytes,
                        .runner = batch.runner,
-                       .first = is_in_request_ ? tie_seed_ % nodes_.size() : 0},
+                       .tie_seed = is_in_request_ ? tie_seed_ : 0},
                       before, arrivals))
     return false;
   if (!is_in_request_) return true;

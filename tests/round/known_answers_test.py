@@ -70,19 +70,33 @@ class EqualMiners(unittest.TestCase):
                 pay = column(run(**base | fields)["miners"], "reward")[:3]
                 self.assertGreater(min(pay), 0.7 * max(pay))
 
+    def test_no_place_in_a_region_or_a_tree_delivers_the_first_copy_more_often(self) -> None:
+        copies = {"replication": {"copies": 2}}
+        places = [{"name": "hub", "count": 0}] + [{"name": name, "count": 2, "downlink": 1e8} for name in "ab"]
+        base = {"rounds": 1000, "task": {"type": "synthetic", "shards_per_miner": 2}, "protocol": copies}
+        for fields in (
+            {"network": {"type": "regions", "tcp": {}, "latency": "10 ms", "regions": places}},
+            {"exchange": {"type": "tree", "aggregators": 2}, "protocol": copies | {"message_time": "5 ms"}},
+        ):
+            with self.subTest(fields):
+                pay = column(run(**base | fields)["miners"], "reward")
+                self.assertGreater(min(pay), 0.85 * max(pay))
+
 
 class RoundsWithoutUpdates(unittest.TestCase):
-    def assert_deadline_costs_nothing(self, **fields) -> None:
-        tables = run(**fields)
+    def assert_deadline_costs_nothing(self, protocol: dict, **fields) -> None:
+        tables = run(**fields, protocol=protocol)
         self.assertIn(0, column(tables["rounds"], "results"))
-        self.assertAlmostEqual(end_s(run(**fields, protocol={"deadline": 1000})), end_s(tables))
+        self.assertAlmostEqual(end_s(run(**fields, protocol=protocol | {"deadline": 1000})), end_s(tables))
 
     def test_an_aggregator_says_that_its_wait_has_ended(self) -> None:
-        self.assert_deadline_costs_nothing(exchange={"type": "tree", "wait": 0.5})
+        self.assert_deadline_costs_nothing({}, exchange={"type": "tree", "wait": 0.5})
 
     def test_nobody_is_awaited_if_nobody_is_drawn(self) -> None:
         training = {"type": "federated_averaging", "clients_per_round": 1, "client_sampling": "poisson"}
-        self.assert_deadline_costs_nothing(task={"type": "learning", "data": "make_blobs", "training": training})
+        task = {"type": "learning", "data": "make_blobs", "placement": "coordinator", "training": training}
+        for protocol in ({}, {"dispatch": {}}):
+            self.assert_deadline_costs_nothing(protocol, task=task)
 
     def test_countless_outages_end_the_run_before_they_fill_the_memory(self) -> None:
         faults = {"hub_outage": [{"type": "exponential", "up": "10 ms", "down": "10 ms"}]}

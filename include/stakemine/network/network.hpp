@@ -51,6 +51,7 @@ struct TransferBatch {
   BlockRunner runner{};  ///< threads that the network may use
   /// If the hub sends one transfer after another, it begins with this index and goes around.
   std::size_t first = 0;
+  std::uint64_t tie_seed = 0;  ///< If it is not 0, that order is drawn with it instead.
 };
 
 /// Total traffic on the hub's link, by direction.

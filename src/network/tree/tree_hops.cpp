@@ -335,7 +335,7 @@ bool TreeHops::carry(Direction direction, HopTransfers& transfers, const BlockRu
                             .starts = transfers.starts,
                             .bytes = transfers.bytes,
                             .runner = runner,
-                            .first = transfers.first};
+                            .tie_seed = transfers.tie_seed};
   LastBatch& last = direction == Direction::to_hub ? star->last_up : star->last_down;
   const bool ends = miners_.tcp.config != nullptr ? network.carry(batch, kNever, transfers.arrivals)
                                                   : last.carry(network, batch, transfers.arrivals);
@@ -366,9 +366,11 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
   };
   transfers.arrivals.assign(transfers.children.size(), kNever);
   const bool shares_links_of_children = repeats_children(transfers);
-  const auto turns = is_downward ? in_order_of_time(transfers.starts) : std::vector<KeyedIndex>{};
+  auto turns = is_downward ? in_order_of_time(transfers.starts) : std::vector<KeyedIndex>{};
+  if (turns.size() == 1 && tcp.config != nullptr)
+    turns = in_drawn_order(transfers.children.size(), {.tie_seed = transfers.tie_seed});
   for (std::size_t turn = 0; turn < transfers.children.size(); ++turn) {
-    const std::size_t i = turns.size() > 1 ? turns[turn].index : (transfers.first + turn) % transfers.children.size();
+    const std::size_t i = turns.size() > 1 ? turns[turn].index : turn;
     const Hop way = hop(direction, parent, transfers.children[i]);
     const auto bytes = static_cast<double>(transfers.bytes[i]);
     VirtualTime start = transfers.starts[transfers.starts.size() == 1 ? 0 : i];

@@ -22,7 +22,7 @@ struct HopTransfers {
   std::vector<std::uint32_t> children;  ///< miners at the lowest level, else aggregators; ascending
   std::vector<VirtualTime> starts;      ///< kNever: no transfer; from the parent: or one value for all
   std::vector<std::uint64_t> bytes;
-  std::size_t first = 0;              ///< If all start together, TCP sends to this child first.
+  std::uint64_t tie_seed = 0;         ///< draws the order in which TCP sends, if all start together
   VirtualTime cancelled = kNever;     ///< from this time on, they use no links
   std::vector<VirtualTime> arrivals;  ///< the result; `cancelled` or later if a transfer does not end before
 

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // The time that the parents of a tree need for the messages of their children.
+#include "core/tie_rank.hpp"
 #include "network/tree/tree_relay.hpp"
 
 #include <deque>
 
 namespace stakemine::network {
 
+std::uint64_t TreeNetwork::State::sending_seed(std::uint32_t parent) const {
+  return round.tie_seed == 0 ? 0 : tie_rank(round.tie_seed, parent);
+}
+
 MessageQueue TreeNetwork::State::queue_messages(std::uint32_t parent, std::vector<VirtualTime>& departures) const {
   MessageQueue queue{message_time};
   departures.resize(parents[parent].count);
-  queue.send_all(parents[parent].received, {round.request, round.tie_seed}, departures);
+  queue.send_all(parents[parent].received, {round.request, sending_seed(parent)}, departures);
   return queue;
 }
 

@@ -229,7 +229,7 @@ void TreeNetwork::State::describe(const Pass& pass, std::uint32_t parent, HopTra
   const std::span<const std::uint32_t> own = children_of(parent);
   const bool is_downward = pass.batch.direction == Direction::to_node;
   transfers.parent = parent;
-  transfers.first = is_downward && !own.empty() ? round.tie_seed % own.size() : 0;
+  transfers.tie_seed = sending_seed(parent);
   transfers.broken.clear();
   transfers.cancelled = parents[parent].gives_up;
   transfers.children.resize(own.size());

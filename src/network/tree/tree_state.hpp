@@ -137,6 +137,8 @@ class TreeNetwork::State {
                                        MessageFate& its_fate) const;
   /// When the aggregator sends what is ready at this time; kNever if it has fallen silent by then.
   [[nodiscard]] VirtualTime sends_at(std::uint32_t aggregator, VirtualTime ready) const;
+  /// Each parent draws its own order. With a common one, some miners would be first on all levels more often.
+  [[nodiscard]] std::uint64_t sending_seed(std::uint32_t parent) const;
   [[nodiscard]] std::size_t wanted_updates(const Pass& pass, std::size_t participants) const;
   void describe(const Pass& pass, std::uint32_t parent, HopTransfers& transfers) const;
   void deliver_messages(const Pass& pass, const HopTransfers& transfers);

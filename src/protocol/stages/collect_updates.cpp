@@ -27,9 +27,7 @@ Request CollectUpdates::make_request(RoundState& round, VirtualTime now) {
   const auto reason = reassignments_ == 0 ? WorkExchange::Reason::round : WorkExchange::Reason::reassignment;
   requests_.push_back({round.assignments.first_update, now});
   Request wait{.timeout = protocol.deadline()};
-  // Waiting is of use if all miners are away or in jail, but not if the draw has chosen none of them.
-  if (round.plan.size() == 0 && !parts_.presence.attendance().all_have_left && parts_.presence.somebody_is_admitted())
-    wait.timeout.reset();
+  if (round.plan.size() == 0 && !parts_.presence.nobody_can_work()) wait.timeout.reset();
   if (protocol.may_end_early())
     wait.required = std::min<std::uint64_t>(round.assignments.size(), required_ - responses_);
   if (protocol.replication.copies > 1 && reassignments_ == 0 && round.assignments.size() > 1 &&

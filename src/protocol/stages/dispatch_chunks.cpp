@@ -36,7 +36,9 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   round.plan.clear();
   queues_.emplace(protocol, own, std::bind_front(&Dispatcher::others_can_work, parts_.dispatcher));
   const Request request = dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now());
-  if (shards == 0) return Request{.timeout = protocol.deadline(), .waits_for = WaitKind::queue};
+  if (shards == 0)
+    return Request{.timeout = parts_.presence.nobody_can_work() ? protocol.deadline() : std::nullopt,
+                   .waits_for = WaitKind::queue};
   if (own.size() < protocol.replication.copies) ++parts_.exchange.shortfalls().missing_copies;
   return request;
 }

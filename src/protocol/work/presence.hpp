@@ -67,6 +67,8 @@ class Presence {
   [[nodiscard]] VirtualTime next_return(MinerIndex miner, VirtualTime now) const {
     return miners_can_leave() ? setup_.availability->next_return(miner, now) : kNever;
   }
+  /// Whether all miners were away or in jail at the latest plan. Only then does a round without work wait.
+  [[nodiscard]] bool nobody_can_work() const { return attendance_.all_have_left || !somebody_is_admitted(); }
   /// Removes the miners that may not work from the list.
   void keep_working(std::vector<MinerIndex>& miners, VirtualTime now) const;
   /// Whether the miner has left within this period, and is back at its end.

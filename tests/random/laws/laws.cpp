@@ -170,8 +170,9 @@ std::vector<Json> other_neutral_configs(const LawRun& base) {
   // Exception: in a tree, each region has its own aggregators.
   if (at(config, "/network/type") == "star" && !has_tree(config))
     configs.emplace_back(config)["network"].merge_patch(regions_without_distance(base));
-  // Exception: with "reassign", validators evaluate updates in another way by default.
-  if (!config["protocol"].contains("deadline") && config["validators"].empty())
+  // Exceptions: with "reassign", validators evaluate updates in another way by default, and work that has missed the
+  // "wait" of a tree is repeated.
+  if (!config["protocol"].contains("deadline") && config["validators"].empty() && !config["exchange"].contains("wait"))
     configs.emplace_back(config)["protocol"].merge_patch({{"deadline", "1e7 s"}, {"reassign", 2}});
   // Exception: the outages of partitions and of the hub are drawn by their places in one list.
   if (config["faults"]["partitions"].empty() && config["protocol"].contains("deadline"))
