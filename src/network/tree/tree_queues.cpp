@@ -6,6 +6,18 @@
 #include <deque>
 
 namespace stakemine::network {
+namespace {
+
+// Aggregators pass responses on at the same pace, so that many reach their parent together.
+std::vector<KeyedIndex> in_order_with_drawn_ties(std::span<const VirtualTime> arrivals, std::uint64_t sending_seed) {
+  if (sending_seed == 0) return in_order_of_time(arrivals);
+  std::vector<KeyedIndex> order = in_drawn_order(arrivals.size(), {.tie_seed = tie_rank(sending_seed, 0)});
+  for (KeyedIndex& one : order) one.key = static_cast<std::uint64_t>(arrivals[one.index].time_since_epoch().count());
+  radix_sort(order);
+  return order;
+}
+
+}  // namespace
 
 std::uint64_t TreeNetwork::State::sending_seed(std::uint32_t parent) const {
   return round.tie_seed == 0 ? 0 : tie_rank(round.tie_seed, parent);
@@ -49,7 +61,7 @@ VirtualTime TreeNetwork::State::Relay::queue_uploads(std::uint32_t parent) {
   };
   VirtualTime last = own.received;
   const std::span<const std::uint32_t> below = tree_.children_of(parent);
-  for (const KeyedIndex& next : in_order_of_time(arrivals)) {
+  for (const KeyedIndex& next : in_order_with_drawn_ties(arrivals, tree_.sending_seed(parent))) {
     const std::size_t i = next.index;
     const std::uint32_t index = inbox.uploads[i].index;
     if (arrivals[i] == kNever) break;
