@@ -144,7 +144,7 @@ class PlainRound {
     stop(index);
     const std::size_t parent = tree_.nodes[index].parent;
     const bool has_updates = !states_[index].updates.empty();
-    if (index != 0 && (has_updates || (parent == 0 && deadline_ == kNoTime)) && states_[parent].waits)
+    if (index != 0 && (has_updates || parent == 0) && states_[parent].waits)
       send(index, parent, has_updates ? tree_.result_bytes : 0, states_[index].updates, now_);
   }
 

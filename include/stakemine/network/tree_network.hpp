@@ -7,7 +7,7 @@
 ///     enough updates have arrived. It cancels the rest, and sends one update if it has received any.
 ///  3. An aggregator that is down during its transfers or between them cancels them all and stays silent.
 ///     The children of one that has left when the round begins move to the next one of its level that has not.
-///  4. If the coordinator has no deadline, a child of it that has received no update says so in an empty message.
+///  4. A child of the coordinator that has received no update says so in an empty message.
 ///  5. Each hop of a message has its own MessageFate. An aggregator that pauses sends nothing until its pause ends.
 ///  6. If responses are relayed, an aggregator passes each on as it arrives, and leaves the quorum to the coordinator.
 ///     If its time to wait ends first, it says so in an empty message.
