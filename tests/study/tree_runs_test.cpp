@@ -185,11 +185,12 @@ TEST(Tree, DividesAQuorumCountAmongTheLowestAggregators) {
   EXPECT_THAT(column(run_timed(three + half + Changes{"/protocol/quorum=600"}), "results"), ElementsAre(500));
 }
 
-TEST(Tree, AnAggregatorWithoutUpdatesSaysSoIfThereIsNoDeadline) {
+TEST(Tree, AnAggregatorWithoutUpdatesSaysSo) {
   const RunResult none = run_timed({"/exchange/wait=1 s", "/rounds=2"});
   EXPECT_THAT(column(none, "duration_s"), ElementsAre(near(hop_s(25, 0.005) + 1.005), near(hop_s(25, 0.005) + 1.005)));
   EXPECT_THAT(column(none, "lost_shards"), ElementsAre(1000, 1000));
-  EXPECT_EQ(run_timed({"/exchange/wait=1 s", "/protocol/deadline=7 s"}).summary.virtual_time_s, 7);
+  EXPECT_THAT(run_timed({"/exchange/wait=1 s", "/protocol/deadline=7 s"}).summary.virtual_time_s,
+              near(hop_s(25, 0.005) + 1.005));
   // The first aggregator's miners are too slow. Its answer comes before the others', or after them.
   const Changes slow{R"(/miners=[{"count": 40, "speed": "10 Mflop/s"}, {"count": 960}])"};
   const Summary early = run_timed(slow + Changes{"/exchange/wait=9 s"}).summary;
