@@ -94,6 +94,8 @@ class Reader {
 
   /// The files that the document has named so far.
   std::vector<NamedFile> files;
+  /// The pointers of the fields that the document has had so far. Of a list, only the first 100 elements count.
+  std::vector<std::string> written;
   /// A required key of the root that the document may leave out, because the program has a value for it.
   std::string preset_key;
   /// Keys of the root whose lists have already been read element by element.

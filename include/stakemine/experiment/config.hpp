@@ -140,6 +140,8 @@ struct ExperimentConfig {
   /// The field "not_modelled": what the config leaves out of the system that it describes, as short phrases.
   std::optional<std::vector<std::string>> not_modelled{};
   std::optional<PricesConfig> prices{};  ///< the section "prices"; absent: the summary has no cost
+  /// Not a field: the pointers of the fields that the user wrote (config::Reader::written). The others are defaults.
+  std::vector<std::string> written{};
 
   static const config::ObjectDescription& description();
   [[nodiscard]] stake::AllocationConfig allocation_or_default() const {

@@ -468,6 +468,21 @@ struct Phase {
   double wall_s = 0;
 };
 
+/// A figure that every command shows for a run, such as its round time or the success of an attack.
+struct KeyFigure {
+  std::string path;  ///< in summary.json
+  double value = 0;
+
+  void serialize(Archive& archive) { archive(path, value); }
+};
+
+/// A warning about a run, or a list of its inputs.
+struct RunNote {
+  std::string topic, text;
+
+  void serialize(Archive& archive) { archive(topic, text); }
+};
+
 /// Calls `see` for each round, in order.
 using RoundSource = std::function<void(const std::function<void(const RoundRecord&)>& see)>;
 
@@ -489,6 +504,7 @@ struct RunResult {
   std::optional<learning::StoredPrivacy> privacy_account{};  ///< as `model` has it
   std::vector<LinkReport> links{};                           ///< all links of a graph, in its order
   std::shared_ptr<tasks::ShardCode> work{};                  ///< with the task "own": it has the final state
+  std::vector<RunNote> inputs{};  ///< the defaults that decide the time, and the inputs that have no effect
 };
 
 }  // namespace stakemine::experiment

@@ -27,6 +27,8 @@ struct StressReport {
   std::string replay_command{};  ///< repeats the first run that has failed, if its recording was written
   bool runs_users_code = false;  ///< whether the task of the network is a user's
   std::vector<std::string> kept_limits{};  ///< a line with the value of each other limit in each cell
+  std::string without_effect{};            ///< the inputs of a network that the test ignores
+  std::vector<std::string> warnings{};     ///< about the config of a network
 
   [[nodiscard]] bool clean() const;
   [[nodiscard]] bool interrupted() const;

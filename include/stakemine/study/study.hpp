@@ -56,6 +56,9 @@ struct TrialRecord {
   std::string digest;
   std::vector<std::optional<double>> values;  ///< results of Study::measure(); they depend only on config and seed
   TrialCost cost;
+  // Journals of releases before 0.8.0 have neither of these two.
+  std::vector<experiment::KeyFigure> key_figures{};
+  std::vector<experiment::RunNote> notes{};  ///< the run's warnings, and RunResult::inputs
 };
 
 /// Defines the trials of a study, and the values that are stored for each. Const functions may be called from several
