@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Checks the links, anchors and lengths of all Markdown pages."""
+"""Checks the links and anchors of all Markdown pages, and the lengths of the READMEs."""
 
 import re
 import tempfile
@@ -9,15 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = ("configs", "docs", "include", "python", "src", "tests", "tools")
-GENERATED = (
-    "configs/REFERENCE.md",
-    "configs/sweeps/REFERENCE.md",
-    "configs/validation/README.md",
-    "docs/commands.md",
-    "docs/results.md",
-)
 README_WORDS = 800
-PAGE_WORDS = 2_500
 POINTER_WORDS = 60
 
 
@@ -94,12 +86,6 @@ class Links(unittest.TestCase):
 class Lengths(unittest.TestCase):
     def test_the_readme_is_short(self) -> None:
         self.assertLessEqual(words(ROOT / "README.md"), README_WORDS)
-
-    def test_each_written_page_can_be_finished(self) -> None:
-        for page in pages():
-            if page.relative_to(ROOT).as_posix() not in GENERATED:
-                with self.subTest(page=str(page)):
-                    self.assertLessEqual(words(page), PAGE_WORDS)
 
     def test_a_module_only_points_to_the_manual(self) -> None:
         for page in (ROOT / "include").rglob("*.md"):

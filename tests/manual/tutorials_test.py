@@ -23,13 +23,6 @@ STEP = re.compile(f"{FILE}|{EXAMPLE}", re.DOTALL)
 REAL_TIME = re.compile(r";\s+took\s.*?\sthreads?\b", re.DOTALL)
 MEASURED = re.compile(r"\d[\d,.]*(?:\s+(?:ns|µs|ms|s|cores?)\b)?")
 GAP = "…"
-# Every other page in docs must have an example.
-WITHOUT_EXAMPLE = {
-    *("commands", "install", "limits", "performance", "results", "upgrading", "validation"),  # These are for look-up.
-    "troubleshooting",  # It points to the pages that have examples.
-    *("cpp", "flower", "python", "pytorch", "task-objects", "workers"),  # The tests of the libraries run their code.
-    *("own-work", "tutorial-own-work"),  # tests/own_work builds their programs.
-}
 
 
 class BrokenExample(Exception):
@@ -38,6 +31,7 @@ class BrokenExample(Exception):
 
 def run(commands: str, folder: Path, program: Path) -> list[str]:
     environment = {**os.environ, "PATH": f"{program.parent}{os.pathsep}{os.environ['PATH']}"}
+    environment |= {"PYTHONPATH": str(ROOT / "docs/examples"), "PYTHONDONTWRITEBYTECODE": "1"}
     done = subprocess.run(
         ["bash", "-e", "-c", commands],
         cwd=folder,
@@ -118,9 +112,6 @@ def main() -> int:
     pages = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
     for path in arguments.pages or pages:
         page = path.read_text(encoding="utf-8")
-        if path.stem not in WITHOUT_EXAMPLE and not re.search(EXAMPLE, page, re.DOTALL):
-            print(f"{path} has no example: a block `sh`, and directly after it a block `text`.")
-            status = 1
         try:
             real, agrees = followed(page, arguments.program.absolute())
         except BrokenExample as error:

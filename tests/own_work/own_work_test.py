@@ -188,7 +188,7 @@ class Commands(InFolder):
 
     def test_the_tutorial_shows_the_example(self) -> None:
         code = (DOCS / "examples/word_count.cpp").read_text().split("\n", 2)[2]
-        self.assertIn(code, (DOCS / "tutorial-own-work.md").read_text(encoding="utf-8"))
+        self.assertIn(code, (DOCS / "own-work.md").read_text(encoding="utf-8"))
 
 
 class Mistakes(InFolder):
@@ -247,7 +247,7 @@ class Installed(InFolder):
         for component in ("development", "mpi"):
             self.call("cmake", "--install", BUILD, "--prefix", "prefix", "--component", component)
         os.environ["CMAKE_PREFIX_PATH"] = str(self.folder / "prefix")
-        page = (DOCS / "tutorial-own-work.md").read_text(encoding="utf-8")
+        page, _ = (DOCS / "own-work.md").read_text(encoding="utf-8").split("\n## The members\n")
         printed = ""
         for file, language, block in re.findall(r"(?:this as `(\S+)`:\n\n)?```(\w+)\n(.*?)```", page, re.DOTALL):
             if file:
@@ -268,10 +268,10 @@ class Installed(InFolder):
         (self.folder / "CMakeLists.txt").write_text(blocks("cpp.md", "cmake")[0])
         work, *_, jobs = blocks("own-work.md", "cpp")
         with_jobs = '#include "stakemine/stakemine.hpp"\n#include <iostream>\n' + work.split("int main")[0]
-        with_jobs += f"int main() {{ {jobs} std::cout << sum << ' ' << passed; }}"
+        with_jobs += f"int main() {{ {jobs} std::cout << count << ' ' << passed; }}"
         for code, expected in (
             (blocks("cpp.md", "cpp")[-1], blocks("cpp.md", "output")[-1]),
-            (with_jobs, f"{sum(number**2 for number in range(10**6))} 1"),
+            (with_jobs, "1000 1"),
         ):
             (self.folder / "main.cpp").write_text(code)
             self.call("cmake", "-B", "build", f"-DCMAKE_PREFIX_PATH={self.folder}/prefix")
