@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The times of a ring in closed form. docs/internals/solvers.md has the method.
+/// The times of a ring in closed form.
+///
+/// The arrival of a node's last piece is a longest path. All of them are found in O(n log n), from prefix sums and two
+/// upper envelopes of lines.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The matrix product for the backward pass of large layers. It skips factors that are 0, as about half are after relu,
 /// and still gives the bits of the whole sum.
+///
+/// Zeros are skipped if at least a third of the first row's factors are 0.
 #pragma once
 
 #include "stakemine/core/matrix.hpp"

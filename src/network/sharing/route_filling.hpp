@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The solver for any routes.
+///
+/// It takes over if routes form no tree, for example over a link that both directions share. All transfers of a route
+/// rise as one, and have one clock.
 #pragma once
 
 #include "network/sharing/shared_routes.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Weighted max-min sharing of links by many streams. docs/internals/solvers.md has the methods.
+/// Weighted max-min sharing of links by many streams. link_tree.hpp and route_filling.hpp have the methods.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
