@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds the responses that a scatter request takes, if the arrivals of all of them are known in advance.
+///
+/// A request that cancels its late responses must be alone in the network. The engine first computes all arrivals, as
+/// if nothing were cancelled. It then finds the moment at which the request ends. This is exact, because what happens
+/// after that moment cannot change an earlier arrival.
 #pragma once
 
 #include "engine/open_request.hpp"

@@ -2,6 +2,15 @@
 /// Runs a coordinator on real threads, with deadlines and faults (docs/internals/stress.md). This actor stands
 /// between the engine and the coordinator, whose Context it is. Only replies, timers and readings of the clock enter
 /// from outside, so a recording of those replays the run.
+///
+/// Each request to a node is an errand: a record that owns the node's result. The coordinator's thread holds a message
+/// until it is due, with one Asio timer, and then puts it into the node's mailbox, twice if it is a duplicate. Up to
+/// 4,096 nodes have a mailbox each.
+///
+/// When a wait ends, errands that have not begun are dropped. Running computations are interrupted, and the miner's
+/// memory is restored. The next stage begins when they have returned. In asynchronous mode, built-in models compute on
+/// a snapshot, so the model may change meanwhile. Other workloads compute just before it changes, and validators run on
+/// the coordinator's thread.
 #pragma once
 
 #include "stakemine/engine/program.hpp"
