@@ -81,6 +81,14 @@ void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::strin
                        : fmt::format("unknown key; legal here: {}", quoted_list(legal)));
 }
 
+// A list may have a million elements, so a place with an index of three digits is not noted.
+void note_written(std::string_view key, Reader& reader) {
+  int digits = 0;
+  for (const char character : reader.pointer())
+    if (digits = character >= '0' && character <= '9' ? digits + 1 : 0; digits == 3) return;
+  reader.written.push_back(fmt::format("{}/{}", reader.pointer(), key));
+}
+
 }  // namespace
 
 template class MemberField<bool>;
@@ -151,6 +159,7 @@ void ObjectDescription::read_own(void* object, const Value& value, Reader& reade
     if (reader.was_read(field->name())) continue;
     if (const Entry* given = entry_of(*field, value)) {
       read_entry(*field, *given, value, object, reader);
+      note_written(field->name(), reader);
     } else if (field->options().required && !(reader.pointer().empty() && field->name() == reader.preset_key)) {
       reader.error_at(field->name(), value, required_text(*field, reader));
     }

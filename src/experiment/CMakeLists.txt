@@ -40,6 +40,10 @@ stakemine_module(NAME experiment
     run/streaming.cpp
     run/variants.cpp run/wall_run.cpp
     summary/assumed_values.cpp
+    summary/input_notes.cpp
+    summary/key_figures.cpp
+    summary/result_warnings.cpp
+    summary/unpaid_miners.cpp
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/equal_miners.cpp

@@ -17,65 +17,105 @@ stakemine_module(NAME report
     answer/design_findings.cpp
     answer/designs.cpp
     answer/finding.cpp
-    answer/incentives.cpp
     answer/goal.cpp
+    answer/incentives.cpp
+    answer/key_columns.cpp
     answer/long_shard.cpp
+    answer/plan.cpp
     answer/rules.cpp
     answer/run.cpp
-    answer/run_attack.cpp
-    answer/run_checks.cpp
-    answer/run_cost.cpp
-    answer/run_joining.cpp
-    answer/run_cards.cpp
-    answer/run_model.cpp
-    answer/run_outcome.cpp
+    answer/run_models.cpp
     answer/run_pay.cpp
-    answer/run_privacy.cpp
-    answer/run_time.cpp
-    answer/run_work.cpp
+    answer/run_rows.cpp
     answer/scale.cpp
     answer/scale_curve.cpp
+    answer/scale_waits.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
-    answer/sweep_caveats.cpp answer/unfit_figures.cpp
+    answer/sweep_caveats.cpp
     answer/sweep_figures.cpp
     answer/sweep_ranking.cpp
     answer/sweep_sizes.cpp
+    answer/unfit_figures.cpp
+    answer/wait_words.cpp
+    job/catalog.cpp
+    job/comparison_text.cpp
+    job/conclusions.cpp
+    job/config_files.cpp
+    job/file_kind.cpp
+    job/folder_diff.cpp
+    job/incentives_job.cpp
     job/incentives_report.cpp
+    job/inspection.cpp
+    job/node_proposal.cpp
+    job/old_conclusions.cpp
+    job/ping_proposal.cpp
+    job/plan_job.cpp
+    job/plan_report.cpp
+    job/prediction.cpp
+    job/profile_job.cpp
+    job/proposal.cpp
+    job/python_sweep.cpp
     job/run_files.cpp
     job/run_job.cpp
     job/run_place.cpp
+    job/same_ranks.cpp
     job/scale_advice.cpp
     job/scale_extension.cpp
+    job/scale_job.cpp
     job/scale_report.cpp
+    job/show.cpp
+    job/sizing_job.cpp
+    job/sizing_report.cpp
+    job/stored_base.cpp
+    job/stored_history.cpp
+    job/stored_page.cpp
+    job/stress_job.cpp
+    job/stress_limits.cpp
+    job/stress_repetitions.cpp
     job/stress_report.cpp
+    job/study_session.cpp
     job/sweep_advice.cpp
+    job/sweep_job.cpp
     job/sweep_report.cpp
+    job/task_proposal.cpp
+    job/topology_proposal.cpp
+    job/trace_proposal.cpp
     job/whatif.cpp
+    job/whatif_job.cpp
+    job/work_metric_names.cpp
     page_data/comparison.cpp
+    page_data/design_page.cpp
     page_data/incentives_page.cpp
+    page_data/joining_data.cpp
     page_data/learning_curves.cpp
     page_data/page.cpp
     page_data/page_data.cpp
     page_data/page_json.cpp
     page_data/page_parts.cpp
+    page_data/plan_page.cpp
     page_data/scale_comparison.cpp
     page_data/scale_page.cpp
     page_data/shares.cpp
     page_data/stored_stress.cpp
     page_data/sweep_page.cpp
+    page_data/waits_data.cpp
     page_data/whatif_page.cpp
     store/advice.cpp
     store/column_figures.cpp
     store/create_parents.cpp
     store/csv_writer.cpp
-    store/miners_file.cpp
     store/difference.cpp
+    store/exported_files.cpp
+    store/graph_files.cpp
+    store/history_file.cpp
     store/incentives_json.cpp
+    store/joining_columns.cpp
     store/manifest.cpp
     store/members_io.cpp
     store/metrics.cpp
+    store/miners_file.cpp
     store/money_figures.cpp
     store/old_formats.cpp
     store/output_file.cpp
@@ -94,67 +134,21 @@ stakemine_module(NAME report
     store/tables.cpp
     store/trace.cpp
     store/trace_events.cpp
+    store/waits_file.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp
-    text/labelled_lines.cpp
-    text/stress_words.cpp
     text/journal_damage.cpp
     text/judgement_words.cpp
+    text/labelled_lines.cpp
     text/limit_words.cpp
-    text/privacy_words.cpp
     text/progress.cpp
+    text/result_text.cpp
     text/scale_terminal.cpp
     text/scale_words.cpp
+    text/stress_words.cpp
     text/sweep_table.cpp
+    text/table.cpp
     text/wording.cpp
-    job/inspection.cpp
-    job/file_kind.cpp job/node_proposal.cpp job/proposal.cpp job/task_proposal.cpp job/trace_proposal.cpp
-    job/prediction.cpp
-    job/catalog.cpp
-    job/config_files.cpp
-    job/folder_diff.cpp
-    job/stored_page.cpp
-    job/stress_job.cpp
-    job/stress_limits.cpp
-    job/stress_repetitions.cpp
-    job/profile_job.cpp
-    job/work_metric_names.cpp
-    job/incentives_job.cpp
-    job/scale_job.cpp
-    job/study_session.cpp
-    job/same_ranks.cpp
-    job/sweep_job.cpp
-    job/whatif_job.cpp
-    answer/plan.cpp
-    job/plan_job.cpp
-    job/plan_report.cpp
-    job/sizing_job.cpp
-    job/sizing_report.cpp
-    page_data/design_page.cpp
-    page_data/plan_page.cpp
-    page_data/joining_data.cpp
-    store/joining_columns.cpp
-    text/joining_words.cpp
-    store/history_file.cpp
-    store/waits_file.cpp
-    answer/run_waits.cpp
-    answer/scale_waits.cpp
-    page_data/waits_data.cpp
-    job/show.cpp
-    job/stored_history.cpp
-    answer/run_graph.cpp
-    job/topology_proposal.cpp
-    store/graph_files.cpp
-    job/comparison_text.cpp
-    job/conclusions.cpp
-    job/old_conclusions.cpp
-    job/stored_base.cpp
-    store/exported_files.cpp
-    job/python_sweep.cpp
-    answer/run_own_work.cpp
-    answer/run_leaders.cpp
-    answer/run_coordinator.cpp
-    job/ping_proposal.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)
 target_include_directories(stakemine_report PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

@@ -38,7 +38,7 @@ void append_number(std::string& line, std::optional<double> number) {
   }
 }
 
-// Returns the line without its checksum. The failure comes last, because it may contain spaces.
+// Returns the line without its checksum. The texts come last, because they may contain spaces.
 std::string format_record(const TrialRecord& record) {
   std::string line = fmt::format("{} {}", record.trial, record.digest.empty() ? kAbsent : record.digest);
   append_number(line, record.cost.wall_s);
@@ -47,7 +47,15 @@ std::string format_record(const TrialRecord& record) {
   line += fmt::format(" {}", record.values.size());
   for (const auto& value : record.values) append_number(line, value);
   line += ' ';
-  for (const char c : record.failure) line += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
+  const auto append_text = [&](const std::string& text) {
+    for (const char c : text) line += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
+  };
+  append_text(record.failure);
+  for (const auto& [path, value] : record.key_figures) line += fmt::format("\t{}={}", path, value);
+  for (const auto& [topic, text] : record.notes) {
+    line += fmt::format("\t{}:", topic);
+    append_text(text);
+  }
   return line;
 }
 
@@ -111,7 +119,17 @@ std::optional<TrialRecord> parse_record(std::string_view line) {
   record.cost.peak_memory_bytes = words.optional_number();
   for (auto left = words.number<std::uint32_t>(); left > 0 && !words.failed(); --left)
     record.values.push_back(words.optional_number());
-  record.failure = words.rest();
+  std::string_view rest = words.rest();
+  record.failure = rest.substr(0, rest.find('\t'));
+  for (rest.remove_prefix(record.failure.size()); !rest.empty();) {
+    const std::string entry{rest.substr(1, rest.find('\t', 1) - 1)};
+    rest.remove_prefix(entry.size() + 1);
+    const std::size_t sign = entry.find_first_of("=:");
+    if (sign == std::string::npos) return std::nullopt;
+    const std::string name = entry.substr(0, sign), content = entry.substr(sign + 1);
+    if (entry[sign] == ':') record.notes.push_back({name, content});
+    if (entry[sign] == '=') record.key_figures.push_back({name, Words{content + ' '}.number<double>()});
+  }
   return words.failed() ? std::nullopt : std::optional{std::move(record)};
 }
 

@@ -9,6 +9,8 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "experiment/summary/key_figures.hpp"
+#include "experiment/summary/result_warnings.hpp"
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/own_work_trials.hpp"
@@ -139,6 +141,8 @@ class StudyLoop {
         throw RunError(fmt::format("ended after round {}: {}", summary.rounds, summary.failure));
       record.digest = result.summary.digest;
       record.values = study_.measure(trial, config, result);
+      record.key_figures = experiment::key_figures_of(summary);
+      record.notes = experiment::notes_of(result);
     } catch (const UserError& error) {
       if (!records_failures) throw;
       record.failure = error.lines().front();

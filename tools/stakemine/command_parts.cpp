@@ -126,8 +126,7 @@ StudyTerminal::StudyTerminal(const StudyArguments& arguments, std::FILE* results
   options_.found = [this, results](const std::string& text) {
     status_.update([&](report::Progress& line) {
       line.finish();
-      std::fputs(text.c_str(), results);
-      std::fflush(results);
+      print_result(text, results);
     });
   };
 }

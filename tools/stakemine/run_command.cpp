@@ -123,7 +123,8 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
       print_json([&](std::ostream& out) { report::write_summary_json(out, done.result.summary); });
     } else if (!arguments.quiet) {
       const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
-      std::cout << report::closing_summary(done.result, done.directory, verbosity) << std::flush;
+      print_result(printable(std::filesystem::path{config.file}.stem().string()) + ": " +
+                   report::closing_summary(done.result, done.directory, verbosity));
       if (!arguments.verbose) print_left_out(config);
       advise_profile(config);
     }

@@ -5,6 +5,7 @@
 
 #include "core/printable.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
@@ -116,6 +117,27 @@ void filter_standard_streams() {
   std::cout.rdbuf(&filtered_output());
   std::cerr.rdbuf(&filtered_errors());
   std::clog.rdbuf(&filtered_errors());
+}
+
+void print_result(std::string_view text, std::FILE* stream) {
+  const int descriptor = ::fileno(stream);
+  const bool has_colour = report::ProgressStyle::detect(descriptor).color;
+  const auto set_style = [&](const char* escape) {
+    (void)std::fflush(stream);
+    if (has_colour) (void)write_unfiltered(descriptor, escape);
+  };
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
+    constexpr std::string_view kWarning = "warning:";
+    const bool is_warning = line.starts_with(kWarning);
+    const std::size_t styled = line.front() == ' ' ? 0 : is_warning ? kWarning.size() : line.size() - 1;
+    if (styled > 0) set_style(is_warning ? "\x1b[1;33m" : "\x1b[1m");
+    (void)std::fwrite(line.data(), 1, styled, stream);
+    if (styled > 0) set_style("\x1b[0m");
+    (void)std::fwrite(line.data() + styled, 1, line.size() - styled, stream);
+    text.remove_prefix(line.size());
+  }
+  (void)std::fflush(stream);
 }
 
 void drop_notes() {

@@ -2,6 +2,7 @@
 /// The one way from the program to the terminal.
 #pragma once
 
+#include <cstdio>
 #include <functional>
 #include <iosfwd>
 #include <string_view>
@@ -14,6 +15,10 @@ void filter_standard_streams();
 
 /// Prints one line to standard error, in place of a status line. A line break within it becomes `?`.
 void print_note(std::string_view line);
+/// Prints a result (report/text/result_text.hpp). A terminal shows its title and verdicts in bold, and marks its
+/// warnings, unless NO_COLOR is set.
+void print_result(std::string_view text, std::FILE* stream = stdout);
+
 /// From here on, print_note() prints nothing. This is for a rank whose notes the first rank prints too.
 void drop_notes();
 

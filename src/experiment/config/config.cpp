@@ -173,6 +173,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   }
   reader.throw_if_errors();
   config.files = std::move(reader.files);
+  config.written = std::move(reader.written);
   return config;
 }
 
@@ -459,6 +460,9 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   ExperimentConfig edited = read_with(config.file, std::filesystem::path{config.file}.parent_path(), read,
                                       SectionCheck::by_reader, {}, work_of_config(config));
   edited.files = joined_files(config.files, std::move(edited.files));
+  // The reader has seen the resolved config, which names every field.
+  edited.written = config.written;
+  for (const config::Override& edit : edits) edited.written.push_back(config::pointer_of(edit.path));
   return edited;
 }
 

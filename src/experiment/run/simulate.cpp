@@ -17,6 +17,7 @@
 #include "experiment/run/round_times.hpp"
 #include "experiment/run/tested_model.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "experiment/summary/input_notes.hpp"
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/wait_causes.hpp"
 
@@ -138,6 +139,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   result.timeline = times.take(result.summary);
   result.summary.waits = report_waits(times.waits(), network, run, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
+  result.inputs = input_notes_of(network.config);
   return result;
 }
 

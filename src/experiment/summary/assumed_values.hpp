@@ -14,6 +14,13 @@ namespace stakemine::experiment {
 /// The link that `inspect` gives each miner of a topology or of a matrix. These files say nothing about it.
 inline constexpr double kProposedLink_bps = 1e9, kProposedLink_s = 1e-3;
 
+/// ExperimentConfig::written knows so many elements of a list.
+inline constexpr std::size_t kWrittenElements = 100;
+/// Whether the user wrote this field (ExperimentConfig::written).
+[[nodiscard]] bool is_written(const ExperimentConfig& config, std::string_view pointer);
+/// Lists the values of the links that the user did not write, such as "latency 20 ms".
+[[nodiscard]] std::vector<std::string> defaults_of_network(const ExperimentConfig& config);
+
 /// As ScaleReport::assumed_values.
 [[nodiscard]] std::map<std::string, std::string> assumed_values_of_limits(const ExperimentConfig& config);
 

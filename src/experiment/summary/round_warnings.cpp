@@ -58,7 +58,8 @@ std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const 
 }
 
 std::string all_miners_overdue(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
-  if (!rules.dispatch || rules.dispatch->probe) return {};
+  // A probe helps only a miner that can meet the deadline. If no update arrived, none is known to.
+  if (!rules.dispatch || rules.dispatch->probe || run.totals["results"].count() == 0) return {};
   const auto rejected = run.outcomes[protocol::WorkOutcome::rejected];  // Probes would not save these shards.
   if (rules.reassign > 0 && run.totals["lost_shards"].count() > rejected && run.totals["lost_messages"].count() > 0)
     return "a miner whose message is lost gets no more chunks in that round; to let it work again, set "

@@ -61,12 +61,16 @@ Clause own_values(const std::vector<Option>& options) {
   return list_clauses(values, "and");
 }
 
-// Keeps one significant digit. For a duration, it is one of the unit in which the duration is written.
-double rounded_margin(FigureUnit unit, double margin) {
+// The place of a margin's first digit. For a duration, it is one of the unit in which the margin is written.
+double digit_of_margin(FigureUnit unit, double margin) {
   double scale = 1;
   for (const double seconds : {60.0, 3600.0, 86400.0})
     if (unit == FigureUnit::seconds && margin >= seconds) scale = seconds;
-  const double digit = scale * std::pow(10, std::floor(std::log10(margin / scale)));
+  return scale * std::pow(10, std::floor(std::log10(margin / scale)));
+}
+
+double rounded_margin(FigureUnit unit, double margin) {
+  const double digit = digit_of_margin(unit, margin);
   return std::round(margin / digit) * digit;
 }
 
@@ -93,7 +97,9 @@ std::string format_result(std::string_view path, double value, std::optional<dou
   const std::string text = with_unit(unit, value);
   // A margin that rounding errors caused is left out.
   if (!margin || !std::isfinite(*margin) || *margin <= 1e-9 * std::abs(value)) return text;
-  return fmt::format("{} ± {}", text, with_unit(unit, rounded_margin(unit, *margin)));
+  const double digit = digit_of_margin(unit, std::min(*margin, std::abs(value) / 10));
+  return fmt::format("{} ± {}", value == 0 ? text : with_unit(unit, std::round(value / digit) * digit),
+                     with_unit(unit, rounded_margin(unit, *margin)));
 }
 
 std::string format_estimate(std::string_view path, double value, const std::optional<statistics::Interval>& interval) {

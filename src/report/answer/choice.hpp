@@ -15,7 +15,7 @@
 namespace stakemine::report {
 
 /// A value with half of the width of its interval: "88 % ± 1", "12.3 s ± 0.4 s". The margin has one significant digit,
-/// and a share no more digits than its margin. \param path of the value of the value's description
+/// and the value no finer digits than its margin, but at least two. \param path of the value of the value's description
 /// (result_figures.hpp).
 [[nodiscard]] std::string format_result(std::string_view path, double value, std::optional<double> margin = {});
 /// The same with the interval. If a margin would reach beyond the values that the figure can have, it is

@@ -6,7 +6,9 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
 
-#include "report/answer/choice.hpp"
+#include "report/text/judgement_words.hpp"
+#include "report/text/result_text.hpp"
+#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <array>
@@ -79,10 +81,6 @@ std::string listed_words(const std::vector<std::string>& words) {
   return list_clauses({words.begin(), words.end()}, "and").text;
 }
 
-std::string at_assumed(const std::string& value) {
-  return value.empty() ? "" : ", at " + value;
-}
-
 Clause citing(std::string text, const std::vector<Clause>& figures) {
   Clause whole{std::move(text)};
   for (const Clause& part : figures)
@@ -103,8 +101,47 @@ Clause derived_figure(std::string text, double value, std::string_view formula, 
                      .place = config::Value::make_object({{"formula", std::string{formula}}, {"from", from}})};
 }
 
-void Findings::add(std::string_view topic, FindingRank rank, Clause clause) {
-  if (!clause.empty()) all_.push_back({std::string{topic}, rank, std::move(clause)});
+void ResultTable::add_column(std::string head, std::vector<Clause> cells) {
+  if (std::ranges::all_of(cells, &Clause::empty)) return;
+  STAKEMINE_ASSERT(heads.empty() || cells.size() == rows.size(), "all columns have the same length");
+  heads.push_back(std::move(head));
+  rows.resize(cells.size());
+  for (std::size_t row = 0; row < rows.size(); ++row) rows[row].push_back(std::move(cells[row]));
+}
+
+void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label) {
+  if (clause.empty()) return;
+  const bool is_row = rank == FindingRank::card || rank >= FindingRank::line;
+  parts_.push_back({std::string{topic}, rank, clause.text, std::string{is_row && label.empty() ? topic : label}});
+  all_.push_back({std::string{topic}, rank, std::move(clause)});
+}
+
+void Findings::add(ResultTable table, FindingRank rank) {
+  if (table.rows.empty()) return;
+  ResultPart& part = parts_.emplace_back(ResultPart{table.topic, rank, std::move(table.caption), "", table.heads});
+  for (const std::vector<Clause>& row : table.rows) {
+    std::vector<std::string>& texts = part.rows.emplace_back();
+    std::vector<Clause> cells;
+    for (std::size_t column = 0; column < row.size(); ++column) {
+      texts.push_back(row[column].text);
+      if (!row[column].empty()) cells.push_back(say("{} {}", table.heads[column], row[column]));
+    }
+    Clause clause = join_clauses(cells, ", ");
+    for (ShownFigure& figure : clause.figures)
+      if (figure.subject.empty()) figure.subject = texts.front();
+    all_.push_back({table.topic, rank, std::move(clause)});
+  }
+}
+
+void Findings::add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note) {
+  if (value.empty()) return;
+  add(topic, FindingRank::card, join_clauses({value, note}, ": "), label);
+  if (!note.empty()) parts_.back().text = say("{}  ({})", value, note).text;
+}
+
+void Findings::answer_without_verdict(std::string_view topic, Clause key_figures) {
+  if (texts({FindingRank::answer}).empty())
+    all_.insert(all_.begin(), {std::string{topic}, FindingRank::answer, std::move(key_figures)});
 }
 
 std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> ranks) const {
@@ -120,9 +157,35 @@ void Findings::qualify_answer(const Clause& sentence) {
 }
 
 Answer Findings::answer() const {
-  const std::vector<std::string> basis = texts({FindingRank::basis});
-  return fit_headline(texts({FindingRank::answer, FindingRank::warning}),
-                      join_clauses({basis.begin(), basis.end()}, " ").text);
+  const std::vector<std::string> verdicts = texts({FindingRank::answer});
+  std::vector<Clause> basis;
+  for (const std::string& text : texts({FindingRank::warning, FindingRank::basis}))
+    basis.emplace_back(capitalised(text) + (text.ends_with('.') || text.starts_with("--") ? "" : "."));
+  return {join_clauses({verdicts.begin(), verdicts.end()}, " ").text, join_clauses(basis, " ").text};
+}
+
+void Findings::write_parts(config::JsonWriter& json) const {
+  const auto list_of = [](const std::vector<std::string>& texts) {
+    return config::Value::Array(texts.begin(), texts.end());
+  };
+  config::Value::Array parts;
+  for (const ResultPart& part : parts_) {
+    config::Value& object =
+        parts.emplace_back(config::Value::make_object({{"topic", part.topic},
+                                                       {"rank", std::string{name_of_rank(part.rank)}},
+                                                       {"label", part.label},
+                                                       {"text", part.text}}));
+    if (!part.is_table()) continue;
+    config::Value::Array rows, numbers;
+    for (const std::vector<std::string>& row : part.rows) rows.emplace_back(list_of(row));
+    for (std::size_t column = 0; column < part.heads.size(); ++column)
+      numbers.emplace_back(is_number_column(part.rows, column));
+    object.set("heads", list_of(part.heads));
+    object.set("numbers", std::move(numbers));
+    object.set("rows", std::move(rows));
+  }
+  json.value(
+      config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}, {"text", result_text(*this)}}));
 }
 
 void Findings::write(config::JsonWriter& json) const {

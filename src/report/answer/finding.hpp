@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// A finding is one thing that a result supports, worded once. Headlines, terminals, pages and Python only select
-/// findings by their rank and show them. A folder has them in findings.json.
+/// The one model of a result: a title, tables, a verdict, and warnings. The terminal (text/result_text.hpp), the pages
+/// (page/result.js) and Python only draw it. findings.json lists each row, verdict and warning as a finding.
 #pragma once
 
 #include "stakemine/config/value.hpp"
@@ -63,8 +63,6 @@ template <class... Parts>
 [[nodiscard]] Clause list_clauses(const std::vector<Clause>& parts, std::string_view last_word);
 /// The same with "and", for words without figures.
 [[nodiscard]] std::string listed_words(const std::vector<std::string>& words);
-/// Such as ", at the default of 20 ms", to follow a limit; empty if no value is assumed.
-[[nodiscard]] std::string at_assumed(const std::string& value);
 /// A text that was worded elsewhere, with those of the figures that it shows.
 [[nodiscard]] Clause citing(std::string text, const std::vector<Clause>& figures);
 /// A number that follows from stored ones. \param formula such as "a / b". \param operands a, b and so on, each with
@@ -74,13 +72,13 @@ template <class... Parts>
 
 /// Says where a finding is shown.
 enum class FindingRank : std::uint8_t {
-  answer,   ///< a sentence of the headline; those that do not fit there follow it
-  warning,  ///< the same, about a setting or a result that misleads
-  basis,    ///< a sentence below the headline: how certain it is, and what was not tried
-  card,     ///< a key number of the page: a value, and after a colon its note
-  story,    ///< a sentence of the page's first paragraph
-  line,     ///< a line of the summary in the terminal, whose label is the topic
-  detail,   ///< such a line that only `--verbose` prints
+  answer,   ///< a verdict: one line that quotes a table, and names its measure
+  warning,  ///< a setting or a result that misleads
+  basis,    ///< a footnote of the part before it
+  card,     ///< a key figure: a value, and after a colon its note
+  story,    ///< a fixed caption that only the page shows
+  line,     ///< a row of a table, or a row with a label
+  detail,   ///< such a row that only `--verbose` and the page show
 };
 
 struct Finding {
@@ -89,25 +87,71 @@ struct Finding {
   Clause clause;
 };
 
-/// The findings of a result. Among those of one rank, the most important is first.
+/// A table is built column by column. The first column names the rows.
+struct ResultTable {
+  std::string topic;
+  std::string caption{};  ///< names the sample, unless the title does
+  std::vector<std::string> heads{};
+  std::vector<std::vector<Clause>> rows{};
+
+  /// Appends a column with a cell for each item, unless all its cells are empty.
+  template <class Items, class CellOf>
+  void add_column(std::string head, const Items& items, const CellOf& cell_of) {
+    std::vector<Clause> cells;
+    for (const auto& item : items) cells.emplace_back(cell_of(item));
+    add_column(std::move(head), std::move(cells));
+  }
+  void add_column(std::string head, std::vector<Clause> cells);
+};
+
+/// What is drawn: a table, a row with a label, or a line of text.
+struct ResultPart {
+  std::string topic;
+  FindingRank rank = FindingRank::line;
+  std::string text;  ///< or the caption of a table
+  std::string label{};
+  std::vector<std::string> heads{};
+  std::vector<std::vector<std::string>> rows{};
+
+  [[nodiscard]] bool is_table() const { return !rows.empty(); }
+};
+
+/// The row with this topic begins the last paragraph of a run.
+inline constexpr std::string_view kRoundsTopic = "rounds";
+
+/// A result. Its parts are drawn in the order in which they were added. An empty clause or table adds nothing.
 class Findings {
  public:
-  /// Adds nothing if the clause is empty.
-  void add(std::string_view topic, FindingRank rank, Clause clause);
+  /// \param title says what was simulated, and names the sample.
+  explicit Findings(std::string title = {}) : title_(std::move(title)) {}
+
+  /// \param label of a row; by default its topic. Programs read topics, so these stay if a label changes.
+  void add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label = {});
+  void add(ResultTable table, FindingRank rank = FindingRank::line);
+  void add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note);
+  /// Makes this the answer, unless the result has a verdict. It repeats the key figures, so it is no part.
+  void answer_without_verdict(std::string_view topic, Clause key_figures);
   /// Adds a sentence to the first one of the answer, so that it always stands in the headline.
   void qualify_answer(const Clause& sentence);
 
+  [[nodiscard]] const std::string& title() const { return title_; }
+  [[nodiscard]] const std::vector<ResultPart>& parts() const { return parts_; }
   [[nodiscard]] const std::vector<Finding>& all() const { return all_; }
   /// The texts of those with one of these ranks.
   [[nodiscard]] std::vector<std::string> texts(std::initializer_list<FindingRank> ranks) const;
+  /// Its text has the verdicts, and its basis the warnings and footnotes.
   [[nodiscard]] Answer answer() const;
 
   /// Writes a list with an object for each finding.
   void write(config::JsonWriter& json) const;
   /// Writes findings.json.
   void write_file(std::ostream& out) const;
+  /// Writes the object that page/result.js draws. Its member "text" is the result as a terminal shows it.
+  void write_parts(config::JsonWriter& json) const;
 
  private:
+  std::string title_;
+  std::vector<ResultPart> parts_;
   std::vector<Finding> all_;
 };
 

@@ -23,7 +23,8 @@ struct ScaleReport;
 struct StressReport;
 struct SweepReport;
 
-[[nodiscard]] Findings findings_of(const experiment::RunResult& result);
+/// \param real_time ends the row of the rounds. Stored findings depend on config and seed alone, and have none.
+[[nodiscard]] Findings findings_of(const experiment::RunResult& result, const std::string& real_time = {});
 [[nodiscard]] Findings findings_of(const PlanReport& report);
 [[nodiscard]] Findings findings_of(const ScaleReport& report);
 [[nodiscard]] Findings findings_of(const SweepReport& report);

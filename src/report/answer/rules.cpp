@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/rules.hpp"
 
-#include "stakemine/report/wording.hpp"
-
-#include "report/answer/choice.hpp"
+#include "experiment/summary/result_warnings.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <limits>
 #include <utility>
-
-#include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
@@ -21,22 +17,9 @@ constexpr const char* kSuccessPath = "attack/targeted_success_rate";
 struct AttackedRun {
   const experiment::Baseline* baseline = nullptr;
   experiment::Judgement judgement;
-  std::string name;
-  std::size_t index = 0;    // among the baselines
   bool withstands = false;  // whether it may be recommended
 
-  [[nodiscard]] bool drops_defence() const { return name == "mean" && !baseline->changes.empty(); }
-
-  [[nodiscard]] Clause measure() const {
-    if (!judgement.value) return say("a run that {}", outcome_words(judgement.outcome));
-    return Clause{figure_in_summary(baseline_path(index, judgement.measure), *judgement.value, measure_text(judgement))}
-        .of(name);
-  }
-  [[nodiscard]] Clause success() const {
-    const double share = judgement.attack_success.value_or(0);
-    const std::string path = fmt::format("attack/baselines/{}/targeted_success_rate", index);
-    return Clause{figure_in_summary(path, share, format_percent(share))}.of(name);
-  }
+  [[nodiscard]] bool drops_defence() const { return baseline->aggregation == "mean" && !baseline->changes.empty(); }
 };
 
 // Whether the attack leaves more than half of the accuracy. An AUC or an error must keep half of its lead over a guess.
@@ -52,15 +35,9 @@ std::vector<AttackedRun> attacked_runs(const experiment::Summary& summary, const
   std::vector<AttackedRun> runs;
   for (const experiment::Baseline& baseline : baselines) {
     if (!baseline.attacked) continue;
-    AttackedRun run{&baseline, experiment::judge(summary, baseline), baseline.aggregation};
-    run.index = static_cast<std::size_t>(&baseline - baselines.data());
+    AttackedRun run{&baseline, experiment::judge(summary, baseline)};
     run.withstands = run.judgement.is_usable() && keeps_half(run.judgement, honest);
     if (!run.judgement.value && run.judgement.outcome != experiment::Outcome::diverged) continue;
-    // The plain mean resists no attack, so its steps belong to the advice. The summary names them before a semicolon.
-    if (runs.empty() && summary.aggregation.starts_with("mean after "))
-      run.name = summary.aggregation.substr(0, summary.aggregation.find(';'));
-    if (!runs.empty() && run.name == runs.front().name && baseline.byzantine_share)
-      run.name += fmt::format(" with byzantine_share {}", *baseline.byzantine_share);
     runs.push_back(std::move(run));
   }
   return runs;
@@ -83,53 +60,21 @@ class RuleRanking {
     });
   }
 
-  [[nodiscard]] const AttackedRun& best() const { return ranked_.front(); }
-  [[nodiscard]] bool is_by_success() const { return by_success_; }
-  [[nodiscard]] bool is_recommended(const AttackedRun& run) const { return run.withstands && !beats(best(), run); }
-
-  [[nodiscard]] Clause recommendation() const {
-    if (by_success_) return recommend("the attack succeeds on", " of the targeted rows", options());
-    return recommend(measure_label(own_.judgement), " under this attack", options());
-  }
-
-  [[nodiscard]] Clause none_withstands() const {
-    std::vector<Clause> results;
-    for (const AttackedRun& run : ranked_) results.push_back(say("{} for `{}`", run.measure(), run.name));
-    return say("{} withstands this attack: {} {}.",
-               ranked_.size() == 2 ? std::string{"Neither rule that was tried"}
-                                   : fmt::format("None of the {} rules that were tried", ranked_.size()),
-               measure_label(own_.judgement), list_clauses(results, "and"));
-  }
-
-  [[nodiscard]] Clause successes() const {
-    std::vector<Clause> results;
-    for (const AttackedRun& run : ranked_)
-      if (run.withstands) results.push_back(say("{} for `{}`", run.success(), run.name));
-    return say("The success of the attack on the targeted rows is {}.", list_clauses(results, "and"));
-  }
-
-  [[nodiscard]] std::string basis() const {
-    constexpr const char* kNotTried = "No other rule was tried.";
-    if (!has_tie(options())) return kNotTried;
-    return fmt::format("{} {}", by_success_ ? kSuccessTieRule : tie_rule(own_.judgement), kNotTried);
-  }
-
-  [[nodiscard]] std::vector<Advice> advice() const {
-    std::vector<Advice> all;
+  [[nodiscard]] RuleComparison comparison() const {
+    RuleComparison better;
     for (const AttackedRun& run : ranked_) {
       if (run.baseline->changes.empty() || !is_recommended(run) || is_needless_risk(run)) continue;
-      if (beats(is_needless_risk(best()) ? best() : run, own_)) all.push_back(advise(run));
+      if (!beats(is_needless_risk(best()) ? best() : run, own_)) continue;
+      if (better.advice.empty()) better.advised = run.baseline;
+      better.advice.push_back(advise(run));
     }
-    return all;
-  }
-
-  [[nodiscard]] Clause risk_of_mean() const {
-    const auto mean = std::ranges::find_if(ranked_, &AttackedRun::drops_defence);
-    if (mean == ranked_.end() || !is_recommended(*mean) || is_recommended(own_)) return {};
-    return "But `mean` has no defence, so it can fail under another seed or a stronger attack.";
+    return better;
   }
 
  private:
+  [[nodiscard]] const AttackedRun& best() const { return ranked_.front(); }
+  [[nodiscard]] bool is_recommended(const AttackedRun& run) const { return run.withstands && !beats(best(), run); }
+
   // A tie in one run is no reason to give up all defence.
   [[nodiscard]] bool is_needless_risk(const AttackedRun& run) const {
     const auto defends = [&](const AttackedRun& other) { return !other.drops_defence() && is_recommended(other); };
@@ -140,19 +85,6 @@ class RuleRanking {
     if (!a.withstands || !b.withstands) return a.withstands;
     if (!by_success_) return is_clearly_better(a.judgement, b.judgement);
     return resists_clearly_better(a.judgement, b.judgement);
-  }
-
-  [[nodiscard]] std::vector<Option> options() const {
-    std::vector<Option> all;
-    for (const AttackedRun& run : ranked_)
-      all.push_back({.name = run.name, .value = value_of(run), .is_clearly_worse = !is_recommended(run)});
-    if (is_needless_risk(best()) && !all[1].is_clearly_worse && all.back().is_clearly_worse) std::swap(all[0], all[1]);
-    return all;
-  }
-
-  [[nodiscard]] Clause value_of(const AttackedRun& run) const {
-    if (!by_success_) return run.measure();
-    return run.judgement.is_usable() ? run.success() : say("a run that {}", outcome_words(run.judgement));
   }
 
   [[nodiscard]] Advice advise(const AttackedRun& run) const {
@@ -180,37 +112,7 @@ class RuleRanking {
   std::vector<AttackedRun> ranked_;
 };
 
-// Empty if the attack made no difference that the reader would notice.
-Clause without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest, std::size_t index) {
-  if (!honest.value) return {};
-  const bool is_alike = own.interval ? own.interval->contains(*honest.value)
-                                     : !is_clearly_better(honest, own) && !is_clearly_better(own, honest);
-  if ((is_alike || own.value == honest.value) && own.is_usable()) return {};
-  return say("Without attackers, the {} is {}.", measure_label(honest),
-             figure_in_summary(baseline_path(index, honest.measure), *honest.value, measure_text(honest)));
-}
-
-// Whether no rule is shown to withstand the attack, but more test rows might show it.
-bool is_undecided(const std::vector<AttackedRun>& runs, const experiment::Judgement& honest) {
-  const auto may_be_unharmed = [&](const AttackedRun& run) {
-    const auto& interval = run.judgement.interval;
-    return lacks_test_rows(run.judgement) && interval && interval->high >= honest.value;
-  };
-  return std::ranges::none_of(runs, &AttackedRun::withstands) &&
-         (lacks_test_rows(honest) || std::ranges::any_of(runs, may_be_unharmed));
-}
-
-// The attack may still be the cause of another failure than that of the honest network.
-Clause failure_without_attackers(const experiment::Judgement& own, const experiment::Judgement& honest) {
-  if (honest.outcome != own.outcome) return say("Even without attackers, the model {}.", outcome_words(honest));
-  return say("The attack is not the cause: without attackers, the model {} too.", outcome_words(honest));
-}
-
 }  // namespace
-
-std::string baseline_path(std::size_t index, experiment::Measure measure) {
-  return fmt::format("attack/baselines/{}/{}", index, column_of(measure));
-}
 
 RuleComparison compare_rules(const experiment::Summary& summary) {
   if (!summary.attack) return {};
@@ -219,39 +121,9 @@ RuleComparison compare_rules(const experiment::Summary& summary) {
   if (unattacked == baselines.end()) return {};
   const experiment::Judgement own = experiment::judge(summary), honest = experiment::judge(summary, *unattacked);
   const std::vector<AttackedRun> runs = attacked_runs(summary, honest);
-  const Clause unharmed = without_attackers(own, honest, static_cast<std::size_t>(unattacked - baselines.begin()));
-  if (is_undecided(runs, honest))
-    return {.sentences = {"The test rows are too few to tell which rule withstands this attack.", unharmed},
-            .advice = {}};
-  if (!honest.is_usable() && !own.is_usable() && !lacks_test_rows(honest))
-    return {.sentences = {failure_without_attackers(own, honest)}, .advice = {}};
-  if (runs.size() < 2 || !summary.test_rows) {
-    if (own.is_usable()) return {};
-    return {.sentences = {unharmed}, .advice = {}};
-  }
-
-  const RuleRanking ranking{runs};
-  const AttackedRun& best = ranking.best();
-  RuleComparison comparison{.sentences = {}, .advice = ranking.advice(), .basis = ranking.basis()};
-  std::vector<Clause>& sentences = comparison.sentences;
-  sentences.push_back(best.withstands ? ranking.recommendation() : ranking.none_withstands());
-  if (best.withstands && ranking.is_by_success()) {
-    sentences.push_back(say("With `{}`, the {} is {}.", best.name, measure_label(own), best.measure()));
-  } else if (best.withstands && best.judgement.attack_success) {
-    // A good accuracy must not hide an attack that mostly succeeds. But a model can miss a rare class even without an
-    // attack, so the success of the attack does not come first if the measure is the AUC.
-    const bool leads = best.judgement.attack_success > 0.5 && own.measure != experiment::Measure::auc;
-    sentences.insert(leads ? sentences.begin() : sentences.end(), ranking.successes());
-  }
-  for (const AttackedRun& run : runs)
-    if (run.baseline->byzantine_share > 0.0 && ranking.is_recommended(run) && run.name == run.baseline->aggregation)
-      sentences.emplace_back(fmt::format("For this result, `{}` needs \"byzantine_share\": {:.3g}.", run.name,
-                                         *run.baseline->byzantine_share));
-  sentences.push_back(ranking.risk_of_mean());
-  sentences.push_back(unharmed);
-  if (summary.attack->weight_share >= 0.5)
-    sentences.emplace_back("Attackers have half of the weight or more, so no rule is safe.");
-  return comparison;
+  const bool fails_anyway = !honest.is_usable() && !own.is_usable() && !experiment::lacks_test_rows(honest);
+  if (fails_anyway || runs.size() < 2 || !summary.test_rows) return {};
+  return RuleRanking{runs}.comparison();
 }
 
 }  // namespace stakemine::report

@@ -1,35 +1,88 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/answer.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/answer/assumed_work.hpp"
+#include "experiment/summary/result_warnings.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/judgement_words.hpp"
 
-#include <array>
 #include <cmath>
+
+#include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
 
-void find_leading_pay(const JudgedRun& run, Findings& findings) {
-  if (run.is_about_pay()) find_pay(run, findings);
+// Says what a key figure must be read with.
+Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
+  const experiment::Judgement& judgement = run.judgement;
+  if (path == "attack/reward_share") return say("for {} of the stake", run.at("attack/stake_share"));
+  if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));
+  if (path == "privacy/epsilon") return say("for a {}, delta {}", run.summary.privacy->unit, run.at("privacy/delta"));
+  if (path == "round_s") {
+    if (run.is_asynchronous()) return "asynchronous, " + plural(static_cast<std::uint64_t>(run.result.totals["results"].maximum), "update");
+    const Clause longest = run.at("longest_round_s");
+    return longest.empty() || longest.text == run.at(path).text ? "" : say("longest {}", longest);
+  }
+  if (path != path_of(judgement.measure)) return {};
+  if (judgement.measure == experiment::Measure::train_loss) return run.labelled("", {"first_train_loss"});
+  std::vector<Clause> notes;
+  if (const auto& interval = judgement.interval)
+    notes.push_back(say("95 % CI {} to {}", run.at("judgement/low", format_result(path, interval->low)),
+                        run.at("judgement/high", format_result(path, interval->high))));
+  notes.push_back(run.labelled("test_rows/", {"count", "groups"}));
+  if (judgement.guess) notes.push_back(say("a guess {}", run.at("judgement/guess", format_result(path, *judgement.guess))));
+  return join_clauses(notes, ", ");
 }
 
-void find_other_pay(const JudgedRun& run, Findings& findings) {
-  if (!run.is_about_pay()) find_pay(run, findings);
+// Returns the key figures in one line.
+Clause add_key_rows(const JudgedRun& run, const RowRuns& row, Findings& findings) {
+  std::vector<Clause> figures;
+  for (const std::string& path : key_paths({&row, 1})) {
+    const std::string label = figure_of(path).label;
+    // findings.json keeps its topics if a label changes.
+    const std::string topic = path == "round_s" ? "time of a round" : path == "test_rmse" ? "root mean squared error" : label;
+    Clause value = run.at(path).empty() ? "not finite" : run.at(path);
+    value.text = with_currency(value.text, path, run.summary.currency);
+    findings.add_card(topic, label, value, note_of_key_figure(run, path));
+    figures.push_back(say("{} {}", figures.empty() ? capitalised(label) : label, value));
+  }
+  return join_clauses(figures, ", ");
 }
 
-// The most important topic is first.
-constexpr std::array kTopics{find_outcome, find_failed_votes,   find_leading_pay,  find_model,        find_leaders,
-                             find_round_time, find_leading_waits, find_privacy,
-                             find_warnings,  find_joining,      find_predictions,  find_leakage,    find_attack,
-                             find_checks,    find_traffic,      find_coordinator,  find_cost,       find_work,
-                             find_other_pay, find_unearned_pay, find_other_waits,  find_busiest_link,
-                             find_basis,     find_cards};
+Clause rounds_row(const JudgedRun& run) {
+  const experiment::Summary& summary = run.summary;
+  const bool has_stopped = summary.stop_when && summary.stop_when->reached;
+  Clause line = run.at("rounds");
+  if (summary.interrupted) {
+    line += say(" of {}, then interrupted", run.at("rounds_configured"));
+  } else if (summary.rounds < summary.rounds_configured) {
+    line += say(" of {}{}", run.at("rounds_configured"),
+                summary.failure.empty() && !has_stopped ? "; the privacy budget is spent" : "");
+  }
+  if (summary.stop_when) line += say("; {} {}", has_stopped ? "stopped at" : "never met", summary.stop_when->condition);
+  if (summary.clock != "wall") line += say("; {} of simulated time", run.at("virtual_time_s"));
+  return line;
+}
+
+void add_captions_of_page(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  if (run.summary.interrupted)
+    findings.add("outcome", story, "The run was interrupted. Comparisons with other runs may be missing.");
+  if (run.summary.test_rows)
+    findings.add("basis", story, "One run. Intervals follow from the test rows; another seed may differ by more.");
+  if (run.judgement.attack_success)
+    findings.add("basis", story, "The success of the attack includes the model's ordinary errors.");
+  if (run.summary.rounds_kept)
+    findings.add("basis", story,
+                 say("Curves show {} evenly spaced rounds. Sums and medians use all rounds, which are in rounds.csv.",
+                     run.at("rounds_kept")));
+}
 
 }  // namespace
 
@@ -39,29 +92,48 @@ JudgedRun::JudgedRun(const experiment::RunResult& run)
       judgement(experiment::judge(run.summary)),
       document_(summary_document(run.summary)) {}
 
+std::optional<double> JudgedRun::number(std::string_view path) const {
+  return find_number(document_, path).value;
+}
+
 Clause JudgedRun::at(std::string_view path) const {
-  const std::optional<double> value = find_number(document_, path).value;
-  return value ? at(path, format_result(path, *value)) : "unknown";
+  const std::optional<double> value = number(path);
+  if (!value) return {};
+  if (figure_of(path).unit != FigureUnit::money) return at(path, format_result(path, *value));
+  return say("{} tokens", at(path, format_result(path, *value / incentive::kUnitsPerToken)));
 }
 
 Clause JudgedRun::at(std::string_view path, std::string text) const {
-  const std::optional<double> value = find_number(document_, path).value;
+  const std::optional<double> value = number(path);
   if (!value || !std::isfinite(*value)) return text;
   return figure_in_summary(path, *value, std::move(text));
 }
 
-Clause JudgedRun::count(std::string_view path, std::string_view noun) const {
-  const Clause number = at(path);
-  return say("{} {}{}", number, noun, number.text == "1" ? "" : "s");
+Clause JudgedRun::labelled(const std::string& prefix, Paths paths, Paths unless_zero) const {
+  std::vector<Clause> parts;
+  for (const Paths* names : {&paths, &unless_zero})
+    for (const std::string_view name : *names)
+      if (const std::string path = prefix + std::string{name}; number(path) && (names == &paths || number(path) != 0.0))
+        parts.push_back(say("{} {}", figure_of(path).label, at(path)));
+  return join_clauses(parts, ", ");
 }
 
-Clause JudgedRun::measure() const {
-  return at(path_of(judgement.measure), measure_text(judgement));
-}
-
-Clause JudgedRun::loss() const {
-  const double lost = experiment::lost_share(summary);
-  return is_loss_shown(lost) ? citing(", with " + loss_words(lost), {at("lost_share", format_loss(lost))}) : "";
+ResultTable JudgedRun::list(std::string topic, const std::string& path,
+                            std::initializer_list<std::pair<const char*, const char*>> columns) const {
+  ResultTable table{.topic = std::move(topic)};
+  const config::Value* found = &document_;
+  for (const std::string& token : config::pointer_tokens("/" + path))
+    if (found = found->find(token); found == nullptr) return table;
+  const std::span shown = std::span{found->array()}.first(std::min(found->array().size(), kMostListed));
+  if (shown.size() < found->array().size())
+    table.caption = fmt::format("the first {} of {}; summary.json has all", shown.size(), found->array().size());
+  for (const auto& column : columns)
+    table.add_column(column.first, shown, [&](const config::Value& element) -> Clause {
+      const std::string place = fmt::format("{}/{}/{}", path, &element - shown.data(), column.second);
+      const config::Value* const text = element.find(column.second);
+      return find_figure(place) == nullptr && text != nullptr && text->is_string() ? text->string() : at(place);
+    });
+  return table;
 }
 
 bool JudgedRun::is_about_pay() const {
@@ -70,23 +142,27 @@ bool JudgedRun::is_about_pay() const {
                           summary.money.ledger.vesting > 0);
 }
 
-std::uint64_t JudgedRun::buffer() const {
-  if (result.totals["staleness_mean"].rounds == 0) return 0;
-  return static_cast<std::uint64_t>(result.totals["results"].maximum);
-}
-
-Findings findings_of(const experiment::RunResult& result) {
+Findings findings_of(const experiment::RunResult& result, const std::string& real_time) {
   const JudgedRun run{result};
-  Findings findings;
-  if (result.summary.rounds == 0) {
-    find_outcome(run, findings);
-    find_cards(run, findings);
-    return findings;
+  const experiment::Summary& summary = result.summary;
+  Findings findings{fmt::format("{}, seed {}{}", plural(summary.miners, "miner"), summary.seed,
+                                summary.clock == "wall" ? ", in real time" : "")};
+  study::TrialRecord record = record_of(result);
+  const RowRuns row{"", {&record}};
+  // The warning of a run that has failed is its verdict.
+  const std::string problem = experiment::problem_of(summary, run.judgement);
+  std::erase_if(record.notes, [&](const experiment::RunNote& note) { return note.text == problem; });
+  findings.add("outcome", FindingRank::answer, problem_sentence(summary, run.judgement));
+  if (summary.rounds > 0) {
+    const Clause key_figures = add_key_rows(run, row, findings);
+    add_feature_rows(run, findings);
+    add_pay_tables(run, findings);
+    add_model_tables(run, findings);
+    findings.answer_without_verdict(run.is_about_pay() ? "pay" : run.has_model() ? "model" : "time", key_figures);
+    add_notes(findings, {&row, 1});
   }
-  find_own_work(run, findings);  // An incomplete result comes before every topic.
-  for (const auto topic : kTopics) topic(run, findings);
-  if (const auto& work = result.summary.own_work; work && work->shard_work_is_assumed && !work->measured_shard_s)
-    findings.qualify_answer(kAssumedWork);
+  add_captions_of_page(run, findings);
+  findings.add(kRoundsTopic, FindingRank::line, rounds_row(run) += real_time);
   return findings;
 }
 
@@ -95,7 +171,10 @@ Answer answer_of(const experiment::RunResult& result) {
 }
 
 std::vector<std::string> describe(const experiment::RunResult& result) {
-  return findings_of(result).texts({FindingRank::answer, FindingRank::warning, FindingRank::story});
+  const Findings findings = findings_of(result);
+  std::vector<std::string> rows = findings.texts({FindingRank::answer, FindingRank::warning, FindingRank::story});
+  rows.push_back(fmt::format("{}; rounds {}", findings.title(), findings.all().back().clause.text));
+  return rows;
 }
 
 }  // namespace stakemine::report

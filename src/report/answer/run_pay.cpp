@@ -1,312 +1,135 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Who is paid, and for what.
+/// Makes the tables that say who holds the stake, who works, and who is paid.
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "incentive/token.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/answer/wait_words.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <set>
+#include <array>
+#include <numeric>
 
 #include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
 
-// Amounts whose Gini coefficient is smaller count as equal.
-constexpr double kEqualAmounts = 0.05;
+// A row of the table: a group, a miner, or all that are not listed.
+struct ShareHolder {
+  std::size_t index = 0;
+  std::uint64_t miners = 0;
+  std::array<double, 3> amounts{};  // stake, work and pay
 
-Clause signed_gain(const JudgedRun& run, const std::string& path, const experiment::SplitGain::Gain& gain) {
-  Clause text = run.at(path + "/gain", fmt::format("{:+.1f} %", 100 * gain.mean));
-  if (gain.standard_error) text += fmt::format(" (± {:.1f})", 100 * *gain.standard_error);
-  return text;
-}
-
-Clause part_of_machines(const JudgedRun& run, std::size_t index) {
-  const auto& part = run.summary.splitting[index].pay_from_machines;
-  if (!part) return {};
-  if (part->mean == 0) return "; none of it comes from further machines";
-  return say("; further machines alone change the pay by {}",
-             signed_gain(run, fmt::format("splitting/{}/pay_from_machines", index), *part));
-}
-
-Clause gain_of_splitting(const JudgedRun& run, std::size_t index) {
-  constexpr double kLeastGain = 0.01, kStandardErrors = 2;
-  const experiment::SplitGain& split = run.summary.splitting[index];
-  if (!split.pay) return {};
-  const std::string path = fmt::format("splitting/{}/", index);
-  const bool gains = split.pay->mean > std::max(kLeastGain, kStandardErrors * split.pay->standard_error.value_or(0));
-  const bool machines_matter = split.pay_from_machines && std::abs(split.pay_from_machines->mean) > kLeastGain;
-  return say("Splitting into {} identities changes the pay of `{}` by {}{}{}.", run.at(path + "identities"),
-             split.group, signed_gain(run, path + "pay", *split.pay).of(split.group),
-             gains ? "" : ", which is no clear gain", machines_matter ? part_of_machines(run, index) : "");
-}
-
-Clause splitting_line(const JudgedRun& run, std::size_t index) {
-  const experiment::SplitGain& split = run.summary.splitting[index];
-  const std::string path = fmt::format("splitting/{}/", index);
-  std::vector<Clause> gains;
-  if (split.work) gains.push_back(say("work {}", signed_gain(run, path + "work", *split.work)));
-  if (split.say) gains.push_back(say("aggregation weight {}", signed_gain(run, path + "say", *split.say)));
-  if (split.pay) gains.push_back(say("rewards {}", signed_gain(run, path + "pay", *split.pay)));
-  if (gains.empty()) return {};
-  return say("{} with {} identities per miner: {}, compared with one identity, over {} of runs{}", split.group,
-             run.at(path + "identities"), join_clauses(gains, ", "), run.count(path + "pairs", "pair"),
-             part_of_machines(run, index))
-      .of(split.group);
-}
-
-// A small Gini coefficient alone would hide a few miners that get nothing.
-bool are_paid_alike(const JudgedRun& run) {
-  constexpr double kLargestRatio = 1.25;
-  const std::vector<std::uint64_t>& rewards = run.result.miners.reward;
-  if (rewards.empty() || run.summary.rewards.gini >= kEqualAmounts) return false;
-  const auto [least, most] = std::ranges::minmax(rewards);
-  return static_cast<double>(most) <= kLargestRatio * static_cast<double>(least);
-}
-
-Clause who_is_paid(const JudgedRun& run) {
-  const experiment::Summary& summary = run.summary;
-  const char* counted = summary.splitting.empty() ? "miners" : "identities";
-  Clause sentence;
-  if (summary.rewards.nakamoto == 0) {
-    sentence = "No miner is paid";
-  } else if (summary.attack) {
-    sentence = say("Dishonest miners hold {} of the miners' stake and get {} of their pay",
-                   run.at("attack/stake_share"), run.at("attack/reward_share"));
-  } else if (are_paid_alike(run)) {
-    sentence =
-        summary.miners == 1 ? "The only miner is paid" : say("All {} {} are paid alike", run.at("miners"), counted);
-  } else {
-    sentence = say("{} of {} {} {} more than half of the miners' pay", run.at("rewards/nakamoto"), run.at("miners"),
-                   counted, summary.rewards.nakamoto == 1 ? "gets" : "get");
+  void add(const experiment::MinerTable& table, std::size_t miner) {
+    const auto cell = [&](const auto& column) {
+      return miner < column.size() ? static_cast<double>(column[miner]) : 0;
+    };
+    ++miners;
+    amounts = {amounts[0] + cell(table.stake), amounts[1] + cell(table.shards_done), amounts[2] + cell(table.reward)};
   }
-  if (summary.consensus && summary.consensus->epochs > 0)
-    sentence += say("; validators get {} of all pay", run.at("consensus/validators_share"));
-  return sentence += ".";
+};
+
+// Returns the groups or miners that get a row: all of a few, and else those with the most stake.
+std::vector<std::size_t> listed_holders(const std::vector<double>& stakes, std::size_t most) {
+  std::vector<std::size_t> listed(stakes.size());
+  std::iota(listed.begin(), listed.end(), std::size_t{0});
+  if (listed.size() <= most + 1) return listed;
+  std::ranges::partial_sort(listed, listed.begin() + static_cast<std::ptrdiff_t>(most), {}, [&](std::size_t index) {
+    return std::pair{-stakes[index], index};
+  });
+  listed.resize(most);
+  return listed;
 }
 
-// Compares the validators that do not evaluate faithfully with those that do.
-Clause pay_of_validators(const JudgedRun& run, const experiment::ConsensusReport& consensus) {
-  constexpr std::size_t kMostNamed = 3;
-  constexpr double kSamePay = 0.005;
-  std::vector<Clause> parts;
-  for (std::size_t index = 0; index < consensus.groups.size() && parts.size() < kMostNamed; ++index)
-    if (const auto& group = consensus.groups[index];
-        group.pay_against_honest && group.behavior != "honest" && std::abs(*group.pay_against_honest - 1) > kSamePay)
-      parts.push_back(say("`{}` gets {}", group.name,
-                          run.at(fmt::format("consensus/groups/{}/pay_against_honest", index),
-                                 format_percent(*group.pay_against_honest)))
-                          .of(group.name));
-  return parts.empty() ? "" : say("For the same stake, {} of an honest validator's pay.", list_clauses(parts, "and"));
-}
-
-std::string format_tokens(incentive::Money money) {
-  const double tokens = static_cast<double>(money) / incentive::kUnitsPerToken;
-  return tokens < 100 ? format_significant(tokens) : format_count(static_cast<std::uint64_t>(std::llround(tokens)));
-}
-
-Clause tokens_of_delegators(const JudgedRun& run, std::string_view key, incentive::Money money) {
-  return run.at(fmt::format("delegation/{}", key), format_tokens(money));
-}
-
-// Shares of pay alone would hide that offences cost more than all work brings. The totals do not tell who has lost.
-Clause slashed_stake(const JudgedRun& run) {
-  const incentive::PayrollTotals& flows = run.summary.money.flows;
-  if (flows.slashed == 0) return {};
-  const incentive::Money pay = flows.paid - flows.fees;
-  return say("{} tokens for {}, from all members together, honest or not; their pay after fees is {} tokens",
-             run.at("ledger/slashed", format_tokens(flows.slashed)), run.count("ledger/offences", "offence"),
-             derived_figure(format_tokens(pay), static_cast<double>(pay) / incentive::kUnitsPerToken, "(a - b) / 1e9",
-                            {run.at("ledger/paid"), run.at("ledger/fees")}));
-}
-
-Clause offences_line(const JudgedRun& run) {
-  std::vector<Clause> kinds;
-  for (const experiment::SlashedOffence& kind : run.summary.money.by_offence) {
-    const std::string path = fmt::format("ledger/by_offence/{}/", kinds.size());
-    kinds.push_back(say("{}: {} tokens for {}", kind.offence, run.at(path + "slashed", format_tokens(kind.slashed)),
-                        run.count(path + "offences", "offence")));
-  }
-  return join_clauses(kinds, "; ");
-}
-
-Clause pay_of_delegators(const JudgedRun& run, const experiment::DelegationReport& delegation) {
-  const auto& groups = delegation.groups;
-  if (groups.empty()) return {};
-  // The pool that earns most may be the one that loses its stake, so the pools are not ranked.
-  if (delegation.slashed > 0)
-    return say("Delegators earn {} tokens, and lose {} by slashing.",
-               tokens_of_delegators(run, "earned", delegation.earned),
-               tokens_of_delegators(run, "slashed", delegation.slashed));
-  const auto [least, most] =
-      std::ranges::minmax_element(groups, {}, &experiment::DelegatorGroupReport::earned_per_stake);
-  const auto earned = [&](auto group) {
-    return run
-        .at(fmt::format("delegation/groups/{}/earned_per_stake", group - groups.begin()),
-            format_percent(group->earned_per_stake))
-        .of(group->name);
-  };
-  if (earned(least).text == earned(most).text) return say("Delegators earn {} of their stake.", earned(most));
-  return say("Delegators earn from {} of their stake with `{}` to {} with `{}`.", earned(least), least->to,
-             earned(most), most->to);
-}
-
-// Compares the dishonest group that is paid best for its computing with all other miners.
-Clause pay_for_dishonesty(const JudgedRun& run) {
-  constexpr double kWorthMentioning = 1.2;
-  const std::vector<experiment::GroupPay>& groups = run.summary.money.groups;  // in the order of the miners' groups
-  const std::vector<std::string>& behaviors = run.result.miners.behavior_names;
-  std::optional<std::size_t> best;
-  double most = kWorthMentioning;
-  for (std::size_t i = 0; i < std::min(groups.size(), behaviors.size()); ++i) {
-    const auto& [name, work, pay] = groups[i];
-    if (behaviors[i] == "honest" || pay <= 0 || pay >= 1 || work >= 1) continue;
-    const double ratio = pay / (1 - pay) * (1 - work) / work;  // infinite without work
-    if (ratio <= most) continue;
-    most = ratio;
-    best = i;
-  }
-  if (!best) return {};
-  const std::string& name = groups[*best].group;
-  const Clause paid = run.at(fmt::format("pay/groups/{}/pay", *best));
-  if (groups[*best].work <= 0) return say("`{}` gets {} of the pay without computing.", name, paid.of(name));
-  const Clause times = derived_figure(fmt::format("{:.1f}", most), most, "a / (1 - a) * (1 - b) / b",
-                                      {paid, run.at(fmt::format("pay/groups/{}/work", *best))});
-  return say("`{}` earns {} times as much as the others for the same computing.", name, times.of(name));
-}
-
-Clause pay_by_group_line(const JudgedRun& run) {
-  const std::vector<experiment::GroupPay>& groups = run.summary.money.groups;
-  std::vector<Clause> shown;
-  for (std::size_t i = 0; i < groups.size(); ++i)
-    shown.push_back(say("{} got {} of the pay for {}", groups[i].group, run.at(fmt::format("pay/groups/{}/pay", i)),
-                        run.at(fmt::format("pay/groups/{}/work", i)))
-                        .of(groups[i].group));
-  return citing(pay_for_work(run.summary.money), shown);
-}
-
-Clause ratings_line(const JudgedRun& run, const experiment::ConsensusReport& consensus) {
-  if (consensus.epochs == 0) return {};
-  Clause line = say("{}; validators got {} of all pay", consensus.type, run.at("consensus/validators_share"));
-  if (consensus.unpaid_honest_miners > 0)
-    line += say("; {} of {} with work got none", run.at("consensus/unpaid_honest_miners"),
-                run.count("consensus/honest_miners", "honest miner"));
-  std::set<std::string> methods;
-  for (const experiment::ValidatorGroupReport& group : consensus.groups)
-    if (!group.evaluation.empty() && methods.insert(group.evaluation).second)
-      line += "; evaluation by " + group.evaluation;
-  return line;
-}
-
-Clause holders_line(const JudgedRun& run, const std::string& path, const experiment::Concentration& concentration) {
-  if (concentration.nakamoto == 0) return {};
-  return say("{} {} more than half (Gini {})", run.count(path + "/nakamoto", "miner"),
-             concentration.nakamoto == 1 ? "holds" : "together hold",
-             run.at(path + "/gini", fmt::format("{:.2f}", concentration.gini)));
-}
-
-Clause delegators_line(const JudgedRun& run, const experiment::DelegationReport& delegation) {
-  const auto tokens = [&](const char* key, incentive::Money money) { return tokens_of_delegators(run, key, money); };
-  Clause line = say("{} delegated {} tokens and earned {} after a commission of {}",
-                    run.count("delegation/delegators", "delegator"), run.at("delegation/stake"),
-                    tokens("earned", delegation.earned), tokens("commission", delegation.commission));
-  if (delegation.slashed > 0) line += say("; {} delegated tokens were slashed", tokens("slashed", delegation.slashed));
-  return line;
-}
-
-Clause vesting_line(const JudgedRun& run) {
-  const experiment::MoneyReport& money = run.summary.money;
-  if (money.ledger.vesting == 0) return {};
-  const double locked =
-      static_cast<double>(money.ledger.vesting) / static_cast<double>(money.flows.paid - money.flows.fees);
-  return say("{} of the pay is still locked",
-             derived_figure(format_percent(locked), locked, "a / (b - c)",
-                            {run.at("ledger/vesting"), run.at("ledger/paid"), run.at("ledger/fees")}));
-}
-
-// Validators are not the cause if the unpaid miners gave them nothing to rate.
-Clause unpaid_honest_miners(const JudgedRun& run, const experiment::ConsensusReport& consensus) {
-  const std::string lottery = pay_lottery(run.summary);
-  if (lottery.empty()) return {};
-  const Clause unpaid = say("{} of {}", run.at("consensus/unpaid_honest_miners"), run.at("consensus/honest_miners"));
+ResultTable shares_table(const JudgedRun& run) {
+  constexpr std::size_t kLargestMiners = 3;
+  constexpr std::array kHeads{"stake", "work", "pay"};
   const experiment::MinerTable& miners = run.result.miners;
-  std::uint64_t absent = 0;
-  for (std::size_t i = 0; i < miners.results.size(); ++i)
-    if (miners.behavior_names[miners.group[i]] == "honest" && miners.shards[i] > 0 && miners.results[i] == 0) ++absent;
-  const Clause fact = say("{} honest miners got nothing from the consensus", unpaid);
-  if (2 * absent > consensus.unpaid_honest_miners)
-    return say("{}: {} never delivered an update in time.", fact,
-               absent < consensus.unpaid_honest_miners ? "most of them" : "they");
-  // A run does not record whose computed updates were lost, so it names no cause if the losses could be one.
-  const double lost = experiment::lost_share(run.summary) * static_cast<double>(consensus.honest_miners);
-  if (2 * lost > static_cast<double>(consensus.unpaid_honest_miners)) return say("{}{}.", fact, run.loss());
-  return citing(lottery + ".", {unpaid});
-}
-
-Clause honest_miners_without_work(const experiment::MinerTable& miners) {
-  std::uint64_t honest = 0, idle = 0;
-  for (std::size_t i = 0; i < std::min(miners.shards.size(), miners.reward.size()); ++i) {
-    if (miners.behavior_names[miners.group[i]] != "honest") continue;
-    ++honest;
-    if (miners.shards[i] == 0 && miners.reward[i] == 0) ++idle;
+  const auto is_done = [](std::uint64_t assigned, double done) { return static_cast<double>(assigned) == done; };
+  // miners.csv has the column shards_done only if it differs.
+  const std::array columns{
+      "stake", std::ranges::equal(miners.shards, miners.shards_done, is_done) ? "shards" : "shards_done", "reward"};
+  const bool by_group = miners.group_names.size() > 1;
+  std::vector<double> group_stakes(miners.group_names.size());
+  for (std::size_t miner = 0; miner < miners.stake.size(); ++miner)
+    group_stakes[miners.group[miner]] += miners.stake[miner];
+  std::vector<ShareHolder> rows;
+  for (const std::size_t index :
+       by_group ? listed_holders(group_stakes, kMostListed) : listed_holders(miners.stake, kLargestMiners))
+    rows.push_back({index});
+  constexpr std::size_t kOthers = SIZE_MAX;
+  rows.push_back({kOthers});
+  ShareHolder all;
+  for (std::size_t miner = 0; miner < miners.size(); ++miner) {
+    std::ranges::find(rows.begin(), rows.end() - 1, by_group ? miners.group[miner] : miner, &ShareHolder::index)
+        ->add(miners, miner);
+    all.add(miners, miner);
   }
-  if (10 * idle <= honest) return {};
-  return say("{} of the honest miners got no work and no pay; the count of unpaid miners leaves them out.",
-             2 * idle > honest ? "Most" : "Over a tenth");
-}
+  std::erase_if(rows, [](const ShareHolder& row) { return row.miners == 0; });
 
-void find_who_is_paid(const JudgedRun& run, Findings& findings) {
-  using enum FindingRank;
-  const experiment::Summary& summary = run.summary;
-  if (summary.delegation) findings.add("pay", answer, pay_of_delegators(run, *summary.delegation));
-  if (!summary.splitting.empty()) findings.add("pay", answer, gain_of_splitting(run, 0));
-  const Clause validators = summary.consensus ? pay_of_validators(run, *summary.consensus) : "";
-  findings.add("pay", answer, validators);
-  findings.add("pay", answer, who_is_paid(run));
-  if (!summary.consensus) return;
-  if (validators.empty() && summary.attack && summary.consensus->epochs > 0)
-    findings.add("pay", answer,
-                 say("Honest miners and validators keep {} of all pay.", run.at("consensus/honest_share")));
-  findings.add("pay", warning, unpaid_honest_miners(run, *summary.consensus));
-  findings.add("pay", warning, honest_miners_without_work(run.result.miners));
+  ResultTable table{.topic = "pay"};
+  table.add_column(by_group ? "group" : "largest miners", rows, [&](const ShareHolder& row) {
+    if (row.index == kOthers) return by_group ? "others" : plural(row.miners, "other");
+    return by_group ? config::shown_text(miners.group_names[row.index])
+                    : miner_words(miners, static_cast<MinerIndex>(row.index));
+  });
+  if (by_group) table.add_column("miners", rows, [](const ShareHolder& row) { return format_count(row.miners); });
+  if (by_group && run.summary.attack)
+    table.add_column("behaviour", rows, [&](const ShareHolder& row) {
+      return row.index < miners.behavior_names.size() ? miners.behavior_names[row.index] : "";
+    });
+  for (std::size_t column = 0; column < kHeads.size(); ++column) {
+    table.add_column(kHeads.at(column), rows, [&](const ShareHolder& row) -> Clause {
+      if (column == 1 && miners.shards_done.empty()) return {};
+      if (all.amounts.at(column) <= 0) return "none";
+      const double share = row.amounts.at(column) / all.amounts.at(column);
+      if (row.index == kOthers) return format_percent(share);
+      if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kHeads.at(column)); run.number(path))
+        return run.at(path);
+      config::Value own = config::Value::make_object();
+      const Clause mean = figure_in_table("miners.csv", columns.at(column), own, 0, "");
+      own.set(by_group ? "group" : "miner", by_group ? miners.group_names[row.index] : std::to_string(row.index));
+      return derived_figure(format_percent(share), share, fmt::format("a * {} / (b * {})", row.miners, all.miners),
+                            {figure_in_table("miners.csv", columns.at(column), own, 0, ""), mean});
+    });
+  }
+  return table;
 }
 
 }  // namespace
 
-void find_unearned_pay(const JudgedRun& run, Findings& findings) {
-  const auto& quorum = run.summary.quorum;
-  if (quorum && !quorum->has_leaders && quorum->uncommitted > 0 && run.summary.money.flows.paid > 0)
-    findings.add("pay", FindingRank::warning,
-                 say("Pay does not wait for a commit, and went on in {} that committed nothing.",
-                     run.count("quorum/uncommitted", "round")));
-}
-
-void find_pay(const JudgedRun& run, Findings& findings) {
-  using enum FindingRank;
-  const experiment::Summary& summary = run.summary;
-  const FindingRank rank = run.is_about_pay() ? line : detail;
-  if (run.is_about_pay()) find_who_is_paid(run, findings);
-  findings.add("pay", answer, pay_for_dishonesty(run));
-  // Slashing is expected after an attack. Without one, it is a surprise.
-  const Clause slashed = slashed_stake(run);
-  if (!summary.attack && !slashed.empty()) findings.add("pay", answer, say("Slashing takes {}.", slashed));
-  for (std::size_t index = 0; index < summary.splitting.size(); ++index)
-    findings.add("splitting", line, splitting_line(run, index));
-  if (!summary.splitting.empty())
-    findings.add("splitting", basis,
-                 "A gain from splitting has its standard error as ±. It leaves out any cost of registration, which "
-                 "`stakemine incentives` counts.");
-  if (summary.consensus) findings.add("ratings", detail, ratings_line(run, *summary.consensus));
-  findings.add("stake", summary.stake.gini < kEqualAmounts ? detail : rank, holders_line(run, "stake", summary.stake));
-  findings.add("rewards", summary.rewards.gini < kEqualAmounts ? detail : rank,
-               holders_line(run, "rewards", summary.rewards));
-  findings.add("pay", rank, pay_by_group_line(run));
-  if (summary.attack) findings.add("slashed", line, slashed);
-  findings.add("offences", line, offences_line(run));
-  findings.add("vesting", line, vesting_line(run));
-  if (summary.delegation) findings.add("delegators", line, delegators_line(run, *summary.delegation));
+void add_pay_tables(const JudgedRun& run, Findings& findings) {
+  findings.add(shares_table(run));
+  findings.add(run.list("pay", "consensus/groups",
+                        {{"validators", "name"},
+                         {"count", "count"},
+                         {"behaviour", "behavior"},
+                         {"evaluation", "evaluation"},
+                         {"stake", "stake_share"},
+                         {"pay", "pay_share"},
+                         {"pay per stake, honest = 1", "pay_against_honest"}}));
+  findings.add(run.list("delegators", "delegation/groups",
+                        {{"delegators", "name"},
+                         {"to", "to"},
+                         {"stake", "stake"},
+                         {"at the end", "stake_at_end"},
+                         {"commission", "commission"},
+                         {"earned per token", "earned_per_stake"}}));
+  findings.add(run.list("offences", "ledger/by_offence",
+                        {{"offence", "offence"}, {"count", "offences"}, {"slashed", "slashed"}}));
+  findings.add(run.list("splitting", "splitting",
+                        {{"split group", "group"},
+                         {"identities", "identities"},
+                         {"work gained", "work/gain"},
+                         {"pay gained", "pay/gain"},
+                         {"standard error", "pay/standard_error"},
+                         {"pay from more machines", "pay_from_machines/gain"}}));
+  if (!run.summary.splitting.empty())
+    findings.add(
+        "splitting", FindingRank::basis,
+        say("Gains over one identity, before any cost of registration; {}.", run.labelled("splitting/0/", {"pairs"})));
 }
 
 }  // namespace stakemine::report

@@ -3,11 +3,10 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
-#include "stakemine/report/scale_report.hpp"
 
-#include "report/answer/finding.hpp"
-
+#include <functional>
 #include <string>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -17,7 +16,13 @@ namespace stakemine::report {
 /// Words that follow "waits for", such as "a pause of miner 12 (flaky)".
 [[nodiscard]] std::string cause_words(const experiment::WaitCause& cause, const experiment::MinerTable& miners);
 
-/// "With 128 nodes, a round waits mostly for …"; empty if the study has not recorded it.
-[[nodiscard]] Clause waits_of_largest_size(const ScaleReport& report);
+struct Activity {
+  std::string name;
+  std::string column;  ///< of "waits" in summary.json
+  double share = 0;
+};
+
+/// Divides the critical path by activity, the longest first. \param waited_s returns the time of a column.
+[[nodiscard]] std::vector<Activity> critical_path(const std::function<double(const std::string& column)>& waited_s);
 
 }  // namespace stakemine::report

@@ -5,15 +5,6 @@
 const data = JSON.parse(byId('data').textContent);
 const last = (list) => list[list.length - 1];
 
-// Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
-const kJoiningSpace = /(?<=[\d%±]) (?=[%±\d])|(?<=\d (?:min|[hd])) (?=\d)|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
-const withNames = (text) => text.replace(kJoiningSpace, '\u00a0').split('`')
-    .map((part, i) => (i % 2 ? element('code', {}, part) : part));
-
-// The clauses of the findings with this topic and one of these ranks.
-const clausesOf = (topic, ...ranks) => data.findings.filter((one) => one.topic === topic && ranks.includes(one.rank))
-    .map((one) => one.clause);
-
 const kShortAnswer = 125;  // characters; a longer answer has smaller type, so that it takes three lines
 
 // title: the description from the config; may be empty.
@@ -23,7 +14,9 @@ function fillHead({title, kicker, story, notice = false}) {
   byId('kicker').textContent = [`stakemine ${data.version}`.trim(), ...kicker].join(' · ');
   byId('answer').append(...withNames(data.answer));
   byId('answer').classList.toggle('long', data.answer.length > kShortAnswer);
-  byId('basis').append(...withNames(data.answer_basis));
+  // The stored conclusions of earlier releases have sentences in place of tables.
+  if (data.result) drawResult(byId('tables'), data.result);
+  else byId('basis').append(...withNames(data.answer_basis));
   byId('title').textContent = title;
   byId('story').textContent = story.join(' ');
   if (notice && story.length) byId('story').className = 'notice';

@@ -81,8 +81,6 @@ function honestBaseline(baseline) {
 }
 
 function addAttack() {
-  const clauses = [...clausesOf('attackers', 'line'), ...clausesOf('attack', 'detail')];
-  byId('attack-story').textContent = clauses.map((clause) => `${capitalised(clause)}.`).join(' ');
   const shares = [['stake', attack.stake_share], ['assigned work', attack.work_share], ['aggregation weight', attack.weight_share]];
   if (summary.rewards.nakamoto) shares.push(['rewards', attack.reward_share]);
   byId('attack-tables').append(table({caption: 'The attackers’ shares', rows: shares,

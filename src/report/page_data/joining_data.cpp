@@ -1,16 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/joining_data.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/report/json_members.hpp"
 
-#include "report/text/joining_words.hpp"
-
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
 
 namespace stakemine::report {
+namespace {
+
+// A miner is called "hospital" if the column that names the miners says so.
+std::string holder_noun(const experiment::JoiningReport& report) {
+  constexpr std::array<std::string_view, 10> kNouns{"hospital", "clinic", "site",     "center",      "centre",
+                                                    "ward",     "bank",   "practice", "institution", "client"};
+  for (const std::string& word : config::words_of_name(report.column))
+    if (std::string key = config::spelling_key(word); std::ranges::find(kNouns, key) != kNouns.end()) return key;
+  return "miner";
+}
+
+}  // namespace
 
 void write_joining_data(config::JsonWriter& json, const experiment::RunResult& result) {
   constexpr std::size_t kMostPoints = 1000;

@@ -36,6 +36,8 @@ void write_page_findings(config::JsonWriter& json, const Findings& findings) {
   write_page_answer(json, findings.answer());
   json.key("findings");
   findings.write(json);
+  json.key("result");
+  findings.write_parts(json);
 }
 
 void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths, const std::string& currency) {

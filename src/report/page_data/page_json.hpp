@@ -20,7 +20,7 @@ void write_timeline(config::JsonWriter& json, const experiment::Timeline& timeli
 
 /// Writes the answer with which the page begins, as members of the object that is open.
 void write_page_answer(config::JsonWriter& json, const Answer& answer);
-/// The same for a result with findings, which become the member "findings".
+/// The same for a result with findings, which become the members "findings" and "result".
 void write_page_findings(config::JsonWriter& json, const Findings& findings);
 /// Writes the member "figures": an object with the description of each of these paths (result_figures.hpp).
 void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths,

@@ -55,24 +55,23 @@ void add_pay_figures(FigureTable& table) {
                 {"offences", "offences of a kind", count, neither, "How often this offence was slashed."},
                 {"slashed", "stake slashed for an offence", money, neither, "Stake taken for this kind of offence."},
             });
-  table.add(
-      "splitting/*/",
-      {
-          {"identities", "identities", count, neither, "Identities of each owner in this group."},
-          {"pairs", "pairs of runs", count, neither, "Pairs of runs with several identities and with one."},
-          {"work/gain", "work gained by splitting", signed_percent, lower,
-           "The group's share of work over that with one identity, minus 1."},
-          {"work/standard_error", "error of the work gained", percent, neither, "Standard error over the pairs."},
-          {"say/gain", "weight gained by splitting", signed_percent, lower,
-           "The same for the shards to which its weight entitles it."},
-          {"say/standard_error", "error of the weight gained", percent, neither, "Standard error over the pairs."},
-          {"pay/gain", "pay gained by splitting", signed_percent, lower, "The same for its pay."},
-          {"pay/standard_error", "error of the pay gained", percent, neither, "Standard error over the pairs."},
-          {"pay_from_machines/gain", "pay gained by further machines", signed_percent, neither,
-           "The part of that gain which is gone if an owner's identities share one machine and link."},
-          {"pay_from_machines/standard_error", "error of the machines' part", percent, neither,
-           "Standard error over the pairs."},
-      });
+  table.add("splitting/*/",
+            {
+                {"identities", "identities", count, neither, "Identities of each owner in this group."},
+                {"pairs", "pairs of runs", count, neither, "Pairs of runs with several identities and with one."},
+                {"work/gain", "work gained by splitting", signed_percent, lower,
+                 "The group's share of work over that with one identity, minus 1."},
+                {"work/standard_error", "error of the work gained", percent, neither, "Standard error over the pairs."},
+                {"say/gain", "quota gained by splitting", signed_percent, lower,
+                 "The same for the shards to which its weight entitles it."},
+                {"say/standard_error", "error of the quota gained", percent, neither, "Standard error over the pairs."},
+                {"pay/gain", "pay gained by splitting", signed_percent, lower, "The same for its pay."},
+                {"pay/standard_error", "error of the pay gained", percent, neither, "Standard error over the pairs."},
+                {"pay_from_machines/gain", "pay gained by further machines", signed_percent, neither,
+                 "The part of that gain which is gone if an owner's identities share one machine and link."},
+                {"pay_from_machines/standard_error", "error of the machines' part", percent, neither,
+                 "Standard error over the pairs."},
+            });
 }
 
 void add_delegation_figures(FigureTable& table) {

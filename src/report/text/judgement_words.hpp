@@ -36,18 +36,12 @@ inline constexpr const char* kStopRule =
 [[nodiscard]] std::string measure_label(const experiment::Judgement& judgement);
 /// Its value with the interval, such as "96 % ± 2".
 [[nodiscard]] std::string measure_text(const experiment::Judgement& judgement);
-/// Its value alone, such as "96.0 %".
-[[nodiscard]] std::string plain_measure_text(const experiment::Judgement& judgement);
 /// A predicate for a run, such as "diverged".
 [[nodiscard]] std::string_view outcome_words(experiment::Outcome outcome);
-/// Whether the model may have learned, but the test rows are too few to show it, or all of one class.
-[[nodiscard]] bool lacks_test_rows(const experiment::Judgement& judgement);
 /// The predicate of its outcome. It does not say "learned nothing" if the run lacks test rows.
 [[nodiscard]] std::string_view outcome_words(const experiment::Judgement& judgement);
 /// A sentence that says why a run is not usable; empty if it is.
 [[nodiscard]] std::string problem_sentence(const experiment::Summary& summary, const experiment::Judgement& judgement);
-/// The cost of the attack by the measure that fits the task, as attack_cost() of wording.hpp.
-[[nodiscard]] std::string fitting_attack_cost(const experiment::Summary& summary);
 /// Whether the first is better than the second, by more than the test rows can explain. Both have the same measure.
 [[nodiscard]] bool is_clearly_better(const experiment::Judgement& first, const experiment::Judgement& second);
 /// A sentence that says when is_clearly_better() sees no difference between runs with this measure.

@@ -3,6 +3,8 @@
 
 #include "stakemine/report/closing_summary.hpp"
 
+#include "report/text/table.hpp"
+
 #include <sstream>
 
 #include <fmt/core.h>
@@ -20,6 +22,10 @@ std::string indented_lines(std::size_t indent, const std::string& text) {
   for (std::string line; std::getline(wrapped, line);)
     if (!line.empty()) lines += std::string(indent, ' ') + line + '\n';
   return lines;
+}
+
+std::string narrow_lines(const std::string& text, std::size_t indent) {
+  return text.empty() ? "" : wrapped_lines(std::string(indent, ' '), text, indent);
 }
 
 }  // namespace stakemine::report

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/unpaid_miners.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -27,42 +29,6 @@ std::string two_parts(double seconds, double large, std::string_view large_name,
 // Three significant digits. Requires 1 ≤ number < 999.5, so that the text has no exponent.
 std::string three_digits(double number) {
   return fmt::format("{:.3g}", number);
-}
-
-// Names the first cause that leaves less than the share kappa of the validators' stake to support a miner.
-std::string why_unpaid(const experiment::ConsensusReport& consensus) {
-  using Group = experiment::ValidatorGroupReport;
-  const std::vector<Group>& groups = consensus.groups;
-  const auto first_with = [&](const auto& property) {
-    double stake = 0;
-    for (const Group& group : groups) stake += property(group) ? group.stake_share : 0;
-    if (stake <= 1 - consensus.kappa.value_or(0.5)) return groups.size();
-    return static_cast<std::size_t>(std::ranges::find_if(groups, property) - groups.begin());
-  };
-  if (!groups.empty() && std::ranges::all_of(groups, [](const Group& group) { return group.stake_share == 0; }))
-    return ": ratings count by stake, and no validator has any; set /validators/0/stake";
-  if (const std::size_t late =
-          first_with([](const Group& group) { return group.count > 0 && group.ratings_arrived < 0.5; });
-      late < groups.size())
-    return fmt::format(": most ratings of /validators/{} did not arrive in time", late);
-  if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "favour"; });
-      index < groups.size())
-    return fmt::format(": validators with {} favour other miners; see /validators/{}/behavior",
-                       consensus.kappa > 0.5 ? "more stake than /consensus/kappa leaves" : "most of the stake", index);
-  if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "recorded"; });
-      index < groups.size())
-    return fmt::format(": /validators/{} gives recorded weights, whatever the work", index);
-  if (const std::size_t index = first_with([](const Group& group) { return group.behavior == "ranking"; });
-      index < groups.size())
-    return fmt::format(": /validators/{} rates only miners that rank well over several epochs", index);
-  if (const std::size_t sampling = first_with([](const Group& group) { return group.sample > 0; });
-      sampling < groups.size())
-    return fmt::format(": a validator rates only {} in an epoch; see /validators/{}/sample",
-                       plural(groups[sampling].sample, "update"), sampling);
-  if (first_with([](const Group& group) { return group.evaluation == "loss_improvement"; }) < groups.size())
-    return ": their ratings depend on luck. When a model has nearly converged, a single update rarely reduces its "
-           "loss; choose another \"evaluation\" for the validators";
-  return "; the cause is unknown";
 }
 
 }  // namespace
@@ -133,13 +99,7 @@ std::string attack_cost(const experiment::AttackReport& attack) {
 }
 
 std::string pay_lottery(const experiment::Summary& summary) {
-  constexpr double kMany = 0.1;
-  if (!summary.consensus) return {};
-  const auto all = static_cast<double>(summary.consensus->honest_miners);
-  const std::uint64_t unpaid = summary.consensus->unpaid_honest_miners;
-  if (static_cast<double>(unpaid) <= kMany * all) return {};
-  return fmt::format("{} of {} got nothing from the consensus{}", format_count(unpaid),
-                     plural(summary.consensus->honest_miners, "honest miner"), why_unpaid(*summary.consensus));
+  return summary.consensus ? experiment::unpaid_miners_warning(summary, {}) : "";
 }
 
 std::string pay_for_work(const experiment::MoneyReport& money) {

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/input_notes.hpp"
+
+#include "stakemine/tasks/task.hpp"
+
+#include "experiment/summary/assumed_values.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+void append_input(std::string& list, const std::string& item) {
+  list += (list.empty() ? "" : ", ") + item;
+}
+
+// A task that states its work as a time does not depend on the default speed.
+bool uses_default_speed(const ExperimentConfig& config) {
+  for (const char* time : {"/task/step_time", "/task/shard_time", "/task/costs"})
+    if (is_written(config, time)) return false;
+  for (std::size_t index = 0; index < std::min(config.miners.size(), kWrittenElements); ++index)
+    if (const MinerGroup& group = config.miners[index]; group.nodes() > 0 && group.speed.is_constant() &&
+                                                        group.speed.constant() == MinerGroup{}.speed.constant() &&
+                                                        !is_written(config, fmt::format("/miners/{}/speed", index)))
+      return true;
+  return false;
+}
+
+std::string defaults_of_time(const ExperimentConfig& config) {
+  using config::Dimension;
+  std::string list;
+  if (config.runtime.clock == Clock::wall && config.runtime.delay_scale == 0) return list;
+  for (const std::string& item : defaults_of_network(config)) append_input(list, item);
+  if (uses_default_speed(config))
+    append_input(list, "speed " + config::format_quantity(MinerGroup{}.speed.constant(), Dimension::speed));
+  using Synthetic = tasks::SyntheticTask::Options;
+  const auto* const task = config.task.options_as<Synthetic>();
+  const auto add = [&](const std::string& key, double Synthetic::*member, Dimension dimension) {
+    if (task != nullptr && task->*member == Synthetic{}.*member && !is_written(config, "/task/" + key))
+      append_input(list, key + " " + config::format_quantity(task->*member, dimension));
+  };
+  if (!is_written(config, "/task/shard_time")) add("shard_work", &Synthetic::shard_work_flop, Dimension::work);
+  add("shard_size", &Synthetic::shard_size_bytes, Dimension::size);
+  add("result_size", &Synthetic::result_size_bytes, Dimension::size);
+  return list;
+}
+
+}  // namespace
+
+std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
+  std::string list;
+  for (const char* size : {"shard_size", "result_size", "parameters", "number_size"})
+    if (clock == Clock::wall && is_written(config, fmt::format("/task/{}", size))) append_input(list, size);
+  if (!list.empty()) list += " (real messages carry no bytes; sizes only set the delays of a delay_scale)";
+  const auto has_cores = [](const MinerGroup& group) { return group.cores > 1; };
+  if (config.task.name() == "timing" && std::ranges::any_of(config.miners, has_cores))
+    append_input(list, "cores (under `timing`, a miner is one server)");
+  return list;
+}
+
+std::vector<RunNote> input_notes_of(const ExperimentConfig& config) {
+  std::vector<RunNote> notes{{"defaults", defaults_of_time(config)},
+                             {"no effect", inputs_without_effect(config, config.runtime.clock)}};
+  std::erase_if(notes, [](const RunNote& note) { return note.text.empty(); });
+  return notes;
+}
+
+bool is_input_topic(std::string_view topic) {
+  return topic == "defaults" || topic == "no effect" || topic == "step time";
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Gives every table of runs the same key figures, and every result the warnings of its runs.
+#pragma once
+
+#include "stakemine/study/study.hpp"
+
+#include "report/answer/finding.hpp"
+
+#include <span>
+#include <string>
+#include <vector>
+
+namespace stakemine::report {
+
+/// The runs behind one row of a table: a size, a cell or a design, under its seeds.
+struct RowRuns {
+  std::string name;                               ///< as a warning names it, such as "100 nodes"
+  std::vector<const study::TrialRecord*> runs{};  ///< must outlive this
+};
+
+/// Makes the record that a study would store of this run, without the study's own values.
+[[nodiscard]] study::TrialRecord record_of(const experiment::RunResult& result);
+
+/// The paths of the key figures that a table of these runs shows (experiment/summary/key_figures.hpp).
+[[nodiscard]] std::vector<std::string> key_paths(std::span<const RowRuns> rows);
+
+/// Writes a mean with its 95 % interval. If some runs lack a finite value, it counts the others instead, as in "reached
+/// in 1 of 3": a mean of the survivors would be too good. \param values those that the runs have.
+[[nodiscard]] std::string mean_text(std::string_view path, std::span<const double> values, std::size_t runs);
+
+/// Appends a column for each key figure. \param rows [table.rows]. \param shown the paths that the table has already.
+void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::span<const std::string> shown = {},
+                     std::string_view currency = {});
+
+/// Names the key figures in which the best row is clearly worse than a rival, to end a verdict. It is empty, or such
+/// as ", but success of the attack 97 % (`krum`: 9 %)". \param measure the path by which the row is the best.
+[[nodiscard]] std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure);
+
+/// Adds the rows of inputs, and then each warning once. A note that only some rows have names them.
+void add_notes(Findings& findings, std::span<const RowRuns> rows);
+
+}  // namespace stakemine::report

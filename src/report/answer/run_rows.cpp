@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Says which figures each feature of a run shows. Their labels and units are those of result_figures.hpp.
+#include "stakemine/config/cell_text.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/choice.hpp"
+#include "report/answer/run_topics.hpp"
+#include "report/answer/wait_words.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+FindingRank line_if(bool matters) {
+  return matters ? FindingRank::line : FindingRank::detail;
+}
+
+Clause critical_path_row(const JudgedRun& run) {
+  constexpr double kLeastShare = 0.01;
+  std::vector<Clause> parts;
+  const auto waited_s = [&](const std::string& column) { return run.number("waits/" + column).value_or(0); };
+  for (const Activity& activity : critical_path(waited_s)) {
+    if (activity.share < kLeastShare) continue;
+    const std::string formula = fmt::format("a / {}", waited_s(activity.column) / activity.share);
+    parts.push_back(say("{} {}", activity.name,
+                        derived_figure(fmt::format("{:.0f} %", 100 * activity.share), activity.share, formula,
+                                       {run.at("waits/" + activity.column)})));
+  }
+  return join_clauses(parts, ", ");
+}
+
+bool is_wait_for_fault(const experiment::WaitCause& cause) {
+  return cause.name.ends_with("pause") || cause.name.ends_with("failure") || cause.name == "crash" ||
+         cause.name == "loss";
+}
+
+// These rows say what was observed. Only `scale` measures what removing it would gain.
+void add_wait_rows(const JudgedRun& run, const experiment::WaitReport& waits, Findings& findings) {
+  constexpr double kLeastShare = 0.05, kMuchSlower = 2;
+  findings.add("waits", FindingRank::line, critical_path_row(run),
+               run.is_asynchronous() ? "an assignment" : "critical path");
+  std::vector<Clause> named;
+  for (const experiment::WaitCause& cause : waits.causes) {
+    const bool has_link = !cause.link.empty() && waits.hub_s < cause.time_s / 2;
+    if (cause.share >= kLeastShare && (cause.has_miner || has_link || is_wait_for_fault(cause)))
+      named.emplace_back(cause_words(cause, run.result.miners));
+  }
+  findings.add("waits", FindingRank::line, join_clauses(named, ", "), "waited for");
+  const auto& cause = waits.slowest.cause;
+  if (!cause || run.summary.longest_round_s < kMuchSlower * waits.slowest.others_s.value_or(0)) return;
+  // An asynchronous round is the gap between two arrivals, and real threads have their own noise.
+  if ((run.is_asynchronous() || run.summary.clock == "wall") && !is_wait_for_fault(*cause)) return;
+  findings.add("slow round", FindingRank::line,
+               say("round {}: {} (others {}); waited {} for {}", run.at("waits/slowest/round"),
+                   run.at("longest_round_s"), run.at("waits/slowest/others_s"), run.at("waits/slowest/cause/time_s"),
+                   cause_words(*cause, run.result.miners)));
+}
+
+void add_time_rows(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  const experiment::Summary& summary = run.summary;
+  const FindingRank of_time = line_if(!run.has_model() && !run.is_about_pay());
+  if (summary.waits) add_wait_rows(run, *summary.waits, findings);
+  findings.add("time", of_time, run.at("parallel_efficiency"), "parallel efficiency");
+  if (summary.speed_up) findings.add("speed-up", of_time, say("{} over the median miner", run.at("speed_up")));
+  if (run.number("lost_share") > 0.0)
+    findings.add("losses", line, run.labelled("outcomes/", {}, {"late", "down", "lost", "rejected", "not_needed"}));
+  findings.add(
+      "faults", line,
+      run.labelled("faults/", {},
+                   {"incomplete_rounds", "reassigned_shards", "late_messages", "retransmissions", "duplicates"}));
+  findings.add("coordinator", line, run.labelled("", {}, {"coordinator/utilisation", "waits/deepest_queue"}));
+  findings.add("dispatch", line,
+               run.labelled("dispatch/", {"chunks", "stolen_shards", "work_moved", "pay_moved"}, {"backup_shards"}));
+  if (summary.lengths)
+    findings.add("lengths", line,
+                 say("{} on the fastest core (shard {})", run.at("lengths/longest_s"), run.at("lengths/longest_shard")),
+                 "longest shard");
+  findings.add("tree", line, run.labelled("tree/", {"aggregators", "levels"}));
+  if (run.number("graph/links/0/busy_share") > 0.0)
+    findings.add("links", line,
+                 say(R"("{}", full for {} of the time forward and {} back)",
+                     config::shown_text(summary.graph->links.front().name), run.at("graph/links/0/busy_forward"),
+                     run.at("graph/links/0/busy_back")),
+                 "busiest link");
+  findings.add("traffic", detail, run.labelled("", {"messages", "bytes", "lost_messages"}));
+  findings.add("work", detail, run.labelled("", {"work/total", "compute_utilisation"}, {"work/largest_deviation"}));
+  if (const auto idle = static_cast<std::uint64_t>(std::ranges::count(run.result.miners.shards, 0U)); idle > 0)
+    findings.add("work", of_time, plural(idle, "miner"), "without work");
+  findings.add("mismatch", detail, run.labelled("", {}, {"metrics/mismatch_s"}));
+  findings.add("cost", detail, run.labelled("cost/", {}, {"servers", "aggregators", "miners", "bandwidth", "traffic"}),
+               "cost by part");
+}
+
+void add_own_work_rows(const JudgedRun& run, const tasks::OwnWorkReport& work, Findings& findings) {
+  findings.add(
+      "own work", FindingRank::line,
+      run.labelled("own_work/", {"shards", "missing_shards"},
+                   {"first_incomplete_round", "empty_shards", "measured_shard_s", "measured_imbalance_s", "merge_s"}),
+      "workload");
+  if (work.has_costs) return findings.add("own work", FindingRank::line, "from the profile", "shard_work");
+  const bool is_measured = work.measured_shard_work_flop.has_value();
+  const double flop = std::stod(format_significant(work.measured_shard_work_flop.value_or(work.shard_work_flop)));
+  findings.add("own work", line_if(is_measured || work.shard_work_is_assumed),
+               config::format_quantity(flop, config::Dimension::work) + (is_measured ? ", as measured here" : ""),
+               "shard_work");
+}
+
+Clause last_value_of_stop(const JudgedRun& run, const experiment::StopReport& stop) {
+  if (!stop.value) return "no round had a value";
+  const std::string path = "rounds.csv/" + std::string{config::figure_of_condition(stop.condition)};
+  const auto condition = config::parse_condition(stop.condition, dimension_of_figure(path));
+  return say(
+      "last value {}",
+      run.at("stop_when/value", format_beside_limit(path, *stop.value, condition ? condition->limit : *stop.value)));
+}
+
+void add_model_rows(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  const experiment::Summary& summary = run.summary;
+  if (const auto& stop = summary.stop_when)
+    findings.add(
+        "stop", line,
+        say("`{}` {}, {}", stop->condition, stop->reached ? "met" : "not met", last_value_of_stop(run, *stop)));
+  if (const auto& time_s = summary.time_to_target_s)
+    findings.add("target", line, *time_s ? run.labelled("", {"time_to_target_s", "bytes_to_target"}) : "not reached");
+  findings.add("model", line_if(run.judgement.outcome == experiment::Outcome::diverged),
+               run.labelled("", {"test_accuracy", "first_train_loss", "train_loss"}));
+  if (const auto& scores = summary.scores)
+    findings.add("predictions", line_if(run.judgement.measure == experiment::Measure::auc || scores->threshold),
+                 say("{}: {}",
+                     scores->positive.empty() ? fmt::format("means of {} classes", scores->classes.size())
+                                              : fmt::format("of \"{}\"", scores->positive),
+                     run.labelled("scores/", {"threshold", "sensitivity", "specificity", "precision", "f1", "auc",
+                                              "predicted_rate", "observed_rate"})));
+  if (run.has_model()) findings.add("aggregation", detail, summary.aggregation);
+  if (!summary.privacy) return;
+  findings.add("privacy", line,
+               say("against {}; {}", summary.privacy->trusts_coordinator ? "readers of the models" : "the coordinator",
+                   run.labelled("privacy/", {"best_guess"}, {"rounds_given_up"})));
+  if (summary.privacy->records > 0)
+    findings.add(
+        "leakage", line,
+        say("the coordinator can read {} of {} records", run.at("privacy/records_read"), run.at("privacy/records")));
+  findings.add("caution", line, "the noise follows from the seed, so this run's model is not private");
+}
+
+void add_security_rows(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  findings.add("attackers", detail, run.labelled("attack/", {"attackers", "work_share", "weight_share"}));
+  findings.add("attack", detail,
+               run.labelled("attack/", {"accuracy_damage", "rejected_share", "honest_rejected_share", "let_through"}));
+  findings.add("verification", line,
+               run.labelled("verification/", {"overhead", "wrong", "caught_share"}, {"error_rate", "right_rejected"}));
+  findings.add("commits", line,
+               run.labelled("quorum/", {"committed", "latency_median_s"},
+                            {"uncommitted", "timeouts", "forgeries_rejected", "byzantine_stake_share"}));
+  findings.add("leaders", line,
+               run.labelled("quorum/leaders/", {"extra_s", "extra_bytes", "checks"},
+                            {"check_cost", "void_rounds", "timeouts", "censored_shards"}));
+}
+
+void add_money_rows(const JudgedRun& run, Findings& findings) {
+  using enum FindingRank;
+  if (run.number("consensus/epochs") > 0.0)
+    findings.add("ratings", line,
+                 run.labelled("consensus/", {"validators_share", "honest_share"}, {"unpaid_honest_miners"}));
+  if (run.number("ledger/slashed") > 0.0)
+    findings.add("slashed", line, run.labelled("ledger/", {"slashed", "paid"}, {"fees"}), "slashing");
+  if (run.number("ledger/vesting") > 0.0)
+    findings.add("vesting", line, run.labelled("ledger/", {"vesting", "paid"}, {"fees"}));
+  findings.add("delegators", line, run.labelled("delegation/", {"earned", "commission"}, {"slashed"}));
+  for (const std::string topic : {"stake", "rewards"})
+    if (run.number(topic + "/nakamoto") > 0.0)
+      findings.add(
+          topic, line_if(run.is_about_pay()),
+          say("Gini coefficient {}, Nakamoto coefficient {}",
+              run.at(topic + "/gini", fmt::format("{:.2f}", std::abs(run.number(topic + "/gini").value_or(0)))),
+              run.at(topic + "/nakamoto")));
+}
+
+}  // namespace
+
+void add_feature_rows(const JudgedRun& run, Findings& findings) {
+  const experiment::Summary& summary = run.summary;
+  add_time_rows(run, findings);
+  if (summary.own_work) add_own_work_rows(run, *summary.own_work, findings);
+  add_model_rows(run, findings);
+  add_security_rows(run, findings);
+  add_money_rows(run, findings);
+  findings.add("not modelled", FindingRank::detail,
+               join_clauses({summary.not_modelled.begin(), summary.not_modelled.end()}, "; "));
+  findings.add("description", FindingRank::detail, summary.description);
+  findings.add(run.list(
+      "regions", "regions",
+      {{"region", "name"}, {"miners", "miners"}, {"response time", "response_s"}, {"lost work", "lost_share"}}));
+  findings.add(run.list("tree", "tree/by_level",
+                        {{"aggregators of a level", "aggregators"},
+                         {"link use to children", "utilisation_to_children"},
+                         {"from children", "utilisation_from_children"}}),
+               FindingRank::detail);
+  findings.add(run.list("leaders", "quorum/leaders/censored",
+                        {{"censored group", "group"}, {"by validator", "leader"}, {"shards", "shards"}}));
+}
+
+}  // namespace stakemine::report

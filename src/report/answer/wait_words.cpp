@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/wait_words.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "experiment/run/wait_totals.hpp"
+#include "report/answer/finding.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using experiment::WaitCause;
+
+struct WordsOfCause {
+  std::string_view name, alone, with_miner;
+};
+constexpr std::array<WordsOfCause, 22> kWordsOfCauses{{
+    {"computing", "computing", "the computing of {}"},
+    {"slow_miner", "a slow machine", "the slow machine of {}"},
+    {"much_work", "a large assignment", "the large assignment of {}"},
+    {"messages", "messages", "the messages of {}"},
+    {"slow_link", "a slow link", "the slow link of {}"},
+    {"exchange", "the exchange among the miners", ""},
+    {"pause", "pauses", "a pause of {}"},
+    {"crash", "miners that are down", "{} while it is down"},
+    {"loss", "lost updates", "a lost update of {}"},
+    {"leader_pause", "a pause of the leader", ""},
+    {"leader_failure", "a leader that has failed", ""},
+    {"aggregator_pause", "a pause of an aggregator", ""},
+    {"aggregator_failure", "an aggregator that is down", ""},
+    {"server_pause", "a pause of the leader or of an aggregator", ""},
+    {"server_failure", "a leader or an aggregator that has failed", ""},
+    {"timeout", "updates that never come", ""},
+    {"shared_link", "shared links", ""},
+    {"queue", "the busy coordinator", ""},
+    {"threads", "threads or the busy coordinator", ""},
+    {"absence", "any miner to be present", ""},
+    {"coordinator", "the coordinator's own work", ""},
+    {"votes", "the validators", ""},
+}};
+
+}  // namespace
+
+std::string miner_words(const experiment::MinerTable& miners, MinerIndex miner) {
+  std::string name = miner < miners.names.size() ? miners.names[miner] : "";
+  if (name.empty() && miners.group_names.size() > 1 && miner < miners.size())
+    name = miners.group_names[miners.group[miner]];
+  return name.empty() ? fmt::format("miner {}", miner) : fmt::format("miner {} ({})", miner, config::shown_text(name));
+}
+
+std::string cause_words(const WaitCause& cause, const experiment::MinerTable& miners) {
+  if (cause.link == experiment::kHubLink) return "the coordinator's link";
+  if (!cause.link.empty()) return fmt::format(R"(the link "{}")", config::shown_text(cause.link));
+  const auto words = std::ranges::find(kWordsOfCauses, cause.name, &WordsOfCause::name);
+  if (words == kWordsOfCauses.end()) return config::shown_text(cause.name);
+  if (!cause.has_miner || words->with_miner.empty()) return std::string{words->alone};
+  return say(words->with_miner, miner_words(miners, cause.miner)).text;
+}
+
+std::vector<Activity> critical_path(const std::function<double(const std::string& column)>& waited_s) {
+  std::vector<Activity> activities{{"download", "download_s"},
+                                   {"computing", "compute_s"},
+                                   {"upload", "upload_s"},
+                                   {"coordinator's link", "hub_s"},
+                                   {"shared links", "shared_link_s"},
+                                   {"queues", "queue_s"},
+                                   {"no miner present", "absent_s"},
+                                   {"pauses", "paused_s"},
+                                   {"timeouts", "timeout_s"},
+                                   {"coordinator's work", "coordinator_s"},
+                                   {"validators", "votes_s"}};
+  double total_s = 0;
+  for (Activity& activity : activities) {
+    activity.share = waited_s(activity.column);
+    if (activity.column == "shared_link_s") activity.share -= waited_s("hub_s");
+    if (activity.column == "queue_s") activity.share -= waited_s("absent_s");
+    total_s += activity.share;
+  }
+  std::erase_if(activities, [](const Activity& activity) { return !(activity.share > 0); });
+  for (Activity& activity : activities) activity.share /= total_s;
+  std::ranges::stable_sort(activities, std::greater{}, &Activity::share);
+  return activities;
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws a result (answer/finding.hpp): its warnings, tables and rows. The page has the verdict in its headline.
+'use strict';
+
+// Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
+const kJoiningSpace = /(?<=[\d%±]) (?=[%±\d])|(?<=\d (?:min|[hd])) (?=\d)|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
+const withNames = (text) => text.replace(kJoiningSpace, '\u00a0').split('`')
+    .map((part, i) => (i % 2 ? element('code', {}, part) : part));
+
+// Arguments stay as they are, so that they can be copied.
+const resultCell = (text) => (text.startsWith('--set ') ? element('code', {}, text) : text);
+
+function resultNodes(parts) {
+  const nodes = [];
+  for (const {topic, rank, label, text, heads, numbers, rows} of parts) {
+    const words = text.startsWith('--set ') ? [resultCell(text)] : withNames(text);
+    if (rows) {
+      const columns = heads.map((head, i) => ({head, number: numbers[i], cell: (row) => resultCell(row[i])}));
+      nodes.push(table({caption: capitalised(text), label: text || `${topic}: ${heads[0]}`, rows, columns}));
+    } else if (label) {
+      if (nodes.at(-1)?.tagName !== 'DL') nodes.push(element('dl', {class: 'facts'}));
+      nodes.at(-1).append(element('dt', {}, label), element('dd', {}, ...words));
+    } else {
+      nodes.push(rank === 'warning' ? element('p', {class: 'notice'}, 'Warning: ', ...words) : element('p', {class: 'small'}, ...words));
+    }
+  }
+  return nodes;
+}
+
+function drawResult(box, {title, parts}) {
+  const nodesOf = (...ranks) => resultNodes(parts.filter(({rank}) => ranks.includes(rank)));
+  const details = nodesOf('detail');
+  box.replaceChildren(...nodesOf('warning'), element('h2', {}, capitalised(title)), ...nodesOf('line', 'basis'));
+  if (details.length) box.append(element('details', {}, element('summary', {}, 'More figures'), ...details));
+}

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Draws a result (answer/finding.hpp) for a terminal.
+#pragma once
+
+#include "stakemine/report/closing_summary.hpp"
+
+#include "report/answer/finding.hpp"
+
+#include <string>
+
+namespace stakemine::report {
+
+/// Returns the title and the parts in their order. Only the title, verdicts and warnings begin at the left edge.
+[[nodiscard]] std::string result_text(const Findings& findings, Verbosity verbosity = Verbosity::brief);
+
+}  // namespace stakemine::report

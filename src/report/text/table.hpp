@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Lays out tables and paragraphs for a terminal. Each line ends with a line feed, and has no control character.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace stakemine::report {
+
+using TextRows = std::vector<std::vector<std::string>>;
+
+/// Wraps a text between words, into lines of at most 100 characters. \param start begins the first line. \param indent
+/// the number of spaces before each further line.
+[[nodiscard]] std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent);
+
+/// Aligns the columns: numbers to the right, and texts to the left. A table that is too wide gets heads of two lines,
+/// and then continues below with its first column. A long text in the last column stands below its row.
+/// \param heads may be empty. \param rows have equal lengths.
+[[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows);
+
+/// Whether at least half of the filled cells of a column begin with a number.
+[[nodiscard]] bool is_number_column(const TextRows& rows, std::size_t column);
+
+}  // namespace stakemine::report
