@@ -20,7 +20,6 @@ stakemine_module(NAME report
     answer/goal.cpp
     answer/incentives.cpp
     answer/key_columns.cpp
-    answer/long_shard.cpp
     answer/plan.cpp
     answer/rules.cpp
     answer/run.cpp
@@ -29,7 +28,6 @@ stakemine_module(NAME report
     answer/run_rows.cpp
     answer/scale.cpp
     answer/scale_curve.cpp
-    answer/scale_waits.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
@@ -123,6 +121,7 @@ stakemine_module(NAME report
     store/result_figures.cpp
     store/run_directory.cpp
     store/stored_files.cpp
+    store/stored_notes.cpp
     store/stored_run.cpp
     store/stored_summary.cpp
     store/study_directory.cpp
@@ -140,7 +139,6 @@ stakemine_module(NAME report
     text/journal_damage.cpp
     text/judgement_words.cpp
     text/labelled_lines.cpp
-    text/limit_words.cpp
     text/progress.cpp
     text/result_text.cpp
     text/scale_terminal.cpp

@@ -106,7 +106,7 @@ struct StressArguments {
   std::vector<std::string> sets, limits;
   std::optional<std::uint64_t> seed, messages, chaos, explore, schedule, depth, repetitions;
   std::string out, replay;
-  bool force = false, quiet = false, json = false;
+  bool force = false, quiet = false, json = false, verbose = false;
   std::vector<std::string> command_line;
 };
 int stress_command(const StressArguments& arguments);

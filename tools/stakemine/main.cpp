@@ -259,6 +259,7 @@ void add_stress(CLI::App& app, StressArguments& arguments) {
       ->type_name("DIR");
   stress.add_flag("--force", arguments.force, "Replace the folder if it exists");
   stress.add_flag("--quiet", arguments.quiet, "Print no progress and no summary");
+  stress.add_flag("--verbose", arguments.verbose, "Also list the invariants that held");
   stress.add_flag("--json", arguments.json, "Print summary.json instead of the table");
 }
 

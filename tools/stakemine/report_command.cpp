@@ -22,7 +22,7 @@ int report_command(const ReportArguments& arguments) {
                                                                 .notify = print_note,
                                                                 .runs_scripts = figures.has_value()});
   // Scripts read the path from the standard output.
-  if (arguments.directories.size() > 1) std::cerr << report::comparison_text(page);
+  if (arguments.directories.size() > 1) print_result(report::comparison_text(page), stderr);
   std::cout << printable(page.string()) << '\n';
   if (!figures) return kDone;
   std::stop_source interrupt;

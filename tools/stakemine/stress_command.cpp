@@ -7,6 +7,8 @@
 #include "stakemine/report/stress_job.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "report/text/stress_words.hpp"
+
 #include <iostream>
 #include <stop_token>
 
@@ -57,7 +59,8 @@ int stress_command(const StressArguments& arguments) {
     };
   const auto show = [&](const report::StressJobResult& done) {
     progress.finish();
-    if (shows_table) std::cout << report::stress_conclusion(done.report) << std::flush;
+    const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
+    if (shows_table) print_result(report::stress_text(done.report, verbosity));
     if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
     if (!arguments.quiet) print_note("report  " + (done.directory / "report.html").string());
     for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);

@@ -11,6 +11,7 @@
 #include "stakemine/experiment/prices.hpp"
 #include "stakemine/experiment/quorum_report.hpp"
 #include "stakemine/experiment/region_report.hpp"
+#include "stakemine/experiment/run_notes.hpp"
 #include "stakemine/experiment/stop_report.hpp"
 #include "stakemine/experiment/tree_report.hpp"
 #include "stakemine/experiment/wait_report.hpp"
@@ -372,14 +373,6 @@ struct PrivacyReport {
   std::optional<UnprotectedRun> unprotected;
 };
 
-/// The values behind a run's limits that neither the config nor its files have chosen, in words such as "the default
-/// of 10 Gbit/s". Each is empty if there is none.
-struct AssumedValues {
-  std::string hub{};           ///< the bandwidth of the coordinator's link
-  std::string busiest_link{};  ///< the bandwidth of a graph's busiest link
-  std::string messages{};      ///< the miners' bandwidth or latency, if it causes most of the time of messages
-};
-
 /// judge() of judgement.hpp says what it means.
 struct Summary {
   std::string description;
@@ -466,21 +459,6 @@ struct Summary {
 struct Phase {
   std::string name;
   double wall_s = 0;
-};
-
-/// A figure that every command shows for a run, such as its round time or the success of an attack.
-struct KeyFigure {
-  std::string path;  ///< in summary.json
-  double value = 0;
-
-  void serialize(Archive& archive) { archive(path, value); }
-};
-
-/// A warning about a run, or a list of its inputs.
-struct RunNote {
-  std::string topic, text;
-
-  void serialize(Archive& archive) { archive(topic, text); }
 };
 
 /// Calls `see` for each round, in order.

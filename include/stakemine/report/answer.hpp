@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The answer with which every summary and every page begins: a sentence or two, computed from the results. This header
-/// is the only way to get one, and src/report/answer/ has one file for each kind of result. An answer recommends
-/// something only if the data show a difference; otherwise it says that they don't.
+/// The answer of a result, with which its page begins: the verdict, or else the key figures in one line.
+/// src/report/answer/ has one file for each kind of result.
 #pragma once
 
 #include "stakemine/report/scale_report.hpp"
@@ -16,7 +15,7 @@ namespace stakemine::report {
 
 struct Answer {
   std::string text;   ///< names of config values are between backticks
-  std::string basis;  ///< where its uncertainty comes from, as a sentence; empty if the text has no uncertain number
+  std::string basis;  ///< the warnings and footnotes of the result; may be empty
 };
 
 [[nodiscard]] Answer answer_of(const experiment::RunResult& result);

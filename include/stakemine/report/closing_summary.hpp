@@ -25,8 +25,8 @@ enum class Verbosity : std::uint8_t {
   verbose,  ///< all lines
 };
 
-/// Returns lines, each ending with a line feed: the answer with its warnings, and then aligned the rounds, further
-/// findings, the digest, and the path of the report. \param run_directory empty if no files were written.
+/// Returns lines, each ending with a line feed: the key figures, the tables, the warnings, and then the rounds, the
+/// digest, and the path of the report. \param run_directory empty if no files were written.
 [[nodiscard]] std::string closing_summary(const experiment::RunResult& result,
                                           const std::filesystem::path& run_directory, Verbosity verbosity);
 /// The verbose summary.

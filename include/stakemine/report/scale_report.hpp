@@ -47,6 +47,8 @@ struct ScaleReport {
   bool is_asynchronous = false;
   /// Counts the cores of the largest network, up to 2^32 - 1. It is 0 if the miners hold the data.
   std::uint32_t cores = 0;
+  /// [sizes] or empty: how the nodes are spread over regions or places, such as "8 in europe, 4 in asia".
+  std::vector<std::string> places{};
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -33,6 +33,8 @@ struct StoredTrials {
 /// s> <memory> <n> <values …> <failure> <checksum>`. Numbers are written exactly, "-" stands for an absent value, and
 /// the checksum is XXH3. Each line is written with one system call; the file is synced to the disk once a second and at
 /// the end. In format 1, the identity is one hash, and the first line has no checksum. Not thread-safe.
+/// From format 8 on, the failure is followed by `<path>=<value>` for each key figure and `<topic>:<text>` for each note,
+/// each after a tab.
 class Journal {
  public:
   /// Creates the file. \param identity the hashes of the study, its input files and the build, as one word

@@ -20,6 +20,7 @@ namespace stakemine::report {
 
 struct PlanReport;
 struct ScaleReport;
+struct StoredRun;
 struct StressReport;
 struct SweepReport;
 
@@ -30,6 +31,8 @@ struct SweepReport;
 [[nodiscard]] Findings findings_of(const SweepReport& report);
 [[nodiscard]] Findings findings_of(const StressReport& report);
 [[nodiscard]] Findings findings_of(const game::Report& report);
+/// Compares runs. \param names [runs] as in names_of().
+[[nodiscard]] Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::string>& names);
 
 /// Such as "up to 25.0 % of the shards lost", if the seeds differ; empty if the loss is negligible.
 [[nodiscard]] std::string largest_loss_of(const study::PlanAttempt& attempt);

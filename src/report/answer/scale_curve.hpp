@@ -4,7 +4,7 @@
 
 #include "stakemine/report/scale_report.hpp"
 
-#include "report/answer/finding.hpp"
+#include "report/answer/key_columns.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -30,27 +30,24 @@ class ScaleSize {
   /// The number of its runs with a result.
   [[nodiscard]] std::uint64_t runs() const { return summary("round_time_s").count; }
   [[nodiscard]] bool always_reaches_target() const { return runs() > 0 && summary("time_to_target_s").count == runs(); }
+  [[nodiscard]] RowRuns row() const;
 
  private:
   const StudyResult* sizes_;
   std::size_t index_;
 };
 
-/// The size whose mean time to the target is shortest. Absent if none reaches it under every seed.
-[[nodiscard]] std::optional<ScaleSize> soonest_size(const ScaleReport& report);
-
+/// The path by which result_figures.hpp describes a column of scale.csv.
+[[nodiscard]] std::string path_of_scale_column(const std::string& column);
+[[nodiscard]] std::string limit_name(const study::LimitGain& gain);
 /// "93 %", or a condition in backticks. Requires a target.
 [[nodiscard]] std::string target_words(const ScaleReport& report);
 /// The name of ScaleReport::quality in a sentence, such as "accuracy".
 [[nodiscard]] std::string quality_label(const ScaleReport& report);
-/// A value of it.
-[[nodiscard]] std::string quality_text(const ScaleReport& report, double value);
-/// "12.5 %", also for a share that is tiny or above 1.
-[[nodiscard]] std::string efficiency_text(double share);
-/// The mean of a time. A real time has its spread.
-[[nodiscard]] std::string mean_time_text(const ScaleReport& report, const study::MeasureSummary& time_s);
 
 /// It needs only the trials of the grid.
 [[nodiscard]] Findings curve_findings(const ScaleReport& report);
+/// Appends the bottleneck and the advice.
+[[nodiscard]] Findings with_advice(const ScaleReport& report, Findings findings);
 
 }  // namespace stakemine::report

@@ -44,150 +44,143 @@ std::string early_end_of_test(const StressReport& report) {
   return is_out_of_time ? "The time ran out before everything was checked." : "";
 }
 
-Clause rate_of_fastest(const StressReport& report) {
-  const auto& fastest = *std::ranges::max_element(report.cells, {}, &stress::StressCell::messages_a_second);
-  if (fastest.messages_a_second < 1) return {};  // A replay measures nothing.
-  const Clause rate = count_of_cell(report, fastest, "messages_a_second", fastest.messages_a_second);
-  const std::vector<double> rates = repeated_rates(fastest);
-  if (rates.size() < 2) return say("It delivered up to {} messages per second.", rate);
-  const auto shown = [&](auto place) {
-    return count_of_cell(report, fastest, fmt::format("repetitions/{}/messages_a_second", place - rates.begin()), *place);
-  };
-  return say("It delivered {}{} messages per second, the median of repetitions from {} to {}.",
-             report.cells.size() > 1 ? "up to " : "", rate, shown(std::ranges::min_element(rates)),
-             shown(std::ranges::max_element(rates)));
-}
-
-void add_stress_verdict(const StressReport& report, Findings& findings) {
-  const auto answer = [&](Clause clause) { findings.add("invariants", FindingRank::answer, std::move(clause)); };
-  if (const std::string fault = fault_of_users_code(report); !fault.empty()) return answer(fault);
+std::string stress_verdict(const StressReport& report) {
+  if (std::string fault = fault_of_users_code(report); !fault.empty()) return fault;
   std::uint64_t messages = 0, checked = 0;
   for (const stress::StressCell& cell : report.cells) messages += cell.messages;
-  std::string broken;
+  std::vector<Clause> broken;
   for (const stress::Outcome& outcome : sum_of_outcomes(report.cells)) {
     const bool is_exceeded = outcome.invariant == stress::Invariant::bounds_held && !describe_excess(report).empty();
     if (outcome.checks > 0 && !is_exceeded) ++checked;
-    if (outcome.broken > 0)
-      broken += fmt::format("{}{}", broken.empty() ? "" : "; ", stress::invariant_name(outcome.invariant));
+    if (outcome.broken > 0) broken.emplace_back(stress::invariant_name(outcome.invariant));
   }
-  if (!broken.empty()) return answer(say("The engine failed. These invariants were violated: {}.", broken));
-  const std::string early_end = early_end_of_test(report);
-  if (!report.failed_limits.empty()) {
-    findings.add("invariants", FindingRank::basis, "No invariant was violated.");
-    answer(say("The test failed on {}.", report.failed_limits.front()));
-    answer(early_end);
-  } else if (!early_end.empty()) {
-    answer(early_end);
-    answer(checked == 0 ? Clause{"Nothing was checked."}
-                        : say("No violation of {} was found{}.", plural(checked, "invariant"),
-                              messages > 0 ? " in " + plural(messages, "message") : ""));
-  } else if (checked == 0) {
-    answer("The test ended before anything was checked.");
-  } else {
-    answer(join_clauses(
-        {say("The engine passed: {} held for {}.", plural(checked, "invariant"), plural(messages, "message")),
-         rate_of_fastest(report)},
-        " "));
-  }
-  if (const std::vector<std::string> parts = unchecked_parts(report); !parts.empty())
-    findings.add("unchecked", FindingRank::warning,
-                 say("Not checked: {}.", join_clauses({parts.begin(), parts.end()}, "; ")));
+  if (!broken.empty()) return say("The engine failed. These invariants were violated: {}.", join_clauses(broken, "; ")).text;
+  if (!report.failed_limits.empty()) return fmt::format("The test failed on {}.", report.failed_limits.front());
+  const std::string end = early_end_of_test(report);
+  if (checked == 0) return join_clauses({end, "Nothing was checked."}, " ").text;
+  return fmt::format("{} {} held for {}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, "message"));
 }
 
-Clause rounding_of_work(const StressReport& report) {
+void add_stress_tables(const StressReport& report, Findings& findings) {
+  using stress::StressCell;
+  ResultTable table{.topic = "throughput"};
+  const auto add = [&](std::string head, const auto& cell_of) { table.add_column(std::move(head), report.cells, cell_of); };
+  const auto count = [&](const StressCell& cell, std::string_view key, std::uint64_t value) {
+    return count_of_cell(report, cell, key, static_cast<double>(value));
+  };
+  add("nodes", [](const StressCell& cell) { return format_count(cell.nodes); });
+  add("threads", [](const StressCell& cell) { return format_count(cell.threads); });
+  ResultTable mailboxes = table, spread = table;
+  add("messages", [&](const StressCell& cell) { return count(cell, "messages", cell.messages); });
+  add("messages/s", [&](const StressCell& cell) { return count_of_cell(report, cell, "messages_a_second", cell.messages_a_second); });
+  const auto add_range = [&](const char* head, const char* path, const auto& values_of) {
+    spread.add_column(head, report.cells, [&](const StressCell& cell) {
+      const std::vector<double> values = values_of(cell);
+      return values.size() < 2 ? "" : format_result(path, std::ranges::min(values)) + " to " + format_result(path, std::ranges::max(values));
+    });
+  };
+  add_range("messages/s", "messages", repeated_rates);
+  for (const auto& quantile : {std::pair{"p50", 0U}, {"p99", 2U}, {"p99.99", 4U}}) {
+    add(quantile.first, [&](const StressCell& cell) { return cell.latencies > 0 ? format_duration(cell.corrected_s.at(quantile.second)) : ""; });
+    add_range(quantile.first, "round_s", [&](const StressCell& cell) { return repeated_latencies_s(cell, quantile.second); });
+  }
+  add("deepest", [](const StressCell& cell) { return cell.deepest() ? format_count(*cell.deepest()) : ""; });
+  add("moves", [](const StressCell& cell) { return cell.moves ? format_count(*cell.moves) : ""; });
+  add("invariants", state_of_cell);
+  findings.add(std::move(table));
+  findings.add("throughput", FindingRank::basis,
+               report.load == "network"
+                   ? "p50, p99: real time of a round. deepest: most messages that waited for the coordinator."
+                   : "p50, p99: latency of a message. deepest: fullest mailbox. moves: of actors between threads.");
+  spread.topic = "spread";
+  spread.caption = "range of the repetitions; the table above has their medians";
+  if (spread.heads.size() > 2) findings.add(std::move(spread));
+
+  if (!std::ranges::all_of(report.cells, [](const StressCell& cell) { return cell.queues && cell.queues->bounds; })) return;
+  mailboxes.topic = "mailboxes";
+  const auto add_mailbox = [&](const char* head, const std::string& key, const auto& value_of) {
+    mailboxes.add_column(head, report.cells, [&](const StressCell& cell) {
+      const std::optional<std::uint64_t> value = value_of(*cell.queues);
+      return value ? count(cell, "mailboxes/" + key, *value) : Clause{};
+    });
+  };
+  add_mailbox("capacity", "capacity", [](const auto& queues) { return queues.bounds->capacity; });
+  add_mailbox("mailbox bound", "mailbox_bound", [](const auto& queues) { return queues.bounds->mailbox_bound; });
+  add_mailbox("most for an actor", "most_for_one_actor", [](const auto& queues) { return queues.bounds->actor_most; });
+  add_mailbox("actor bound", "actor_bound", [](const auto& queues) {
+    return queues.bounds->actor_most ? std::optional{queues.bounds->actor_bound} : std::nullopt;
+  });
+  add_mailbox("dropped", "dropped", [](const auto& queues) { return queues.dropped; });
+  add_mailbox("refused, sent again", "refused", [](const auto& queues) { return queues.refused; });
+  findings.add(std::move(mailboxes));
+}
+
+// Says which events the runs of a network have provoked, and which they have not.
+void add_coverage_rows(const StressReport& report, Findings& findings) {
+  stress::NetworkCoverage sum;
   for (const stress::StressCell& cell : report.cells)
-    if (!cell.rounding.empty())
-      return say("Your results differ by rounding, within the tolerance: {}. So runs do not repeat to the bit, and an "
-                 "audit or a majority would reject such a result.",
-                 cell.rounding);
-  return {};
+    if (cell.coverage) sum = sum_of_coverage(sum, *cell.coverage);
+  if (sum.runs == 0) return;
+  std::vector<Clause> met{plural(sum.runs, "run"), plural(sum.rounds, "round")}, missing;
+  for (const auto& [count, event] : {std::pair{sum.late, "late message"}, {sum.duplicates, "duplicate"}, {sum.overlapping, "overlapping computation"}})
+    (count > 0 ? met : missing).emplace_back(count > 0 ? plural(count, event) : fmt::format("{}s", event));
+  findings.add("coverage", FindingRank::line, join_clauses(met, ", "), "exercised");
+  findings.add("coverage", FindingRank::line, join_clauses(missing, ", "), "not exercised");
+  if (sum.most_pace > 0)
+    findings.add("coverage", FindingRank::line,
+                 fmt::format("{:.2g}{}, chosen by the test; set /runtime/delay_scale to compare speeds", sum.least_pace,
+                             sum.most_pace > sum.least_pace ? fmt::format(" to {:.2g}", sum.most_pace) : ""),
+                 "delay_scale");
 }
 
-// Says whether the order of the two fastest cells means anything.
-Clause lead_of_fastest(const StressReport& report) {
-  if (report.cells.size() < 2) return {};
-  std::vector<const stress::StressCell*> cells;
-  for (const stress::StressCell& cell : report.cells) cells.push_back(&cell);
-  std::ranges::stable_sort(cells, std::greater<>{}, &stress::StressCell::messages_a_second);
-  if (cells[1]->messages_a_second == 0) return {};
-  const std::optional<bool> is_clear = differ_beyond_spread(repeated_rates(*cells[0]), repeated_rates(*cells[1]));
-  if (!is_clear) return "Each test ran once, so its speed may be chance; `--repetitions` shows the spread.";
-  const auto name_of_cell = [](const stress::StressCell* cell) {
-    return plural(cell->nodes, "node") + " on " + plural(cell->threads, "thread");
+void add_stress_warnings(const StressReport& report, Findings& findings) {
+  using stress::StressCell;
+  const auto warn = [&](const char* topic, Clause text) { findings.add(topic, FindingRank::warning, std::move(text)); };
+  const auto first = [&](const auto& holds) -> const StressCell* {
+    const auto cell = std::ranges::find_if(report.cells, holds);
+    return cell == report.cells.end() ? nullptr : &*cell;
   };
-  return say("The test with {} is {} faster than that with {}.", name_of_cell(cells[0]),
-             *is_clear ? "clearly" : "not clearly", name_of_cell(cells[1]));
-}
-
-// A user may take a limit on the time of a round for one on the network that the config describes.
-Clause clock_of_limits(const StressReport& report) {
-  const auto is_on_time = [](const std::string& line) {
-    const auto figure = config::figure_of_condition(line);
-    return figure.starts_with('p') || figure == "longest";
+  const auto has_kept_limit = [&](std::string_view start) {
+    return std::ranges::any_of(report.kept_limits, [&](const std::string& line) { return config::figure_of_condition(line).starts_with(start); });
   };
-  if (report.load != "network" || std::ranges::none_of(report.kept_limits, is_on_time)) return {};
-  return "`--fail-if` has judged real rounds on this machine, with the config's delays multiplied by `delay_scale`. "
-         "The command `run` says how long a round of your network takes.";
-}
-
-// A simulated coordinator has no queue unless its config gives it something to do.
-Clause limit_on_empty_queue(const StressReport& report) {
-  const auto is_on_queue = [](const std::string& line) { return config::figure_of_condition(line) == "deepest"; };
-  const auto is_empty = [](const stress::StressCell& cell) { return cell.deepest_queue == 0U; };
-  if (std::ranges::none_of(report.kept_limits, is_on_queue) || !std::ranges::all_of(report.cells, is_empty)) return {};
-  return "No message waited. Here, a limit on `deepest` tests the coordinator only if /protocol/message_time is set.";
-}
-
-// No invariant forbids this, so a test that has passed would otherwise seem to have delivered everything.
-void add_undelivered_findings(const StressReport& report, Findings& findings) {
-  const auto add = [&](const char* key, std::uint64_t stress::QueueFigures::*member, const char* effect) {
-    const auto count = [&](const stress::StressCell& cell) { return cell.queues ? (*cell.queues).*member : 0; };
-    const auto most = std::ranges::max_element(report.cells, {}, count);
-    if (most == report.cells.end() || count(*most) == 0) return;
-    findings.add("mailboxes", FindingRank::answer,
-                 say("Full mailboxes {} {}{} {}, as their policy allows.{}", key,
-                     report.cells.size() > 1 ? "up to " : "",
-                     count_of_cell(report, *most, fmt::format("mailboxes/{}", key), static_cast<double>(count(*most))),
-                     report.cells.size() > 1 ? "messages in a test" : "messages", effect));
-  };
-  add("dropped", &stress::QueueFigures::dropped, "");
-  add("refused", &stress::QueueFigures::refused, " Their senders paused and tried again, so these are not lost.");
-}
-
-void add_mailbox_findings(const StressReport& report, Findings& findings) {
-  const stress::StressCell* const cell = fullest_cell(report);
-  if (cell == nullptr) return;
-  const stress::BoundFigures& bounds = *cell->queues->bounds;
-  std::vector<Clause> figures;
-  const auto add = [&](const std::string& key, std::uint64_t count) {
-    figures.push_back(count_of_cell(report, *cell, "mailboxes/" + key, static_cast<double>(count)));
-  };
-  add("capacity", bounds.capacity);
-  add("deepest", cell->queues->deepest);
-  add("mailbox_bound", bounds.mailbox_bound);
-  if (bounds.actor_most) add("most_for_one_actor", *bounds.actor_most);
-  if (bounds.actor_most) add("actor_bound", bounds.actor_bound);
-  findings.add("mailboxes", FindingRank::warning, citing(describe_excess(report), figures));
-  findings.add("mailboxes", FindingRank::line, citing(describe_waiting(*cell), figures));
+  if (first(&StressCell::checked_nothing) != nullptr)
+    warn("unchecked", R"(a test checked nothing; to make that a failure, add `--fail-if "rate < 1"`)");
+  if (const std::vector<std::string> parts = unchecked_parts(report); !parts.empty())
+    warn("unchecked", say("not checked: {}{}", join_clauses({parts.begin(), parts.end()}, "; "),
+                          first(&StressCell::is_out_of_time) != nullptr ? "; a longer `--duration` checks more" : ""));
+  if (const StressCell* const cell = first([](const StressCell& one) { return one.low_cpu_share().has_value(); }))
+    warn("cpu", say("the rate is too low, because the threads got only {} of the CPU time that they asked for",
+                    format_percent(cell->low_cpu_share().value_or(0))));
+  if (const StressCell* const cell = first([](const StressCell& one) { return !one.rounding.empty(); }))
+    warn("rounding", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));
+  if (report.load == "network" && (has_kept_limit("p") || has_kept_limit("longest")))
+    warn("limits", "`--fail-if` has judged real rounds on this machine; `run` gives the round time of your network");
+  if (has_kept_limit("deepest") && first([](const StressCell& cell) { return cell.deepest_queue != 0U; }) == nullptr)
+    warn("limits", "no message waited; a limit on `deepest` tests the coordinator only if /protocol/message_time is set");
+  if (first([](const StressCell& cell) { return cell.queues && cell.queues->dropped > 0; }) != nullptr)
+    warn("mailboxes", "full mailboxes dropped messages, as their policy allows");
+  warn("mailboxes", describe_excess(report));
+  if (const StressCell* const cell = first([](const StressCell& one) { return !one.left_out.empty(); }))
+    warn("left out", "the test in real time left out what needs simulated time: " + listed_words(cell->left_out));
+  for (const std::string& warning : report.warnings) warn("warning", warning);
 }
 
 }  // namespace
 
 Findings findings_of(const StressReport& report) {
-  Findings findings;
-  add_stress_verdict(report, findings);
-  findings.add("rounding", FindingRank::warning, rounding_of_work(report));
-  findings.add("limits", FindingRank::warning, clock_of_limits(report));
-  findings.add("limits", FindingRank::warning, limit_on_empty_queue(report));
-  const auto lacked_time = [](const stress::StressCell& cell) { return cell.is_out_of_time && cell.clean(); };
-  if (report.load == "network" && std::ranges::any_of(report.cells, lacked_time))
-    findings.add("duration", FindingRank::basis, "A longer `--duration` checks more.");
-  add_undelivered_findings(report, findings);
-  add_mailbox_findings(report, findings);
-  findings.add("coverage", FindingRank::basis, describe_coverage(report));
-  findings.add("spread", FindingRank::basis, lead_of_fastest(report));
-  findings.add("length", FindingRank::basis, describe_surplus(report));
-  findings.add("left out", FindingRank::warning, describe_left_out(report));
+  using enum FindingRank;
+  Findings findings{fmt::format("stress test of {}: seed {}{}, {}", report.load == "network" ? "a network" : report.load, report.seed,
+                                report.chaos_seed ? fmt::format(", chaos {}", *report.chaos_seed) : "", plural(report.cores, "core"))};
+  add_stress_tables(report, findings);
+  add_coverage_rows(report, findings);
+  findings.add("no effect", line, report.without_effect);
+  findings.add("length", line, describe_surplus(report));
+  for (const std::string& limit : report.kept_limits) findings.add("limits", line, limit, "did not fail on");
+  for (const std::string& limit : report.failed_limits) findings.add("limits", line, limit, "failed on");
+  for (const std::string& text : describe_outcomes(report))
+    findings.add("invariants", report.clean() ? detail : line, text.substr(text.find_first_not_of(' ')), text.starts_with(' ') ? "example" : "invariant");
+  add_stress_warnings(report, findings);
+  findings.add("invariants", answer, stress_verdict(report));
   return findings;
 }
 

@@ -6,12 +6,12 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
-#include "report/answer/choice.hpp"
 #include "report/text/stress_words.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 
 #include <fmt/core.h>
 
@@ -71,37 +71,6 @@ double undelivered_in(const config::Value& cell, std::string_view figure) {
   if (count == nullptr || !count->is_number()) return 0;
   const auto repetitions = static_cast<double>(repeated_figure_of(cell, {}).size());
   return std::ceil(std::clamp(count->number(), 0.0, 1e15) / std::max(1.0, repetitions));
-}
-
-// A test may be faster only because it has dropped messages.
-void add_sentences_on_undelivered(const StoredStress& test, std::vector<std::string>& sentences) {
-  for (const std::string_view figure : kUndeliveredFigures) {
-    double most = 0;
-    for (const config::Value& cell : test.cells()) most = std::max(most, undelivered_in(cell, figure));
-    if (most > 0)
-      sentences.push_back(fmt::format("`{}` {} {}{} in a run{}.", test.name, figure,
-                                      test.cells().size() > 1 ? "up to " : "",
-                                      plural(static_cast<std::uint64_t>(most), "message"),
-                                      figure == "refused" ? ", which their senders tried again" : ""));
-  }
-}
-
-// The largest change of a rate, and a clear one before others.
-std::string sentence_on_rates(const StoredStress& first, const StoredStress& other) {
-  std::vector<StressChange> changes = stress_changes(first, other);
-  std::erase_if(changes, [](const StressChange& change) { return change.figure != "rate"; });
-  if (changes.empty())
-    return fmt::format("`{}` and `{}` have measured no test with the same nodes and threads.", first.name, other.name);
-  const StressChange most = std::ranges::max(changes, {}, [](const StressChange& change) {
-    return std::pair{change.is_clear.value_or(false), std::abs(std::log(change.after / change.before))};
-  });
-  const std::string rates =
-      fmt::format("{} against {} with {}", most.text_of(most.after), most.text_of(most.before), most.cell);
-  if (most.is_clear == false)
-    return fmt::format("`{}` is not clearly faster or slower than `{}`: {}.", other.name, first.name, rates);
-  return fmt::format("`{}` {} {} times the rate of `{}`: {}.{}", other.name, most.is_clear ? "has" : "had",
-                     format_significant(most.after / most.before), first.name, rates,
-                     most.is_clear ? "" : " That may be chance; `--repetitions` shows the spread.");
 }
 
 }  // namespace
@@ -168,15 +137,34 @@ std::vector<StressChange> stress_changes(const StoredStress& before, const Store
   return changes;
 }
 
-Answer answer_of(std::span<const StoredStress> tests) {
-  std::vector<std::string> sentences;
-  for (const StoredStress& test : tests)
-    if (const std::string verdict = test.verdict(); verdict != "passed")
-      sentences.push_back(fmt::format("`{}` {}{}.", test.name, verdict == "failed" ? "" : "was ", verdict));
-  const bool have_passed = sentences.empty();
-  for (const StoredStress& test : tests) add_sentences_on_undelivered(test, sentences);
-  for (const StoredStress& other : tests.subspan(1)) sentences.push_back(sentence_on_rates(tests.front(), other));
-  return fit_headline(sentences, have_passed ? "Each of these tests has passed." : "");
+Findings findings_of(std::span<const StoredStress> tests) {
+  const StoredStress& first = tests.front();
+  Findings findings{fmt::format("{} stress tests, each compared with {}", tests.size(), first.name)};
+  ResultTable outcomes{.topic = "invariants"};
+  outcomes.add_column("test", tests, std::mem_fn(&StoredStress::name));
+  outcomes.add_column("outcome", tests, std::mem_fn(&StoredStress::verdict));
+  findings.add(std::move(outcomes));
+  std::string verdict = "These tests have measured no rate with the same nodes and threads.";
+  std::pair largest{false, -1.0};  // A clear change comes before all others.
+  for (const StoredStress& other : tests.subspan(1)) {
+    ResultTable table{.topic = "spread",
+                      .caption = other.name,
+                      .heads = {"size", "figure", "before", "after", "change", "certainty"}};
+    for (const StressChange& change : stress_changes(first, other)) {
+      table.rows.push_back({change.cell, change.figure, change.text_of(change.before), change.text_of(change.after),
+                            change.change(), change.certainty()});
+      const std::pair size{change.is_clear.value_or(false), std::abs(std::log(change.after / change.before))};
+      if (change.figure != "rate" || size <= largest) continue;
+      largest = size;
+      verdict = fmt::format("Change of the rate in `{}`: {} with {} ({}).", other.name, change.change(), change.cell,
+                            change.certainty());
+    }
+    findings.add(std::move(table));
+  }
+  if (const auto failed = std::ranges::find(tests, "failed", &StoredStress::verdict); failed != tests.end())
+    findings.add("invariants", FindingRank::answer, say("`{}` failed.", failed->name));
+  findings.add("spread", FindingRank::answer, verdict);
+  return findings;
 }
 
 }  // namespace stakemine::report

@@ -5,6 +5,8 @@
 #include "stakemine/config/value.hpp"
 #include "stakemine/report/answer.hpp"
 
+#include "report/answer/finding.hpp"
+
 #include <filesystem>
 #include <optional>
 #include <span>
@@ -44,6 +46,6 @@ struct StressChange {
 [[nodiscard]] std::vector<StressChange> stress_changes(const StoredStress& before, const StoredStress& after);
 
 /// Compares each test with the first.
-[[nodiscard]] Answer answer_of(std::span<const StoredStress> tests);
+[[nodiscard]] Findings findings_of(std::span<const StoredStress> tests);
 
 }  // namespace stakemine::report

@@ -7,7 +7,7 @@
 
 namespace stakemine::report {
 
-/// Returns the answer of a page that was just written, and the folder of each run that it calls by another name.
+/// Returns the result of a page that was just written.
 [[nodiscard]] std::string comparison_text(const std::filesystem::path& page);
 
 }  // namespace stakemine::report

@@ -14,6 +14,8 @@
 #include "report/job/stored_history.hpp"
 #include "report/page_data/scale_comparison.hpp"
 #include "report/store/replacing.hpp"
+#include "report/text/result_text.hpp"
+#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -75,19 +77,15 @@ class DifferenceSearch {
   // Real times always differ, so they count only beyond the spread of the repetitions.
   FolderDiff of_stress_tests() && {
     const std::vector<StoredStress> tests{StoredStress{options_.left}, StoredStress{options_.right}};
-    out_ << terminal_text(answer_of(std::span{tests}));
+    out_ << result_text(findings_of(std::span{tests}));
     compare_configs(config::parse_json_file(options_.left / "config.json"),
                     config::parse_json_file(options_.right / "config.json"));
     found_.differs = found_.differs || tests.front().verdict() != tests.back().verdict();
-    std::vector<std::vector<std::string>> rows;
     for (const StressChange& change : stress_changes(tests.front(), tests.back())) {
       found_.differs = found_.differs || change.is_clear.value_or(false);
       found_.metrics.push_back({change.figure + " with " + change.cell, change.before, change.after});
-      rows.push_back({change.cell, change.figure, change.text_of(change.before), change.text_of(change.after),
-                      change.change(), std::string{change.certainty()}});
     }
-    found_.differs = found_.differs || rows.empty();
-    write_columns("speed", std::move(rows));
+    found_.differs = found_.differs || found_.metrics.empty();
     return std::move(found_);
   }
 
@@ -98,15 +96,7 @@ class DifferenceSearch {
     out_ << title << '\n';
     const std::size_t all = rows.size();
     rows.resize(std::min(all, kMostRows));
-    std::vector<std::size_t> widths(rows.front().size());
-    for (const auto& row : rows)
-      for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
-    for (const auto& row : rows) {
-      std::string line;
-      for (std::size_t i = 0; i < row.size(); ++i) line += fmt::format("  {:<{}}", row[i], widths[i]);
-      while (line.ends_with(' ')) line.pop_back();
-      out_ << line << '\n';
-    }
+    out_ << aligned_table({}, rows);
     if (all > kMostRows) out_ << fmt::format("  … and {} more\n", all - kMostRows);
   }
 

@@ -5,10 +5,8 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/advice.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/members_io.hpp"
 
-#include "report/answer/choice.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
@@ -76,18 +74,16 @@ std::vector<study::LimitGain> stored_limit_gains(const std::filesystem::path& fi
 
 config::Value answer_of_stored_findings(const std::string& file) {
   const config::Value::Array findings = stored_objects(file);
-  std::vector<std::string> sentences;
-  std::string basis;
+  std::string answer, basis;
   for (const config::Value& finding : findings) {
     std::string rank, clause;
     MembersReader read{finding, file};
     read("rank", rank);
     read("clause", clause);
-    if (rank == "answer" || rank == "warning") sentences.push_back(clause);
-    if (rank == "basis") basis += (basis.empty() ? "" : " ") + clause;
+    std::string& text = answer.empty() && rank == "answer" ? answer : basis;
+    if (rank == "answer" || rank == "warning" || rank == "basis") text += (text.empty() ? "" : " ") + clause;
   }
-  const Answer answer = fit_headline(sentences, basis);
-  return config::Value::make_object({{"answer", answer.text}, {"answer_basis", answer.basis}, {"findings", findings}});
+  return config::Value::make_object({{"answer", answer}, {"answer_basis", basis}, {"findings", findings}});
 }
 
 }  // namespace
@@ -120,6 +116,7 @@ std::string with_stored_answer(const std::string& data, const std::string& store
   config::Value changed = config::parse_json(data, page);
   for (const char* key : {"answer", "answer_basis", "findings"})
     if (const config::Value* const value = stored.is_object() ? stored.find(key) : nullptr) changed.set(key, *value);
+  changed.set("has_stored_answer", true);
   return config::to_json(changed);
 }
 

@@ -6,7 +6,6 @@
 #include "stakemine/report/scale_report.hpp"
 
 #include "report/answer/finding.hpp"
-#include "report/text/limit_words.hpp"
 #include "study/probes.hpp"
 
 #include <algorithm>

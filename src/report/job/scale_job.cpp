@@ -6,6 +6,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
 #include "report/job/scale_extension.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/summary_pointer.hpp"
@@ -185,7 +186,8 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials);
   ScaleJobResult result;
   result.report = make_scale_report(study_, session.journal().records());
-  if (options_.found) options_.found(curve_text(result.report));
+  if (options_.found)
+    options_.found(printable(std::filesystem::path{config.file}.stem().string()) + ": " + curve_text(result.report));
   if (has_curve && result.report.seeks_advice && !result.report.is_in_real_time) {
     seek_advice(study_, estimates_, session.journal(), trials, options_);
     result.report = make_scale_report(study_, session.journal().records());

@@ -7,11 +7,14 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_page.hpp"
+#include "stakemine/report/wording.hpp"
 
+#include "experiment/run/listed_nodes.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/findings_of.hpp"
-#include "report/answer/long_shard.hpp"
+#include "report/answer/scale_curve.hpp"
 #include "report/job/conclusions.hpp"
 #include "study/probes.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -136,6 +139,22 @@ void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
   }
 }
 
+// Appends a column for each key figure that has none yet, such as cost/total.
+void add_key_measures(StudyResult& result) {
+  std::vector<std::string> paths;
+  for (const std::string& column : result.measures) paths.push_back(path_of_scale_column(column));
+  const std::size_t first = paths.size();
+  for (TrialRecord& record : result.records) {
+    for (const auto& [path, value] : record.key_figures) {
+      const auto place = static_cast<std::size_t>(std::ranges::find(paths, path) - paths.begin());
+      if (place == paths.size()) result.measures.push_back(paths.emplace_back(path));
+      record.values.resize(paths.size());
+      if (place >= first) record.values[place] = value;
+    }
+  }
+  for (TrialRecord& record : result.records) record.values.resize(paths.size());
+}
+
 // Uses only the trials with the number of threads at this place of the list, renumbered.
 StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecord>& records, std::size_t place) {
   StudyResult result;
@@ -158,6 +177,7 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
     result.records.back().trial = found->second;
   }
   add_figures_of_whole_runs(study, result);
+  add_key_measures(result);
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
                                             std::nullopt, study.base().seed);
   average_speed_ups_by_time(result, study.sizes(), study.base().seed);
@@ -217,6 +237,30 @@ std::uint32_t cores_for_shards(const experiment::ExperimentConfig& config) {
   return static_cast<std::uint32_t>(std::min<std::uint64_t>(cores, UINT32_MAX));
 }
 
+// It draws the lengths again, which may take as long as a run.
+std::optional<double> longest_shard_s_of(const study::ScaleStudy& study) {
+  experiment::ExperimentConfig config = study.config(study.grid_cells() - 1);
+  if (config.protocol.is_asynchronous() || config.runtime.clock == experiment::Clock::wall) return std::nullopt;
+  const std::uint64_t seeds = study.repetitions(study.sizes().back());
+  double sum_s = 0;
+  for (std::uint64_t repetition = 0; repetition < seeds; ++repetition, ++config.seed) {
+    const std::optional<experiment::LengthReport> lengths = experiment::lengths_of_fixed_job(config);
+    if (!lengths) return std::nullopt;
+    sum_s += lengths->longest_s;
+  }
+  return sum_s / static_cast<double>(seeds);
+}
+
+std::string spread_over_places(const experiment::ExperimentConfig& config) {
+  constexpr std::size_t kMostNamed = 6;
+  const auto places = experiment::nodes_by_place(config);
+  if (places.size() < 2) return {};
+  std::string text;
+  for (const auto& [name, nodes] : std::span{places}.first(std::min(kMostNamed, places.size())))
+    text += fmt::format("{}{} in {}", text.empty() ? "" : ", ", format_count(nodes), name);
+  return text + (places.size() > kMostNamed ? ", the rest in " + plural(places.size() - kMostNamed, "other place") : "");
+}
+
 class FitRows {
  public:
   explicit FitRows(CsvWriter& csv, std::string_view law, double relative_error)
@@ -268,6 +312,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   for (std::size_t i = 0; i < report.gains.size(); ++i)
     report.limits[i].set = study::changes_without(report.gains[i].limit, largest_config);
   report.is_asynchronous = largest_config.protocol.is_asynchronous();
+  for (std::uint64_t cell = 0; cell < study.grid_cells(); cell += study.threads().size())
+    report.places.push_back(spread_over_places(study.config(cell)));
   report.cores = cores_for_shards(largest_config);
   const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
   if (const auto& prices = study.base().prices) report.currency = prices->currency;

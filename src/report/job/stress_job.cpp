@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/engine/workers.hpp"
+#include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_place.hpp"
@@ -14,13 +15,13 @@
 #include "core/platform/crash_catcher.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "experiment/summary/input_notes.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/stress_limits.hpp"
 #include "report/job/stress_repetitions.hpp"
 #include "report/store/history_file.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
-#include "report/text/labelled_lines.hpp"
 #include "report/text/stress_words.hpp"
 #include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"
@@ -134,6 +135,8 @@ class NetworkSubject final : public StressSubject {
     StressReport report{
         .title = network_.config.description_text, .load = "network", .seed = network_.config.seed, .cells = {}};
     report.runs_users_code = tasks::runs_users_code(network_.config.task);
+    report.without_effect = experiment::inputs_without_effect(network_.config, experiment::Clock::wall);
+    report.warnings = experiment::config_warnings(network_.config);
     return report;
   }
 
@@ -390,25 +393,7 @@ std::string stress_table_legend() {
 }
 
 std::string stress_conclusion(const StressReport& report) {
-  std::string text = terminal_text(answer_of(report));
-  if (!report.cells.empty()) text += stress_table_head();
-  for (const stress::StressCell& cell : report.cells) text += stress_table_line(cell);
-  text +=
-      report.load != "network"
-          ? stress_table_legend() + "\n"
-          : plural(report.cores, "core") +
-                "; \"-\": not measured; p50, p99: real time of a round;\n"
-                "deepest: most messages that waited for the coordinator; simulated if the threads leave out a part\n"
-                "of the network, or if it has a message_time but no delay_scale\n\n";
-  for (const std::string& line : report.kept_limits) text += indented_lines(0, "Did not fail on " + line + ".");
-  for (const std::string& line : report.failed_limits) text += indented_lines(0, "Failed on " + line + ".");
-  if (const stress::StressCell* const cell = fullest_cell(report)) text += indented_lines(0, describe_waiting(*cell));
-  for (const std::string& line : describe_outcomes(report)) {
-    const std::size_t indent = line.find_first_not_of(' ');
-    text += indented_lines(indent, line.substr(indent));
-  }
-  if (!report.replay_command.empty()) text += "To replay it: " + report.replay_command + "\n";
-  return text;
+  return stress_text(report, Verbosity::verbose);
 }
 
 }  // namespace stakemine::report

@@ -8,6 +8,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/stress_words.hpp"
@@ -156,7 +157,7 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
 void write_report(JsonTextWriter& json, const StressReport& report) {
   JsonMembers members{json};
   members.text("title", report.title);
-  write_page_answer(json, answer_of(report));
+  write_page_findings(json, findings_of(report));
   members.text("load", report.load);
   members.count("seed", report.seed);
   members.count("cores", report.cores);
@@ -213,11 +214,7 @@ std::string stress_table_line(const StressCell& cell) {
   return fmt::format("{:>9} {:>7} {:>13} {:>13} {:>9} {:>9} {:>9} {:>9} {:>8}  {}\n", format_count(cell.nodes),
                      cell.threads, format_count(cell.messages), rounded(cell.messages_a_second), latency(0), latency(2),
                      latency(4), cell.deepest() ? format_count(*cell.deepest()) : kNotMeasured,
-                     cell.moves ? format_count(*cell.moves) : kNotMeasured,
-                     !cell.clean()         ? "BROKEN"
-                     : cell.interrupted    ? "interrupted"
-                     : cell.is_out_of_time ? "out of time"
-                                           : "clean") +
+                     cell.moves ? format_count(*cell.moves) : kNotMeasured, state_of_cell(cell)) +
          spread_lines(cell);
 }
 

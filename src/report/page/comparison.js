@@ -103,18 +103,7 @@ function addDifferences(shown) {
 }
 
 const title = same((run) => run.description) ? runs[0].description : '';
-const equal = same((run) => run.digest);
 fillHead({title, kicker: [`${runs.length} runs`], story: runs.some((run) => run.interrupted) ? ['Some of the runs were interrupted.'] : []});
-const usable = runs.filter((run) => run.usable);
-for (const path of new Set([data.measure, 'virtual_time_s'])) {
-  const isTime = path === 'virtual_time_s';
-  const known = usable.filter((run) => finite(run.numbers[path]) !== null && !(isTime && run.loses_too_much)), figure = data.figures[path];
-  if (!varies(runs.map((run) => finite(run.numbers[path]))) || !known.length) continue;
-  if (isTime && varies(known.map((run) => finite(run.numbers['work/total'])), 0.1)) continue;  // Less work takes less time.
-  const best = known.reduce((a, b) => (figure.sign * (b.numbers[path] - a.numbers[path]) > 0 ? b : a));
-  addCard(`Best ${figure.label}`, writerOf(figure)(best.numbers[path]), best.name + (isTime ? best.loss : ''));
-}
-addCard('Runs', count(runs.length), equal ? 'all with the same digest' : `with ${count(new Set(runs.map((run) => run.digest)).size)} different digests`);
 addChoices();
 readAddress();
 fillOrigin();

@@ -16,7 +16,7 @@ function fillHead({title, kicker, story, notice = false}) {
   byId('answer').classList.toggle('long', data.answer.length > kShortAnswer);
   // The stored conclusions of earlier releases have sentences in place of tables.
   if (data.result) drawResult(byId('tables'), data.result);
-  else byId('basis').append(...withNames(data.answer_basis));
+  if (!data.result || data.has_stored_answer) byId('basis').append(...withNames(data.answer_basis));
   byId('title').textContent = title;
   byId('story').textContent = story.join(' ');
   if (notice && story.length) byId('story').className = 'notice';

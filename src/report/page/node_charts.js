@@ -11,7 +11,7 @@ function axisCount(n) {
 // How a column of scale.csv is written.
 function writerOfMeasure(measure) {
   if (measure.endsWith('_s')) return duration;
-  return ['efficiency', 'test_accuracy', 'lost_share'].includes(measure) ? finePercent : (y) => significant(y);
+  return ['parallel_efficiency', 'test_accuracy', 'lost_share'].includes(measure) ? finePercent : (y) => significant(y);
 }
 
 function addNodeChart(id, {title, gist, measure, series}) {

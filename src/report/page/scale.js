@@ -2,7 +2,7 @@
 // Fills the page of `stakemine scale`.
 'use strict';
 
-const {nodes, network, simulator, fits, gains, advice} = data;
+const {nodes, network, simulator, fits, gains, advice = []} = data;  // Only conclusions of earlier releases have `advice`.
 const ofNetwork = (measure) => nodes.map((x, i) => ({x, y: finite(network[measure].mean[i]), low: finite(network[measure].low[i]), high: finite(network[measure].high[i])}));
 const withLosses = (measure) => ofNetwork(measure).map((point, i) => ({...point, loss: data.losses[i]}));
 const known = (points) => points.filter((p) => p.y !== null);
@@ -33,17 +33,6 @@ function lawCurves() {
   return curves;
 }
 
-function addCards() {
-  const last = nodes.length - 1;
-  const round = known(withLosses('round_time_s')).at(-1);
-  if (round) addCard('Time of a round', duration(round.y), withLoss(`with ${nodeCount(round.x)}`, round.loss));
-  addCard('Number of nodes', `${axisCount(nodes[0])} – ${axisCount(largest)}`, `${plural(nodes.length, 'network size')}, ${plural(data.rounds, 'round')} each`);
-  const best = speedUps.reduce((a, b) => (a && a.y >= b.y ? a : b), null);
-  if (best) addCard('Largest speed-up', significant(best.y), `with ${nodeCount(best.x)}, compared with the median miner`);
-  const cost = simulator[0].measures.ns_a_miner_and_round.mean[last];
-  if (finite(cost) !== null) addCard('Cost of the simulation', duration(cost * 1e-9), `of real time per miner and round, with ${nodeCount(largest)}`);
-}
-
 // A change of many fields scrolls.
 function changeCell(change) {
   const code = element('code', {}, change);
@@ -56,7 +45,7 @@ function changeCell(change) {
 // The simulated changes for each size, and what the largest network would gain without each of its limits.
 function addLimits() {
   if (!gains.length && !advice.length) return;
-  addPart('limits', 'What limits the speed', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
+  addPart('limits', 'Bottlenecks', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
   addAdvisedCharts('limits-charts');
   const figures = [['Round', 'round'], ['Cost of the run', 'cost'], ['Kind', 'kind']]
       .filter(([, key]) => advice.some((row) => row[key])).map(([head, key]) => ({head, cell: (row) => row[key]}));
@@ -76,7 +65,7 @@ function addLimits() {
 // The curve of the network beside that with the first advice. The other charts leave the advice out.
 function addAdvisedCharts(id) {
   if (data.target) return;  // Shorter rounds need not reach it sooner.
-  const gist = `Each size with the first change for ${nodeCount(largest)}; smaller sizes have their own advice in the table below. ` +
+  const gist = `Each size with the first change for ${nodeCount(largest)}; smaller sizes have their own advice under “More figures”. ` +
       'Where a point is missing, the change fails or loses work.';
   for (const [title, measure, key] of [['Speed-up with the advice', 'speed_up', 'speed_up'], ['Duration of a round with the advice', 'round_time_s', 'round_s']]) {
     const advised = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
@@ -187,7 +176,7 @@ function addTables() {
   const column = (head, measure, write, wide = true) => ({head, number: true, wide, cell: cell(measure, write), by: (i) => at(measure, i)});
   details.append(sortableTable({caption: 'The simulated network (means from summary.csv; every run is in scale.csv)', rows: nodes.map((_, i) => i), columns: [
     {head: 'Nodes', number: true, cell: (i) => count(nodes[i]), by: (i) => nodes[i]}, {head: 'Seeds', number: true, wide: true, cell: (i) => count(network.round_time_s.count[i]), by: (i) => network.round_time_s.count[i]},
-    column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), column('Efficiency', 'efficiency', finePercent),
+    column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), ...(network.parallel_efficiency ? [column('Parallel efficiency', 'parallel_efficiency', finePercent)] : []),
     ...(data.target ? [{...column('Time to the target', 'time_to_target_s', duration, false), cell: (i) => (reachesTarget(i) ? duration(at('time_to_target_s', i)) : 'not always reached')}] : []),
     ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
@@ -217,7 +206,6 @@ function addTables() {
 
 fillHead({title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice});
 if (onFewestThreads) compareThreads();
-addCards();
 addLimits();
 if (known(ofNetwork('round_time_s')).length) {
   addNetwork();

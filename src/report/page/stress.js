@@ -22,24 +22,6 @@ function spreadOf(cell, value) {
   return values.length > 1 ? {low: Math.min(...values), high: Math.max(...values)} : {};
 }
 
-function addChanges() {
-  addPart('changes', `Changes from ${data.first_test}`, 'A change is beyond the spread if the 95 % intervals of the repetitions do not overlap.');
-  const heads = ['Test', 'Size', 'Figure', 'Before', 'After', 'Change', 'Certainty'];
-  byId('changes-tables').append(table({caption: 'Rates and percentiles', rows: data.changes,
-    columns: heads.map((head, i) => ({head, number: i >= 3 && i <= 5, cell: (row) => row[i]}))}));
-}
-
-function addCards() {
-  const isPartial = cells.some((cell) => cell.mailboxes?.exceeded_by || cell.interrupted || cell.unchecked);
-  addCard('Invariants', broken.length ? `${broken.length} violated` : isPartial || isComparison ? 'none violated' : `all ${looked.length} hold`,
-      `${count(looked.reduce((sum, one) => sum + one.checks, 0))} checks by code that is independent of the engine`);
-  addCard('Messages', count(cells.reduce((sum, cell) => sum + cell.messages, 0)), plural(cells.length, 'run'));
-  addCard('Fastest', rate(best.messages_a_second), label(best));
-  const waits = cells.map((cell) => cell.longest_wait_s).filter((wait) => wait !== undefined);
-  if (waits.length) addCard('Longest wait', duration(Math.max(...waits)), measuredTime);
-  if (!isComparison) addCard('Cores', count(data.cores), 'more threads than cores slow each other down');
-}
-
 // Curves over the number of nodes, one for each number of threads; over the threads if there is only one number of nodes.
 function addThroughput() {
   const id = addPart('throughput', 'Throughput and latency');
@@ -98,12 +80,8 @@ function addInvariants() {
 const failedLimits = data.failed_limits ?? [];
 const chaos = data.chaos_seed === undefined ? [] : [`chaos ${data.chaos_seed}`];
 fillHead({title: data.title || `Stress: ${data.load}`, kicker: isComparison ? ['stress', 'comparison'] : ['stress', data.load, `seed ${data.seed}`, ...chaos],
-  story: [...failedLimits.slice(broken.length ? 0 : 1).map((one) => `It also failed on ${one}.`),
-    ...(data.kept_limits ?? []).map((one) => `It did not fail on ${one}.`),
-    ...(chaos.length ? ['Random delays were added in the scheduler.'] : []), ...(data.interrupted ? ['The test was interrupted. This page shows the finished part.'] : [])],
+  story: data.result ? [] : [...failedLimits.map((one) => `It failed on ${one}.`), ...(data.kept_limits ?? []).map((one) => `It did not fail on ${one}.`)],
   notice: broken.length > 0 || data.interrupted});
-addCards();
-if (data.changes?.length) addChanges();
 addThroughput();
 addTables();
 addInvariants();

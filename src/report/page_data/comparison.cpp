@@ -11,7 +11,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
-#include "report/answer/compared_work.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
@@ -151,8 +151,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
   JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();
-  write_page_answer(json, answer_of(runs, names));
-  const std::vector<bool> does_less = runs_with_less_work(runs);
+  write_page_findings(json, findings_of(runs, names));
   json.key("runs");
   json.begin_array();
   for (std::size_t i = 0; i < runs.size(); ++i) {
@@ -166,10 +165,6 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
     members.text("allocation", runs[i].result.summary.allocation);
     members.text("aggregation", runs[i].result.summary.aggregation);
     members.flag("interrupted", runs[i].result.summary.interrupted);
-    members.flag("usable", experiment::judge(runs[i].result.summary).is_usable());
-    const double lost = experiment::lost_share(runs[i].result.summary);
-    members.flag("loses_too_much", does_less[i]);
-    members.text("loss", loss_beside(lost));
     write_summary_numbers(json, runs[i]);
     write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
     json.end_object();

@@ -7,6 +7,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
@@ -15,12 +16,11 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/stored_notes.hpp"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <optional>
-#include <ranges>
 #include <set>
 
 #include <fmt/core.h>
@@ -28,21 +28,21 @@
 namespace stakemine::report {
 namespace {
 
-struct CurveFigure {
-  const char *measure, *label;
-  const char* written_as;  // the path of a figure with its unit
-};
-constexpr std::array kCurveFigures{
-    CurveFigure{"time_to_target_s", "time to the target", "round_s"},
-    CurveFigure{"speed_up", "speed-up", "speed_up"},
-    CurveFigure{"efficiency", "efficiency", "lost_share"},
-    CurveFigure{"round_time_s", "duration of a round", "round_s"},
-    CurveFigure{"test_accuracy", "accuracy", "test_accuracy"},
-    CurveFigure{"test_auc", "AUC", "scores/auc"},
-    CurveFigure{"test_rmse", "RMSE", "test_rmse"},
-    CurveFigure{"train_loss", "training loss", "train_loss"},
-    CurveFigure{"lost_share", "share of lost shards", "lost_share"},
-};
+// The columns of scale.csv that are compared, if a study has them.
+const std::vector<std::string> kCurveColumns{"time_to_target_s",
+                                             "round_time_s",
+                                             "speed_up",
+                                             "parallel_efficiency",
+                                             "test_accuracy",
+                                             "test_auc",
+                                             "test_rmse",
+                                             "train_loss",
+                                             "lost_share",
+                                             "attack/targeted_success_rate",
+                                             "quorum/forgeries_committed",
+                                             "privacy/epsilon",
+                                             "attack/reward_share",
+                                             "cost/total"};
 
 struct StoredMean {
   double runs = 0, mean = 0;
@@ -73,27 +73,46 @@ StoredCurves read_curves(const std::filesystem::path& folder) {
   return curves;
 }
 
-std::string mean_on_curve(const CurveFigure& figure, const StoredCurve& curve, std::uint64_t nodes) {
-  if (!curve.contains(nodes)) return "(absent)";
-  const double mean = curve.at(nodes).mean;
-  return figure.measure == std::string_view{"efficiency"} ? efficiency_text(mean)
-                                                          : format_result(figure.written_as, mean);
+std::string mean_on_curve(const std::string& column, const StoredCurve& curve, std::uint64_t nodes) {
+  if (!curve.contains(nodes)) return {};
+  const StoredMean& point = curve.at(nodes);
+  const auto interval =
+      point.low && point.high ? std::optional{statistics::Interval{*point.low, *point.high}} : std::nullopt;
+  return format_estimate(path_of_scale_column(column), point.mean, interval);
 }
 
 // The studies may have different jobs, so it ranks none of them.
-Answer answer_of_curves(std::vector<StoredCurves>& studies, const std::vector<std::string>& names) {
-  for (const CurveFigure& figure : {kCurveFigures[2], kCurveFigures[3]}) {
-    for (const auto& size : std::ranges::reverse_view{studies.front()[figure.measure]}) {
-      std::vector<std::string> values;
-      for (std::size_t i = 0; i < studies.size() && studies[i][figure.measure].contains(size.first); ++i)
-        values.push_back(
-            fmt::format("{} in `{}`", mean_on_curve(figure, studies[i][figure.measure], size.first), names[i]));
-      if (values.size() == studies.size())
-        return {fmt::format("With {}, the {} is {}.", plural(size.first, "node"), figure.label, listed_words(values)),
-                "This is the largest size that all studies have."};
-    }
+Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vector<std::string>& names,
+                            const std::vector<std::string>& folders) {
+  std::set<std::pair<std::uint64_t, std::size_t>> rows;  // a size and a study
+  std::vector<study::TrialRecord> notes(studies.size());
+  std::vector<RowRuns> runs;
+  for (std::size_t index = 0; index < studies.size(); ++index) {
+    for (const auto& size : studies[index]["round_time_s"]) rows.emplace(size.first, index);
+    notes[index].notes = stored_notes(folders[index]);
+    runs.push_back({names[index], {&notes[index]}});
   }
-  return {"These studies have no size in common, so only their curves can be compared.", ""};
+  ResultTable table{.topic = "curve"};
+  table.add_column("nodes", rows, [](const auto& row) { return format_count(row.first); });
+  table.add_column("study", rows, [&](const auto& row) { return names[row.second]; });
+  for (const std::string& column : kCurveColumns)
+    if (column != "speed_up")  // Each study has its own median miner.
+      table.add_column(figure_of(path_of_scale_column(column)).label, rows,
+                       [&](const auto& row) { return mean_on_curve(column, studies[row.second][column], row.first); });
+  Findings findings{fmt::format("{} scaling studies (mean ± 95 % CI over the seeds of each)", studies.size())};
+  findings.add(std::move(table));
+  add_notes(findings, runs);
+  std::string verdict = "These studies have no size in common.";
+  for (const auto& [nodes, first] : studies.front()["round_time_s"]) {
+    std::vector<std::string> times;
+    for (std::size_t index = 0; rows.contains({nodes, index}); ++index)
+      times.push_back(fmt::format("{} in `{}`", mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes),
+                                  names[index]));
+    if (times.size() == studies.size())
+      verdict = fmt::format("Round time at {}: {}.", plural(nodes, "node"), listed_words(times));
+  }
+  findings.add("curve", FindingRank::answer, verdict);
+  return findings;
 }
 
 void write_curve(config::JsonWriter& json, const std::string& name, const StoredCurve& curve) {
@@ -133,16 +152,16 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
   config::JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();
-  write_page_answer(json, answer_of_curves(studies, names));
+  write_page_findings(json, findings_of_curves(studies, names, folders));
   json.key("charts");
   json.begin_array();
-  for (const CurveFigure& figure : kCurveFigures) {
+  for (const std::string& column : kCurveColumns) {
     json.begin_object();
-    members.text("measure", figure.measure);
-    members.text("label", figure.label);
+    members.text("measure", column);
+    members.text("label", figure_of(path_of_scale_column(column)).label);
     json.key("series");
     json.begin_array();
-    for (std::size_t i = 0; i < studies.size(); ++i) write_curve(json, names[i], studies[i][figure.measure]);
+    for (std::size_t i = 0; i < studies.size(); ++i) write_curve(json, names[i], studies[i][column]);
     json.end_array();
     json.end_object();
   }
@@ -159,16 +178,15 @@ std::vector<std::vector<std::string>> curve_differences(const std::filesystem::p
   for (StoredCurves* const study : {&first, &second})
     for (const auto& [nodes, round] : (*study)["round_time_s"]) sizes.insert(nodes);
   std::vector<std::vector<std::string>> rows;
-  for (const CurveFigure& figure : kCurveFigures) {
-    const StoredCurve &before = first[figure.measure], &after = second[figure.measure];
+  for (const std::string& column : kCurveColumns) {
+    const StoredCurve &before = first[column], &after = second[column];
     for (const std::uint64_t nodes : sizes) {
       const bool has_both = before.contains(nodes) && after.contains(nodes);
       if (has_both ? before.at(nodes).mean == after.at(nodes).mean : !before.contains(nodes) && !after.contains(nodes))
         continue;
       const bool has_change = has_both && before.at(nodes).mean != 0;
       rows.push_back(
-          {figure.measure, plural(nodes, "node"), mean_on_curve(figure, before, nodes),
-           mean_on_curve(figure, after, nodes),
+          {column, plural(nodes, "node"), mean_on_curve(column, before, nodes), mean_on_curve(column, after, nodes),
            has_change ? fmt::format("{:+.1f} %", 100 * (after.at(nodes).mean / before.at(nodes).mean - 1)) : ""});
     }
   }

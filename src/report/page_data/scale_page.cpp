@@ -13,7 +13,6 @@
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "report/text/limit_words.hpp"
 
 #include <fmt/core.h>
 
@@ -110,7 +109,7 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
     json.begin_object();
     members.text("without", limit_name(gain));
     members.text("change", set_arguments(gain.set));
-    members.flag("is_idle", !is_clear_gain(factor));
+    members.flag("is_idle", factor.value < 1.01 || (factor.interval && factor.interval->low <= 1));
     write_estimate(json, "factor",
                    {factor.value, factor.interval.value_or(statistics::Interval{factor.value, factor.value})});
     json.end_object();
@@ -126,31 +125,12 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
     json.end_object();
   }
   json.end_array();
-  json.key("advice");
-  json.begin_array();
-  for (const AdviceRow& row : advice_rows(report)) {
-    json.begin_object();
-    members.count("nodes", row.nodes);
-    members.text("factor", row.factor);
-    members.text("limit", row.limit);
-    members.text("change", row.change);
-    members.text("kind", row.kind);
-    members.text("round", row.round);
-    members.text("cost", row.cost);
-    json.end_object();
-  }
-  json.end_array();
 }
 
 void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
   const std::vector<std::string> sentences = describe(report);
   const std::uint64_t failures = failure_count(report.simulator);
-  const std::uint64_t first = std::stoull(report.network.cells.front()[0]);
-  const std::uint64_t last = std::stoull(report.network.cells.back()[0]);
-  std::vector<std::string> story{
-      first == last ? fmt::format("The network with {}.", plural(last, "node"))
-                    : fmt::format("The same network with {} to {} nodes.", format_count(first), format_count(last))};
-  if (report.is_in_real_time) story.emplace_back("Under the wall clock, all times are real times.");
+  std::vector<std::string> story;
   if (!report.is_complete) story.emplace_back("The study was interrupted. This page shows the finished part.");
   if (failures > 0) story.push_back(fmt::format("{} failed (failures.csv).", plural(failures, "run")));
   for (const std::uint64_t nodes : report.diverged)

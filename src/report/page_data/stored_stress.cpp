@@ -32,16 +32,6 @@ void write_joined_lists(config::JsonTextWriter& json, std::string_view key, cons
   json.end_array();
 }
 
-void write_stress_changes(config::JsonTextWriter& json, const std::vector<StoredStress>& tests) {
-  json.key("changes");
-  json.begin_array();
-  for (const StoredStress& other : std::span{tests}.subspan(1))
-    for (const StressChange& change : stress_changes(tests.front(), other))
-      json.value(config::Value::make_array({other.name, change.cell, change.figure, change.text_of(change.before),
-                                            change.text_of(change.after), change.change(), change.certainty()}));
-  json.end_array();
-}
-
 }  // namespace
 
 bool is_stress_directory(const fs::path& directory) {
@@ -70,14 +60,13 @@ void render_stress_comparison(std::ostream& out, const std::vector<std::string>&
   config::JsonTextWriter json{text, config::Layout::compact};
   JsonMembers members{json};
   json.begin_object();
-  write_page_answer(json, answer_of(std::span{tests}));
+  write_page_findings(json, findings_of(std::span{tests}));
   members.text("title", "A comparison of stress tests");
   members.text("first_test", tests.front().name);
   members.flag("interrupted",
                std::ranges::any_of(tests, [](const StoredStress& test) { return test.verdict() == "interrupted"; }));
   members.numbers("quantiles", stress::kQuantiles);
   for (const char* key : {"cells", "invariants"}) write_joined_lists(json, key, tests);
-  write_stress_changes(json, tests);
   std::string configs;
   for (const std::string& folder : folders) configs += folder + ":\n" + text_of(fs::path{folder} / "config.json") + "\n";
   write_page_config(json, configs);

@@ -9,7 +9,7 @@
 #include "stakemine/report/study_directory.hpp"
 
 #include "experiment/summary/input_notes.hpp"
-#include "report/store/findings_name.hpp"
+#include "report/store/stored_notes.hpp"
 #include "report/store/formula_text.hpp"
 #include "report/store/joining_columns.hpp"
 #include "report/store/old_formats.hpp"
@@ -178,21 +178,6 @@ void read_baselines(const fs::path& file, experiment::RunResult& result) {
   }
 }
 
-// config.json names every field, so only findings.json knows which of them were defaults.
-void read_input_notes(const fs::path& file, experiment::RunResult& result) {
-  try {
-    const config::Value findings = config::parse_json_file(file);
-    if (!findings.is_array()) return;
-    for (const config::Value& finding : findings.array()) {
-      const config::Value *topic = finding.find("topic"), *text = finding.find("clause");
-      if (topic != nullptr && text != nullptr && topic->is_string() && text->is_string() &&
-          experiment::is_input_topic(topic->string()))
-        result.inputs.push_back({topic->string(), text->string()});
-    }
-  } catch (const UserError&) {  // Early releases had no such file, and notes_on_folder() reports a damaged one.
-  }
-}
-
 }  // namespace
 
 bool is_run_directory(const fs::path& directory) {
@@ -226,7 +211,9 @@ StoredRun read_run_directory(const fs::path& directory) {
   read_joining_columns(directory / "miners.csv", run.result);
   read_results(directory / "results.csv", run.result);
   read_baselines(directory / "baselines.csv", run.result);
-  read_input_notes(directory / kFindingsName, run.result);
+  // config.json names every field, so only findings.json knows which of them were defaults.
+  run.result.inputs = stored_notes(directory);
+  std::erase_if(run.result.inputs, [](const auto& note) { return !experiment::is_input_topic(note.topic); });
   const fs::path timeline = directory / "timeline.json";
   if (std::error_code ignored; fs::exists(timeline, ignored))
     run.result.timeline = timeline_from(config::parse_json_file(timeline), timeline.string());

@@ -26,8 +26,7 @@ std::string paragraph_text(const ResultParts& parts) {
   std::string text;
   for (const ResultPart* part : parts) {
     if (part->is_table()) {
-      if (!part->text.empty()) text += wrapped_lines("  ", part->text, 2);
-      text += aligned_table(part->heads, part->rows);
+      text += table_text(*part);
     } else if (!part->label.empty()) {
       const std::string gap(width + 2 - width_of_text(part->label), ' ');
       text += wrapped_lines("  " + printable(part->label) + gap, part->text, width + 4);
@@ -41,6 +40,10 @@ std::string paragraph_text(const ResultParts& parts) {
 }
 
 }  // namespace
+
+std::string table_text(const ResultPart& table) {
+  return (table.text.empty() ? "" : wrapped_lines("  ", table.text, 2)) + aligned_table(table.heads, table.rows);
+}
 
 std::string result_text(const Findings& findings, Verbosity verbosity) {
   std::vector<ResultParts> paragraphs;

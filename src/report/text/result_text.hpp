@@ -12,5 +12,7 @@ namespace stakemine::report {
 
 /// Returns the title and the parts in their order. Only the title, verdicts and warnings begin at the left edge.
 [[nodiscard]] std::string result_text(const Findings& findings, Verbosity verbosity = Verbosity::brief);
+/// Returns one table with its caption.
+[[nodiscard]] std::string table_text(const ResultPart& table);
 
 }  // namespace stakemine::report

@@ -4,7 +4,6 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/text/scale_terminal.hpp"
 
 #include <cmath>
 
@@ -64,7 +63,7 @@ std::string describe_growth(const std::string& threads, const statistics::Fitted
   const std::string subject = fmt::format("The real time of a simulation on {}",
                                           threads == "all" ? "all cores" : plural(std::stoull(threads), "thread"));
   return fmt::format("{} grows with the number of nodes to the power of {}; relative error {}.", subject,
-                     with_interval(fit.law->exponent, format_significant), efficiency_text(fit.law->relative_error));
+                     with_interval(fit.law->exponent, format_significant), format_percent(fit.law->relative_error));
 }
 
 }  // namespace
@@ -80,12 +79,13 @@ std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
   const auto network = [&](ScaleMeasure measure) { return network_mean(report, cell, measure); };
   auto hub = network(ScaleMeasure::hub_utilisation_to_nodes);
   if (const auto back = network(ScaleMeasure::hub_utilisation_to_hub); hub && back) hub = std::max(*hub, *back);
+  const ScaleSize size{report.network, cell * report.network.cells.size() / report.simulator.cells.size()};
   const auto& names = report.simulator.cells[cell];
   const MeasureSummary& wall_s = report.simulator.summary(cell, 0);
   return fmt::format(fmt::runtime(kLine), as_count(std::stod(names[0])), names[1],
                      words(network(ScaleMeasure::round_time_s), format_duration),
                      words(network(ScaleMeasure::speed_up), as_figure),
-                     words(network(ScaleMeasure::efficiency), efficiency_text), words(hub, efficiency_text),
+                     words(size.mean("parallel_efficiency"), format_percent), words(hub, format_percent),
                      words(network(ScaleMeasure::messages), as_count), words(network(ScaleMeasure::bytes), as_bytes),
                      wall_s.count > 0 ? format_result("round_s", wall_s.mean, margin_of(wall_s.mean, wall_s.student)) : "–", words(cost_mean(report, cell, 3), as_rate),
                      words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes));
@@ -110,7 +110,6 @@ std::vector<std::string> describe(const ScaleReport& report) {
   for (std::size_t i = 0; i < report.fits.cost_growth.size(); ++i)
     if (report.fits.cost_growth[i].law)
       sentences.push_back(describe_growth(report.simulator.cells[i][1], report.fits.cost_growth[i]));
-  for (std::string& sentence : thread_sentences(report)) sentences.push_back(std::move(sentence));
   return sentences;
 }
 

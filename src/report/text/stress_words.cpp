@@ -5,6 +5,8 @@
 #include "stakemine/statistics/statistics.hpp"
 
 #include "report/answer/finding.hpp"
+#include "report/answer/findings_of.hpp"
+#include "report/text/result_text.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -27,15 +29,16 @@ const stress::StressCell* fullest_cell(const StressReport& report) {
   return fullest;
 }
 
-std::string describe_waiting(const stress::StressCell& cell) {
-  const stress::BoundFigures& bounds = *cell.queues->bounds;
-  const std::string for_actor = bounds.actor_most
-                                    ? fmt::format("{} for one actor (bound {}) and ", format_count(*bounds.actor_most),
-                                                  format_count(bounds.actor_bound))
-                                    : "";
-  return fmt::format("The most messages that waited were {}{} in one mailbox (bound {}), with a capacity of {}.",
-                     for_actor, format_count(cell.queues->deepest), format_count(bounds.mailbox_bound),
-                     format_count(bounds.capacity));
+const char* state_of_cell(const stress::StressCell& cell) {
+  if (!cell.clean()) return "BROKEN";
+  if (cell.interrupted) return "interrupted";
+  return cell.is_out_of_time ? "out of time" : "clean";
+}
+
+std::string stress_text(const StressReport& report, Verbosity verbosity) {
+  // The command stays on one line, so that it can be pasted.
+  return result_text(findings_of(report), verbosity) +
+         (report.replay_command.empty() ? "" : "To replay it: " + report.replay_command + "\n");
 }
 
 std::string describe_excess(const StressReport& report) {
@@ -63,41 +66,12 @@ stress::NetworkCoverage sum_of_coverage(const stress::NetworkCoverage& a, const 
           std::max(a.most_pace, b.most_pace)};
 }
 
-std::string describe_coverage(const StressReport& report) {
-  stress::NetworkCoverage sum;
-  for (const stress::StressCell& cell : report.cells)
-    if (cell.coverage) sum = sum_of_coverage(sum, *cell.coverage);
-  if (sum.runs == 0) return "";
-  std::vector<std::string> met, missing;
-  const auto add = [&](std::uint64_t count, const std::string& what) {
-    count > 0 ? met.push_back(plural(count, what)) : missing.push_back(what + "s");
-  };
-  add(sum.late, "late message");
-  add(sum.duplicates, "duplicate");
-  add(sum.overlapping, "overlapping computation");
-  std::string text = fmt::format("It checked {} in {} on real threads{}.", plural(sum.rounds, "round"),
-                                 plural(sum.runs, "run"), met.empty() ? "" : ", with " + listed_words(met));
-  if (!missing.empty()) text += fmt::format(" Not exercised: {}.", listed_words(missing));
-  if (sum.most_pace == 0) return text;
-  return text + fmt::format(" The test chose a delay_scale of {:.2g}{}.{}", sum.least_pace,
-                            sum.most_pace > sum.least_pace ? fmt::format(" to {:.2g}", sum.most_pace) : "",
-                            report.chaos_seed
-                                ? ""
-                                : " Its speed depends on that, so set /runtime/delay_scale to compare speeds.");
-}
-
 std::string describe_surplus(const StressReport& report) {
   for (const stress::StressCell& cell : report.cells)
     if (const auto asked = cell.asked_messages; asked && cell.messages / 2 > *asked)
       return fmt::format("A test consists of whole {}, so it has sent more than the {} that you asked for.",
                          cell.coverage ? "runs" : "rounds", plural(*asked, "message"));
   return "";
-}
-
-std::string describe_left_out(const StressReport& report) {
-  if (report.cells.empty() || report.cells.front().left_out.empty()) return "";
-  return fmt::format("The test in real time left out what needs simulated time: {}.",
-                     listed_words(report.cells.front().left_out));
 }
 
 std::vector<std::string> unchecked_parts(const StressReport& report) {

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/store/stored_notes.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+
+#include "experiment/summary/input_notes.hpp"
+#include "report/store/findings_name.hpp"
+
+namespace stakemine::report {
+
+std::vector<experiment::RunNote> stored_notes(const std::filesystem::path& folder) try {
+  if (std::error_code ignored; !is_regular_file(folder / kFindingsName, ignored)) return {};
+  const config::Value findings = config::parse_json_file(folder / kFindingsName);
+  if (!findings.is_array()) return {};
+  std::vector<experiment::RunNote> notes;
+  for (const config::Value& finding : findings.array()) {
+    const auto text = [&](const char* key) {
+      const config::Value* const value = finding.find(key);
+      return value != nullptr && value->is_string() ? value->string() : "";
+    };
+    if (text("rank") == "warning" || experiment::is_input_topic(text("topic")))
+      notes.push_back({text("topic"), text("clause")});
+  }
+  return notes;
+} catch (const UserError&) {
+  return {};
+}
+
+}  // namespace stakemine::report
