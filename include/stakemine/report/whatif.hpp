@@ -32,6 +32,7 @@ struct TargetAnswer {
   std::string problem{}, warning{};  ///< sentences: why the run is not usable, and its warnings; may be empty
   double lost_share = 0;
   double useful_shards = 0;
+  study::TrialRecord record{};  ///< has only the key figures and the notes of the run
 };
 
 /// \param result of a run with a target accuracy. \param points largest number of points of the curve, at least 2.

@@ -14,7 +14,6 @@ namespace stakemine::report {
 struct RuleComparison {
   std::vector<Advice> advice{};  ///< the rules that are clearly better than that of the run, the best first
   const experiment::Baseline* advised = nullptr;  ///< the run of the first advice, in the summary
-};                                                ///< what counts as a tie, and what was not tried
 };
 
 [[nodiscard]] RuleComparison compare_rules(const experiment::Summary& summary);

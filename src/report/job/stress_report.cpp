@@ -157,7 +157,10 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
 void write_report(JsonTextWriter& json, const StressReport& report) {
   JsonMembers members{json};
   members.text("title", report.title);
-  write_page_findings(json, findings_of(report));
+  const Findings findings = findings_of(report);
+  write_page_answer(json, findings.answer());
+  json.key("result");
+  findings.write_parts(json);
   members.text("load", report.load);
   members.count("seed", report.seed);
   members.count("cores", report.cores);
