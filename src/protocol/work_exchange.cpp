@@ -187,6 +187,13 @@ void WorkExchange::count_accepted(const RoundState& round) {
   }
 }
 
+void WorkExchange::count_destroyed(const RoundState& round, std::size_t update) const {
+  const MinerIndex miner = round.plan.miner[update];
+  const double share = round.is_paused_attacker(miner) ? 1 : setup_.population->work_share(miner);
+  const AssignedWork work = work_on(*setup_.workload, miner, round.plan.shards[update], share);
+  setup_.book->count_destroyed(effort_of(work, round.number).compute_s);
+}
+
 AssignedWork WorkExchange::work_of(const RoundState& round, std::size_t assignment) const {
   AssignedWork work = assigned_work(round.plan, round.assignments, assignment, *setup_.workload);
   if (!round.is_paused_attacker(work.miner)) work.share = setup_.population->work_share(work.miner);

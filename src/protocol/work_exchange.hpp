@@ -83,6 +83,8 @@ class WorkExchange {
   /// Counts the work that was done for the round's accepted updates. Call it before the updates of a miner are merged;
   /// further calls in the same round do nothing.
   void count_accepted(const RoundState& round);
+  /// A fault has destroyed this update of the plan after its miner had finished it.
+  void count_destroyed(const RoundState& round, std::size_t update) const;
   /// [miners] the sums of count_accepted().
   [[nodiscard]] std::vector<double>& accepted_flops() { return work_flops_; }
   /// Returns the tag for a new request or asynchronous assignment.

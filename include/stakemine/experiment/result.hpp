@@ -453,6 +453,7 @@ struct Summary {
   std::optional<double> useful_flop{};             ///< the work in `useful_shards`; absent before 0.7.0
   AssumedValues assumed{};
   std::optional<WaitReport> waits{};  ///< absent without a round, and before 0.7.0
+  std::optional<double> destroyed_work{};  ///< the share of all computing time that faults destroyed; absent if none
 };
 
 /// The simulator's real time in one phase of the run.

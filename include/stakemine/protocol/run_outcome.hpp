@@ -140,6 +140,7 @@ struct RunOutcome {
   std::optional<LeaderTotals> leaders{};  ///< absent with one trusted coordinator
   DispatchTotals dispatch{};
   Shortfalls shortfalls{};
+  double destroyed_s = 0;  ///< the part of all `compute_s` whose outcome is `down` or `lost`
 };
 
 }  // namespace stakemine::protocol

@@ -381,6 +381,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("time_to_target_s", summary.time_to_target_s);
   io("bytes_to_target", summary.bytes_to_target);
   io("compute_utilisation", summary.compute_utilisation);
+  io("destroyed_work", summary.destroyed_work);
   io("speed_up", summary.speed_up);
   io("first_train_loss", summary.first_train_loss);
   io("train_loss", summary.train_loss);

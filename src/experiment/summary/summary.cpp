@@ -222,6 +222,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   if (run.rounds.size() > 1) summary.first_train_loss = run.rounds.front()["train_loss"];
   summary.warnings = run.warnings;
   summary.stop_when = stop_report(config, run, summary);
+  if (run.destroyed_s > 0) summary.destroyed_work = std::min(1.0, run.destroyed_s / tree_sum(result.miners.compute_s));
   if (run.hub && summary.virtual_time_s > 0) {
     // An interrupted run without checkpoints has also counted the computing of its unfinished round.
     std::vector<double> busy_s = result.miners.compute_s;

@@ -47,6 +47,7 @@ struct CommittedState {
   aggregation::Memory rule_memory;
   std::optional<Downtime> downtime;
   std::vector<double> accepted_flops;
+  double surviving_s = 0;   ///< as in WorkBook
   std::string reputations;  ///< the bytes of an archive
   std::vector<std::uint64_t> checks_passed;
 };

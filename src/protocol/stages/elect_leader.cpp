@@ -25,6 +25,7 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
   leadership_.committed = {.rule_memory = parts_.aggregator.memory(),
                            .downtime = parts_.downtime,
                            .accepted_flops = parts_.exchange.accepted_flops(),
+                           .surviving_s = parts_.book.surviving_s(),
                            .reputations = std::move(reputations).bytes(),
                            .checks_passed = round.checks_passed};
   parts_.faults.let_leader_fail_at(kNever);

@@ -53,6 +53,7 @@ void JudgeLeader::count_commit() {
 void JudgeLeader::undo_leaders_work(RoundState& round) {
   const CommittedState& committed = leadership_.committed;
   parts_.book.lose_round(round);
+  parts_.book.count_destroyed(parts_.book.surviving_s() - committed.surviving_s);
   parts_.aggregator.restore(committed.rule_memory);
   parts_.downtime = committed.downtime;
   parts_.exchange.accepted_flops() = committed.accepted_flops;

@@ -166,9 +166,11 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
     if (member.noticed == again) {
       const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
       parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
+      if (is_down) parts_.exchange.count_destroyed(round, member.update);
       waits_.push_back({is_down ? WaitKind::timeout : WaitKind::paused, again, member.miner, WorkOutcome::down});
     } else if (loss_noticed == again && is_unreachable(member.miner)) {
       parts_.book.revise(round, member.update, {WorkOutcome::lost, kNever, again});
+      parts_.exchange.count_destroyed(round, member.update);
       waits_.push_back({WaitKind::timeout, again, member.miner, WorkOutcome::lost});
     } else {
       remaining.push_back(member);

@@ -174,6 +174,7 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
     if (phase_ < privacy::kUpdatePhase) {
       enter_unstarted(round, update, {.sent = now, .ended = now, .outcome = WorkOutcome::lost});
     } else {
+      parts_.exchange.count_destroyed(round, update);
       parts_.book.revise(round, update, {.outcome = WorkOutcome::lost, .ended = now});
     }
   }

@@ -35,6 +35,8 @@ TimesAlone times_alone(const WorkExchange& exchange, MinerIndex miner, const Usu
 
 void EndedAssignment::enter(WorkBook& book, RoundState& round, std::span<const ShardRange> ranges) const {
   book.count_effort(record.miner, effort, share_done);
+  if (record.outcome == WorkOutcome::down || record.outcome == WorkOutcome::lost)
+    book.count_destroyed(share_done * effort.compute_s);
   AssignmentRecord of_range = record;
   for (const ShardRange shards : ranges) {
     of_range.shards = shards;

@@ -2,10 +2,15 @@
 #include "protocol/work/work_book.hpp"
 
 #include "stakemine/core/assert.hpp"
+#include "stakemine/core/tree_sum.hpp"
 
 #include <algorithm>
 
 namespace stakemine::protocol {
+
+double WorkBook::surviving_s() const {
+  return tree_sum(compute_s_) - destroyed_s_;
+}
 
 void WorkBook::excuse(MinerIndex miner) {
   excused_.resize(results_.size());
@@ -113,6 +118,7 @@ void WorkBook::report(RunOutcome& outcome) const {
   outcome.compute_s = compute_s_;
   outcome.shards_done = shards_done_;
   outcome.idle_cores_s = idle_cores_s_;
+  outcome.destroyed_s = destroyed_s_;
   outcome.outcomes = of_run_;
   outcome.useful_shards = useful_.total().shards;
   outcome.useful_flop = useful_.total().flop;

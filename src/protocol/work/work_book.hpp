@@ -39,7 +39,11 @@ class WorkBook {
     if (!idle_cores_s_.empty()) idle_cores_s_[miner] += share_done * effort.compute_s * effort.idle_cores;
     if (share_done == 1) ++results_[miner];
   }
-  /// Only for speed: that call will follow soon.
+  /// A fault has destroyed the result of so much of that computing.
+  void count_destroyed(double compute_s) { destroyed_s_ += compute_s; }
+  /// The computing time that no fault has destroyed. O(miners).
+  [[nodiscard]] double surviving_s() const;
+  /// Only for speed: count_effort() will follow soon.
   [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
     __builtin_prefetch(&compute_s_[miner]);
     __builtin_prefetch(&shards_done_[miner]);
@@ -78,7 +82,9 @@ class WorkBook {
   /// Makes the entries final.
   void close(Round round);
 
-  void serialize(Archive& archive) { archive(results_, compute_s_, shards_done_, idle_cores_s_, of_run_, useful_); }
+  void serialize(Archive& archive) {
+    archive(results_, compute_s_, shards_done_, idle_cores_s_, destroyed_s_, of_run_, useful_);
+  }
   void report(RunOutcome& outcome) const;
 
  private:
@@ -89,6 +95,7 @@ class WorkBook {
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
   std::vector<double> compute_s_, shards_done_;  // [miners]
   std::vector<double> idle_cores_s_;             // as in RunOutcome
+  double destroyed_s_ = 0;
   OutcomeShards of_run_;
   UsefulTally useful_;
 

@@ -34,6 +34,8 @@ void add_run_figures(FigureTable& table) {
           {"time_to_target_s", "time to the target accuracy", seconds, lower,
            "End of the first round that reached it."},
           {"bytes_to_target", "traffic until the target accuracy", bytes, lower, "Size of all messages until then."},
+          {"destroyed_work", "destroyed work", share, lower,
+           "Share of all computing time whose result a crash, a leave, a lost message or a failed server destroyed."},
           {"compute_utilisation", "computing share", share, higher,
            "Share of the time in which a miner's cores computed, on average."},
           {"speed_up", "speed-up", number, higher,
