@@ -168,18 +168,18 @@ std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
 void InFlightWork::add_to_path(MinerIndex miner, VirtualTime arrived, VirtualTime now) const {
   const Assignment& own = of(miner);
   const VirtualTime departure = std::max(own.reached, own.open.times.done);
-  parts_.path.add_trip({.miner = miner,
-                        .has_arrived = arrived != kNever,
-                        .tag = own.tag,
-                        .shards = own.shards,
-                        .bytes = parts_.workload.assignment_bytes(own.shards),
-                        .response_bytes = parts_.workload.update_message_bytes(),
-                        .sent = own.sent,
-                        .reached = own.reached == kNever ? kNever : own.reached - own.head_start,
-                        .held = departure - own.open.times.done,
-                        .done = departure,
-                        .returned = arrived,
-                        .ended = now});
+  parts_.path.add_assignment({.miner = miner,
+                              .has_arrived = arrived != kNever,
+                              .tag = own.tag,
+                              .shards = own.shards,
+                              .bytes = parts_.workload.assignment_bytes(own.shards),
+                              .response_bytes = parts_.workload.update_message_bytes(),
+                              .sent = own.sent,
+                              .reached = own.reached == kNever ? kNever : own.reached - own.head_start,
+                              .held = departure - own.open.times.done,
+                              .done = departure,
+                              .returned = arrived,
+                              .ended = now});
 }
 
 void InFlightWork::make_idle(MinerIndex miner) {

@@ -21,7 +21,7 @@ struct WaitCause {
   std::string name;  ///< such as "slow_miner"; docs/waits.md lists them
   double time_s = 0;
   double share = 0;        ///< of the time of the round or run
-  bool has_miner = false;  ///< whether one miner is behind most of this time
+  bool has_miner = false;  ///< whether one miner is behind most of this time, by a fault or as a straggler
   MinerIndex miner = 0;
   std::string link{};  ///< of "shared_link", if one link is behind most of this time
   /// For "slow_miner" and "much_work", these give the miner's speed and work as multiples of the mean of all miners.
@@ -38,6 +38,7 @@ struct SlowestRound {
   std::optional<WaitCause> cause{};  ///< that exceeds its mean in the other rounds most; absent if none does
 };
 
+/// In asynchronous mode, all but `slowest` divide the run's time in the proportions of whole assignments.
 struct WaitReport {
   WaitTimes times_s{};  ///< over all rounds
   double absent_s = 0;  ///< the part of `queue_s` in which no miner could take work

@@ -68,11 +68,12 @@ struct RoundWaits {
   WorkOutcome missing = WorkOutcome::counted;  ///< `down` or `lost`: why the update of the longest timeout did not come
   double absent_s = 0;                         ///< the part of `queue_s` in which no miner could take work
   std::uint64_t deepest_queue = 0;             ///< the most messages that waited for the coordinator
+  std::optional<MinerIndex> straggler{};       ///< whose update arrived a fifth of the round after all others
 
   [[nodiscard]] WaitPart& operator[](WaitKind kind) { return parts[static_cast<std::size_t>(kind)]; }
   [[nodiscard]] const WaitPart& operator[](WaitKind kind) const { return parts[static_cast<std::size_t>(kind)]; }
   void serialize(Archive& archive) {
-    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue);
+    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler);
     for (WaitPart& part : parts) archive(part);
   }
 };
@@ -185,6 +186,9 @@ class RoundObserver {
  public:
   virtual ~RoundObserver() = default;
   virtual void round_finished(const RoundRecord& record) = 0;
+  /// Asynchronous runs: an assignment has ended, and its whole time is divided like a critical path. Its wait for the
+  /// end of a round counts as `coordinator`.
+  virtual void assignment_divided(const RoundWaits&) {}
 };
 
 }  // namespace stakemine::protocol

@@ -67,7 +67,7 @@ void RoundTimes::round_finished(const protocol::RoundRecord& record) {
 }
 
 void RoundTimes::serialize(Archive& archive) {
-  archive(miners_, rounds_with_updates_, sums_, timeline_, waits_);
+  archive(miners_, rounds_with_updates_, sums_, timeline_, waits_, assignments_);
 }
 
 Duration RoundTimes::paused(engine::ActorId actor, VirtualTime sent, const network::Outage& work) const {

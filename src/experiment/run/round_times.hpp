@@ -23,12 +23,17 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
   void request_ended(const protocol::EndedRequest& request) override;
   /// Asynchronous runs have no such statistics.
   void work_ended(const protocol::EndedWork&) override {}
+  void assignment_divided(const protocol::RoundWaits& waits) override { assignments_.add_assignment(waits); }
   void round_finished(const protocol::RoundRecord& record) override;
   void serialize(Archive& archive) override;
 
   /// Writes the means to the summary. Returns the timeline of the slowest round.
   [[nodiscard]] std::optional<Timeline> take(Summary& summary);
   [[nodiscard]] const WaitTotals& waits() const { return waits_; }
+  /// What the summary shows. An asynchronous round has only the end of an assignment on its path, which is no cause.
+  [[nodiscard]] WaitTotals causes() const {
+    return assignments_.rounds > 0 ? waits_.in_proportions_of(assignments_) : waits_;
+  }
 
  private:
   /// A copy of a round's first request. Only the end of the round tells whether it is the slowest.
@@ -53,7 +58,7 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
   RoundTimeReport sums_;
   std::optional<Timeline> timeline_;  // until take(), it has all arrivals, unsorted
   FirstRequest request_;
-  WaitTotals waits_;
+  WaitTotals waits_, assignments_;
 };
 
 }  // namespace stakemine::experiment

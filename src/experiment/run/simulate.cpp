@@ -137,7 +137,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   }
   if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
   result.timeline = times.take(result.summary);
-  result.summary.waits = report_waits(times.waits(), network, run, result);
+  result.summary.waits = report_waits(times, network, run, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   result.inputs = input_notes_of(network.config);
   return result;

@@ -2,6 +2,7 @@
 #include "experiment/run/wait_totals.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <string>
 
 namespace stakemine::experiment {
@@ -33,7 +34,9 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
     if (part.time_s <= 0) return;
     OfSource& total = sources.at(static_cast<std::size_t>(source));
     total.time_s += part.time_s;
-    if (part.miner) total.miners.add(*part.miner, part.miner_s, waits.work_flop);
+    if (!part.miner) return;
+    auto& entry = total.miners.add(*part.miner, part.miner_s, waits.work_flop);
+    if (part.miner == waits.straggler) entry.straggling_s += part.miner_s;
   };
   count(WaitSource::computing, waits[WaitKind::compute]);
   // Chunks that share only their miner's own link wait for that miner.
@@ -50,6 +53,40 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
   count(WaitSource::absence, {waits.absent_s});
   count(WaitSource::coordinator, {waits[WaitKind::coordinator].time_s});
   count(WaitSource::votes, {waits[WaitKind::votes].time_s});
+}
+
+void WaitTotals::add_assignment(protocol::RoundWaits waits) {
+  using enum protocol::WaitKind;
+  for (const protocol::WaitKind kind : {download, compute, upload}) waits[kind].miner.reset();
+  add(waits, 0);
+}
+
+WaitTotals WaitTotals::in_proportions_of(WaitTotals assignments) const {
+  using protocol::WaitKind;
+  const auto add_time = [](WaitTotals& totals, WaitSource source, WaitKind kind, double time_s) {
+    totals.sources.at(static_cast<std::size_t>(source)).time_s += time_s;
+    totals.times_s.at(static_cast<std::size_t>(kind)) += time_s;
+  };
+  const auto sum_s = [](const WaitTimes& times) { return std::accumulate(times.begin(), times.end(), 0.0); };
+  // The last miner of a round waits for its votes and audits, and so does each update that arrives meanwhile.
+  const double votes_s = (*this)[WaitSource::votes].time_s, own_s = (*this)[WaitSource::coordinator].time_s;
+  const double held_s = assignments[WaitSource::coordinator].time_s;
+  const double held_by_votes_s = votes_s > 0 ? held_s * (votes_s / (votes_s + own_s)) : 0;
+  add_time(assignments, WaitSource::votes, WaitKind::votes, votes_s + held_by_votes_s);
+  add_time(assignments, WaitSource::coordinator, WaitKind::coordinator, own_s - held_by_votes_s);
+  if (sum_s(assignments.times_s) <= 0) return *this;
+
+  const double absent_s = (*this)[WaitSource::absence].time_s;
+  const double factor = (sum_s(times_s) - absent_s) / sum_s(assignments.times_s);
+  for (double& time_s : assignments.times_s) time_s *= factor;
+  for (OfSource& source : assignments.sources) {
+    source.time_s *= factor;
+    source.miners.scale(factor);
+  }
+  assignments.links.scale(factor);
+  assignments.hub_s *= factor;
+  add_time(assignments, WaitSource::absence, WaitKind::queue, absent_s);
+  return assignments;
 }
 
 void WaitTotals::serialize(Archive& archive) {

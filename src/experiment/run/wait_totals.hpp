@@ -28,11 +28,12 @@ class LongestWaits {
     Key key{};
     double inherited_s = 0;  ///< of the keys that had this place before
     double time_s = 0, work_flop = 0, rounds = 0;
+    double straggling_s = 0;  ///< the part of `time_s` in rounds whose straggler it was
 
-    void serialize(Archive& archive) { archive(key, inherited_s, time_s, work_flop, rounds); }
+    void serialize(Archive& archive) { archive(key, inherited_s, time_s, work_flop, rounds, straggling_s); }
   };
 
-  void add(const Key& key, double time_s, double work_flop) {
+  Entry& add(const Key& key, double time_s, double work_flop) {
     auto entry = std::ranges::find(entries_, key, &Entry::key);
     if (entry == entries_.end()) {
       if (entries_.size() < kPlaces) entries_.emplace_back();
@@ -42,6 +43,10 @@ class LongestWaits {
     entry->time_s += time_s;
     entry->work_flop += work_flop;
     ++entry->rounds;
+    return *entry;
+  }
+  void scale(double factor) {
+    for (Entry& entry : entries_) entry.time_s *= factor;
   }
   /// The entry with more than half of this time; null if there is none.
   [[nodiscard]] const Entry* with_most_of(double total_s) const {
@@ -94,6 +99,10 @@ struct WaitTotals {
 
   /// Adds the next round.
   void add(const protocol::RoundWaits& waits, double duration_s);
+  /// Adds an asynchronous assignment. Nobody waits for it, so only its faults belong to its miner.
+  void add_assignment(protocol::RoundWaits waits);
+  /// Scales the totals of assignments to the time of these rounds. The time without any miner stays as it is.
+  [[nodiscard]] WaitTotals in_proportions_of(WaitTotals assignments) const;
   [[nodiscard]] const OfSource& operator[](WaitSource source) const {
     return sources.at(static_cast<std::size_t>(source));
   }

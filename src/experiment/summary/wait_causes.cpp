@@ -52,6 +52,9 @@ class WaitCauses {
     cause.has_miner = true;
     if (source == WaitSource::computing) judge_computing(*miner, cause);
     if (source == WaitSource::messages) judge_messages(*miner, cause);
+    // The last miner costs only the time by which it is later than all others.
+    if ((source == WaitSource::computing || source == WaitSource::messages) && 2 * miner->straggling_s <= time_s)
+      cause.has_miner = false;
     return cause;
   }
 
@@ -146,15 +149,16 @@ SlowestRound report_slowest_round(const WaitTotals& totals, double run_s, const 
 
 }  // namespace
 
-std::optional<WaitReport> report_waits(const WaitTotals& totals, const Network& network, const NetworkRun& run,
+std::optional<WaitReport> report_waits(const RoundTimes& times, const Network& network, const NetworkRun& run,
                                        const RunResult& result) {
-  if (totals.rounds == 0) return std::nullopt;
+  const WaitTotals &rounds = times.waits(), totals = times.causes();
+  if (rounds.rounds == 0) return std::nullopt;
   const WaitCauses causes{network, run, result};
   WaitReport report{.times_s = totals.times_s,
                     .absent_s = totals[WaitSource::absence].time_s,
                     .hub_s = totals.hub_s,
-                    .deepest_queue = totals.deepest_queue,
-                    .slowest = report_slowest_round(totals, result.totals["duration_s"].sum.value(), causes)};
+                    .deepest_queue = rounds.deepest_queue,
+                    .slowest = report_slowest_round(rounds, result.totals["duration_s"].sum.value(), causes)};
   for (std::size_t index = 0; index < totals.sources.size(); ++index)
     if (totals.sources.at(index).time_s > 0) report.causes.push_back(causes.of(totals, static_cast<WaitSource>(index)));
   std::ranges::stable_sort(report.causes, std::greater{}, &WaitCause::time_s);

@@ -5,14 +5,14 @@
 #include "stakemine/experiment/result.hpp"
 
 #include "experiment/run/network_run.hpp"
-#include "experiment/run/wait_totals.hpp"
+#include "experiment/run/round_times.hpp"
 
 #include <optional>
 
 namespace stakemine::experiment {
 
 /// Absent without a round. \param result with its miners, totals and traffic.
-[[nodiscard]] std::optional<WaitReport> report_waits(const WaitTotals& totals, const Network& network,
+[[nodiscard]] std::optional<WaitReport> report_waits(const RoundTimes& times, const Network& network,
                                                      const NetworkRun& run, const RunResult& result);
 
 }  // namespace stakemine::experiment

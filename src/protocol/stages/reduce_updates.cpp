@@ -138,16 +138,19 @@ void ReduceUpdates::note_completion(std::span<const Member> members, const RingA
   const double pieces = pattern_.rules.adds_up ? static_cast<double>(members.size()) : 1;
   const double bytes = static_cast<double>(parts_.workload.update_message_bytes()) / pieces;
   std::optional<MinerIndex> slowest;
-  double slowest_s = 0;
+  double slowest_s = 0, second_s = 0;
   for (const Member& member : members) {
     const double step_s =
         2 * parts_.population.latency_s[member.miner] + parts_.population.transmission_s(member.miner, {bytes, bytes});
     if (step_s >= slowest_s) slowest = step_s > slowest_s ? std::optional{member.miner} : std::nullopt;
+    second_s = std::max(second_s, std::min(slowest_s, step_s));
     slowest_s = std::max(slowest_s, step_s);
   }
   if (parts_.setup.region_hops != nullptr) slowest.reset();  // A hop between regions may be slower still.
   const VirtualTime end = std::ranges::max(tried.finish);
-  waits_.push_back({WaitKind::upload, end - tried.pause, slowest});
+  const double takes_s = seconds(end - tried.pause - std::ranges::max(members, {}, &Member::ready).ready);
+  const Duration lag = slowest && takes_s > 0 ? duration_from_seconds(takes_s * (1 - second_s / slowest_s)) : Duration{};
+  waits_.push_back({.kind = WaitKind::upload, .until = end - tried.pause, .miner = slowest, .lag = lag});
   waits_.push_back({WaitKind::paused, end, tried.pausing});
 }
 

@@ -15,6 +15,13 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+std::uint64_t response_bytes_of(const Request& request, std::size_t target) {
+  return request.response_bytes[request.response_bytes.size() == 1 ? 0 : target];
+}
+
+}  // namespace
 
 void CriticalPath::enter(const RoundState& round) {
   if (std::exchange(round_, round.number) != round.number) tally_.begin(round.began);
@@ -71,6 +78,16 @@ void CriticalPath::complete(Trip& trip) {
   if (returned <= trip.ended) trip.returned = std::min(trip.returned, returned);
 }
 
+void CriticalPath::add_assignment(const Trip& trip) {
+  add_trip(trip);
+  of_assignment_.begin(trip.sent);
+  TripDivider{parts_, of_assignment_, trips_.back(), {}}.add_until(std::min(trip.returned, trip.ended));
+  of_assignment_.extend({WaitKind::coordinator, trip.ended});
+  const RoundWaits waits =
+      of_assignment_.finish(parts_.setup.real_time != nullptr ? parts_.setup.real_time->factor() : 1);
+  for (RoundObserver* observer : parts_.setup.observers) observer->assignment_divided(waits);
+}
+
 // If responses are missing at a deadline, it is the one that would have completed the request.
 std::size_t CriticalPath::awaited_target(const Request& request, const engine::Responses& responses,
                                          VirtualTime now) const {
@@ -106,19 +123,44 @@ std::size_t CriticalPath::awaited_target(const Request& request, const engine::R
   return *needed;
 }
 
+// The updates of a tree reach the coordinator together, so their times are estimated at the miners' aggregators.
+Duration CriticalPath::lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
+                              VirtualTime now) const {
+  const auto arrival = [&](std::size_t index) {
+    if (parts_.setup.tree == nullptr) return responses.arrivals[index];
+    const MinerIndex miner = miner_of(request.targets[index]);
+    const auto bytes = static_cast<double>(response_bytes_of(request, index));
+    return later(visits_[index].done,
+                 duration_from_seconds(parts_.population.latency_s[miner] +
+                                       parts_.population.transmission_s(miner, {.from_node = bytes})));
+  };
+  if (request.targets.size() < 2 || measures_visits_) return {};
+  VirtualTime others{};
+  for (std::size_t index = 0; index < request.targets.size(); ++index)
+    if (index != target) others = std::max(others, arrival(index));
+  return std::min(now, arrival(target)) - std::min(now, others);
+}
+
+void CriticalPath::note_lag_of_last_trip() {
+  const auto is_of_other = [this](const Trip& trip) { return trip.miner != trips_.back().miner; };
+  if (const auto other = std::find_if(trips_.rbegin(), trips_.rend(), is_of_other); other != trips_.rend())
+    tally_.add_lag(trips_.back().miner, trips_.back().ended - other->ended);
+}
+
 void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::size_t target = awaited_target(request, responses, now);
   Trip trip{.miner = miner_of(request.targets[target]),
             .tag = request.tag,
             .bytes = request.bytes[target],
-            .response_bytes = request.response_bytes[request.response_bytes.size() == 1 ? 0 : target],
+            .response_bytes = response_bytes_of(request, target),
             .sent = round.request_sent,
             .reached = visits_[target].reached,
             .done = visits_[target].done,
             .returned = responses.arrivals[target],
             .ended = now};
   complete(trip);
+  tally_.add_lag(trip.miner, lag_of(target, request, responses, now));
   if (measures_visits_) {
     trip.departed = trip.reached;
     trip.returned = trip.done;
@@ -183,6 +225,7 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   const Request& request = round.request;
   const std::uint64_t kind = request.tag & kStageTag;
   if (request.conversation != nullptr) {
+    note_lag_of_last_trip();
     follow_trips();
   } else if (asks_miners_) {
     follow_target(round, responses, now);

@@ -44,6 +44,8 @@ class CriticalPath {
   void expect_trips(std::size_t count) { trips_.reserve(count); }
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
   void add_trip(const Trip& trip) { complete(trips_.emplace_back(trip)); }
+  /// The same for an asynchronous assignment, which the observers also get as a whole.
+  void add_assignment(const Trip& trip);
   /// The last of these trips has completed an asynchronous round.
   void end_collection(const RoundState& round, VirtualTime now);
 
@@ -67,13 +69,16 @@ class CriticalPath {
   void complete(Trip& trip);
   [[nodiscard]] std::size_t awaited_target(const Request& request, const engine::Responses& responses,
                                            VirtualTime now) const;
+  [[nodiscard]] Duration lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
+                                VirtualTime now) const;
+  void note_lag_of_last_trip();
   void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
   void follow_trips();
   [[nodiscard]] bool fills_own_link(MinerIndex miner) const;
   void follow_timer(const Request& request, VirtualTime now);
 
   const RunParts& parts_;
-  WaitTally tally_;
+  WaitTally tally_, of_assignment_;
   Round round_ = 0;  // of the tally
   std::vector<Trip> trips_;
   bool has_several_trips_ = false;

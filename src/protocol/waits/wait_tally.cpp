@@ -7,7 +7,8 @@
 namespace stakemine::protocol {
 
 void WaitTally::begin(VirtualTime now) {
-  covered_ = now;
+  began_ = covered_ = now;
+  lags_.clear();
   waits_ = {};
   shares_.clear();
   links_.clear();
@@ -16,6 +17,7 @@ void WaitTally::begin(VirtualTime now) {
 
 void WaitTally::extend(const Stretch& stretch) {
   if (stretch.until <= covered_) return;
+  if (stretch.miner) add_lag(*stretch.miner, stretch.lag);
   const Share share{{stretch.kind, stretch.miner}, stretch.until - std::exchange(covered_, stretch.until)};
   if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
     longest_timeout_ = share.time;
@@ -48,7 +50,13 @@ void WaitTally::add_work(MinerIndex miner, std::uint64_t shards, double flop) {
   waits_.work_flop += flop;
 }
 
+void WaitTally::add_lag(MinerIndex miner, Duration lag) {
+  if (lag > Duration{0}) lags_[miner] += lag;
+}
+
 RoundWaits WaitTally::finish(double factor) {
+  const auto latest = std::ranges::max_element(lags_, {}, [](const auto& one) { return one.second; });
+  if (latest != lags_.end() && latest->second >= (covered_ - began_) / 5) waits_.straggler = latest->first;
   std::array<Duration, kWaitColumns.size()> sums{}, largest{};
   std::ranges::sort(shares_, {}, &Share::cause);
   for (auto next = shares_.begin(); next != shares_.end();) {

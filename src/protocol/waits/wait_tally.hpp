@@ -5,6 +5,7 @@
 #include "stakemine/protocol/round_record.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -18,6 +19,7 @@ struct Stretch {
   VirtualTime until{};
   std::optional<MinerIndex> miner{};
   WorkOutcome missing = WorkOutcome::lost;  ///< the cause of a timeout
+  Duration lag{};                           ///< as for WaitTally::add_lag
 };
 
 class WaitTally {
@@ -34,6 +36,8 @@ class WaitTally {
   void extend_on_link(std::string link, VirtualTime until);
   /// Adds an assignment to the path. The last one has ended the collection.
   void add_work(MinerIndex miner, std::uint64_t shards, double flop);
+  /// In one wait of the round, this miner has responded so long after all others.
+  void add_lag(MinerIndex miner, Duration lag);
 
   /// \param factor multiplies all times.
   [[nodiscard]] RoundWaits finish(double factor);
@@ -44,10 +48,11 @@ class WaitTally {
     Duration time;
   };
 
-  VirtualTime covered_{};
+  VirtualTime began_{}, covered_{};
   RoundWaits waits_;
   std::vector<Share> shares_;
   std::vector<std::pair<std::string, Duration>> links_;
+  std::map<MinerIndex, Duration> lags_;
   Duration absent_{}, longest_timeout_{};
 };
 
