@@ -37,6 +37,9 @@ class ChangingHub final : public Network {
   [[nodiscard]] std::string fullest_link(std::uint32_t node, Direction direction) const override {
     return links_->fullest_link(node, direction);
   }
+  void add_route(std::uint32_t node, Direction direction, std::vector<RouteLink>& links) const override {
+    links_->add_route(node, direction, links);
+  }
   [[nodiscard]] HubTraffic traffic() const override;
   [[nodiscard]] std::span<const std::uint64_t> bytes_of_nodes(Direction direction) const override;
   void serialize(Archive& archive) override;

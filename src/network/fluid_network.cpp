@@ -228,6 +228,13 @@ std::string FluidNetwork::fullest_link(std::uint32_t node, Direction direction) 
   return fullest ? shared_links_[*fullest] : Network::fullest_link(node, direction);
 }
 
+void FluidNetwork::add_route(std::uint32_t node, Direction direction, std::vector<RouteLink>& links) const {
+  for (const ResourceUse& use : flow(state_of(direction), node, {}, 0).activity.uses) {
+    links.push_back({.id = use.resource, .bandwidth_Bps = capacities_[use.resource] / use.load});
+    if (use.resource < shared_links_.size()) links.back().name = shared_links_[use.resource];
+  }
+}
+
 HubTraffic FluidNetwork::traffic() const {
   return hub_traffic(down_.bytes, up_.bytes, hub_link_);
 }

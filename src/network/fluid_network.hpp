@@ -44,6 +44,7 @@ class FluidNetwork final : public Network {
   [[nodiscard]] std::optional<Duration> time_alone(const Transfer& transfer) const override;
   /// Compares the bytes that have been sent towards each link so far with its bandwidth.
   [[nodiscard]] std::string fullest_link(std::uint32_t node, Direction direction) const override;
+  void add_route(std::uint32_t node, Direction direction, std::vector<RouteLink>& links) const override;
   [[nodiscard]] HubTraffic traffic() const override;
   void serialize(Archive& archive) override;
 

@@ -82,6 +82,7 @@ class FluidStar::State {
     const double flows_ns = shares_.filling().time_alone(node, static_cast<double>(bytes));
     return duration_from_seconds(seconds(latency_[node]) + 1e-9 * flows_ns);
   }
+  double rate_Bps(std::uint32_t node) { return 1e9 / shares_.filling().time_alone(node, 1); }
   std::uint64_t total_bytes() const { return total_bytes_; }
   double busy_s() const { return static_cast<double>(total_bytes_) / capacity_Bps_; }
   void serialize(Archive& archive) { archive(shares_, clock_, until_, transfers_, joining_, submitted_, total_bytes_); }
@@ -217,6 +218,9 @@ Duration FluidStar::lookahead() const {
 }
 Duration FluidStar::time_alone(std::uint32_t node, std::uint64_t bytes) const {
   return state_->time_alone(node, bytes);
+}
+double FluidStar::rate_Bps(std::uint32_t node) const {
+  return state_->rate_Bps(node);
 }
 std::uint64_t FluidStar::submit(const FluidBatch& batch) {
   return state_->submit(batch);

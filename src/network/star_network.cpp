@@ -166,6 +166,12 @@ void StarNetwork::serialize(Archive& archive) {
   }
 }
 
+void StarNetwork::add_route(std::uint32_t node, Direction direction, std::vector<RouteLink>& links) const {
+  const std::size_t way = direction == Direction::to_node ? 0 : 1;
+  links.push_back({way, "hub", (way == 0 ? hub_.from_hub_bps() : hub_.to_hub_bps()) / kBitsPerByte});
+  links.push_back({2 * (std::size_t{node} + 1) + way, {}, (way == 1 && uploads_ ? *uploads_ : batches_).rate_Bps(node)});
+}
+
 HubTraffic StarNetwork::traffic() const {
   return hub_traffic(down_.carried_bytes, up_.carried_bytes, hub_);
 }

@@ -29,6 +29,7 @@ class StarNetwork final : public Network {
     const FluidStar& links = transfer.direction == Direction::to_hub && uploads_ ? *uploads_ : batches_;
     return links.time_alone(transfer.node, transfer.bytes);
   }
+  void add_route(std::uint32_t node, Direction direction, std::vector<RouteLink>& links) const override;
   [[nodiscard]] HubTraffic traffic() const override;
   void serialize(Archive& archive) override;
 

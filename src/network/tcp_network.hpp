@@ -53,6 +53,9 @@ class TcpNetwork final : public Network {
   [[nodiscard]] std::string fullest_link(std::uint32_t node, Direction direction) const override {
     return fluid_->fullest_link(node, direction);
   }
+  void add_route(std::uint32_t node, Direction direction, std::vector<RouteLink>& links) const override {
+    fluid_->add_route(node, direction, links);
+  }
   [[nodiscard]] HubTraffic traffic() const override { return fluid_->traffic(); }
   void serialize(Archive& archive) override { archive(*fluid_, singles_); }
 

@@ -21,7 +21,7 @@ stakemine_module(NAME protocol
           stages/verify_updates.cpp stages/verify_decisions.cpp
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/stage_driver.cpp transport/virtual_carrier.cpp
-          waits/critical_path.cpp waits/trip.cpp waits/trip_chain.cpp waits/wait_tally.cpp
+          waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/wait_tally.cpp
           work/chunk_book.cpp work/chunk_queues.cpp work/copy_queue.cpp work/dispatch_config.cpp
           work/dispatched_copies.cpp work/dispatcher.cpp work/dispatcher_faults.cpp work/downtime.cpp
           work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp

@@ -60,6 +60,8 @@ class FluidStar {
   [[nodiscard]] Duration lookahead() const;
   /// The time between start and arrival of a transfer that meets no other.
   [[nodiscard]] Duration time_alone(std::uint32_t node, std::uint64_t bytes) const;
+  /// The rate of such a transfer.
+  [[nodiscard]] double rate_Bps(std::uint32_t node) const;
   /// Submits transfers and copies the columns. No transfer may reach the link (start + latency) before the last
   /// advance's `until`. \return the number of the first transfer; transfers are numbered from 0.
   std::uint64_t submit(const FluidBatch& batch);

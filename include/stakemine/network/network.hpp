@@ -14,6 +14,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::network {
@@ -52,6 +53,13 @@ struct TransferBatch {
   /// If the hub sends one transfer after another, it begins with this index and goes around.
   std::size_t first = 0;
   std::uint64_t tie_seed = 0;  ///< If it is not 0, that order is drawn with it instead.
+};
+
+/// A link on the way between the hub and a node.
+struct RouteLink {
+  std::size_t id = 0;       ///< the same for all transfers that share its bandwidth
+  std::string_view name{};  ///< empty for the node's own link
+  double bandwidth_Bps = 0;
 };
 
 /// Total traffic on the hub's link, by direction.
@@ -118,6 +126,8 @@ class Network {
   [[nodiscard]] virtual std::optional<Duration> time_alone(const Transfer&) const { return std::nullopt; }
   /// The name of the fullest link that the node's transfers share with others.
   [[nodiscard]] virtual std::string fullest_link(std::uint32_t /*node*/, Direction) const { return "hub"; }
+  /// Appends the links that the node's transfers use; none if the model does not tell.
+  virtual void add_route(std::uint32_t /*node*/, Direction, std::vector<RouteLink>&) const {}
   /// Saves or restores everything that influences later results, including traffic(), so that another instance can
   /// continue. This includes the transfers in transit.
   virtual void serialize(Archive& archive) = 0;

@@ -40,10 +40,10 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
   };
   count(WaitSource::computing, waits[WaitKind::compute]);
   // Chunks that share only their miner's own link wait for that miner.
-  const double own_s =
-      shared_s > 0 && waits.miner && waits.link == "miner " + std::to_string(*waits.miner) ? shared_s : 0;
+  const double own_s = waits.link.starts_with("miner ") ? shared_s : 0;
+  const bool is_of_last = own_s > 0 && waits.miner && waits.link == "miner " + std::to_string(*waits.miner);
   const protocol::WaitPart alone = both_transfers(waits[WaitKind::download], waits[WaitKind::upload]);
-  count(WaitSource::messages, both_transfers({own_s, waits.miner, own_s}, alone));
+  count(WaitSource::messages, both_transfers({own_s, waits.miner, is_of_last ? own_s : 0}, alone));
   count(waits[WaitKind::paused].miner ? WaitSource::pause : WaitSource::server_pause, waits[WaitKind::paused]);
   const WaitSource failure = waits[WaitKind::timeout].miner ? WaitSource::crash : WaitSource::server_failure;
   count(waits.missing == protocol::WorkOutcome::down ? failure : WaitSource::loss, waits[WaitKind::timeout]);

@@ -219,14 +219,21 @@ Duration TreeHops::time_alone(Direction direction, std::uint32_t parent, std::ui
   return alone;
 }
 
-std::string TreeHops::fullest_link(Direction direction, std::uint32_t parent, std::uint32_t child) const {
+std::string TreeHops::fullest_link(Direction direction, Ends ends, std::span<const Ends> all) const {
+  const auto [parent, child] = ends;
   const ParentEnd end = end_of(parent);
   const HubConfig own = usable_hub(end.link, miners_);
-  double least_bps = direction == Direction::to_node ? own.from_hub_bps() : own.to_hub_bps();
+  double least_bps = (direction == Direction::to_node ? own.from_hub_bps() : own.to_hub_bps()) /
+                     static_cast<double>(std::ranges::count(all, parent, &Ends::parent));
   std::string name = parent == shape_.coordinator() ? "hub" : "aggregator " + std::to_string(parent);
   for (const ResourceUse& border : borders_of(hop(direction, end, child))) {
-    if (border_bps(border) >= least_bps) continue;
-    least_bps = border_bps(border);
+    const auto users = std::ranges::count_if(all, [&](Ends other) {
+      const std::vector<ResourceUse> crossed = borders_of(hop(direction, end_of(other.parent), other.child));
+      return std::ranges::count(crossed, border.resource, &ResourceUse::resource) > 0;
+    });
+    const double share_bps = border_bps(border) / static_cast<double>(users);
+    if (share_bps >= least_bps) continue;
+    least_bps = share_bps;
     name = (border.resource % 2 == 0 ? "uplink of " : "downlink of ") + regions_[border.resource / 2].name;
   }
   return name;

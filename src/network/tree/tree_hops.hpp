@@ -66,8 +66,11 @@ class TreeHops {
   /// As in Network, for one hop.
   [[nodiscard]] Duration time_alone(Direction direction, std::uint32_t parent, std::uint32_t child,
                                     std::uint64_t bytes) const;
-  /// The name of the narrowest link that the hop shares with others.
-  [[nodiscard]] std::string fullest_link(Direction direction, std::uint32_t parent, std::uint32_t child) const;
+  struct Ends {
+    std::uint32_t parent = 0, child = 0;
+  };
+  /// The name of the link of a hop that has the least bandwidth for each of its users. \param all includes that hop.
+  [[nodiscard]] std::string fullest_link(Direction direction, Ends ends, std::span<const Ends> all) const;
 
  private:
   struct Hop {

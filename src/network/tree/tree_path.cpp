@@ -98,8 +98,12 @@ TreePath TreeNetwork::path_of(std::uint32_t miner, VirtualTime end) {
     step.down.follows_pause = ends_pause(parent, step.down.due);
     step.up.follows_pause = level > 0 && ends_pause(child, step.up.departed);
     if (step.up.departed != kNever) step.up.due = step.up.follows_pause ? step.up.departed : tree.began;
-    step.down.link = tree.hops.fullest_link(Direction::to_node, parent, child);
-    step.up.link = tree.hops.fullest_link(Direction::to_hub, parent, child);
+    // Only the hops above the lowest aggregators share borders.
+    std::vector<TreeHops::Ends> hops{{parent, child}};
+    for (std::uint32_t other = 0; level == 1 && other < shape().size_of(1); ++other)
+      if (other != child && tree.parents[other].count > 0) hops.push_back({parent_of(other), other});
+    step.down.link = tree.hops.fullest_link(Direction::to_node, hops.front(), hops);
+    step.up.link = tree.hops.fullest_link(Direction::to_hub, hops.front(), hops);
     path.steps.insert(path.steps.begin(), std::move(step));
     child = parent;
   }

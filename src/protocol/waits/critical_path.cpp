@@ -9,6 +9,7 @@
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/queue_times.hpp"
 #include "protocol/transport/virtual_carrier.hpp"
+#include "protocol/waits/full_links.hpp"
 #include "protocol/waits/trip_chain.hpp"
 
 #include <tuple>
@@ -150,15 +151,19 @@ void CriticalPath::note_lag_of_last_trip() {
 void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::size_t target = awaited_target(request, responses, now);
-  Trip trip{.miner = miner_of(request.targets[target]),
-            .tag = request.tag,
-            .bytes = request.bytes[target],
-            .response_bytes = response_bytes_of(request, target),
-            .sent = round.request_sent,
-            .reached = visits_[target].reached,
-            .done = visits_[target].done,
-            .returned = responses.arrivals[target],
-            .ended = now};
+  const auto trip_of = [&](std::size_t index) {
+    return Trip{.miner = miner_of(request.targets[index]),
+                .tag = request.tag,
+                .bytes = request.bytes[index],
+                .response_bytes = response_bytes_of(request, index),
+                .sent = round.request_sent,
+                .departed = round.request_sent,
+                .reached = visits_[index].reached,
+                .done = visits_[index].done,
+                .returned = responses.arrivals[index],
+                .ended = now};
+  };
+  Trip trip = trip_of(target);
   complete(trip);
   tally_.add_lag(trip.miner, lag_of(target, request, responses, now));
   if (measures_visits_) {
@@ -169,38 +174,27 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
     const AssignedWork work = assigned_work(round.plan, round.assignments, target, parts_.workload);
     tally_.add_work(work.miner, work.shards, work.flops);
   }
-  const TripDivider::Options options{request.travelling,
-                                     request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download};
+  std::vector<LinkWait> delays;
+  const TripDivider::Options options{
+      request.travelling, request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download, &delays};
   TripDivider divider{parts_, tally_, trip, options};
   const VirtualTime until = std::min(now, parts_.faults.leader_fails());
-  if (parts_.setup.tree == nullptr) return divider.add_until(until);
+  if (parts_.setup.tree == nullptr) {
+    divider.add_until(until);
+    if (!delays.empty()) name_full_links(delays, {request.targets.size(), trip_of}, *parts_.setup.links(), tally_);
+    return;
+  }
   const network::TreePath path = parts_.setup.tree->path_of(trip.miner, now);
   note_depth(path.deepest_queue);
   divider.add_until(until, path.steps);
 }
 
-bool CriticalPath::fills_own_link(MinerIndex miner) const {
-  const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
-  if (!has_several_trips_ || links == nullptr) return false;
-  Population::LinkBytes own, all;
-  for (const Trip& trip : trips_) {
-    const auto add_to = [&](Population::LinkBytes& bytes) {
-      bytes.to_node += static_cast<double>(trip.bytes);
-      bytes.from_node += static_cast<double>(trip.response_bytes);
-    };
-    add_to(all);
-    if (trip.miner == miner) add_to(own);
-  }
-  const network::HubTraffic hub = links->traffic();
-  return parts_.population.transmission_s(miner, own) >
-         all.to_node * hub.busy_to_nodes_s / std::max(1.0, hub.sent_bytes) +
-             all.from_node * hub.busy_to_hub_s / std::max(1.0, hub.received_bytes);
-}
-
 // If no end of a trip has allowed a sending, a miner's return has. On real threads, the coordinator may be late too.
 void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
-  const TripDivider::Options options{.fills_own_link = fills_own_link(trips_.back().miner)};
+  // An asynchronous round has only a few of the trips that share the links, but their traffic is steady.
+  std::vector<LinkWait> delays;
+  const TripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays};
   const bool may_be_absent = parts_.setup.real_time == nullptr || parts_.setup.availability != nullptr;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
@@ -208,6 +202,11 @@ void CriticalPath::follow_trips() {
     if (may_be_absent) tally_.extend_without_miners(trip.sent);
     TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
+  }
+  if (!delays.empty()) {
+    const RequestTrips all{trips_.size(), [this](std::size_t index) { return trips_[index]; },
+                           has_several_trips_ || !std::ranges::all_of(trips_, &Trip::has_arrived)};
+    name_full_links(delays, all, *parts_.setup.links(), tally_);
   }
   trips_.clear();
 }

@@ -74,7 +74,6 @@ class CriticalPath {
   void note_lag_of_last_trip();
   void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
   void follow_trips();
-  [[nodiscard]] bool fills_own_link(MinerIndex miner) const;
   void follow_timer(const Request& request, VirtualTime now);
 
   const RunParts& parts_;

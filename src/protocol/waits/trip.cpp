@@ -4,7 +4,6 @@
 #include "protocol/run_parts.hpp"
 
 #include <algorithm>
-#include <string>
 
 namespace stakemine::protocol {
 
@@ -47,9 +46,13 @@ bool TripDivider::add_message(network::Direction direction) {
     extend(WaitKind::paused, crossing.from);  // The leader pauses.
   }
   if (const VirtualTime until = add_own_part(crossing); until > tally_.covered()) {
-    const std::string link = links->fullest_link(trip_.miner, direction);
-    tally_.extend_on_link(options_.fills_own_link && link == "hub" ? "miner " + std::to_string(trip_.miner) : link,
-                          until);
+    const Duration added = until - tally_.covered();
+    tally_.extend({WaitKind::shared_link, until});
+    if (options_.delays != nullptr) {
+      options_.delays->push_back({trip_.miner, direction, crossing.from, until, added});
+    } else {
+      tally_.name_link(links->fullest_link(trip_.miner, direction), added);
+    }
   }
   return crossing.until != kNever;
 }

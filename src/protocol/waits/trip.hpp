@@ -2,12 +2,14 @@
 /// The recorded times of one message to a miner and of its response, and their division into causes.
 #pragma once
 
+#include "stakemine/network/network.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
 #include "network/tree/tree_path.hpp"
 #include "protocol/waits/wait_tally.hpp"
 
 #include <span>
+#include <vector>
 
 namespace stakemine::protocol {
 
@@ -35,13 +37,22 @@ struct Trip {
   }
 };
 
+/// A transfer that others have delayed.
+struct LinkWait {
+  MinerIndex miner = 0;
+  network::Direction direction = network::Direction::to_node;
+  VirtualTime from{}, until{};
+  Duration added{};  ///< to the critical path
+};
+
 /// Adds one trip to a tally, as far as it lies after the time that is covered.
 class TripDivider {
  public:
   struct Options {
     engine::Travelling travelling = engine::Travelling::both;
     WaitKind outward = WaitKind::download;  ///< of the message to the miner
-    bool fills_own_link = false;            ///< its own chunks load its link more than all chunks load the hub's
+    /// Receives the delayed transfers. If it is null, the traffic of the run so far names their links.
+    std::vector<LinkWait>* delays = nullptr;
   };
 
   /// All arguments must outlive this.

@@ -39,9 +39,13 @@ void WaitTally::extend_without_miners(VirtualTime until) {
 
 void WaitTally::extend_on_link(std::string link, VirtualTime until) {
   if (until <= covered_) return;
-  const auto known = std::ranges::find_if(links_, [&](const auto& one) { return one.first == link; });
-  (known != links_.end() ? *known : links_.emplace_back(std::move(link), Duration{})).second += until - covered_;
+  name_link(std::move(link), until - covered_);
   extend({WaitKind::shared_link, until});
+}
+
+void WaitTally::name_link(std::string link, Duration time) {
+  const auto known = std::ranges::find_if(links_, [&](const auto& one) { return one.first == link; });
+  (known != links_.end() ? *known : links_.emplace_back(std::move(link), Duration{})).second += time;
 }
 
 void WaitTally::add_work(MinerIndex miner, std::uint64_t shards, double flop) {

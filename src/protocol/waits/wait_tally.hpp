@@ -34,6 +34,8 @@ class WaitTally {
   void extend_without_miners(VirtualTime until);
   /// The same for the time that other transfers add on this link.
   void extend_on_link(std::string link, VirtualTime until);
+  /// Gives its link to some time that extend() has added as `shared_link`.
+  void name_link(std::string link, Duration time);
   /// Adds an assignment to the path. The last one has ended the collection.
   void add_work(MinerIndex miner, std::uint64_t shards, double flop);
   /// In one wait of the round, this miner has responded so long after all others.

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the links that were full while transfers on the critical path were delayed.
+#pragma once
+
+#include "stakemine/network/network.hpp"
+
+#include "protocol/waits/trip.hpp"
+
+#include <cstddef>
+#include <functional>
+#include <span>
+
+namespace stakemine::protocol {
+
+/// All trips of a request.
+struct RequestTrips {
+  std::size_t count = 0;
+  std::function<Trip(std::size_t)> at;
+  bool share_own_links = false;  ///< whether a miner may have several transfers at once
+};
+
+/// Tells the tally the links of these delays. Some link on the way of a delayed transfer is full. So it is the one that
+/// has carried most for its bandwidth meanwhile, with each transfer at its mean rate. Of many delays, a few are
+/// sampled by their lengths. O(trips).
+void name_full_links(std::span<const LinkWait> delays, const RequestTrips& trips, const network::Network& links,
+                     WaitTally& tally);
+
+}  // namespace stakemine::protocol
