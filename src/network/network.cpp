@@ -12,7 +12,7 @@ void Network::submit(std::span<const Transfer> transfers) {
   const VirtualTime earliest = has_advanced ? until_ - lookahead() : until_;
   for (const Transfer& transfer : transfers) {
     STAKEMINE_ASSERT(transfer.node < node_count_, "the transfer's node must exist");
-    STAKEMINE_ASSERT(transfer.start >= earliest, "the transfer starts in the settled past");
+    STAKEMINE_ASSERT(transfer.continues || transfer.start >= earliest, "the transfer starts in the settled past");
   }
   do_submit(transfers);
 }

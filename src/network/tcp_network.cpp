@@ -43,7 +43,7 @@ TcpPath TcpNetwork::path_of(std::size_t node, Direction direction, double part) 
 }
 
 VirtualTime TcpNetwork::delayed_start(const Transfer& transfer, double part, FirstWindows& queue) const {
-  if (transfer.start == kNever) return kNever;
+  if (transfer.start == kNever || transfer.continues) return transfer.start;
   const bool is_to_node = transfer.direction == Direction::to_node;
   const auto bytes = static_cast<double>(transfer.bytes);
   const Halvings halvings = halvings_[transfer.node];

@@ -20,7 +20,7 @@ stakemine_module(NAME protocol
           stages/settle_payments.cpp stages/stop_when.cpp stages/take_majority.cpp stages/through_tree.cpp
           stages/verify_updates.cpp stages/verify_decisions.cpp
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
-          transport/stage_driver.cpp transport/virtual_carrier.cpp
+          transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/wait_tally.cpp
           work/chunk_book.cpp work/chunk_queues.cpp work/copy_queue.cpp work/dispatch_config.cpp
           work/dispatched_copies.cpp work/dispatcher.cpp work/dispatcher_faults.cpp work/downtime.cpp

@@ -24,27 +24,47 @@ void draw_turns(std::span<network::Transfer> transfers, std::uint64_t tie_seed) 
     sent[next.index]->sequence = *turn++;
 }
 
+network::Transfer transfer_of_message(const engine::Message& message) {
+  const bool to_nodes = message.source == kCoordinator;
+  return {.start = message.time,
+          .sequence = message.sequence,
+          .bytes = message.bytes,
+          .source = message.source,
+          .node = miner_of(to_nodes ? message.target : message.source),
+          .direction = to_nodes ? network::Direction::to_node : network::Direction::to_hub};
+}
+
 }  // namespace
+
+network::Transfer NetworkTransport::begin_transfer(const engine::Message& message) {
+  if (free_.empty()) {
+    free_.push_back(static_cast<std::uint32_t>(in_transit_.size()));
+    in_transit_.emplace_back();
+  }
+  network::Transfer transfer = transfer_of_message(message);
+  transfer.id = free_.back();
+  free_.pop_back();
+  in_transit_[transfer.id] = message;
+  return transfer;
+}
+
+void NetworkTransport::send_behind(const engine::Message& message) {
+  network::Transfer transfer = begin_transfer(message);
+  transfer.continues = true;
+  network_.submit({&transfer, 1});
+}
+
+Duration NetworkTransport::latency_of(const engine::Message& message) const {
+  network::Transfer empty = transfer_of_message(message);
+  empty.bytes = 0;
+  empty.continues = true;
+  const Duration latency = network_.time_alone(empty).value_or(lookahead());
+  return latency - latency / 1'000'000'000'000'000;  // As a double, it may have been rounded up.
+}
 
 void NetworkTransport::send(std::span<const engine::Message> departures) {
   transfers_.clear();
-  for (const engine::Message& message : departures) {
-    if (free_.empty()) {
-      free_.push_back(static_cast<std::uint32_t>(in_transit_.size()));
-      in_transit_.emplace_back();
-    }
-    const std::uint32_t slot = free_.back();
-    free_.pop_back();
-    in_transit_[slot] = message;
-    const bool to_nodes = message.source == kCoordinator;
-    transfers_.push_back({.id = slot,
-                          .start = message.time,
-                          .sequence = message.sequence,
-                          .bytes = message.bytes,
-                          .source = message.source,
-                          .node = miner_of(to_nodes ? message.target : message.source),
-                          .direction = to_nodes ? network::Direction::to_node : network::Direction::to_hub});
-  }
+  for (const engine::Message& message : departures) transfers_.push_back(begin_transfer(message));
   if (is_in_request_ && tie_seed_ != 0) draw_turns(transfers_, tie_seed_);
   network_.submit(transfers_);
 }

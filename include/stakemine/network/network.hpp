@@ -33,6 +33,9 @@ struct Transfer {
   std::uint32_t source = 0;  ///< the sender
   std::uint32_t node = 0;    ///< the node at the other end, from 0
   Direction direction = Direction::to_node;
+  /// It follows another transfer on a busy connection, so it needs no slow start. It may be submitted as late as its
+  /// own latency allows, instead of the network's lookahead.
+  bool continues = false;
 };
 
 struct Arrival {

@@ -18,6 +18,10 @@ class NetworkTransport final : public engine::Transport {
 
   [[nodiscard]] Duration lookahead() const override { return network_.lookahead(); }
   void send(std::span<const engine::Message> departures) override;
+  /// Sends a message that follows another one on its connection (network::Transfer::continues).
+  void send_behind(const engine::Message& message);
+  /// The time that an empty message on the same way needs, at least.
+  [[nodiscard]] Duration latency_of(const engine::Message& message) const;
   [[nodiscard]] VirtualTime next_event() const override { return network_.next_event(); }
   void advance(VirtualTime until, std::vector<engine::Message>& arrivals) override;
   bool carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) override;
@@ -38,6 +42,8 @@ class NetworkTransport final : public engine::Transport {
     std::vector<VirtualTime> starts, ends;  ///< `starts` may have one value for all
     std::vector<std::uint64_t> bytes;
   };
+  /// Stores the message until it arrives.
+  [[nodiscard]] network::Transfer begin_transfer(const engine::Message& message);
   void remember(const engine::Message& message, VirtualTime end);
 
   network::Network& network_;

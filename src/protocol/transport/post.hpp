@@ -82,6 +82,8 @@ class Conversation {
 
   /// Orders the messages that are sent together, as in engine::ScatterRequest.
   [[nodiscard]] virtual std::uint64_t tie_seed() const { return 0; }
+  /// Whether the messages of a node travel one after another, where they would otherwise share its link.
+  [[nodiscard]] virtual bool keeps_order() const { return false; }
   /// Only for speed: a call for this slot will follow soon.
   virtual void prefetch(std::uint32_t /*slot*/) const {}
   /// Follows that a little later, and loads what the slot refers to. \param kind of the message that arrives.

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/network_transport.hpp"
 
 #include "core/tie_rank.hpp"
+#include "protocol/transport/ordered_transport.hpp"
 #include "protocol/transport/queued_transport.hpp"
 
 #include <algorithm>
@@ -18,16 +19,22 @@ namespace {
 
 class VirtualPost final : public Post {
  public:
-  /// \param queue a part of the transport; null if messages take no time.
+  /// \param queue, ordered parts of the transport; null if it has no such part.
   VirtualPost(Conversation& conversation, engine::Transport& transport, const QueuedTransport* queue,
-              engine::Context& context)
-      : conversation_(conversation), transport_(transport), queue_(queue), context_(context), now_(context.now()) {}
+              OrderedTransport* ordered, engine::Context& context)
+      : conversation_(conversation),
+        transport_(transport),
+        queue_(queue),
+        ordered_(ordered),
+        context_(context),
+        now_(context.now()) {}
 
   void send(Conversation& /*conversation*/, std::span<const Errand> errands) override {
     for (const Errand& errand : errands) send_one(errand);
   }
 
   std::optional<VirtualTime> cancel(Conversation& /*conversation*/, std::uint32_t slot) override {
+    if (ordered_ != nullptr) ordered_->withdraw(slots_[slot].errand.id, now_);
     slots_[slot].is_open = false;
     return std::nullopt;
   }
@@ -243,6 +250,7 @@ class VirtualPost final : public Post {
   Conversation& conversation_;
   engine::Transport& transport_;
   const QueuedTransport* queue_;
+  OrderedTransport* ordered_;
   engine::Context& context_;
   VirtualTime now_;  // of the coordinator's latest event
   std::vector<Slot> slots_;
@@ -259,16 +267,18 @@ VirtualCarrier::Carried VirtualCarrier::carry(Conversation& conversation, engine
   STAKEMINE_ASSERT(links->next_event() == kNever, "a conversation begins on idle links");
   // The engine's transports must not count messages that the engine has not sent, so these are new ones.
   NetworkTransport plain{*links};
+  std::optional<OrderedTransport> ordered;
   std::optional<FaultyTransport> faulty;
   std::optional<QueuedTransport> queued;
   engine::Transport* transport = &plain;
+  if (conversation.keeps_order()) transport = &ordered.emplace(plain);
   if (messages != nullptr) transport = &faulty.emplace(*transport, *messages, *tallies);
   if (nodes != nullptr) faulty->fail_with(*nodes);
   if (message_time > Duration{0}) transport = &queued.emplace(*transport, message_time, queue_times);
 
   links->rewind();
   transport->begin_request(conversation.tie_seed());
-  VirtualPost post{conversation, *transport, queued ? &*queued : nullptr, context};
+  VirtualPost post{conversation, *transport, queued ? &*queued : nullptr, ordered ? &*ordered : nullptr, context};
   const VirtualTime end = post.run();
   Carried carried{end - context.now(), post.finish()};
   links->rewind();

@@ -136,7 +136,7 @@ void Dispatcher::on_response(const Errand& errand, Post& post, VirtualTime now) 
     --worker.open;
     worker.missed_chunks = 0;
     book_.arrive(errand.slot, queue_->deliver(offers_[errand.slot], worker.place), now);
-    // A small chunk may overtake one that was sent with it, but later ones must not keep a lost one open.
+    // With faults, a chunk may overtake one that was sent with it, but later ones must not keep a lost one open.
     if (depth_ > 1 && (worker.open == 0 || book_.sent(errand.slot) <= book_.sent(oldest_slot(index))))
       restart_deadline(index);
   }

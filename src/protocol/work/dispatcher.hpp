@@ -82,6 +82,7 @@ class Dispatcher final : private Conversation {
   void end(Post& post, VirtualTime now) override;
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
+  [[nodiscard]] bool keeps_order() const override { return depth_ > 1; }
   void prefetch(std::uint32_t slot) const override;
   void prefetch_rest(std::uint32_t slot, MessageKind kind) const override;
   [[nodiscard]] Computation computation(const Errand& errand) override;
