@@ -120,7 +120,9 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& r
     count_traffic(round, members, tried, breaks);
     if (breaks == kNever) {
       for (std::size_t i = 0; i < members.size(); ++i) {
-        parts_.clocks->receive(round.number, members[i].miner, finish[i]);
+        // Only a miner with overlapping steps computes while its last piece travels to the next member.
+        const VirtualTime has_sent = finish[parts_.setup.exchange.overlap.steps > 0 ? i : (i + 1) % members.size()];
+        parts_.clocks->receive(round.number, members[i].miner, std::max(finish[i], has_sent));
         parts_.book.revise(round, members[i].update, {WorkOutcome::counted, finish[i], finish[i]});
       }
       note_completion(members, tried);
