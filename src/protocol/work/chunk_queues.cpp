@@ -111,7 +111,7 @@ WorkQueue::Offer ChunkQueues::open_chunk(const Queue& taken, Source source) {
 
 WorkQueue::Offer ChunkQueues::take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most) {
   ReturnedChunks::Chunk taken = returned_.take(returned, most);
-  failed_[chunks_.size()] = std::move(taken.failed);
+  if (!taken.failed.empty()) failed_[chunks_.size()] = std::move(taken.failed);
   return open_chunk({taken.shards, taken.returns}, Source::returned);
 }
 
@@ -173,6 +173,7 @@ void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) 
   Chunk& chunk = chunks_[offer.chunk];
   if (!chunk.is_open()) return;
   --chunk.awaited;
+  unexcused_.insert(place);
   if (auto& places = failed_[offer.chunk]; std::ranges::count(places, place) == 0) places.push_back(place);
   if (chunk.is_open()) return;
   --open_chunks_;
@@ -182,6 +183,13 @@ void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) 
   if (returns > most_returns_) return;
   returned_.add({.shards = chunk.shards, .returns = returns, .failed = std::move(failed), .number = times_returned_++});
   waiting_shards_ += chunk.shards.count;
+}
+
+void ChunkQueues::excuse(std::uint32_t place) {
+  if (unexcused_.erase(place) == 0) return;
+  returned_.excuse(place);
+  for (auto& [chunk, places] : failed_) std::erase(places, place);
+  std::erase_if(failed_, [](const auto& entry) { return entry.second.empty(); });
 }
 
 void ChunkQueues::abandon(std::uint32_t place) {

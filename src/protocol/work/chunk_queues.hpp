@@ -25,7 +25,7 @@ namespace stakemine::protocol {
 /// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
 [[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
 
-/// The queues of one round. Each call takes O(log n), amortised.
+/// The queues of one round. Each call takes O(log n), amortised; excuse() looks at all retries.
 class ChunkQueues final : public WorkQueue {
  public:
   /// \param own [places] the shards of each miner. Of equally long queues, the first loses shards first.
@@ -43,6 +43,7 @@ class ChunkQueues final : public WorkQueue {
     if (offer.chunk < chunks_.size()) __builtin_prefetch(&chunks_[offer.chunk].awaited);
   }
   void abandon(std::uint32_t place) override;
+  void excuse(std::uint32_t place) override;
   [[nodiscard]] bool is_settled() const override {
     return (waiting_shards_ == 0 && open_chunks_ == 0) || delivered_shards_ >= needed_shards_;
   }
@@ -101,6 +102,7 @@ class ChunkQueues final : public WorkQueue {
   ReturnedChunks returned_;
   std::uint64_t times_returned_ = 0;
   std::map<std::size_t, ReturnedChunks::Places> failed_;  // by open chunk, if a miner has failed its shards
+  std::set<std::uint32_t> unexcused_;                     // the places that have failed any chunk
   std::deque<std::size_t> to_replicate_;
   // The chunk and the place of each copy that is under way. Empty unless a miner could be offered a second one.
   std::set<std::pair<std::size_t, std::uint32_t>> holders_;

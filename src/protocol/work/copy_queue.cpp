@@ -168,6 +168,7 @@ void CopyQueue::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
   count_weight(places_[place]);
   Copy& copy = copies_[offer.chunk];
   wanted_[copy.wanted].failed.push_back(place);
+  failed_by_[place].push_back(copy.wanted);
   if (copy.is_settled || --copy.awaited > 0) return;
   if (retry == Retry::used && ++copy.returns > most_returns_) return settle(copy);
   copy.awaited = 1;
@@ -178,6 +179,12 @@ void CopyQueue::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
 void CopyQueue::abandon(std::uint32_t place) {
   places_[place].is_available = false;
   deal_to_any(withdraw(place));
+}
+
+void CopyQueue::excuse(std::uint32_t place) {
+  for (const std::size_t index : failed_by_[place])
+    if (std::erase(wanted_[index].failed, place) > 0) std::erase(wanted_[index].holders, place);
+  failed_by_.erase(place);
 }
 
 void CopyQueue::welcome(std::uint32_t place) {

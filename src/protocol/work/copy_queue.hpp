@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -48,6 +49,7 @@ class CopyQueue final : public WorkQueue {
   void give_up(const Offer& offer, std::uint32_t place, Retry retry) override;
   [[nodiscard]] bool is_open(const Offer& offer) const override { return !copies_[offer.chunk].is_settled; }
   void abandon(std::uint32_t place) override;
+  void excuse(std::uint32_t place) override;
   void welcome(std::uint32_t place) override;
   [[nodiscard]] std::optional<std::uint32_t> next_called() override;
   [[nodiscard]] bool is_settled() const override { return unsettled_ == 0; }
@@ -98,6 +100,7 @@ class CopyQueue final : public WorkQueue {
   std::vector<double> weight_ends_;  // [places] the sum of the weights up to and including each
   std::vector<Entry> undrawn_;       // They wait for the first miner to come that may take them.
   std::vector<std::uint32_t> called_;
+  std::map<std::uint32_t, std::vector<std::size_t>> failed_by_;  // the indices in `wanted_` that a place has failed
   std::vector<std::uint32_t> with_queue_;  // all places whose queue is not empty, and perhaps others
   bool has_news_ = false;                  // a chunk has ended since the last replacement
   std::size_t queued_ = 0, unsettled_ = 0;

@@ -119,6 +119,7 @@ void Dispatcher::learn_of_absence(std::uint32_t index) {
     if (book_.is_open(slot) && parts_.presence.next_absence(worker.miner, book_.sent(slot)).fails > now_)
       reachable = std::min(reachable, book_.sent(slot));
   lose_chunks(index, reachable);
+  queue_->excuse(worker.place);
   if (worker.open > 0) watch(index, reachable);
   if (worker.is_probed) {
     (void)post_->cancel(*this, index * depth_);

@@ -37,6 +37,19 @@ class ReturnedChunks {
     change_group(chunk.failed, [&](Group& group) { group.emplace(rank_of(chunk), chunk); });
   }
 
+  /// Forgets that this miner has failed any chunk.
+  void excuse(std::uint32_t place) {
+    std::vector<Places> with_miner;
+    for (const auto& [failed, group] : groups_)
+      if (std::ranges::count(failed, place) > 0) with_miner.push_back(failed);
+    Group chunks;
+    for (const Places& failed : with_miner) change_group(failed, [&](Group& group) { chunks.merge(group); });
+    for (auto& [rank, chunk] : chunks) {
+      std::erase(chunk.failed, place);
+      add(chunk);
+    }
+  }
+
   /// Returns the first chunk that this miner may take, or null.
   [[nodiscard]] const Chunk* next_for(std::uint32_t place) const {
     for (const auto& [rank, failed] : firsts_)

@@ -50,6 +50,8 @@ class WorkQueue {
 
   /// The miner is overdue or absent. From now on, others may get its work.
   virtual void abandon(std::uint32_t place) = 0;
+  /// The miner has left or restarted, which explains the chunks that it has failed. It may get them again.
+  virtual void excuse(std::uint32_t place) = 0;
   /// The miner has been heard of.
   virtual void welcome(std::uint32_t /*place*/) {}
   /// Takes the next miner that has got new work of its own from the list of those.
