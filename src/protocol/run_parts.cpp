@@ -37,6 +37,12 @@ bool pays_for_quality(const ProtocolSetup& setup) {
          });
 }
 
+// Whether the place of a miner's range decides its work. A shared queue keeps the order of the shards.
+bool divides_unequal_shards(const ProtocolSetup& setup, const Workload& workload) {
+  const bool shares_queue = setup.protocol.dispatch && setup.protocol.dispatch->queue == QueueOrder::shared;
+  return !shares_queue && workload.lengths() != nullptr && !workload.lengths()->are_equal();
+}
+
 // An asynchronous round has a few updates of any size. In a window, no update is more than a twentieth of the work.
 incentive::PayrollSetup with_pay_window(const ProtocolSetup& setup, const Workload& workload) {
   constexpr std::uint64_t kPasses = 20;
@@ -87,7 +93,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .allocation_weights = setup.allocation_weights,
                 .stake_weighting = setup.stake_weighting,
                 .aggregation_weight_source = setup.aggregation_weight_source,
-                .draws_range_order = pays_for_quality(setup)},
+                .draws_range_order = pays_for_quality(setup) || divides_unequal_shards(setup, workload)},
                run_workload),
       faults(setup.availability, setup.messages, setup.real_time == nullptr || setup.real_time->spends_time()),
       downtime(make_downtime(setup)),
