@@ -115,7 +115,7 @@ void AsynchronousCoordinator::start(engine::Context& context) {
   parts_.assigner.assign(draw_, first_plan_, unused);
   miner_of_slot_ = first_plan_.miner;
   for (MinerIndex slot = 0; slot < miner_of_slot_.size(); ++slot) slot_of_miner_[miner_of_slot_[slot]] = slot;
-  match_speeds();
+  work_->steps().begin(first_plan_);
   begin_round(context.now());
   if (first_plan_.size() > 0 && !parts_.presence.miners_can_leave() && !parts_.speeds) {
     turns_->begin(first_plan_, draw_);
@@ -123,16 +123,6 @@ void AsynchronousCoordinator::start(engine::Context& context) {
     return;
   }
   hand_out(context);
-}
-
-// Slower miners may make fewer steps. Clients take turns, so all of them are compared.
-void AsynchronousCoordinator::match_speeds() {
-  const std::span<const ShardRange> owned = parts_.workload.shards_of_miners();
-  if (owned.empty() || !turns_->are_drawn()) return parts_.workload.begin_round(1, first_plan_);
-  WorkPlan all;
-  for (MinerIndex miner = 0; miner < owned.size(); ++miner)
-    if (owned[miner].count > 0) all.add(miner, owned[miner], 1);
-  parts_.workload.begin_round(1, all);
 }
 
 void AsynchronousCoordinator::begin_round(VirtualTime now) {
@@ -160,6 +150,7 @@ bool AsynchronousCoordinator::plan(engine::Context& context) {
     return false;
   }
   if (parts_.presence.attendance().all_have_left) drawn.clear();
+  work_->steps().follow(drawn, context.now());
   turns_->begin(drawn, draw_);
   return true;
 }
@@ -470,7 +461,7 @@ void AsynchronousCoordinator::serialize(Archive& archive) {
       (setup.consensus != nullptr && setup.consensus->vote_options()))
     archive(is_in_stages_, last_miner_, stake_version_, inbox_);
   if (!archive.reads()) return;
-  match_speeds();
+  work_->steps().begin(first_plan_);
   observers_ = observers_of(parts_.setup.work_observers, round_.number);
 }
 

@@ -32,6 +32,7 @@ InFlightWork::InFlightWork(RunParts& parts, RoundState& round)
       miners_(parts.population.size()),
       pending_(parts),
       owed_(parts, round),
+      steps_(parts),
       affordable_(parts.differential_privacy ? parts.differential_privacy->affordable_releases() : 0) {}
 
 Duration InFlightWork::time_limit(MinerIndex miner, Duration deadline) const {
@@ -55,6 +56,13 @@ std::optional<ShardRange> InFlightWork::take_owed_work(MinerIndex miner) {
 
 void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
   Miner& own = miners_[miner];
+  // A real thread may still work on an assignment that was given up, and read its steps.
+  const bool may_compute = parts_.setup.real_time != nullptr && own.assignment.reached != kNever &&
+                           own.assignment.open.times.done == kNever;
+  if (steps_.is_outdated(miner) && !may_compute) {
+    pending_.compute_all({});
+    steps_.update(miner);
+  }
   own.assignment = assignment;
   if (std::exchange(own.is_idle, false)) ++busy_;
   const WorkPiece* const piece = owed_.of(miner);
@@ -226,7 +234,7 @@ void InFlightWork::gather_state() {
 
 void InFlightWork::serialize(Archive& archive) {
   if (archive.reads()) pending_.forget();
-  archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, idle_retry_);
+  archive(miners_, arrived_, ended_, busy_, consecutive_timeouts_, idle_retry_, steps_);
   if (owed_.is_used()) archive(owed_, gathered_);
   if (archive.reads()) weighed_ = arrived_.size();
 }

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/asynchronous/owed_work.hpp"
+#include "protocol/asynchronous/step_matching.hpp"
 
 #include <cstdint>
 #include <map>
@@ -43,6 +44,7 @@ class InFlightWork {
   InFlightWork(RunParts& parts, RoundState& round);
 
   [[nodiscard]] const Assignment& of(MinerIndex miner) const { return miners_[miner].assignment; }
+  [[nodiscard]] StepMatching& steps() { return steps_; }
   [[nodiscard]] bool is_idle(MinerIndex miner) const { return miners_[miner].is_idle; }
   [[nodiscard]] bool all_are_idle() const { return busy_ == 0; }
   [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
@@ -149,6 +151,7 @@ class InFlightWork {
   Duration idle_retry_{};
   PendingUpdates pending_;
   OwedWork owed_;
+  StepMatching steps_;
   std::vector<Gathered> gathered_;            // empty without copies
   std::size_t weighed_ = 0;                   // so many of those that have arrived
   Round affordable_;                          // updates of each miner

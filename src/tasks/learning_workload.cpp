@@ -142,6 +142,14 @@ void LearningWorkload::begin_round(Round round, const protocol::WorkPlan& plan) 
   UpdateWorkload::begin_round(round, plan);
 }
 
+std::vector<std::uint64_t> LearningWorkload::matched_steps(const protocol::WorkPlan& plan) const {
+  const std::uint64_t most = *parts_.training->steps_of_fastest();
+  std::vector<std::uint64_t> counts(steps_.size(), most);
+  match_steps(
+      most, plan, parts_.population, [this](protocol::ShardRange shards) { return flops_of_steps(shards, 1); }, counts);
+  return counts;
+}
+
 double LearningWorkload::flops(MinerIndex miner, protocol::ShardRange shards) const {
   return flops_of_steps(shards, steps_of(miner));
 }

@@ -36,10 +36,14 @@ std::uint64_t TimingWorkload::update_message_bytes() const {
 
 void TimingWorkload::begin_round(Round round, const protocol::WorkPlan& plan) {
   round_ = round;
-  if (!shape_.match_speed) return;
-  steps_.resize(shards_.size(), shape_.local_steps);
+  if (shape_.match_speed) steps_ = matched_steps(plan);
+}
+
+std::vector<std::uint64_t> TimingWorkload::matched_steps(const protocol::WorkPlan& plan) const {
+  std::vector<std::uint64_t> counts(shards_.size(), shape_.local_steps);
   match_steps(
-      shape_.local_steps, plan, population_, [this](protocol::ShardRange) { return shape_.step_flops; }, steps_);
+      shape_.local_steps, plan, population_, [this](protocol::ShardRange) { return shape_.step_flops; }, counts);
+  return counts;
 }
 
 std::uint64_t TimingWorkload::steps(MinerIndex miner, protocol::ShardRange) const {

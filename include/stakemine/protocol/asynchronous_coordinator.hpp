@@ -54,7 +54,6 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
 
   /// The conversation to which the messages with this tag belong.
   [[nodiscard]] Conversation& conversation_of(std::uint64_t tag);
-  void match_speeds();
   void begin_round(VirtualTime now);
   /// Divides the work anew among the miners that may work now. O(n). \return false if that has ended the run.
   [[nodiscard]] bool plan(engine::Context& context);

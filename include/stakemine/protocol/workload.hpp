@@ -90,6 +90,10 @@ class Workload {
   virtual void begin_round(Round, const WorkPlan&) {}
   /// Whether slower miners make fewer steps, so that their time does not follow from their shards.
   [[nodiscard]] virtual bool matches_speeds() const { return false; }
+  /// If they do: [miners] the steps that match the miners of this plan. The others get those of the fastest.
+  [[nodiscard]] virtual std::vector<std::uint64_t> matched_steps(const WorkPlan&) const { return {}; }
+  /// Gives one miner such a number of steps, between two of its computations.
+  virtual void set_steps(MinerIndex, std::uint64_t) {}
   /// Number of steps that a miner makes on these shards in a round.
   [[nodiscard]] virtual std::uint64_t steps(MinerIndex, ShardRange) const { return 1; }
   /// Work of a miner to compute an update on these shards, in flop.

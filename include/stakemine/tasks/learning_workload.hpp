@@ -68,6 +68,8 @@ class LearningWorkload final : public UpdateWorkload {
   [[nodiscard]] std::uint64_t assignment_bytes(protocol::ShardRange shards) const override;
   void begin_round(Round round, const protocol::WorkPlan& plan) override;
   [[nodiscard]] bool matches_speeds() const override { return !steps_.empty(); }
+  [[nodiscard]] std::vector<std::uint64_t> matched_steps(const protocol::WorkPlan& plan) const override;
+  void set_steps(MinerIndex miner, std::uint64_t count) override { steps_[miner] = count; }
   [[nodiscard]] std::uint64_t steps(MinerIndex miner, protocol::ShardRange shards) const override {
     return parts_.training->step_count(std::max<std::size_t>(1, rows(shards).size()), steps_of(miner));
   }

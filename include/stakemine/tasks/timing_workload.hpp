@@ -35,6 +35,9 @@ class TimingWorkload final : public protocol::Workload {
     return sharing_.fragment(round_, shape_.parameters).size() * shape_.number_bytes;
   }
   void begin_round(Round round, const protocol::WorkPlan& plan) override;
+  [[nodiscard]] bool matches_speeds() const override { return shape_.match_speed; }
+  [[nodiscard]] std::vector<std::uint64_t> matched_steps(const protocol::WorkPlan& plan) const override;
+  void set_steps(MinerIndex miner, std::uint64_t count) override { steps_[miner] = count; }
   [[nodiscard]] std::uint64_t steps(MinerIndex miner, protocol::ShardRange shards) const override;
   [[nodiscard]] double flops(MinerIndex miner, protocol::ShardRange shards) const override;
   [[nodiscard]] double samples(protocol::ShardRange shards) const override { return static_cast<double>(shards.count); }

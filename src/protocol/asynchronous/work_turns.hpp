@@ -18,8 +18,6 @@ class WorkTurns {
   /// \param parts must outlive this.
   explicit WorkTurns(const RunParts& parts);
 
-  /// Whether plans differ by chance, and not only by stakes and absences.
-  [[nodiscard]] bool are_drawn() const { return are_drawn_; }
   /// \param plan has each miner at most once, ascending. \param draw its number.
   void begin(const WorkPlan& plan, Round draw);
   /// Whether it has given as many assignments as it has miners, so that another one should be drawn.
@@ -59,7 +57,8 @@ class WorkTurns {
   };
 
   const RunParts& parts_;
-  bool draws_clients_, are_drawn_;
+  bool draws_clients_;
+  bool are_drawn_;  // whether plans differ by chance, and not only by stakes and absences
   std::vector<MinerIndex> planned_;
   std::vector<Entry> entries_;    // [miners]
   std::vector<MinerIndex> line_;  // the last one is next

@@ -88,10 +88,9 @@ bool stake_of_absent_counts(const Json& config) {
          (config["protocol"].contains("dispatch") && mentions(at(config, "/protocol/verification"), "checkers"));
 }
 
-// Exceptions: the usual work of the miners, which decides about TCP's slow start, includes that of absent ones. An
-// asynchronous run matches speeds only once, and therefore among all miners.
+// Exception: the usual work of the miners, which decides about TCP's slow start, includes that of absent ones.
 bool speed_of_absent_counts(const Json& config) {
-  return has_tcp(config) || (is_asynchronous(config) && mentions(config["task"], R"("match_speed":true)"));
+  return has_tcp(config);
 }
 
 void absent_miner_may_be_anybody(const LawCase& law_case) {

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Keeps the steps of `match_speed` matched among the miners that are present in an asynchronous run. An assignment
+/// keeps its steps, so a miner gets its new number with its next one.
+#pragma once
+
+#include "protocol/run_parts.hpp"
+
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class StepMatching {
+ public:
+  /// \param parts must outlive this.
+  explicit StepMatching(RunParts& parts) : parts_(parts) {}
+
+  /// Begins the workload's only round, also after a checkpoint was read. \param first the plan with all miners.
+  void begin(const WorkPlan& first) const {
+    parts_.workload.begin_round(1, compared(first, parts_.population.refused));
+    for (MinerIndex miner = 0; miner < given_.size(); ++miner)
+      if (given_[miner] > 0) parts_.workload.set_steps(miner, given_[miner]);
+  }
+
+  /// Matches the steps again if miners have left or come back since the last plan.
+  void follow(const WorkPlan& plan, VirtualTime now) {
+    if (!parts_.workload.matches_speeds() || !parts_.presence.miners_can_leave()) return;
+    std::vector<std::uint8_t> absent = parts_.population.refused;
+    absent.resize(parts_.population.size());
+    if (absent_.empty()) absent_ = absent;
+    for (MinerIndex miner = 0; miner < absent.size(); ++miner)
+      if (parts_.presence.has_left(miner, now)) absent[miner] = 1;
+    if (absent == absent_) return;
+    absent_ = std::move(absent);
+    matched_ = parts_.workload.matched_steps(compared(plan, absent_));
+    given_.resize(matched_.size());
+  }
+
+  [[nodiscard]] bool is_outdated(MinerIndex miner) const { return !given_.empty() && given_[miner] != matched_[miner]; }
+  void update(MinerIndex miner) { parts_.workload.set_steps(miner, given_[miner] = matched_[miner]); }
+  void serialize(Archive& archive) { archive(absent_, matched_, given_); }
+
+ private:
+  // Clients take turns, so all of them are compared, and not only those of one plan.
+  [[nodiscard]] WorkPlan compared(const WorkPlan& plan, std::span<const std::uint8_t> absent) const {
+    const std::span<const ShardRange> owned = parts_.workload.shards_of_miners();
+    const auto clients = parts_.workload.clients();
+    if (owned.empty() || !clients || clients->among(owned.size()) >= owned.size()) return plan;
+    WorkPlan all;
+    for (MinerIndex miner = 0; miner < owned.size(); ++miner)
+      if (owned[miner].count > 0 && (absent.empty() || absent[miner] == 0)) all.add(miner, owned[miner], 1);
+    return all;
+  }
+
+  RunParts& parts_;
+  std::vector<std::uint8_t> absent_;            // [miners] those that have left, or were never admitted
+  std::vector<std::uint64_t> matched_, given_;  // [miners]; empty until one leaves; 0: the steps of the first plan
+};
+
+}  // namespace stakemine::protocol
