@@ -11,7 +11,7 @@
 #include "tasks/check_fragments.hpp"
 #include "tasks/external_state.hpp"
 #include "tasks/known_losses.hpp"
-#include "tasks/named_holders.hpp"
+#include "tasks/owned_rows.hpp"
 #include "tasks/task_classes.hpp"
 #include "tasks/task_settings.hpp"
 #include "tasks/test_outputs.hpp"
@@ -70,14 +70,6 @@ void compare_rates(const Matrix& probabilities, std::size_t positive, learning::
   const auto rows = static_cast<double>(risks.size());
   if (const double rate = tree_sum(risks) / rows; std::isfinite(rate)) scores.predicted_rate = rate;
   scores.observed_rate = static_cast<double>(scores.classes[positive].rows) / rows;
-}
-
-std::vector<bool> needs_data(const TaskRequest& request) {
-  std::vector<bool> result(request.miners, true);
-  if (request.population != nullptr)
-    for (MinerIndex miner = 0; miner < request.miners; ++miner)
-      result[miner] = request.population->behavior(miner).needs_data();
-  return result;
 }
 
 // Checks the classes and features that attackers' behaviours refer to, which requires the data.
@@ -160,12 +152,10 @@ void LearningTask::load(const TaskRequest& request) {
   check_threshold(options_, data, positive_class_, request.file);
   class_weights_ = class_weights_of(options_, data, request.file);
   try {
-    partition_ =
-        placement->place(data, {.seed = request.seed, .miners = request.miners, .needs_data = needs_data(request)});
+    partition_ = place_with_owners(*placement, request, data);
   } catch (const UserError& error) {  // The error names the option. Adds its place in the config.
     throw UserError(fmt::format("{}: /task/placement/{}", request.file, error.what()));
   }
-  if (request.population != nullptr) give_rows_by_name(*request.population, data, partition_);
   if (placement->is_miner_held()) skew_ = learning::measure_skew(data, partition_);
   const DividedData divided = divide_data(*request.ranks, data, partition_, request.work_weights);
   train_rows_of_ranks_ = divided.train;

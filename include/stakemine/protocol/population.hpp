@@ -44,6 +44,7 @@ struct PopulationGroup {
   std::string behavior_name;
   HostTraits host{};
   bool whitewashes = false;  ///< its miners take a new identity whenever verification finds one of their updates wrong
+  MinerIndex identities = 1;  ///< so many consecutive miners have one owner
 };
 
 /// Stake that delegators lend to a miner or a validator (a holder). Miner i is holder i, and validator v is holder n +

@@ -378,7 +378,8 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
                                  .behavior = std::move(behavior),
                                  .behavior_name = group.behavior.name(),
                                  .host = std::move(host),
-                                 .whitewashes = group.whitewash});
+                                 .whitewashes = group.whitewash,
+                                 .identities = static_cast<MinerIndex>(group.identities)});
     population.group.insert(population.group.end(), count, static_cast<std::uint32_t>(population.groups.size() - 1));
   }
   for (const ValidatorGroupConfig& group : config.validators) {
