@@ -6,7 +6,7 @@ import random
 from dataclasses import astuple, dataclass, field
 from typing import Any
 
-from drawn_order import drawn_order
+from drawn_order import drawn_order, draws_for_ranges
 
 WAYS = ("hub", "tree", "hub", "ring", "asynchronous")
 
@@ -164,6 +164,8 @@ def reference_input(network: Network, *, switches_off: bool) -> str:
     words += [len(lengths), *(flop for flop, _ in lengths), *(size for _, size in lengths)]
     rounds = range(1, network.rounds + 1 if network.way == "dispatch" else 1)
     words += [len(rounds), *(miner for number in rounds for miner in drawn_order(1, number, len(network.miners)))]
+    rounds = range(1, network.rounds + 1 if network.lengths else 1)
+    words += [len(rounds), *(draw for number in rounds for draw in draws_for_ranges(1, number, len(network.miners)))]
     return " ".join(map(str, words))
 
 

@@ -5,6 +5,7 @@ import sys
 import unittest
 
 from stored_run import run_tables
+from whole_run import WholeRun
 
 PROGRAM = sys.argv.pop(1)
 KINDS = ("queue", "download", "compute", "paused", "upload", "shared_link", "timeout", "coordinator", "votes")
@@ -123,6 +124,13 @@ class Exchanges(PathTest):
         (path,) = self.paths(task=shards(4, 1), miners=miners, exchange=TREE)
         self.expect(path, miner=1, download=3.1, compute=10, upload=0.1, shared_link=1, link="aggregator 0")
 
+    def test_the_full_link_of_a_tree_need_not_be_the_narrowest(self):
+        regions = [{"name": "home", "groups": ["many"]}, {"name": "far", "groups": ["odd"], "downlink": 6e6}]
+        network = {"type": "regions", "link": LINK, "hub": {"bandwidth": 8e6}, "latency": 0, "regions": regions}
+        miners = [{"name": "many", "count": 6}, {"name": "odd", "speed": 1e7}]
+        (path,) = self.paths(task=shards(7, 1), miners=miners, network=network, exchange=TREE | {"fan_in": 3})
+        self.assertEqual(path["link"], "hub")
+
     def test_an_aggregator_gives_up_a_dead_miner(self):
         (path,) = self.paths(
             task=shards(4, 0, 1),
@@ -144,6 +152,54 @@ class Exchanges(PathTest):
         self.expect(self.paths(**ring)[0], compute=1, upload=0.8)
         self.expect(self.paths(**ring, faults=outage("pause", 1.1, until=3.1))[0], compute=1, upload=0.8, paused=2)
         self.expect(self.paths(**ring, faults=outage("crash", 1.1))[0], compute=1, upload=0.5, timeout=5)
+
+
+class Summaries(unittest.TestCase):
+    def summary(self, **fields):
+        return WholeRun(PROGRAM, {"seed": 1, "rounds": 1, "network": {"link": LINK}, **fields}).summary
+
+    def causes(self, **fields):
+        return {cause["name"]: cause for cause in self.summary(**fields)["waits"]["causes"]}
+
+    def test_an_asynchronous_run_divides_whole_assignments(self):
+        miners = [{"count": 10, "speed": {"type": "uniform", "minimum": 0.99e9, "maximum": 1.01e9}}]
+        summary = self.summary(rounds=100, task=shards(10, 8.8), miners=miners, protocol={"mode": "asynchronous"})
+        shares = {kind: round(summary["waits"][f"{kind}_s"] / summary["virtual_time_s"], 2) for kind in KINDS}
+        self.assertEqual(shares, dict.fromkeys(KINDS, 0) | {"download": 0.89, "compute": 0.1, "upload": 0.01})
+
+    def test_an_asynchronous_run_names_a_miner_only_for_a_fault(self):
+        miners = [{"speed": 1e10}, {"name": "odd", "speed": 2e8}]
+        faults, protocol = outage("pause", 0.5, until=2.5), {"mode": "asynchronous"}
+        causes = self.causes(rounds=40, task=shards(2), miners=miners, faults=faults, protocol=protocol)
+        named = {name: cause.get("miner") for name, cause in causes.items()}
+        self.assertEqual(named, {"computing": None, "messages": None, "pause": 1})
+
+    def test_a_straggler_is_a_fifth_of_the_round_behind_all_others(self):
+        ways = ({}, {"protocol": {"dispatch": {}}}, {"exchange": TREE}, {"exchange": "all_reduce"})
+        for way in ways:
+            for second_s, named in ((70, 3), (90, None)):
+                miners = [{"count": 2}, {"speed": 1e9 / second_s}, {"speed": 1e7}]
+                with self.subTest(way, second_s=second_s):
+                    causes = self.causes(task=shards(4), miners=miners, **way)
+                    self.assertEqual(causes["slow_miner"].get("miner"), named)
+
+    def test_nobody_is_named_for_the_latency_of_all(self):
+        causes = self.causes(task=shards(6, 0.001) | {"shard_work": 1e3}, miners=[{"stake": 3}, {"count": 3}])
+        self.assertEqual([cause.get("miner") for cause in causes.values()], [None, None])
+
+    def test_destroyed_work_is_a_share_of_all_computing(self):
+        for more in ({}, {"dispatch": {}}):
+            protocol = {"deadline": 5, "reassign": 1, **more}
+            summary = self.summary(task=shards(2), miners=PAIR, faults=outage("crash", 0.6), protocol=protocol)
+            self.assertAlmostEqual(summary["destroyed_work"], 0.5 / 2.5)
+        ring = {"task": STEPS, "miners": [*PAIR, {}], "exchange": "all_reduce", "protocol": {"deadline": 5}}
+        self.assertAlmostEqual(self.summary(**ring, faults=outage("crash", 1.1))["destroyed_work"], 1 / 3)
+        self.assertNotIn("destroyed_work", self.summary(**ring, faults=outage("pause", 0.5, until=2)))
+
+    def test_a_leader_that_fails_destroys_its_round(self):
+        led = {"validators": [{"name": "odd"}, {"count": 3}], "consensus": {"type": "quorum", "leader": {}}}
+        fields = {"task": shards(2), "miners": [{}, {"speed": 1e10}], "protocol": {"deadline": 20}, **led}
+        self.assertAlmostEqual(self.summary(rounds=2, faults=outage("crash", 1.15), **fields)["destroyed_work"], 0.5)
 
 
 class RealThreads(PathTest):

@@ -31,12 +31,11 @@ class Chunks(unittest.TestCase):
             with self.subTest(dispatch):
                 self.assertEqual(lost([{}, {"name": "x", "cores": 8}], protocol, [(0, 1e6)]), 0)
 
-    def test_a_miner_that_keeps_crashing_uses_one_retry_of_a_chunk(self):
-        outages = [(step / 2 + 0.3, step / 2 + 0.4) for step in range(16)]
-        for queue in ("by_stake", "shared"):
-            protocol = {"deadline": 5, "reassign": 1, "dispatch": {"queue": queue}}
-            with self.subTest(queue):
-                self.assertEqual(lost([{}, {"name": "x"}], protocol, outages), 0)
+    def test_each_crash_uses_a_retry(self):
+        outages = [(0.3, 0.4), (0.8, 0.9)]
+        for reassign, expected in ((1, 1), (2, 0)):
+            protocol = {"deadline": 5, "reassign": reassign, "dispatch": {"queue": "shared"}}
+            self.assertEqual(lost([{}, {"name": "x"}], protocol, outages), expected)
 
     def test_the_last_miner_repeats_what_it_has_failed(self):
         protocol = {"deadline": 20, "reassign": 1, "dispatch": {}}

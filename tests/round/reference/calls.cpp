@@ -3,6 +3,7 @@
 
 #include <cmath>
 #include <numbers>
+#include <utility>
 
 #include <simgrid/Exception.hpp>
 
@@ -15,6 +16,25 @@ bool has_failed(const Call& call) {
 
 bool is_over(const Call& call) {
   return !call.outcome.empty() || has_failed(call);
+}
+
+// A message spends its latency at once, but gets no bandwidth before the earlier ones have arrived. One that has not
+// left by the end of its call is dropped.
+void send_in_order(const Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
+  const Connection own = sg::Semaphore::create(0), before = std::exchange(connection, own);
+  try {
+    const sg::CommPtr message = sg::Comm::sendto_async(from, to, bytes);
+    sg::this_actor::sleep_for(call.node->latency_s + 1e-11);
+    const bool waits = before != nullptr && before->would_block();
+    if (waits && bytes > 0) message->suspend();
+    if (waits) before->acquire();
+    if (waits && bytes > 0) message->resume();
+    waits&& call.ended_s < now_s() - call.node->latency_s ? message->cancel() : message->wait();
+  } catch (const simgrid::NetworkFailureException&) {
+    own->release();
+    throw;
+  }
+  own->release();
 }
 
 }  // namespace
@@ -43,18 +63,29 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
   const double departure_s = take_turn();
   if (!node.host->is_on()) return made;
   sg::Mailbox *const requests = new_mailbox(), *const answers = new_mailbox();
+  const auto compute = [=] {
+    if (is_over(*made)) return false;
+    made->began_s = now_s();
+    if (!work(*made) || is_over(*made)) return false;
+    made->done_s = now_s();
+    return true;
+  };
   const auto answer = [=] {
     requests->get<Call>();
-    if (is_over(*made)) return;
-    made->began_s = now_s();
-    if (!work(*made) || is_over(*made)) return;
-    made->done_s = now_s();
-    answers->put(made.get(), made->response_bytes);
+    if (compute()) answers->put(made.get(), made->response_bytes);
   };
-  const auto ask = [=, bytes = bytes_of(network_, ranges), responses = responses_] {
+  const bool keeps_order = network_.prefetch > 0;
+  const auto ask = [=, bytes = bytes_of(network_, ranges), responses = responses_, down = &to_nodes_[&node],
+                    up = &from_nodes_[&node]] {
     sg::this_actor::sleep_until(departure_s);
-    requests->put(made.get(), bytes);
-    answers->get<Call>();
+    if (keeps_order) {
+      send_in_order(*made, *down, sg::this_actor::get_host(), made->node->host, bytes);
+      if (!compute()) return;
+      send_in_order(*made, *up, made->node->host, sg::this_actor::get_host(), made->response_bytes);
+    } else {
+      requests->put(made.get(), bytes);
+      answers->get<Call>();
+    }
     if (has_failed(*made)) return;
     made->handled_s = take_turn();
     sg::this_actor::sleep_until(made->handled_s);
@@ -72,7 +103,7 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
       }
     }));
   };
-  start(node.host, answer);
+  if (!keeps_order) start(node.host, answer);
   start(sg::this_actor::get_host(), ask);
   return made;
 }

@@ -240,6 +240,7 @@ class ChunkRound {
   void learn_of_absence(Worker& worker) {
     if (worker.miner->has_left()) queues_.abandon(*worker.miner);
     const bool has_lost_work = end_copies(worker, worker.is_overdue ? kNever : worker.miner->up_s) != nullptr;
+    queues_.excuse(*worker.miner);
     !worker.is_missed && (has_lost_work || worker.is_overdue) ? make_free(worker) : employ_waiting_workers();
   }
 

@@ -22,8 +22,8 @@ class HubRound {
     std::ranges::remove_copy_if(by_stake_, std::back_inserter(participants_), &Node::has_left);
   }
 
-  Calls run() {
-    const std::vector<Range> allocated = allocate(network_);
+  Calls run(std::size_t round) {
+    const std::vector<Range> allocated = allocate(network_, round);
     const std::size_t miners = participants_.size();
     std::map<const Node*, std::vector<Range>> work;
     // A miner's own shards come first.
@@ -121,13 +121,15 @@ class HubRound {
 }  // namespace
 
 void run_hub(const Network& network) {
-  for (std::size_t round = 1; round <= network.rounds; ++round) print_calls(network, round, HubRound{network}.run());
+  for (std::size_t round = 1; round <= network.rounds; ++round)
+    print_calls(network, round, HubRound{network}.run(round));
 }
 
 void run_asynchronously(const Network& network) {
   Caller caller{network};
   Calls calls;
-  for (const Node& miner : network.miners) calls.push_back(caller.call_miner(miner, {miner.shards}));
+  for (const Range& range : allocate(network, 1))
+    calls.push_back(caller.call_miner(network.miners[calls.size()], {range}));
   std::vector<double> limits_s(calls.size(), network.deadline_s);
   const auto timeout_s = [&](std::size_t miner) { return calls[miner]->sent_s + limits_s[miner]; };
   for (std::size_t updates = 0; updates < network.rounds * network.buffer;) {

@@ -59,6 +59,8 @@ Network read_network() {
   std::ranges::generate(network.shard_bytes, read_count);
   network.drawn.assign(read_count(), std::vector<std::size_t>(network.miners.size()));
   for (std::vector<std::size_t>& order : network.drawn) std::ranges::generate(order, read_count);
+  network.shuffles.assign(read_count(), std::vector<double>(network.miners.size()));
+  for (std::vector<double>& draws : network.shuffles) std::ranges::generate(draws, read_number);
   return network;
 }
 

@@ -8,7 +8,7 @@ Queues::Queues(const Network& network, std::size_t round) : network_(network) {
     queues_.push_back({nullptr, {0, network.shard_flops.size()}});
     return;
   }
-  const std::vector<Range> allocated = allocate(network);
+  const std::vector<Range> allocated = allocate(network, round);
   for (const std::size_t miner : network.drawn[round - 1])
     queues_.push_back({&network.miners[miner], allocated[miner], 0, network.steals});
 }
@@ -88,6 +88,11 @@ void Queues::give_up(Chunk& chunk, const Node& miner, std::size_t retries) {
   chunk.with_backup.erase(&miner);
   if (!chunk.has_arrived && !chunk.is_open() && chunk.returns + retries <= network_.reassign)
     queues_.push_back({nullptr, chunk.shards, chunk.returns + retries, true, chunk.failed});
+}
+
+void Queues::excuse(const Node& miner) {
+  for (Queue& queue : queues_) queue.failed.erase(&miner);
+  for (Chunk& chunk : chunks_) chunk.failed.erase(&miner);
 }
 
 void Queues::abandon(const Node& miner) {

@@ -36,6 +36,7 @@ class Queues {
   void give_up(Chunk& chunk, const Node& miner, std::size_t retries);
   /// From now on, others may take the queue of this miner.
   void abandon(const Node& miner);
+  void excuse(const Node& miner);
   [[nodiscard]] bool is_settled() const;
 
  private:

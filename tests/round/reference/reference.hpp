@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -55,6 +56,7 @@ struct Network {
   std::size_t chunk = 1, backups = 0, prefetch = 0;
   bool steals = true, probes = false, per_core = false, shares_queue = false, notices_leave = false;
   std::vector<std::vector<std::size_t>> drawn;  ///< with dispatch, for each round: the miners in the order for ties
+  std::vector<std::vector<double>> shuffles;  ///< with unequal shards, for each round: the draws that order the ranges
 };
 
 struct Times {
@@ -81,6 +83,9 @@ struct Machine {
   double free_s = 0;
 };
 
+/// One direction of a connection that carries its messages one after another. It is free after the latest of them.
+using Connection = sg::SemaphorePtr;
+
 /// Makes calls from the current actor, and waits for their responses.
 class Caller {
  public:
@@ -99,6 +104,7 @@ class Caller {
 
  private:
   const Network& network_;
+  std::map<const Node*, Connection> to_nodes_, from_nodes_;  // with prefetching
   sg::SemaphorePtr responses_ = sg::Semaphore::create(0);
   std::shared_ptr<double> free_s_ = std::make_shared<double>(0);  // when it will have handled its messages
 };
@@ -109,7 +115,7 @@ void time_out(Call& call);
 void end_calls(const Calls& calls, const std::string& outcome);
 
 /// Divides the shards among the miners that are present, by the largest remainders of their stakes. \return [miners]
-[[nodiscard]] std::vector<Range> allocate(const Network& network);
+[[nodiscard]] std::vector<Range> allocate(const Network& network, std::size_t round);
 [[nodiscard]] std::uint64_t bytes_of(const Network& network, const std::vector<Range>& ranges);
 /// The cores take the shards in order, each when it is free.
 [[nodiscard]] double flop_of_busiest_core(const Network& network, const std::vector<Range>& ranges, std::size_t cores);

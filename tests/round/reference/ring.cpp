@@ -9,6 +9,7 @@ namespace {
 
 struct Member : Times {
   const Node* node = nullptr;
+  double free_s = kNever;  // it has the result, and has sent its last piece
   [[nodiscard]] double fails_s() const { return node->fails_s(began_s); }
 };
 
@@ -27,6 +28,7 @@ void pass_pieces(Member& member, const Steps& in, const Steps& out, std::uint64_
   // It has the result with the last piece that it receives, while its own may still travel.
   const double result_s = in.empty() ? now_s() : receiving.back()->get_finish_time();
   if (result_s < member.fails_s()) member.arrived_s = result_s;
+  member.free_s = now_s();
 }
 
 /// One attempt at the exchange. Each member begins when it has computed.
@@ -127,8 +129,8 @@ void run_ring(const Network& network) {
   for (std::size_t round = 1; round <= network.rounds; ++round) {
     std::vector<Member*> members;
     for (Member& member : all) {
-      // A member of the last ring has been computing since it had the result.
-      const double began_s = std::min(member.arrived_s, now_s());
+      // A member of the last ring has been computing since it was free.
+      const double began_s = member.arrived_s == kNever ? now_s() : member.free_s;
       member = {};
       member.node = &network.miners[members.size()];
       member.sent_s = member.began_s = began_s;

@@ -22,7 +22,7 @@ double flop_of_busiest_core(const Network& network, const std::vector<Range>& ra
   return std::ranges::max(busy);
 }
 
-std::vector<Range> allocate(const Network& network) {
+std::vector<Range> allocate(const Network& network, std::size_t round) {
   const std::uint64_t shards = network.shard_flops.size();
   std::vector<std::uint64_t> stakes, remainders;
   for (const Node& miner : network.miners) stakes.push_back(miner.has_left() ? 0 : miner.shards.count);
@@ -38,8 +38,15 @@ std::vector<Range> allocate(const Network& network) {
     ++ranges[static_cast<std::size_t>(largest - remainders.begin())].count;
     *largest = 0;
   }
-  for (std::size_t miner = 1; miner < ranges.size(); ++miner)
-    ranges[miner].first = ranges[miner - 1].first + ranges[miner - 1].count;
+  std::vector<Range*> order;
+  for (Range& range : ranges)
+    if (range.count > 0) order.push_back(&range);
+  for (std::size_t size = order.size(); size > 1 && !network.shuffles.empty(); --size) {
+    const double drawn = network.shuffles[round - 1][order.size() - size];
+    std::swap(order[size - 1], order[static_cast<std::size_t>(drawn * static_cast<double>(size))]);
+  }
+  for (std::size_t next = 1; next < order.size(); ++next)
+    order[next]->first = order[next - 1]->first + order[next - 1]->count;
   return ranges;
 }
 

@@ -90,14 +90,17 @@ void print_below(const Network& network, std::size_t round, Position node, const
 }  // namespace
 
 void run_tree(const Network& network) {
+  Network of_round = network;
   const Position top{network.levels.size() + 1, 0};
   for (std::size_t round = 1; round <= network.rounds; ++round) {
     Call all;
     all.node = &network.hub;
     all.sent_s = now_s();
     all.outcome = "counted";
-    aggregate(network, round, top, all);
-    print_below(network, round, top, &all, static_cast<const Times&>(all));
+    const std::vector<Range> allocated = allocate(network, round);
+    for (std::size_t miner = 0; miner < allocated.size(); ++miner) of_round.miners[miner].shards = allocated[miner];
+    aggregate(of_round, round, top, all);
+    print_below(of_round, round, top, &all, static_cast<const Times&>(all));
   }
 }
 
