@@ -54,7 +54,7 @@ class WorkQueue {
   virtual void excuse(std::uint32_t place) = 0;
   /// The miner has been heard of.
   virtual void welcome(std::uint32_t /*place*/) {}
-  /// Takes the next miner that has got new work of its own from the list of those.
+  /// Takes the next miner that has got new work of its own from the list of such miners.
   [[nodiscard]] virtual std::optional<std::uint32_t> next_called() { return std::nullopt; }
 
   /// Whether all that is needed has been delivered or is lost.
