@@ -60,8 +60,13 @@ Pool::Pool(unsigned threads, Callers callers) : arena_(std::make_unique<Arena>(t
 
 Pool::~Pool() = default;
 
+// A thread that waits in oneTBB takes other tasks of its arena, unless it is isolated (its guide, "Work Isolation").
+void Pool::Job::run_isolated(std::size_t index) {
+  oneapi::tbb::this_task_arena::isolate([&] { run(index); });
+}
+
 void Pool::enqueue(Job& job, std::size_t index) {
-  SharedThreads::started(arena_->arena).enqueue([&job, index] { job.run(index); });
+  SharedThreads::started(arena_->arena).enqueue([&job, index] { job.run_isolated(index); });
 }
 
 void Pool::run_all(Job& job, std::size_t first, std::size_t last, const std::function<void()>& beside) {
@@ -69,9 +74,9 @@ void Pool::run_all(Job& job, std::size_t first, std::size_t last, const std::fun
     oneapi::tbb::task_group group;
     group.run([&] {
       oneapi::tbb::parallel_for(
-          first, last, [&job](std::size_t index) { job.run(index); }, oneapi::tbb::simple_partitioner{});
+          first, last, [&job](std::size_t index) { job.run_isolated(index); }, oneapi::tbb::simple_partitioner{});
     });
-    beside();
+    oneapi::tbb::this_task_arena::isolate(beside);
     group.wait();
   });
 }

@@ -8,6 +8,8 @@
 
 namespace stakemine::engine {
 
+/// No thread begins a job while it is inside another, even if that job waits for its own oneTBB tasks. So a user's code
+/// may hold a lock or a `thread_local` buffer across a `parallel_for`.
 class Pool {
  public:
   enum class Callers {
@@ -20,6 +22,7 @@ class Pool {
    public:
     virtual ~Job() = default;
     virtual void run(std::size_t index) = 0;
+    void run_isolated(std::size_t index);
   };
 
   /// \param threads ≥ 1.
