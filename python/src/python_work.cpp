@@ -48,6 +48,12 @@ py::object option_of(WorkStart& run, const std::string& name, const py::object& 
   return py::str{run.option(name, usual.cast<std::string>())};
 }
 
+struct PythonMemoryError final : std::bad_alloc {
+  explicit PythonMemoryError(std::string message) : text(std::move(message)) {}
+  [[nodiscard]] const char* what() const noexcept override { return text.c_str(); }
+  std::string text;
+};
+
 class PythonWork final : public tasks::ShardCode {
  public:
   PythonWork(py::object code, Calls& calls)
@@ -78,17 +84,17 @@ class PythonWork final : public tasks::ShardCode {
     return std::make_shared<PythonWork>(call("copy"), *calls_);
   }
   [[nodiscard]] tasks::ShardResult compute(protocol::ShardRange range) const override {
-    tasks::ShardResult result;
-    for_miner([&] { result = shared_object(call("compute", range.first, range.count)); });
-    return result;
+    double busy_s = 0;
+    return timed_compute(range, busy_s);
   }
-  // The time begins when the interpreter is free.
+  // The time begins when the interpreter is free. A worker measures its own.
   [[nodiscard]] tasks::ShardResult timed_compute(protocol::ShardRange range, double& busy_s) const override {
     tasks::ShardResult result;
     for_miner([&] {
       const platform::BusyTime time;
-      result = shared_object(call("compute", range.first, range.count));
-      busy_s += time.elapsed_s();
+      const py::object value = call("compute", range.first, range.count);
+      busy_s += runner_ ? value.attr("time_s").cast<double>() : time.elapsed_s();
+      result = shared_object(runner_ ? value : call("result_of", value));
     });
     return result;
   }
@@ -163,7 +169,9 @@ class PythonWork final : public tasks::ShardCode {
     } catch (const py::error_already_set& error) {
       if (!error.matches(PyExc_Exception) || calls_->error() != nullptr) throw;
       if (error.trace()) PyException_SetTraceback(error.value().ptr(), error.trace().ptr());
-      throw RunError(py::str{code_->attr("remember")(error.value())});
+      const std::string text = py::str{code_->attr("remember")(error.value())};
+      if (error.matches(PyExc_MemoryError)) throw PythonMemoryError{text};
+      throw RunError(text);
     }
   }
   template <class... Arguments>

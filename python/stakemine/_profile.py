@@ -13,7 +13,9 @@ from ._errors import ConfigError
 
 
 def profile(config: Config, *, out: Path | None = None, set: Mapping[str, Any] | None = None) -> dict[str, Any]:
-    """Measures the work at /task on this thread, and returns its costs. It warns if they change between rounds.
+    """Measures the work at /task on this thread, and returns its costs.
+
+    It warns if they change between rounds, and if a call uses several cores.
 
     out  the file for the key /task/costs, with which simulated times follow these costs
     """

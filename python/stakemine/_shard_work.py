@@ -9,6 +9,7 @@ import dataclasses
 import inspect
 import operator
 import pickle
+import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -32,6 +33,7 @@ def is_work(value: object) -> bool:
 class _Result:
     value: Any
     content: bytes | None  # encoded(value), until it is used
+    time_s: float = 0  # of `compute` in a worker
 
 
 def _shards_of(work: Any) -> int:
@@ -94,8 +96,10 @@ def _compute_in_worker(work: Any, state: bytes, shards: range, start: _Start | N
     if start is not None:
         work = _started_in_worker(work, start)
     work.state = pickle.loads(state)
+    began = time.perf_counter()
     value = work.compute(shards)
-    return _Result(value, encoded(value))
+    time_s = time.perf_counter() - began
+    return _Result(value, encoded(value), time_s)
 
 
 def _copied(value: Any) -> Any:
@@ -112,6 +116,7 @@ class WorkCode:
         _check_members(work, ())
         self.work, self.name = work, type(work).__name__
         self.shards = 0 if hasattr(work, "on_work_start") else _checked_shards(work)
+        self._learns_missing = _learns_missing(work)
         self._start: _Start | None = None
         self.workers: Workers | None = None
         self._key, self._saved = 0, b""
@@ -139,7 +144,7 @@ class WorkCode:
             self.work.on_work_start(run)
         finally:
             run.close()
-        self.shards = _checked_shards(self.work)
+        self.shards, self._learns_missing = _checked_shards(self.work), _learns_missing(self.work)
         return self.shards
 
     def metrics(self) -> list[tuple[str, float]]:
@@ -150,12 +155,14 @@ class WorkCode:
     def finish(self, folder: bytes) -> None:
         self.work.on_work_finish(WorkFinish(folder))
 
-    def compute(self, first: int, count: int) -> _Result:
+    def compute(self, first: int, count: int) -> Any:
+        """Returns a worker's _Result, or else the value for result_of. This call is timed."""
         shards = range(first, first + count)
         if self.workers is not None:
-            result: _Result = self.workers.call(_compute_in_worker, (self._key,), self._saved, shards, self._start)
-            return result
-        value = self.work.compute(shards)
+            return self.workers.call(_compute_in_worker, (self._key,), self._saved, shards, self._start)
+        return self.work.compute(shards)
+
+    def result_of(self, value: Any) -> _Result:
         content = encoded(value)
         return _Result(_copied(value), content)  # It may be a view of the data, which a merge would change.
 
@@ -167,7 +174,7 @@ class WorkCode:
 
     def apply(self, merged: _Result, missing: list[tuple[int, int]]) -> None:
         before = dict(getattr(self.work, "__dict__", {}))
-        if _learns_missing(self.work):
+        if self._learns_missing:
             self.work.apply(merged.value, [range(first, first + count) for first, count in missing])
         else:
             self.work.apply(merged.value)

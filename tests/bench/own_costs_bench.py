@@ -1,23 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares rounds that are simulated from one profile with measured ones. Usage: own_costs_bench.py BUILD [WORK…]
 
-Two miners are compared with the wall clock on two threads, which needs two idle cores. 64 miners are compared with the
-CPU times that a plain loop measures for each range. With `dispatch`, each miner begins with four chunks.
+Rounds are compared with the CPU times that a plain loop measures for the same calls. `profile` has no pass with 7
+ranges. With `dispatch`, each of 64 miners begins with four chunks. The last column compares two miners with the wall
+clock, which needs two idle cores. The work "counter" is in Python, and needs the module in PYTHONPATH.
 """
 
 import collections
 import csv
+import functools
 import heapq
+import itertools
 import json
 import os
+import random
 import statistics
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 PROGRAM = Path(sys.argv[1]).resolve() / "tests/bench/own_costs_works"
-WORKS = sys.argv[2:] or ["monte-carlo", "pagerank", "mandelbrot", "grep", "sort", "primes", "descent", "histogram"]
+IN_CPP = ["monte-carlo", "pagerank", "mandelbrot", "grep", "sort", "primes", "descent", "histogram", "hash-map"]
+WORKS = sys.argv[2:] or [*IN_CPP, "counter"]
+MINERS = (1, 4, 7, 16, 64)
 FAST = {"link": {"latency": "1 us", "bandwidth": "1e15 bit/s"}, "hub": {"bandwidth": "1e15 bit/s"}}
 CHUNKS_PER_MINER, TOLERANCE = 4, 0.15
 
@@ -61,24 +68,66 @@ def errors_of(work: str) -> list[float]:
     call("profile", "network.json", "--out", "costs.json")
     shards = json.loads(Path("costs.json").read_text())["shards"]
     errors = []
-    for miners in (2, 64):
-        for protocol in ({}, {"dispatch": {"chunk": -(-shards // (CHUNKS_PER_MINER * miners))}}):
-            Path("network.json").write_text(json.dumps(network | {"miners": [{"count": miners}], "protocol": protocol}))
-            simulated_s = round_s(1, "--set", "/task/costs=costs.json", "--history")
-            real_s = round_s(7, "--clock", "wall", "--threads", 2) if miners == 2 else round_of_loop_s(miners)
-            errors.append(simulated_s / real_s - 1)
+    dispatch = {"dispatch": {"chunk": -(-shards // (CHUNKS_PER_MINER * 64))}}
+    for miners, protocol in (*((miners, {}) for miners in MINERS), (64, dispatch), (2, {})):
+        Path("network.json").write_text(json.dumps(network | {"miners": [{"count": miners}], "protocol": protocol}))
+        simulated_s = round_s(1, "--set", "/task/costs=costs.json", "--history")
+        real_s = round_s(7, "--clock", "wall", "--threads", 2) if miners == 2 else round_of_loop_s(miners)
+        errors.append(simulated_s / real_s - 1)
+    return errors
+
+
+class WordCount:
+    shards, state = 448_000, 0
+
+    def __init__(self):
+        self.words = random.Random(1).choices([f"word{index}" for index in range(5000)], k=self.shards)
+
+    def compute(self, shards):
+        return collections.Counter(self.words[shards.start : shards.stop])
+
+    def merge(self, merged, following):
+        merged.update(following)
+        return merged
+
+    def apply(self, merged):
+        self.state = len(merged)
+
+    def times_of_loop(self, miners):
+        results, times, length = [], [], self.shards // miners
+        for first in range(0, self.shards, length):
+            began = time.thread_time()
+            results.append(self.compute(range(first, first + length)))
+            times.append(time.thread_time() - began)
+        began = time.thread_time()
+        self.apply(functools.reduce(self.merge, results))
+        return [*times, time.thread_time() - began]
+
+
+def errors_in_python() -> list[float]:
+    import stakemine as sm
+
+    work, errors = WordCount(), []
+    network = {"seed": 1, "rounds": 1, "miners": [{"count": 1}], "network": FAST}
+    sm.profile(network | {"task": work}, out="costs.json")
+    for miners in MINERS:
+        run = sm.run(network | {"task": {"type": work, "costs": "costs.json"}, "miners": [{"count": miners}]})
+        *times, coordinator_s = map(
+            statistics.median, zip(*(work.times_of_loop(miners) for _ in range(7)), strict=True)
+        )
+        errors.append(run.summary["virtual_time_s"] / (max(times) + coordinator_s) - 1)
     return errors
 
 
 def main() -> None:
-    print(f"{'work':12} {'2 miners':>10} {'dispatch':>10} {'64 miners':>10} {'dispatch':>10}")
+    print(f"{'miners':12}", *(f"{name:>10}" for name in (*MINERS, "dispatch", "wall")))
     rows = []
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
         for work in WORKS:
-            rows.append(errors_of(work))
+            rows.append(errors_in_python() if work == "counter" else errors_of(work))
             print(f"{work:12}", *(f"{error:+10.1%}" for error in rows[-1]), flush=True)
-    within = (sum(abs(error) <= TOLERANCE for error in column) for column in zip(*rows, strict=True))
+    within = (sum(abs(error) <= TOLERANCE for error in column) for column in itertools.zip_longest(*rows, fillvalue=1))
     print(f"{'within 15 %':12}", *(f"{count:10}" for count in within))
 
 

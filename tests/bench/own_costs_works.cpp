@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Eight ordinary computations, for own_costs_bench.py. The variable WORK chooses one.
+// Nine ordinary computations, for own_costs_bench.py. The variable WORK chooses one.
 //   own_costs_works COMMAND …    as stakemine
 //   own_costs_works loop         reads the lengths of ranges, and prints the CPU times of a plain loop over them: of
 //                                each range, and last that of merging and applying
@@ -15,6 +15,7 @@
 #include <iterator>
 #include <numeric>
 #include <random>
+#include <unordered_map>
 
 namespace {
 
@@ -164,9 +165,9 @@ struct GradientDescent : Added {
   }
 };
 
+template <class Counts, std::uint64_t kKeys>
 struct Histogram {
-  using Counts = std::map<std::uint32_t, std::uint64_t>;
-  std::shared_ptr<const std::vector<std::uint32_t>> keys = drawn<std::uint32_t>(500'000, 2000);
+  std::shared_ptr<const std::vector<std::uint32_t>> keys = drawn<std::uint32_t>(500'000, kKeys);
   Counts state{};
 
   [[nodiscard]] std::uint64_t shards() const { return keys->size(); }
@@ -187,12 +188,13 @@ double cpu_time_s() {
   return static_cast<double>(time.tv_sec) + 1e-9 * static_cast<double>(time.tv_nsec);
 }
 
-// Prints one line for each of three rounds.
+// Prints one line for each of seven rounds.
 template <class Work>
 int plain_loop(Work work) {
   const std::vector<std::uint64_t> lengths{std::istream_iterator<std::uint64_t>{std::cin}, {}};
-  for (int round = 0; round < 3; ++round) {
+  for (int round = 0; round < 7; ++round) {
     std::vector<decltype(work.compute({}))> results;
+    results.reserve(4096);  // A large allocation makes glibc finish freeing the results of the last round.
     ShardRange range;
     for (const std::uint64_t length : lengths) {
       range = {end_of(range), length};
@@ -201,7 +203,7 @@ int plain_loop(Work work) {
       std::cout << cpu_time_s() - began_s << ' ';
     }
     const double began_s = cpu_time_s();
-    for (auto& next : std::span{results}.subspan(1)) Work::merge(results.front(), std::exchange(next, {}));
+    for (const auto& next : std::span{results}.subspan(1)) Work::merge(results.front(), next);
     work.apply(std::move(results.front()));
     std::cout << cpu_time_s() - began_s << '\n';
   }
@@ -217,14 +219,16 @@ int start(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::map<std::string, int (*)(int, char**)> works{{"monte-carlo", start<MonteCarlo>},
-                                                          {"pagerank", start<PageRank>},
-                                                          {"mandelbrot", start<Mandelbrot>},
-                                                          {"grep", start<Grep>},
-                                                          {"sort", start<Sort>},
-                                                          {"primes", start<Primes>},
-                                                          {"descent", start<GradientDescent>},
-                                                          {"histogram", start<Histogram>}};
+  const std::map<std::string, int (*)(int, char**)> works{
+      {"monte-carlo", start<MonteCarlo>},
+      {"pagerank", start<PageRank>},
+      {"mandelbrot", start<Mandelbrot>},
+      {"grep", start<Grep>},
+      {"sort", start<Sort>},
+      {"primes", start<Primes>},
+      {"descent", start<GradientDescent>},
+      {"histogram", start<Histogram<std::map<std::uint32_t, std::uint64_t>, 2000>>},
+      {"hash-map", start<Histogram<std::unordered_map<std::uint32_t, std::uint64_t>, 20'000>>}};
   const char* const name = std::getenv("WORK");
   return works.at(name != nullptr ? name : "primes")(argc, argv);
 }

@@ -7,6 +7,7 @@ import collections
 import pathlib
 import tempfile
 import threading
+import time
 import traceback
 import unittest
 from typing import Any
@@ -174,6 +175,21 @@ class OwnWork(unittest.TestCase):
             calls.clear()
             self.assertAlmostEqual(sm.scale(config, nodes=[3], repetitions=1).runs["round_time_s"][0], round_s)
         self.assertEqual(calls, [])
+
+    def test_profile_leaves_out_the_copy_of_a_result(self) -> None:
+        class SlowToCopy(list):
+            def __reduce_ex__(self, _):
+                time.sleep(0.05)
+                return list, ()
+
+        work = listing_with(shards=1, compute=lambda *_: SlowToCopy(), apply=lambda *_: time.sleep(0.025))
+        costs = sm.profile(network(work, rounds=1))
+        self.assertLess(costs["segments_s"][0], costs["apply_s"])
+
+    def test_a_lack_of_memory_keeps_its_type(self) -> None:
+        with self.assertRaises(MemoryError) as caught:
+            sm.run(network(listing_with(compute=lambda *_: bytes(2**60))))
+        self.assertIn("the memory ran out during `compute`", caught.exception.__notes__[0])
 
     def test_the_manual(self) -> None:
         manual_examples.check_example(self, "own-work.md")

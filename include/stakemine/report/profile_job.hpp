@@ -22,8 +22,9 @@ struct Profile {
   std::vector<std::string> warnings;
 };
 
-/// Computes the config's work on the calling thread, in at most seven passes over its shards. \throws UserError if the
-/// config has no such work, RunError if that throws an exception, and Interrupted (core/interruption.hpp).
+/// Computes the config's work on the calling thread, in up to 16 passes over its shards, or 31 if these are quick. From
+/// then on, the process keeps up to 256 MiB of freed memory for reuse. \throws UserError if the config has no such
+/// work, RunError if that throws an exception, and Interrupted (core/interruption.hpp).
 [[nodiscard]] Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions& options = {});
 
 }  // namespace stakemine::report

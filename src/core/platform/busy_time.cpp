@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <ctime>
+#include <filesystem>
 
 #include <fcntl.h>
 #include <sys/resource.h>
@@ -21,14 +23,14 @@ long switches_of_thread() {
   return usage.ru_nvcsw + usage.ru_nivcsw;
 }
 
-// The second number of the file is the time on a run queue (Linux, Documentation/scheduler/sched-stats.rst).
-std::int64_t read_waiting_ns() {
+// The file begins with the times on a core and on a run queue (Linux, Documentation/scheduler/sched-stats.rst).
+ScheduledTimes read_scheduled_times(const char* path) {
   std::array<char, 96> text{};
-  const FileDescriptor file = FileDescriptor::try_open("/proc/thread-self/schedstat", O_RDONLY);
-  if (!file.is_open() || ::read(file.number(), text.data(), text.size() - 1) <= 0) return 0;
+  const FileDescriptor file = FileDescriptor::try_open(path, O_RDONLY);
+  if (!file.is_open() || ::read(file.number(), text.data(), text.size() - 1) <= 0) return {};
   char* second = nullptr;
-  (void)std::strtoll(text.data(), &second, 10);
-  return std::strtoll(second, nullptr, 10);
+  const std::int64_t ran_ns = std::strtoll(text.data(), &second, 10);
+  return {ran_ns, std::strtoll(second, nullptr, 10)};
 }
 
 struct ThreadClock {
@@ -45,14 +47,20 @@ ThreadClock read_thread_clock() {
     const long switches = switches_of_thread();
     if (switches == known_switches) return {time_ns, waited_ns};
     known_switches = switches;
-    waited_ns = read_waiting_ns();
+    waited_ns = read_scheduled_times("/proc/thread-self/schedstat").waited_ns;
   }
   return {now_ns(), waited_ns};
 }
 
 }  // namespace
 
-BusyTime::BusyTime() : waited_ns_(read_thread_clock().waited_ns), began_ns_(now_ns()) {}
+BusyTime::BusyTime() {
+  constexpr std::size_t kLargeBytes = 4096;
+  void* volatile const memory = ::operator new(kLargeBytes);
+  ::operator delete(memory);
+  waited_ns_ = read_thread_clock().waited_ns;
+  began_ns_ = now_ns();
+}
 
 double BusyTime::elapsed_s() const {
   const std::int64_t ended_ns = now_ns();
@@ -60,6 +68,40 @@ double BusyTime::elapsed_s() const {
   // If the thread has not waited, the earlier reading leaves out the time that the clock itself needs.
   const std::int64_t busy_ns = std::min(ended_ns - began_ns_, end.now_ns - began_ns_ - (end.waited_ns - waited_ns_));
   return 1e-9 * static_cast<double>(std::max<std::int64_t>(0, busy_ns));
+}
+
+CpuTimes cpu_times() {
+  const auto read_s = [](clockid_t clock) {
+    timespec time{};
+    ::clock_gettime(clock, &time);
+    return static_cast<double>(time.tv_sec) + 1e-9 * static_cast<double>(time.tv_nsec);
+  };
+  const double own_s = read_s(CLOCK_THREAD_CPUTIME_ID);
+  return {own_s, read_s(CLOCK_PROCESS_CPUTIME_ID) - own_s};
+}
+
+CoreWaits::CoreWaits() {
+  sample();
+  total_ = {};
+}
+
+void CoreWaits::sample() {
+  std::map<std::string, ScheduledTimes> living;
+  std::error_code error;
+  for (std::filesystem::directory_iterator thread{"/proc/self/task", error}, end; !error && thread != end;
+       thread.increment(error)) {
+    const std::string file = thread->path() / "schedstat";
+    const ScheduledTimes before = threads_[file], now = read_scheduled_times(file.c_str());
+    if (now.ran_ns < before.ran_ns) continue;  // The thread has just ended.
+    total_.ran_ns += now.ran_ns - before.ran_ns;
+    total_.waited_ns += now.waited_ns - before.waited_ns;
+    living[file] = now;
+  }
+  threads_ = std::move(living);
+}
+
+double CoreWaits::per_cpu_second() const {
+  return total_.ran_ns > 0 ? static_cast<double>(total_.waited_ns) / static_cast<double>(total_.ran_ns) : 0;
 }
 
 }  // namespace stakemine::platform

@@ -3,12 +3,11 @@
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/report/answer.hpp"
-#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/byte_count.hpp"
+#include "tasks/own/held_bytes.hpp"
 #include "tasks/own/work_profile.hpp"
 
 #include <algorithm>
@@ -36,7 +35,7 @@ void check_file_of_costs(const std::filesystem::path& file) {
     throw UserError(fmt::format("{}: exists and is not a file of costs; choose another --out", file.string()));
 }
 
-// A single short segment may have been disturbed, so it compares sixteen blocks.
+// Names the slowest sixteenth of the shards; empty if it is like the others.
 std::string describe_inequality(const tasks::CostModel& model) {
   constexpr double kNotableFactor = 1.5;
   const std::uint64_t shards = model.costs().shards, blocks = std::min<std::uint64_t>(16, shards);
@@ -47,7 +46,7 @@ std::string describe_inequality(const tasks::CostModel& model) {
   for (std::uint64_t block = 1; block < blocks; ++block)
     slowest = std::ranges::max(slowest, tasks::equal_range(block, blocks, shards), {}, shard_s);
   if (shard_s(slowest) <= kNotableFactor * shard_s({0, shards})) return {};
-  return fmt::format(" Shards {} to {} take {} times as long as the mean.", slowest.first,
+  return fmt::format("Shards {} to {} take {} times as long as the mean.\n", slowest.first,
                      slowest.first + slowest.count - 1, format_significant(shard_s(slowest) / shard_s({0, shards})));
 }
 
@@ -72,23 +71,25 @@ Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions
   if (!options.out.empty()) check_file_of_costs(options.out);
   tasks::OwnWorkTask::Options task = *own;
   task.costs.reset();
-  const tasks::WorkProfile measured = tasks::measure_work(tasks::start_work(task, config.seed, config.file),
-                                                          config.rounds, [&](const std::string& line) {
-                                                            if (options.progress) options.progress(line);
-                                                          });
+  const tasks::WorkProfile measured =
+      tasks::measure_work(tasks::start_work(task, config.seed, config.file), config.rounds,
+                          tasks::held_bytes_here(config.runtime.memory_limit_bytes), [&](const std::string& line) {
+                            if (options.progress) options.progress(line);
+                          });
 
   const tasks::CostModel model{measured.costs};
   Profile made{.costs = measured.costs.text(), .text = {}, .warnings = {}};
-  Answer answer{fmt::format("One core computes the {} of {} in {}.{}", plural(measured.costs.shards, "shard"),
-                            measured.costs.work, format_duration(model.compute_s({0, measured.costs.shards})),
-                            describe_inequality(model)),
-                ""};
-  for (const std::string& change : measured.changes) {
-    made.warnings.push_back("the costs change between rounds: " + change);
-    answer.text += fmt::format(" Warning: {}.", made.warnings.back());
-    answer.basis = "A simulation uses the same costs in all rounds, so single rounds will be off.";
-  }
-  made.text = terminal_text(answer) + table_of_costs(measured.costs);
+  if (measured.cores)
+    made.warnings.push_back(
+        fmt::format("your calls used {:.1f} cores at once, so a simulated miner stands for that many; for one core, "
+                    "run under `taskset -c 0`",
+                    *measured.cores));
+  for (const std::string& change : measured.changes)
+    made.warnings.push_back("the costs change between rounds: " + change + "; single simulated rounds will be off");
+  made.text = fmt::format("One call computes the {} of {} in {}.\n{}\n{}", plural(measured.costs.shards, "shard"),
+                          measured.costs.work, format_duration(model.compute_s({0, measured.costs.shards})),
+                          describe_inequality(model), table_of_costs(measured.costs));
+  for (const std::string& warning : made.warnings) made.text += "warning: " + warning + "\n";
   if (!options.out.empty()) write_file_atomically(options.out, [&](std::ostream& out) { out << made.costs; });
   return made;
 }

@@ -2,10 +2,10 @@
 #include "tasks/own/merging_workload.hpp"
 
 #include "stakemine/core/digest.hpp"
-#include "stakemine/core/free_memory.hpp"
-#include "stakemine/core/now_ns.hpp"
 
 #include "core/byte_count.hpp"
+#include "core/platform/busy_time.hpp"
+#include "tasks/own/held_bytes.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>
@@ -18,11 +18,9 @@ using protocol::MinerShards;
 
 namespace {
 
-// A result that is dropped is computed again within its round. Only the wall clock would show that time.
 std::uint64_t usual_held_bytes(const TaskRequest& request) {
-  constexpr double kLeastBytes = 128 << 20;
-  const double free_bytes = request.runs_in_real_time ? free_memory_bytes().value_or(0) : 0;
-  return byte_count(std::max(kLeastBytes, std::min(free_bytes, request.memory_limit_bytes.value_or(free_bytes)) / 4));
+  return request.ranks->count() > 1 ? held_bytes_within(request.memory_limit_bytes)
+                                    : held_bytes_here(request.memory_limit_bytes);
 }
 
 }  // namespace
@@ -181,12 +179,10 @@ bool MergingWorkload::merge(std::vector<MinerShards> accepted) {
   std::ranges::sort(accepted, {}, [](const MinerShards& part) { return part.shards.first; });
   note_missing(accepted);
   if (accepted.empty()) return false;
-  const std::int64_t began_ns = now_ns();
   end_run_on_fault([&] {
-    round_.merged = results_.merge(accepted);
+    round_.merged = results_.merge(accepted, times_.merge_s);
     if (options_.inspect) options_.inspect(round_.number, *code_, accepted, round_.merged);
   });
-  if (runs_in_real_time_) times_.merge_s += 1e-9 * static_cast<double>(now_ns() - began_ns);
   ++times_.merges;
   note_sizes(accepted);
   if (costs_ != nullptr)
@@ -219,10 +215,11 @@ void MergingWorkload::note_missing(std::span<const MinerShards> merged) {
 
 void MergingWorkload::apply(std::span<const double>) {
   STAKEMINE_ASSERT(round_.merged != nullptr, "the results were merged");
-  const std::int64_t began_ns = now_ns();
   end_run_on_fault([&] {
-    call_users("apply", round_.number, nullptr,
-               [&] { code_->apply(std::exchange(round_.merged, nullptr), round_.missing); });
+    const platform::BusyTime time;
+    call_users("apply", round_.number, nullptr, [&] { code_->apply(round_.merged, round_.missing); });
+    if (runs_in_real_time_) times_.merge_s += time.elapsed_s();
+    round_.merged.reset();
     if (const std::uint64_t now = call_users("shards", round_.number, nullptr, [&] { return code_->shards(); });
         now != shards())
       throw WorkFault{
@@ -231,7 +228,6 @@ void MergingWorkload::apply(std::span<const double>) {
     if (code_->has_metrics()) metrics_.add(round_.number, metrics_of(*code_, round_.number));
     note_state();
   });
-  if (runs_in_real_time_) times_.merge_s += 1e-9 * static_cast<double>(now_ns() - began_ns);
   times_.useful_s += round_.useful_s;
 }
 
@@ -257,9 +253,10 @@ void MergingWorkload::report_real_times(Outcome& outcome) const {
   if (times_.merges > 0) outcome.report.measured_imbalance_s = observed.imbalance_s / times_.merges;
   outcome.has_waited_for_cores = observed.waited_s > kNotableShare * observed.compute_s;
   if (observed.computed_again > 0)
-    outcome.warnings.push_back(fmt::format(
-        "{} results did not fit into the memory and were computed again, so the rounds took longer; use fewer miners",
-        observed.computed_again));
+    outcome.warnings.push_back(
+        fmt::format("{} results did not fit into the memory budget for waiting results and were computed again, which "
+                    "held the miners back for {:.3g} s; use fewer miners, or the virtual clock",
+                    observed.computed_again, observed.computed_again_s));
 }
 
 MergingWorkload::Outcome MergingWorkload::finish() {

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/now_ns.hpp"
 
+#include "core/platform/busy_time.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>
@@ -147,23 +148,23 @@ void RoundResults::compute_all(std::vector<MinerShards> parts) {
 
 void RoundResults::merge_ahead(std::span<const MinerShards> parts) {
   for (const MinerShards& part : parts) {
-    ShardResult result = take(part);
+    const ShardResult result = take(part);
     if (merged_ranges_.empty() || part.shards.first >= merged_ranges_.back().first + merged_ranges_.back().second)
-      append(part, std::move(result));
+      append(part, result);
   }
 }
 
-void RoundResults::append(const MinerShards& part, ShardResult result) {
+void RoundResults::append(const MinerShards& part, const ShardResult& result) {
   interruption_point();
   if (merged_ == nullptr) {
-    merged_ = std::move(result);
+    merged_ = result;
   } else {
     call_users("merge", round_, &part, [&] { setup_.code->merge(merged_, result); });
   }
   merged_ranges_.push_back(key_of(part));
 }
 
-ShardResult RoundResults::merge(std::span<const MinerShards> accepted) {
+ShardResult RoundResults::merge(std::span<const MinerShards> accepted, double& merge_s) {
   if (setup_.measures_time) note_imbalance();
   if (std::ranges::mismatch(merged_ranges_, accepted, {}, {}, key_of).in1 != merged_ranges_.end()) {
     merged_.reset();
@@ -176,10 +177,17 @@ ShardResult RoundResults::merge(std::span<const MinerShards> accepted) {
     std::vector<MinerShards> dropped;
     for (const MinerShards& part : batch)
       if (held.emplace_back(take(part)) == nullptr) dropped.push_back(part);
-    if (is_over_limit) observed_.computed_again += dropped.size();
+    const std::int64_t began_ns = now_ns();
     compute_batch(dropped);
+    if (is_over_limit) {
+      observed_.computed_again += dropped.size();
+      observed_.computed_again_s += 1e-9 * static_cast<double>(now_ns() - began_ns);
+    }
     for (std::size_t index = 0; index < batch.size(); ++index)
-      append(batch[index], held[index] != nullptr ? std::move(held[index]) : take({.shards = batch[index].shards}));
+      if (held[index] == nullptr) held[index] = take({.shards = batch[index].shards});
+    const platform::BusyTime time;
+    for (std::size_t index = 0; index < batch.size(); ++index) append(batch[index], held[index]);
+    if (setup_.measures_time) merge_s += time.elapsed_s();
   }
   merged_ranges_.clear();
   return std::exchange(merged_, nullptr);

@@ -4,6 +4,9 @@
 /// A result waits until the round has decided which ones count. If too many wait, they are merged ahead, in the hope
 /// that all will count. If that turns out wrong, or a result had to be dropped, it is computed again. In every case the
 /// merged result is the same fold from the left.
+///
+/// Under the wall clock, results come in any order, so those beyond the budget are dropped. Making their miners wait
+/// instead would let only one thread compute, and would make them miss deadlines.
 #pragma once
 
 #include "stakemine/core/ranks.hpp"
@@ -36,6 +39,7 @@ class RoundResults {
     double waited_s = 0;     ///< by calls of `compute`, for a core or for the interpreter
     double imbalance_s = 0;  ///< by which the slowest range of each round exceeds what equal shards would take
     std::uint64_t computed_again = 0;  ///< results that did not fit into the memory
+    double computed_again_s = 0;       ///< the real time of that
     std::string unequal_at;            ///< the first range that had two different results; empty if there is none
   };
 
@@ -47,8 +51,9 @@ class RoundResults {
   [[nodiscard]] std::optional<Fingerprint> known(protocol::ShardRange shards) const;
   /// Collective: computes the unknown results on all threads and ranks, each range once.
   void compute_all(std::vector<protocol::MinerShards> parts);
-  /// Collective. \param accepted in the order of their shards. \return null if there are none.
-  [[nodiscard]] ShardResult merge(std::span<const protocol::MinerShards> accepted);
+  /// Collective. \param accepted in the order of their shards. \param merge_s gains the time in the user's `merge`, if
+  /// time is measured. \return null if there are no results.
+  [[nodiscard]] ShardResult merge(std::span<const protocol::MinerShards> accepted, double& merge_s);
   [[nodiscard]] const Observed& observed() const { return observed_; }
 
  private:
@@ -65,7 +70,7 @@ class RoundResults {
   void compute_batch(std::span<const protocol::MinerShards> batch);
   void keep(const protocol::MinerShards& part, Entry entry);
   [[nodiscard]] ShardResult take(const protocol::MinerShards& part);
-  void append(const protocol::MinerShards& part, ShardResult result);
+  void append(const protocol::MinerShards& part, const ShardResult& result);
   void merge_ahead(std::span<const protocol::MinerShards> parts);
   [[nodiscard]] bool is_full() const;
   void note_imbalance();

@@ -8,6 +8,7 @@
 #include "core/printable.hpp"
 #include "protocol/work/result_merger.hpp"
 
+#include <new>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,9 @@ class WorkFault final : public RunError {
   using RunError::RunError;
 };
 
+/// Begins a WorkFault that need not be the fault of the user's code.
+inline constexpr std::string_view kMemoryRanOut = "the memory ran out during";
+
 /// Such as "round 2, miner 3, shards 10 to 19".
 [[nodiscard]] inline std::string place_of_work(Round round, const protocol::MinerShards& part) {
   return fmt::format("round {}, miner {}, shards {} to {}", round, part.miner, part.shards.first,
@@ -29,15 +33,20 @@ class WorkFault final : public RunError {
 
 /// \param round 0 outside the rounds. \param part null on the coordinator. \throws WorkFault, Interrupted
 auto call_users(std::string_view function, Round round, const protocol::MinerShards* part, const auto& call) {
+  const auto place = [&] {
+    if (round == 0) return std::string{};
+    return " in " + (part != nullptr ? place_of_work(round, *part) : fmt::format("round {}", round));
+  };
   const auto fault = [&](const char* what) {
-    const std::string place = part != nullptr ? place_of_work(round, *part) : fmt::format("round {}", round);
-    return WorkFault{
-        fmt::format("your `{}` threw an exception{}: {}", function, round > 0 ? " in " + place : "", printable(what))};
+    return WorkFault{fmt::format("your `{}` threw an exception{}: {}", function, place(), printable(what))};
   };
   try {
     return call();
   } catch (const Interrupted&) {
     throw;
+  } catch (const std::bad_alloc& error) {
+    throw WorkFault{fmt::format("{} `{}`{} (with a lower /runtime/memory_limit, stakemine holds fewer results): {}",
+                                kMemoryRanOut, function, place(), printable(error.what()))};
   } catch (const std::exception& error) {
     throw fault(error.what());
   } catch (const char* text) {

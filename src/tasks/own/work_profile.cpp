@@ -2,6 +2,8 @@
 #include "tasks/own/work_profile.hpp"
 
 #include "core/platform/busy_time.hpp"
+#include "core/platform/single_heap.hpp"
+#include "tasks/own/segment_times.hpp"
 #include "tasks/own/users_call.hpp"
 
 #include <algorithm>
@@ -12,29 +14,41 @@
 namespace stakemine::tasks {
 namespace {
 
-double middle_value(std::vector<double> values) {
-  std::ranges::sort(values);
-  return (values[(values.size() - 1) / 2] + values[values.size() / 2]) / 2;
-}
-
 double sum_of_times(std::span<const double> times_s) {
   return std::accumulate(times_s.begin(), times_s.end(), 0.0);
 }
 
 // One pass over all shards.
 struct ProfilePass {
+  Round round = 1;
   std::vector<double> ranges_s{};
   double merge_s = 0, apply_s = 0;
   double mean_bytes = 0;  // of a result
-  ShardResult merged{};
+  double cpu_s = 0;       // of all threads, during the user's calls
 
-  [[nodiscard]] double total_s() const { return sum_of_times(ranges_s) + merge_s + apply_s; }
+  [[nodiscard]] double compute_s() const { return sum_of_times(ranges_s); }
+  [[nodiscard]] double total_s() const { return compute_s() + merge_s + apply_s; }
 };
+
+double middle_of(const std::vector<ProfilePass>& passes, const auto& value_of) {
+  std::vector<double> values;
+  for (const ProfilePass& pass : passes) values.push_back(std::invoke(value_of, pass));
+  return middle_value(std::move(values));
+}
+
+// Adds the CPU time of all threads to the pass. \param measure returns the time of the user's calls, as this does.
+double counting_cpu(ProfilePass& pass, const auto& measure) {
+  const platform::CpuTimes before = platform::cpu_times();
+  const double time_s = measure();
+  const platform::CpuTimes after = platform::cpu_times();
+  pass.cpu_s += std::min(time_s, after.own_s - before.own_s) + after.others_s - before.others_s;
+  return time_s;
+}
 
 // The share of the time that has moved to another eighth of the shards.
 double moved_share(const ProfilePass& first, const ProfilePass& later) {
   constexpr std::size_t kBlocks = 8;
-  const double first_s = sum_of_times(first.ranges_s), later_s = sum_of_times(later.ranges_s);
+  const double first_s = first.compute_s(), later_s = later.compute_s();
   std::array<double, kBlocks> differences{};
   for (std::size_t range = 0; range < first.ranges_s.size(); ++range)
     differences.at(range * kBlocks / first.ranges_s.size()) +=
@@ -46,135 +60,159 @@ double moved_share(const ProfilePass& first, const ProfilePass& later) {
 
 class Profiler {
  public:
-  Profiler(const StartedWork& work, const std::function<void(const std::string&)>& progress)
-      : code_(*work.code), progress_(progress) {
+  Profiler(const StartedWork& work, std::uint64_t most_held_bytes,
+           const std::function<void(const std::string&)>& progress)
+      : code_(*work.code), most_held_bytes_(static_cast<double>(most_held_bytes)), progress_(progress) {
     costs_.work = code_.name();
     costs_.options = work.options;
     costs_.shards = code_.shards();
   }
 
   WorkProfile measure(Round rounds) && {
-    constexpr Round kMostRounds = 3;
+    constexpr Round kSteps = 3;
+    constexpr double kQuickPass_s = 1;
     costs_.state_bytes.push_back(static_cast<double>(code_.state_bytes().size()));
+    const platform::BusyTime time;
+    const ProfilePass warm_up = pass(std::min(kUsualRanges, costs_.shards));
+    const bool is_quick = time.elapsed_s() < kQuickPass_s;
     measure_call();
-    std::vector<ProfilePass> passes{measure_divisions()};
-    sizes_[costs_.shards] = static_cast<double>(code_.result_bytes(passes.front().merged).size());
-    for (apply(passes.back()); round_ < std::min(rounds, kMostRounds); apply(passes.back())) {
-      ++round_;
-      passes.push_back(pass(passes.front().ranges_s.size()));
+    for (const std::uint64_t ranges : std::array<std::uint64_t, 5>{1, 4, 16, kUsualRanges, finest_ranges(warm_up)})
+      passes_.try_emplace(std::min(ranges, costs_.shards));
+    for (Round step = 1; step <= kSteps; ++step) {
+      round_ = std::min(step, rounds);
+      const bool ends_round = step < rounds || step == kSteps;
+      if (is_quick) measure_divisions(*code_.copy());
+      measure_divisions(ends_round ? code_ : *code_.copy());
+      if (ends_round) costs_.state_bytes.push_back(static_cast<double>(code_.state_bytes().size()));
     }
-    WorkProfile profile{.costs = {}, .changes = changes_between(passes)};
-    combine_rounds(passes);
-    for (const auto& [shards, bytes] : sizes_) costs_.result_sizes.push_back({shards, bytes});
-    profile.costs = std::move(costs_);
-    return profile;
+    enter_medians();
+    return {.costs = costs_, .changes = changes_between(fastest_of_each_round()), .cores = cores_at_once()};
   }
 
  private:
+  static constexpr std::uint64_t kUsualRanges = 64;
   static constexpr double kLeastNotable_s = 1e-3, kNotableFactor = 1.5;
 
-  struct Call {
-    ShardResult result;
-    double time_s = 0, bytes = 0;
-  };
-
-  // A miner also needs time to serialise its result.
-  [[nodiscard]] Call call(protocol::ShardRange range) const {
+  ShardResult compute(protocol::ShardRange range, ProfilePass& into) const {
     interruption_point();
-    Call made;
-    made.result = call_users("compute", round_, nullptr, [&] { return code_.timed_compute(range, made.time_s); });
-    const platform::BusyTime time;
-    made.bytes = static_cast<double>(code_.result_bytes(made.result).size());
-    made.time_s += time.elapsed_s();
-    return made;
+    ShardResult result;
+    into.ranges_s.push_back(counting_cpu(into, [&] {
+      double time_s = 0;
+      result = call_users("compute", round_, nullptr, [&] { return code_.timed_compute(range, time_s); });
+      return time_s;
+    }));
+    return result;
   }
 
-  // Two calls of one shard each take one fixed time more than one call of both. The first of all fills lazy caches.
+  double time_of_s(std::string_view function, ProfilePass& into, const auto& calls) const {
+    return counting_cpu(into, [&] {
+      const platform::BusyTime time;
+      call_users(function, round_, nullptr, calls);
+      return time.elapsed_s();
+    });
+  }
+
+  // Two calls of one shard each take one fixed time more than one call of both.
   void measure_call() {
-    constexpr std::uint64_t kMostProbes = 15, kShardsPerProbe = 32;
+    constexpr std::uint64_t kLeastProbes = 3, kMostProbes = 15, kShardsPerProbe = 16;
     if (costs_.shards < 2) return;
     progress_("the fixed time of a call");
-    (void)call({0, 1});
-    const std::uint64_t probes = std::clamp<std::uint64_t>(costs_.shards / kShardsPerProbe, 1, kMostProbes);
+    const std::uint64_t probes = std::clamp(costs_.shards / kShardsPerProbe, kLeastProbes, kMostProbes);
     std::vector<double> fixed_s, bytes;
     for (std::uint64_t probe = 0; probe < probes; ++probe) {
-      const protocol::ShardRange area = equal_range(probe, probes, costs_.shards);
-      const std::uint64_t first = area.first + (area.count - 2) / 2;
-      const double both_s = call({first, 2}).time_s, one_s = call({first, 1}).time_s;
-      const Call other = call({first + 1, 1});
-      fixed_s.push_back(one_s + other.time_s - both_s);
-      bytes.push_back(other.bytes);
+      const std::uint64_t first = (costs_.shards - 1) * (2 * probe + 1) / (2 * probes);
+      ProfilePass calls;
+      compute({first, 2}, calls);
+      compute({first, 1}, calls);
+      bytes.push_back(static_cast<double>(code_.result_bytes(compute({first + 1, 1}, calls)).size()));
+      fixed_s.push_back(calls.ranges_s[1] + calls.ranges_s[2] - calls.ranges_s[0]);
     }
     costs_.call_s = std::max(0.0, middle_value(fixed_s));
     sizes_[1] = middle_value(bytes);
   }
 
+  // As many as are possible without much time for calls and merges.
+  [[nodiscard]] std::uint64_t finest_ranges(const ProfilePass& usual) const {
+    constexpr double kMostOverhead = 4;
+    const auto calls = static_cast<double>(usual.ranges_s.size());
+    const double each_s = costs_.call_s + usual.merge_s / calls, shards_s = usual.compute_s() - calls * costs_.call_s;
+    std::uint64_t ranges = std::min(WorkCosts::kMostSegments, costs_.shards);
+    while (ranges > kUsualRanges && static_cast<double>(ranges) * each_s > kMostOverhead * shards_s) ranges /= 2;
+    return std::max(ranges, kUsualRanges);
+  }
+
   // As in a run, the results wait for their merge, unless they need much memory.
   ProfilePass pass(std::uint64_t ranges) {
-    constexpr double kMostHeldBytes = 128 << 20;
-    ProfilePass made;
+    ProfilePass made{.round = round_};
+    merged_.reset();
     std::vector<ShardResult> held;
     double held_bytes = 0;
-    ++passes_;
+    ++passes_begun_;
     for (std::uint64_t index = 0; index < ranges; ++index) {
-      progress_(fmt::format("pass {}, range {} of {}", passes_, index + 1, ranges));
-      Call next = call(equal_range(index, ranges, costs_.shards));
-      made.ranges_s.push_back(next.time_s);
-      made.mean_bytes += next.bytes / static_cast<double>(ranges);
-      held.push_back(std::move(next.result));
-      held_bytes += next.bytes;
-      if (held_bytes <= kMostHeldBytes && index + 1 < ranges) continue;
-      merge_all(std::exchange(held, {}), made);
+      progress_(fmt::format("pass {}, range {} of {}", passes_begun_, index + 1, ranges));
+      ShardResult& result = index == 0 ? merged_ : held.emplace_back();
+      result = compute(equal_range(index, ranges, costs_.shards), made);
+      const auto bytes = static_cast<double>(code_.result_bytes(result).size());
+      made.mean_bytes += bytes / static_cast<double>(ranges);
+      held_bytes += bytes;
+      if (held.empty() || (held_bytes <= most_held_bytes_ && index + 1 < ranges)) continue;
+      made.merge_s += time_of_s("merge", made, [&] {
+        for (const ShardResult& next : held) {
+          interruption_point();
+          code_.merge(merged_, next);
+        }
+      });
+      held.clear();
       held_bytes = 0;
     }
     return made;
   }
 
-  void merge_all(std::vector<ShardResult> results, ProfilePass& into) const {
-    const platform::BusyTime time;
-    for (ShardResult& result : results) {
-      interruption_point();
-      if (into.merged == nullptr) {
-        into.merged = std::move(result);
-      } else {
-        call_users("merge", round_, nullptr, [&] { code_.merge(into.merged, std::exchange(result, nullptr)); });
-      }
+  // The divisions take turns, so that a change in the machine's speed meets all of them.
+  void measure_divisions(ShardCode& applying) {
+    for (auto& [ranges, passes] : passes_) passes.push_back(pass(ranges));
+    ProfilePass& last = passes_.at(1).back();
+    last.apply_s = time_of_s("apply", last, [&] { applying.apply(merged_, {}); });
+  }
+
+  void enter_medians() {
+    for (const auto& [ranges, passes] : passes_) {
+      costs_.divisions.insert(costs_.divisions.begin(), {ranges, middle_of(passes, &ProfilePass::compute_s),
+                                                         middle_of(passes, &ProfilePass::merge_s)});
+      sizes_[(costs_.shards + ranges / 2) / ranges] = middle_of(passes, &ProfilePass::mean_bytes);
     }
-    into.merge_s += time.elapsed_s();
+    for (const auto& [shards, bytes] : sizes_) costs_.result_sizes.push_back({shards, bytes});
+    costs_.apply_s = middle_of(passes_.at(1), &ProfilePass::apply_s);
+    costs_.call_s =
+        std::min(costs_.call_s, middle_of(finest(), [](const ProfilePass& one) { return middle_value(one.ranges_s); }));
+    std::vector<std::vector<double>> times_s;
+    for (const ProfilePass& one : finest())
+      for (double& time_s : times_s.emplace_back(one.ranges_s)) time_s = std::max(0.0, time_s - costs_.call_s);
+    costs_.segments_s = segment_times_s(times_s, costs_.shards);
   }
 
-  // Returns the finest pass. It has as many ranges as are possible without much time for calls and merges.
-  ProfilePass measure_divisions() {
-    constexpr std::uint64_t kUsualRanges = 64;
-    constexpr double kCheap_s = 0.5, kMostOverhead = 4;
-    const std::uint64_t usual = std::min(kUsualRanges, costs_.shards);
-    ProfilePass finest = pass(usual);
-    if (finest.total_s() < kCheap_s) finest = pass(usual);  // The first pass also pays for cold caches.
-    for (const std::uint64_t ranges : {2U, 8U})
-      if (ranges < usual) enter(pass(ranges));
-    enter(finest);
-    const double each_s = costs_.call_s + finest.merge_s / static_cast<double>(usual);
-    const double shards_s = sum_of_times(finest.ranges_s) - static_cast<double>(usual) * costs_.call_s;
-    std::uint64_t ranges = std::min(WorkCosts::kMostSegments, costs_.shards);
-    while (ranges > usual && static_cast<double>(ranges) * each_s > kMostOverhead * shards_s) ranges /= 2;
-    if (ranges <= usual) return finest;
-    finest = pass(ranges);
-    enter(finest);
-    return finest;
+  [[nodiscard]] const std::vector<ProfilePass>& finest() const { return passes_.begin()->second; }
+
+  // A library may start threads only for long ranges, so each division is judged alone.
+  [[nodiscard]] std::optional<double> cores_at_once() const {
+    constexpr double kNotableCores = 1.15;
+    std::optional<double> most;
+    for (const auto& [ranges, passes] : passes_) {
+      const double cpu_s = middle_of(passes, &ProfilePass::cpu_s), time_s = middle_of(passes, &ProfilePass::total_s);
+      if (cpu_s > kNotableCores * time_s + kLeastNotable_s) most = std::max(most.value_or(0), cpu_s / time_s);
+    }
+    return most;
   }
 
-  void enter(const ProfilePass& made) {
-    const std::uint64_t ranges = made.ranges_s.size();
-    costs_.divisions.push_back({ranges, sum_of_times(made.ranges_s), made.merge_s});
-    sizes_[(costs_.shards + ranges / 2) / ranges] = made.mean_bytes;
-  }
-
-  // The coordinator also needs time to serialise the state.
-  void apply(ProfilePass& made) {
-    const platform::BusyTime time;
-    call_users("apply", round_, nullptr, [&] { code_.apply(std::exchange(made.merged, nullptr), {}); });
-    costs_.state_bytes.push_back(static_cast<double>(code_.state_bytes().size()));
-    made.apply_s = time.elapsed_s();
+  [[nodiscard]] std::vector<ProfilePass> fastest_of_each_round() const {
+    std::vector<ProfilePass> fastest;
+    for (std::size_t index = 0; index < finest().size(); ++index) {
+      ProfilePass one = finest()[index];
+      one.apply_s = passes_.at(1)[index].apply_s;
+      if (one.round > fastest.size()) fastest.push_back(one);
+      if (one.total_s() < fastest.back().total_s()) fastest.back() = one;
+    }
+    return fastest;
   }
 
   [[nodiscard]] static bool differ(double a, double b, double least) {
@@ -198,48 +236,29 @@ class Profiler {
     compare("the size of the new state in bytes", kLeastNotableBytes,
             [&](std::size_t index) { return costs_.state_bytes[index + 1]; });
     const double moved = moved_share(passes.front(), passes.back());
-    if (moved > kNotableShare && moved * sum_of_times(passes.front().ranges_s) > kLeastNotable_s)
+    if (moved > kNotableShare && moved * passes.front().compute_s() > kLeastNotable_s)
       changes.push_back(fmt::format("other shards are the slow ones in round {} than in round 1", passes.size()));
     return changes;
   }
 
-  // Medians over the rounds leave out a single disturbance.
-  void combine_rounds(const std::vector<ProfilePass>& passes) {
-    const auto middle = [&](const auto& value_of) {
-      std::vector<double> values;
-      for (const ProfilePass& one : passes) values.push_back(value_of(one));
-      return middle_value(std::move(values));
-    };
-    costs_.apply_s = middle([](const ProfilePass& one) { return one.apply_s; });
-    for (std::size_t range = 0; range < passes.front().ranges_s.size(); ++range)
-      costs_.segments_s.push_back(middle([&](const ProfilePass& one) { return one.ranges_s[range]; }));
-    costs_.call_s = std::min(costs_.call_s, middle_value(costs_.segments_s));
-    for (double& segment_s : costs_.segments_s) segment_s = std::max(0.0, segment_s - costs_.call_s);
-
-    // The other divisions are known for the first round only. If that is unlike the others, they change in proportion.
-    const auto follow = [&](double MeasuredDivision::*time_s, double usual_s) {
-      const double first_s = costs_.divisions.back().*time_s;
-      if (first_s > 0 && differ(first_s, usual_s, kLeastNotable_s))
-        for (MeasuredDivision& division : costs_.divisions) std::invoke(time_s, division) *= usual_s / first_s;
-      costs_.divisions.back().*time_s = usual_s;
-    };
-    follow(&MeasuredDivision::compute_s, middle([](const ProfilePass& one) { return sum_of_times(one.ranges_s); }));
-    follow(&MeasuredDivision::merge_s, middle([](const ProfilePass& one) { return one.merge_s; }));
-  }
-
   ShardCode& code_;
+  double most_held_bytes_;
   const std::function<void(const std::string&)>& progress_;
   Round round_ = 1;
-  unsigned passes_ = 0;
-  std::map<std::uint64_t, double> sizes_;  // by the length of a range
+  unsigned passes_begun_ = 0;
+  ShardResult merged_;                                                        // of the latest pass
+  std::map<std::uint64_t, std::vector<ProfilePass>, std::greater<>> passes_;  // by their ranges, the finest first
+  std::map<std::uint64_t, double> sizes_;                                     // by the length of a range
   WorkCosts costs_;
 };
 
 }  // namespace
 
-WorkProfile measure_work(const StartedWork& work, Round rounds,
+WorkProfile measure_work(const StartedWork& work, Round rounds, std::uint64_t most_held_bytes,
                          const std::function<void(const std::string&)>& progress) {
-  return Profiler{work, progress}.measure(rounds);
+  platform::keep_freed_memory();  // As in `run`. Otherwise each call would pay for the pages that the last one
+                                  // returned.
+  return Profiler{work, most_held_bytes, progress}.measure(rounds);
 }
 
 }  // namespace stakemine::tasks

@@ -11,12 +11,13 @@ namespace stakemine::tasks {
 struct WorkProfile {
   WorkCosts costs;
   std::vector<std::string> changes;  ///< what differs between the rounds, each as a clause
+  std::optional<double> cores;       ///< that calls have used at once; absent unless that is clearly more than one
 };
 
-/// Makes up to five passes over the first round, each with another number of ranges, and one over each of the next two
-/// rounds. \param rounds of the config. \param progress receives a line before each call of `compute`.
-/// \throws WorkFault, Interrupted
-[[nodiscard]] WorkProfile measure_work(const StartedWork& work, Round rounds,
+/// Divides the shards in up to five ways, and passes over each division three times, or six if that is quick. The
+/// passes are spread over the first three rounds. \param rounds of the config. \param most_held_bytes of results that
+/// wait for their merge. \param progress receives a line before each call of `compute`. \throws WorkFault, Interrupted
+[[nodiscard]] WorkProfile measure_work(const StartedWork& work, Round rounds, std::uint64_t most_held_bytes,
                                        const std::function<void(const std::string&)>& progress);
 
 }  // namespace stakemine::tasks
