@@ -177,6 +177,13 @@ bool StressCell::clean() const {
   return std::ranges::all_of(outcomes, [](const Outcome& outcome) { return outcome.broken == 0; });
 }
 
+// Threads that mostly sleep wait about as long as they run, even on an idle machine. So the loss must also be large.
+std::optional<double> StressCell::low_cpu_share() const {
+  constexpr double kLeastMissingCores = 0.25;
+  if (messages_a_second < 1 || missing_cpu_s <= std::max(cpu_s / 2, kLeastMissingCores * elapsed_s)) return {};
+  return cpu_s / (cpu_s + missing_cpu_s);
+}
+
 StressCell run_load(const StressConfig& config, const StressOptions& options) {
   const std::int64_t began_ns = now_ns();
   const auto load = config.load.make();
@@ -191,7 +198,7 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   cell.nodes = config.actors;
   cell.asked_messages = config.messages;
   cell.asked_s = config.duration_s;
-  const UsageMeter meter;
+  UsageMeter meter;
   std::stop_source stop;
   const std::stop_callback forward{options.stop, [&stop] { stop.request_stop(); }};
   StressOptions limited = options;
@@ -200,8 +207,8 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   const Watchdog watchdog{limited, load_run->verdicts(), [&] { return load_run->latencies().count(); }};
   const engine::RuntimeOptions runtime = runtime_of(config, watchdog.stop());
   const engine::RunReport report = wall_runtime(runtime, options)->run(load_run->program());
-  meter.report(cell);
   cell.threads = report.threads;
+  meter.report(cell);
   cell.elapsed_s = seconds(report.end_time);
   cell.messages = report.totals.delivered + report.totals.timers;
   cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;

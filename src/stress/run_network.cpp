@@ -159,7 +159,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
 
   RoundClock measured, disturbed, others, simulated;
   const auto messages = [&] { return measured.messages() + disturbed.messages() + others.messages(); };
-  const UsageMeter meter;
+  UsageMeter meter;
   const double simulation_s = trials.simulated().summary.wall_time_s;
   StressOptions patient = limited;  // A round may take as long as the whole simulation did.
   patient.patience += duration_from_seconds(4 * simulation_s);
@@ -202,6 +202,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   }
   meter.report(cell);
   measured.report(cell);
+  if (cell.messages == 0) cell.messages_a_second = 0;  // So `--fail-if "rate < 1"` fails if no run was checked.
   cell.deepest_queue = std::max(measured.deepest_queue(), others.deepest_queue());  // A batched run has no queue.
   if (simulates_queue) cell.deepest_queue = first_rounds.deepest_queue();
   add_violations(of_simulations, verdicts);

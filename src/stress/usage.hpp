@@ -2,7 +2,13 @@
 /// Measures the CPU time, memory and context switches of this process.
 #pragma once
 
+#include "stakemine/core/now_ns.hpp"
+#include "stakemine/engine/ticker.hpp"
 #include "stakemine/stress/stress.hpp"
+
+#include "core/platform/busy_time.hpp"
+
+#include <algorithm>
 
 #include <sys/resource.h>
 
@@ -12,14 +18,18 @@ class UsageMeter {
  public:
   UsageMeter() { ::getrusage(RUSAGE_SELF, &before_); }
 
-  /// Writes the usage since the construction into the cell.
-  void report(StressCell& cell) const {
+  /// Writes the usage since the construction into the cell, which must have its threads. Call it once.
+  void report(StressCell& cell) {
+    ticker_.reset();
+    waits_.sample();
     rusage now{};
     ::getrusage(RUSAGE_SELF, &now);
     cell.voluntary_switches = static_cast<std::uint64_t>(now.ru_nvcsw - before_.ru_nvcsw);
     cell.involuntary_switches = static_cast<std::uint64_t>(now.ru_nivcsw - before_.ru_nivcsw);
     cell.cpu_s = cpu_s(now) - cpu_s(before_);
     cell.peak_memory_bytes = 1024.0 * static_cast<double>(now.ru_maxrss);
+    const double most_s = static_cast<double>(cell.threads) * seconds(Duration{now_ns() - began_ns_});
+    cell.missing_cpu_s = std::max(0.0, std::min(cell.cpu_s * waits_.per_cpu_second(), most_s - cell.cpu_s));
   }
 
  private:
@@ -29,6 +39,9 @@ class UsageMeter {
   static double cpu_s(const rusage& usage) { return seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime); }
 
   rusage before_{};
+  std::int64_t began_ns_ = now_ns();
+  platform::CoreWaits waits_;
+  std::optional<engine::Ticker> ticker_{std::in_place, std::chrono::milliseconds{250}, [this] { waits_.sample(); }};
 };
 
 }  // namespace stakemine::stress

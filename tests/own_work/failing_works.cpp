@@ -77,6 +77,7 @@ struct Failing {
 
   void fail() const {
     if (how == "throw") throw std::runtime_error("planted");
+    if (how == "memory") throw std::bad_alloc{};
     if (how == "abort") std::abort();
     if (how == "crash") std::raise(SIGSEGV);
     std::this_thread::sleep_for(std::chrono::hours{1});

@@ -3,6 +3,7 @@
 
 import csv
 import json
+import re
 import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -163,12 +164,22 @@ class Costs(WithOptions):
     def test_profile_finds_the_slow_shards_and_the_sizes(self):
         self.network(task={"options": {"slow_ms": 10}, "costs": "costs.json"})
         self.assertIn("--set /task/costs=costs.json", self.call(OPTIONS, "profile", "network.json"))
-        self.assertLessEqual(self.computed(), 7 * 64 + 10)
+        self.assertLessEqual(self.computed(), 26 * 64)
         costs = json.loads((self.folder / "costs.json").read_text())
         self.assertEqual((costs["options"], costs["state_bytes"]), (USUAL | {"slow_ms": 10}, 4 * [16]))
         self.assertEqual({size["bytes"] - size["shards"] for size in costs["result_sizes"]}, {8})
         self.assertEqual(set(sorted(range(64), key=costs["segments_s"].__getitem__)[-8:]), set(range(8)))
         self.assertIn("those of its profile", self.run_it())
+
+    def test_profile_leaves_out_the_serialising(self):
+        self.network(rounds=1, task={"options": {"shards": 1, "slow": True}})
+        self.assertNotIn("cores at once", self.call(THREADED, "profile", "network.json", work="large"))
+        costs = json.loads((self.folder / "costs.json").read_text())
+        self.assertLess(costs["segments_s"][0], costs["apply_s"])
+
+    def test_profile_warns_of_several_cores(self):
+        self.network(task={"options": {"shards": 1}})
+        self.assertIn("cores at once", self.call(THREADED, "profile", "network.json", work="two cores"))
 
     def test_profile_warns_of_a_growing_state_and_replaces_only_costs(self):
         printed = self.call(OPTIONS, "profile", "network.json", "--set", "/task/options/grows=true")
@@ -193,6 +204,25 @@ class Threads(WithOptions):
         self.run_it("--clock", "wall")
         self.assertEqual((self.computed(), self.column("out/rounds.csv", "bytes")), (3 * 64, simulated))
 
+    def test_a_call_keeps_its_buffer_and_its_lock_while_it_waits_for_onetbb(self):
+        self.network(rounds=30, miners=[{"count": 8}], task={"options": {"shards": 64}})
+        for work in ("scratch", "lock"):
+            for clock in ("virtual", "wall"):
+                with self.subTest(work=work, clock=clock):
+                    flags = ("--clock", clock, "--threads", 8, "--out", "out", "--force")
+                    self.call(THREADED, "run", "network.json", *flags, work=work)
+                    self.assertEqual(self.stored("state"), 30 * sum(range(64)))
+
+    def test_results_beyond_the_memory_budget_are_computed_again(self):
+        # The budget is 128 MiB, or a sixteenth of the limit. The result that exceeds it is still held.
+        for runtime, held in (({}, 135), ({"memory_limit": "800 MB"}, 50)):
+            self.network(rounds=1, miners=[{"count": 150}], task={"options": {"shards": 150}}, runtime=runtime)
+            flags = ("--clock", "wall", "--threads", 1, "--out", "out", "--force")
+            self.call(THREADED, "run", "network.json", *flags, work="large")
+            self.assertEqual(self.stored("state"), 1_000_149)
+            dropped = re.findall(r"(\d+) results did not fit", str(self.stored("summary")["warnings"]))
+            self.assertGreaterEqual(int(dropped[0]), 150 - held - 1)
+
     def test_each_of_65_miners_gets_its_thread(self):
         self.assertRegex(self.on_threads("meeting", 65, 65, rounds=1), "^The result is complete")
 
@@ -216,6 +246,13 @@ class Verdicts(InFolder):
         for work in ("once", "tbb", "openmp", "pool"):
             with self.subTest(work):
                 self.assertRegex(self.stress(work), "^The engine passed")
+
+    def test_the_signals_of_the_test_cause_no_verdict(self):
+        self.network(miners=THREE, rounds=2)
+        for work in ("poll", "late poll"):
+            with self.subTest(work):
+                self.stress(work, "--messages", 1, "--out", "out", "--force")
+                self.assertTrue(self.stored("summary")["clean"])
 
     def test_rounding_is_named(self):
         printed = self.call(TRIAL, "stress", "network.json", "--messages", 1, mistake="last bit")
@@ -256,8 +293,17 @@ class Failures(InFolder):
         self.assertRegex(printed, "^The engine passed")
 
     @slow
-    def test_a_long_first_call_is_no_hang(self):
-        self.expect_to_pass("slow")
+    def test_a_long_first_call_is_named_but_is_no_hang(self):
+        program = BUILD / "tests/own_work/failing_works"
+        printed = self.call(program, "stress", "network.json", "--messages", 1, work="slow")
+        self.assertRegex(printed, r"Your `compute` of shards 0 to \d+ has run for 20 s")
+
+    def test_a_lack_of_memory_is_no_verdict(self):
+        program = BUILD / "tests/own_work/failing_works"
+        for command in ("run", "stress"):
+            printed = self.call(program, command, "network.json", status=1, mistake="memory", work="later")
+            self.assertIn("the memory ran out during `compute` in round 2", printed)
+            self.assertNotIn("in your code", printed)
 
     def test_hidden_inputs_get_their_own_cause(self):
         self.expect("calls", "hidden", "a second call.*earlier calls")

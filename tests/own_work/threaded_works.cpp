@@ -2,6 +2,10 @@
 // Sums of square roots that share something between their calls. The variable WORK chooses one.
 //   with a data race:  static, member, pointer
 //   correct:           once, tbb, openmp, pool (which starts before run_main)
+//   scratch, lock      correct: they hold a thread_local buffer or a mutex while they wait for oneTBB
+//   poll, late poll    correct, but they do not expect EINTR; the second one calls poll from round 2 on
+//   two cores          computes on two threads at once
+//   large              has results of 1 MB; with the option "slow", serialising sleeps longer than apply
 //   meeting            returns only when all its shards are being computed at once
 //   waiting            sleeps 50 ms for each shard
 #include "stakemine/shard_work.hpp"
@@ -11,12 +15,16 @@
 #include <cmath>
 #include <condition_variable>
 #include <cstdlib>
+#include <ctime>
 #include <future>
 #include <mutex>
+#include <numeric>
 #include <thread>
 
 #include <oneapi/tbb/blocked_range.h>
+#include <oneapi/tbb/parallel_for.h>
 #include <oneapi/tbb/parallel_reduce.h>
+#include <poll.h>
 
 namespace {
 
@@ -44,6 +52,60 @@ double sum_of(std::uint64_t first, std::uint64_t end) {
   for (std::uint64_t index = first * kEntriesPerShard; index < end * kEntriesPerShard; ++index) sum += entry(index);
   return sum;
 }
+
+double sum_in_scratch(ShardRange range) {
+  thread_local Table scratch(kShards);
+  double* const values = scratch.data();
+  oneapi::tbb::parallel_for(std::uint64_t{0}, range.count, [=](std::uint64_t index) {
+    values[index] = static_cast<double>(range.first + index);
+    std::this_thread::sleep_for(std::chrono::microseconds{index % 7 == 6 ? 1000 : 1});
+  });
+  return std::accumulate(values, values + range.count, 0.0);
+}
+
+double sum_under_lock(ShardRange range) {
+  static std::mutex mutex;
+  const std::scoped_lock lock{mutex};
+  return sum_in_scratch(range);
+}
+
+// The caller does not sleep while its helper works, so the load of the machine does not matter.
+double spin_on_two_threads() {
+  const std::clock_t end = std::clock() + CLOCKS_PER_SEC / 10;
+  std::atomic<bool> is_done = false;
+  const std::jthread helper{[&] {
+    while (std::clock() < end) continue;
+    is_done = true;
+  }};
+  while (!is_done) continue;
+  return 1;
+}
+
+struct Large {
+  struct Result {
+    std::string letters;
+    bool is_slow = false;
+
+    void serialize(stakemine::Archive& archive) {
+      if (is_slow) std::this_thread::sleep_for(std::chrono::milliseconds{50});
+      archive(letters);
+    }
+  };
+  std::uint64_t count = 0, state = 0;
+  bool is_slow = false;
+
+  void on_work_start(stakemine::WorkStart& run) {
+    count = run.option("shards", kShards);
+    is_slow = run.option("slow", false);
+  }
+  [[nodiscard]] std::uint64_t shards() const { return count; }
+  [[nodiscard]] Result compute(ShardRange /*range*/) const { return {std::string(1'000'000, 'x'), is_slow}; }
+  static void merge(Result& all, const Result& next) { all.letters += next.letters.front(); }
+  void apply(const Result& all) {
+    if (is_slow) std::this_thread::sleep_for(std::chrono::milliseconds{25});
+    state = all.letters.size();
+  }
+};
 
 class OneWorker {
  public:
@@ -81,6 +143,13 @@ struct Roots {
     static Table of_process;
     static std::once_flag is_filled;
     if (kind == "once") std::call_once(is_filled, fill, of_process);
+    if (kind == "scratch") return sum_in_scratch(range);
+    if (kind == "lock") return sum_under_lock(range);
+    if (kind == "two cores") return spin_on_two_threads();
+    if (kind.ends_with("poll")) {
+      if ((kind == "poll" || state > 0) && ::poll(nullptr, 0, 1) != 0) throw std::runtime_error("poll failed");
+      return static_cast<double>(range.count);
+    }
     if (kind == "meeting" || kind == "waiting") return wait(range);
     if (kind == "tbb" || kind == "openmp" || kind == "pool") return on_threads(range.first, range.first + range.count);
     Table& table = kind == "static" || kind == "once" ? of_process : kind == "pointer" ? *pointed : member;
@@ -123,6 +192,7 @@ struct Roots {
 int main(int argc, char** argv) {
   const char* const kind = std::getenv("WORK");
   Roots work{kind != nullptr ? kind : "once"};
+  if (work.kind == "large") return stakemine::run_main(argc, argv, Large{});
   if (work.kind == "pool") work.pool = std::make_shared<OneWorker>();
   return stakemine::run_main(argc, argv, work);
 }

@@ -3,6 +3,7 @@
 
 import csv
 import json
+import os
 import signal
 import statistics
 import subprocess
@@ -59,6 +60,20 @@ class StressVerdicts(unittest.TestCase):
         words = ("stress", self.network(protocol={"deadline": 100}), "--messages", "1", "--fail-if")
         self.assertRegex(self.said(*words, "p99 > 1 h"), "real rounds on this machine.*to compare speeds")
         self.assertNotIn("real rounds", self.said(*words, "memory > 1 TB"))
+
+    def test_a_test_that_checked_nothing_fails_only_on_its_rate(self):
+        network = self.network(miners=[{"count": 4, "latency": 100}], runtime={"delay_scale": 1})
+        self.said("stress", network, "--duration", "0.01", "--out", "out")
+        self.assertTrue(self.summary("out")["cells"][0]["checked_nothing"])
+        self.said("stress", network, "--duration", "0.01", "--fail-if", "rate < 1", status=1)
+
+    def test_threads_that_share_a_core_miss_cpu_time(self):
+        cores = os.sched_getaffinity(0)
+        self.addCleanup(os.sched_setaffinity, 0, cores)
+        os.sched_setaffinity(0, {min(cores)})
+        self.said("stress", "stress/all-to-all", "--nodes", "100", "--threads", "8", "--duration", "1", "--out", "out")
+        cell = self.summary("out")["cells"][0]
+        self.assertEqual(cell["missing_cpu_s"] > 0, Path("/proc/self/schedstat").exists())
 
     def test_refused_messages_are_not_lost(self):
         load = ("stress/drop-oldest", *LOAD[1:], "--threads", "1", "--set", "/runtime/mailbox/when_full=refuse")

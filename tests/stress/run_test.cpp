@@ -26,6 +26,19 @@ std::uint64_t checks_of(const StressCell& cell, Invariant invariant) {
   return cell.outcomes.at(static_cast<std::size_t>(invariant)).checks;
 }
 
+TEST(CpuShare, IsLowOnlyIfMuchTimeIsMissing) {
+  const auto share = [](double cpu_s, double missing_s) {
+    StressCell cell;
+    cell.elapsed_s = cell.messages_a_second = 10;
+    cell.cpu_s = cpu_s;
+    cell.missing_cpu_s = missing_s;
+    return cell.low_cpu_share();
+  };
+  EXPECT_EQ(share(5, 15), 0.25);
+  EXPECT_EQ(share(17, 3), std::nullopt);
+  EXPECT_EQ(share(0.1, 0.2), std::nullopt);
+}
+
 class ShippedStress : public testing::TestWithParam<std::filesystem::path> {};
 
 TEST_P(ShippedStress, ViolatesNothingOnMoreThreadsThanCores) {

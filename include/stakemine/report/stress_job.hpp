@@ -37,7 +37,7 @@ struct StressJobOptions {
   /// Each function may be empty. `progress` is called ten times per second, on another thread.
   std::function<void(const std::string& line)> progress{};
   std::function<void(const stress::StressCell& cell)> cell_finished{};
-  std::function<void(const std::string& line)> notify{};  ///< receives messages for the user
+  std::function<void(const std::string& line)> notify{};  ///< receives messages for the user, on any thread
   std::filesystem::path replay{};  ///< the recording.csv of a failed test of a network, to replay only that run
   std::uint64_t repetitions = 1;   ///< of each test, to show how much its rate and its percentiles vary
   /// If a user's own C++ work crashes or hangs, run() cannot return. It writes the folder, calls this on another

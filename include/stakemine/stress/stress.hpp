@@ -101,10 +101,16 @@ struct StressCell {
   /// Counts the most messages that waited for a network's coordinator, in the runs without random faults or pauses.
   /// It is simulated if the threads leave out a part of the network, or its time for a message.
   std::optional<std::uint64_t> deepest_queue{};
+  /// Estimates the CPU time that its threads were ready to use but did not get, up to one core for each of `threads`.
+  double missing_cpu_s = 0;
 
-  /// That figure, or for a load the most messages in one mailbox.
+  /// `deepest_queue`, or for a load the most messages in one mailbox.
   [[nodiscard]] std::optional<std::uint64_t> deepest() const { return queues ? queues->deepest : deepest_queue; }
   [[nodiscard]] bool clean() const;
+  /// Whether the time ran out before any message was checked on threads. The rate is then 0.
+  [[nodiscard]] bool checked_nothing() const { return is_out_of_time && messages == 0 && clean(); }
+  /// The share of the wanted CPU time that the test got; absent unless it is so low that the rate misleads.
+  [[nodiscard]] std::optional<double> low_cpu_share() const;
 };
 
 struct StressOptions {

@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include <sys/syscall.h>
+#include <ucontext.h>
 #include <unistd.h>
 
 namespace stakemine::platform {
@@ -15,6 +16,7 @@ namespace stakemine::platform {
 struct Interleaving::Timer {
   timer_t id{};
   std::int64_t turn_ns = 0;
+  std::atomic<bool>* has_failed_call = nullptr;
 
   void begin_turn() {
     constexpr std::int64_t kSecond_ns = 1'000'000'000, kGrowthDivisor = 6;
@@ -36,11 +38,23 @@ struct Turns {
 Turns turns_of_threads;
 constinit thread_local std::atomic<Interleaving::Timer*> timer_of_thread{nullptr};
 
-void end_turn(int /*signal*/) {
+// Before the handler runs, the kernel has put the result of an interrupted system call into its register.
+bool may_return_eintr([[maybe_unused]] const ucontext_t& interrupted) {
+#if defined(__x86_64__)
+  return interrupted.uc_mcontext.gregs[REG_RAX] == -EINTR;
+#elif defined(__aarch64__)
+  return static_cast<std::int64_t>(interrupted.uc_mcontext.regs[0]) == -EINTR;
+#else
+  return true;
+#endif
+}
+
+void end_turn(int /*signal*/, siginfo_t* /*details*/, void* context) {
   constexpr int kMostPauses = 20;
   constexpr timespec kPause{0, 20'000};
   Interleaving::Timer* const timer = timer_of_thread;
   if (timer == nullptr) return;
+  if (may_return_eintr(*static_cast<const ucontext_t*>(context))) *timer->has_failed_call = true;
   const int error = errno;
   const std::uint64_t seen = ++turns_of_threads.begun;
   for (int pause = 0; pause < kMostPauses && turns_of_threads.begun == seen; ++pause) ::nanosleep(&kPause, nullptr);
@@ -50,7 +64,8 @@ void end_turn(int /*signal*/) {
 
 }  // namespace
 
-Interleaving::Interleaving(std::int64_t first_turn_ns) : timer_(new Timer{.turn_ns = first_turn_ns}) {
+Interleaving::Interleaving(std::int64_t first_turn_ns, std::atomic<bool>& has_failed_call)
+    : timer_(new Timer{.turn_ns = first_turn_ns, .has_failed_call = &has_failed_call}) {
   sigevent event{};
   event.sigev_notify = SIGEV_THREAD_ID;
   event.sigev_signo = SIGURG;
@@ -61,8 +76,8 @@ Interleaving::Interleaving(std::int64_t first_turn_ns) : timer_(new Timer{.turn_
   }
   {
     struct sigaction action {};
-    action.sa_handler = end_turn;
-    action.sa_flags = SA_RESTART;
+    action.sa_sigaction = end_turn;
+    action.sa_flags = SA_RESTART | SA_SIGINFO;
     const std::scoped_lock lock{turns_of_threads.mutex};
     if (turns_of_threads.threads++ == 0) ::sigaction(SIGURG, &action, &turns_of_threads.earlier_action);
   }

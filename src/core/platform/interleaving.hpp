@@ -2,6 +2,7 @@
 /// Makes threads take turns at arbitrary instructions, also on one core or on a busy machine.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 
@@ -12,8 +13,8 @@ namespace stakemine::platform {
 /// sends SIGURG, and system calls that cannot be restarted may fail with EINTR. A thread has at most one of these.
 class Interleaving {
  public:
-  /// \param first_turn_ns > 0.
-  explicit Interleaving(std::int64_t first_turn_ns);
+  /// \param first_turn_ns > 0. \param has_failed_call is set if a signal makes a system call fail.
+  Interleaving(std::int64_t first_turn_ns, std::atomic<bool>& has_failed_call);
   Interleaving(const Interleaving&) = delete;
   Interleaving& operator=(const Interleaving&) = delete;
   ~Interleaving();

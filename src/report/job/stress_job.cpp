@@ -53,6 +53,7 @@ class StressSubject {
   [[nodiscard]] virtual StressReport empty_report() const = 0;
 
   std::function<void(stress::StressCell)> end_process;  ///< as for stress::WorkGuard
+  std::function<void(const std::string&)> notify;
 };
 
 class LoadSubject final : public StressSubject {
@@ -117,12 +118,12 @@ class NetworkSubject final : public StressSubject {
     stress::watch_calls(network_.config.task);
   }
   void prepare(const stress::StressOptions& options) override {
-    const stress::WorkGuard guard{network_, options, end_process};
+    const stress::WorkGuard guard{network_, options, end_process, notify};
     if (tasks::own_work_of(network_.config.task) != nullptr) checks_[nodes()] = stress::check_work(network_, options);
   }
   [[nodiscard]] stress::StressCell run(const stress::StressOptions& options) override {
     if (tasks::own_work_of(network_.config.task) == nullptr) return stress::run_network(network_, options);
-    const stress::WorkGuard guard{network_, options, end_process};
+    const stress::WorkGuard guard{network_, options, end_process, notify};
     stress::WorkCheck& check = checks_[nodes()];
     stress::StressCell cell = stress::run_network_of_work(network_, check, options);
     // Only the first test of this size counts the checks of the work, and their time.
@@ -381,6 +382,7 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
   StressJobResult& result = state.result;
   result.manifest = begin_manifest(state.options.command_line);
   state.subject->end_process = [&state](stress::StressCell failed) { state.end_process(std::move(failed)); };
+  state.subject->notify = state.options.notify;
   state.run_tests(stop);
   state.finish();
   return std::move(result);

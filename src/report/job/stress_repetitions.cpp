@@ -26,6 +26,7 @@ void add_repetition(stress::StressCell& all, const stress::StressCell& test) {
   all.voluntary_switches += test.voluntary_switches;
   all.involuntary_switches += test.involuntary_switches;
   all.cpu_s += test.cpu_s;
+  all.missing_cpu_s += test.missing_cpu_s;
   all.longest_wait_s = std::max(all.longest_wait_s, test.longest_wait_s);
   all.peak_memory_bytes = std::max(all.peak_memory_bytes, test.peak_memory_bytes);
   all.deepest_queue = std::max(all.deepest_queue, test.deepest_queue);

@@ -149,6 +149,8 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
   members.count("voluntary_switches", cell.voluntary_switches);
   members.count("involuntary_switches", cell.involuntary_switches);
   members.number("cpu_s", cell.cpu_s);
+  members.number("missing_cpu_s", cell.missing_cpu_s);
+  members.flag("checked_nothing", cell.checked_nothing());
   members.number("peak_memory_bytes", cell.peak_memory_bytes);
   write_outcomes(json, cell.outcomes);
   json.end_object();

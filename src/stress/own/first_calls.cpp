@@ -67,7 +67,8 @@ OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attemp
     OverlappedResults own;
     meet_other_callers(arrived);
     notes.overlaps = true;
-    const platform::Interleaving turns{kShortestTurn_ns + kLongerTurn_ns * attempt};
+    std::optional<platform::Interleaving> turns;
+    if (notes.sends_signals) turns.emplace(kShortestTurn_ns + kLongerTurn_ns * attempt, notes.has_disturbed);
     const std::size_t first = attempt + thread * std::max<std::size_t>(1, round.parts.size() / kFirstCallers);
     for (std::size_t call = 0; call == 0 || finished < arrived; ++call) {
       const std::size_t index = (first + call) % round.parts.size();

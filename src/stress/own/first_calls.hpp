@@ -22,8 +22,8 @@ struct FirstRound {
 /// Indices of parts, each with the bytes of a result, and with a clause on its exception if it has thrown one.
 using OverlappedResults = std::vector<std::tuple<std::size_t, std::string, std::string>>;
 
-/// Lets several threads begin their calls together, and take turns every few microseconds. Sets `notes.overlaps`.
-/// \param attempt varies the parts and the turns.
+/// Lets several threads begin their calls together. With signals, they take turns every few microseconds.
+/// Sets `notes.overlaps`. \param attempt varies the parts and the turns.
 [[nodiscard]] OverlappedResults overlap_first_calls(const DividedRound& round, unsigned attempt, CheckNotes& notes);
 
 /// [parts] the bytes of their results, computed one after another. \throws WorkFault

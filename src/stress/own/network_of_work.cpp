@@ -8,7 +8,9 @@
 #include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"
 #include "stress/time_limit.hpp"
+#include "tasks/own/held_bytes.hpp"
 #include "tasks/own/started_work.hpp"
+#include "tasks/own/users_call.hpp"
 
 #include <mutex>
 
@@ -24,11 +26,11 @@ class FirstResults {
 
   // Returns the first result if that has other bytes.
   std::optional<std::string> other_than(const Key& key, const std::string& bytes) {
-    constexpr std::size_t kMostBytes = 128 << 20, kBytesPerEntry = 112;
+    constexpr std::size_t kBytesPerEntry = 112;
     const std::scoped_lock lock{mutex_};
     if (const auto found = results_.find(key); found != results_.end())
       return found->second == bytes ? std::nullopt : std::optional{found->second};
-    if (bytes_ < kMostBytes) bytes_ += kBytesPerEntry + results_.emplace(key, bytes).first->second.size();
+    if (bytes_ < notes.most_held_bytes) bytes_ += kBytesPerEntry + results_.emplace(key, bytes).first->second.size();
     return std::nullopt;
   }
 
@@ -136,6 +138,7 @@ StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, co
   const std::optional<double> asked_s = network.duration_s;
   const bool has_time = !asked_s || check.elapsed_s < TimeLimit::longest_s(*asked_s);
   FirstResults first;
+  first.notes.most_held_bytes = tasks::held_bytes_here(network.config.runtime.memory_limit_bytes);
   std::string exception;
   StressCell cell;
   if (!check.has_mistake() && !check.is_interrupted && has_time) {
@@ -153,6 +156,11 @@ StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, co
   cell.rounding = check.rounding.empty() ? first.notes.rounding() : check.rounding;
   cell.outcomes.insert(cell.outcomes.end(), check.outcomes.begin(), check.outcomes.end());
   if (!exception.empty()) blame_work(cell, Invariant::work_returns, exception);
+  // The test holds results of its own, so a lack of memory is no verdict on the user's code.
+  for (const Outcome& outcome : cell.outcomes)
+    if (outcome.invariant == Invariant::work_returns && outcome.broken > 0)
+      if (const std::size_t at = outcome.examples.front().find(tasks::kMemoryRanOut); at != std::string::npos)
+        throw RunError(outcome.examples.front().substr(at));
   cell.unchecked.insert(cell.unchecked.begin(), check.unchecked.begin(), check.unchecked.end());
   return cell;
 }

@@ -19,10 +19,9 @@ class RaceSearch {
       : round_(round), least_s_(least_s), notes_(notes) {}
 
   std::string find() {
-    constexpr std::size_t kMostHeldBytes = 128 << 20;
     const auto alone = round_.code->copy();
     const std::int64_t began_ns = now_ns();
-    for (std::size_t held = 0; expected_.size() < round_.parts.size() && held < kMostHeldBytes;) {
+    for (std::size_t held = 0; expected_.size() < round_.parts.size() && held <= notes_.most_held_bytes;) {
       const tasks::ShardResult result = compute(*alone, expected_.size());
       held += expected_.emplace_back(result, alone->result_bytes(result)).second.size();
     }

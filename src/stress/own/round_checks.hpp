@@ -21,6 +21,9 @@ struct CheckNotes {
   std::atomic<double> serial_s{0};                    ///< the time that these calls took one after another
   std::atomic<Round> repeated{0}, divided{0};         ///< the last rounds that have passed these checks
   std::atomic<std::uint64_t> repeats{0}, divides{0};  ///< the numbers of such rounds
+  std::atomic<bool> sends_signals{true};              ///< whether signals make the first calls take turns
+  std::atomic<bool> has_disturbed{false};             ///< whether such a signal has made a system call fail
+  std::uint64_t most_held_bytes = 0;                  ///< of serialised results; set before the check begins
 
   void begin_call(Round round, const protocol::MinerShards& part);
   [[nodiscard]] Round round() const { return round_; }

@@ -11,7 +11,9 @@
 #include "core/platform/child_process.hpp"
 #include "core/platform/interleaving.hpp"
 #include "stress/own/first_calls.hpp"
+#include "stress/own/work_guard.hpp"
 #include "stress/time_limit.hpp"
+#include "tasks/own/held_bytes.hpp"
 #include "tasks/own/started_work.hpp"
 #include "tasks/own/users_call.hpp"
 
@@ -60,20 +62,28 @@ class WorkChecker {
     config_.report.attack_baselines = false;
     config_.report.fault_baselines = false;
     config_.report.split_pairs = 0;
+    notes_->most_held_bytes = tasks::held_bytes_here(config_.runtime.memory_limit_bytes);
   }
 
   WorkCheck check() {
     const auto& code = tasks::own_work_of(config_.task)->code;
     const bool can_race = code != nullptr && code->can_race();
-    const std::optional<SerialRound> serial = can_race ? serial_round_in_child() : std::nullopt;
-    std::optional<WorkVerdict> verdict;
-    if (serial) {
-      all_shards_s_ = serial->all_shards_s;
-      if (!serial->results.empty()) verdict = first_calls_in_children(*serial);
-      if (!verdict && !must_stop()) verdict = rounds_in_child();
+    std::optional<WorkVerdict> verdict = can_race ? check_in_children() : std::nullopt;
+    // Correct code need not expect EINTR, so a mistake then counts only if it also shows without signals.
+    const bool is_doubtful = verdict && !verdict->mistake.empty() && notes_->has_disturbed;
+    notes_->sends_signals = false;  // In this process, a check could not be repeated.
+    if (is_doubtful) {
+      repeats_at_failure_ = notes_->repeats.exchange(0);
+      notes_->divides = 0;
+      verdict = check_in_children();
     }
-    if (!verdict && !must_stop()) verdict = check_in_this_process(can_race && !serial ? Calls::all : Calls::later);
-    return report(verdict.value_or(WorkVerdict{}));
+    if (!verdict && !must_stop())
+      verdict = check_in_this_process(can_race && !all_shards_s_ ? Calls::all : Calls::later);
+    WorkCheck made = report(verdict.value_or(WorkVerdict{}));
+    if (is_doubtful && !made.has_mistake())
+      made.unchecked.emplace_back(
+          "forced thread switches in your `compute`, since their signal made a system call fail");
+    return made;
   }
 
  private:
@@ -106,7 +116,9 @@ class WorkChecker {
     notes_->overlaps = false;
     std::uint64_t steps = notes_->steps;
     platform::ChildTimes at_step, at_work;
-    return platform::run_in_child(act, [&](const platform::ChildTimes& now) {
+    // The first child lives until a WorkGuard has named its long call.
+    const double slow_s = all_shards_s_ ? kSlow_s : seconds(options_.patience) + 1;
+    return run_in_watched_child(config_.task, act, [&](const platform::ChildTimes& now) {
       show_progress();
       const std::uint64_t latest = notes_->steps;
       const bool has_stepped = std::exchange(steps, latest) != latest;
@@ -115,8 +127,8 @@ class WorkChecker {
       is_cut_short_ = has_stepped ? must_stop() : options_.stop.stop_requested();
       if (is_cut_short_) return false;
       if (notes_->overlaps) return now.waited_s < at_step.waited_s + kHung_s + kSlowerFactor * notes_->serial_s;
-      const double pass_s = std::max(all_shards_s_, notes_->serial_s.load());
-      return now.waited_s < at_step.waited_s + kSlow_s + kSlowerFactor * pass_s &&
+      const double pass_s = std::max(all_shards_s_.value_or(0), notes_->serial_s.load());
+      return now.waited_s < at_step.waited_s + slow_s + kSlowerFactor * pass_s &&
              now.waited_s < at_work.waited_s + kIdle_s + kSleepFactor * pass_s;
     });
   }
@@ -132,6 +144,19 @@ class WorkChecker {
             notes_->round())};
   }
 
+  // Absent if the code does not run in a child, or if the time is over.
+  std::optional<WorkVerdict> check_in_children() {
+    const std::optional<SerialRound> serial = serial_round_in_child();
+    if (!serial) return std::nullopt;
+    all_shards_s_ = serial->all_shards_s;
+    if (serial->results.empty()) {
+      if (notes_->sends_signals.exchange(false)) return check_in_children();  // A signal may have caused the exception.
+    } else if (auto verdict = first_calls_in_children(*serial)) {
+      return verdict;
+    }
+    return must_stop() ? std::nullopt : rounds_in_child();
+  }
+
   // It meets the same timers as the overlapping calls. Absent if the code does not run in a child.
   std::optional<SerialRound> serial_round_in_child() {
     const platform::ChildEnd end = in_child([this] {
@@ -145,7 +170,8 @@ class WorkChecker {
           serial.parts.push_back({part.miner, part.shards.first, part.shards.count});
           shards += static_cast<double>(part.shards.count);
         }
-        const platform::Interleaving turns{kFirstTurn_ns};
+        std::optional<platform::Interleaving> turns;
+        if (notes_->sends_signals) turns.emplace(kFirstTurn_ns, notes_->has_disturbed);
         const double began_s = elapsed_s();
         serial.results = serial_results({1, first.code.get(), first.parts}, *notes_);
         serial.parts_s = elapsed_s() - began_s;
@@ -267,7 +293,8 @@ class WorkChecker {
   std::stop_source stop_;  // of the checks in this process
   std::shared_ptr<CheckNotes> notes_ = platform::share_with_children<CheckNotes>();
   std::int64_t began_ns_ = now_ns();
-  double shown_s_ = 0, all_shards_s_ = 0;
+  double shown_s_ = 0;
+  std::optional<double> all_shards_s_;  // absent until a child has run the code
   std::uint64_t repeats_at_failure_ = 0;
   bool is_cut_short_ = false;  // whether the latest child was stopped through no fault of its own
 };

@@ -5,6 +5,7 @@
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <ctime>
 #include <exception>
@@ -41,17 +42,17 @@ struct alignas(64) CallSlot {
 class RunningCalls {
  public:
   CallSlot& claim(const char* function) {
-    for (thread_local std::size_t index = 0;; index = (index + 1) % slots_.size())
-      if (const char* none = nullptr; slots_[index].function.compare_exchange_strong(none, function, kUnordered))
-        return slots_[index];
+    for (thread_local std::size_t index = 0;; index = (index + 1) % slots_->size())
+      if (const char* none = nullptr; (*slots_)[index].function.compare_exchange_strong(none, function, kUnordered))
+        return (*slots_)[index];
   }
-  [[nodiscard]] auto count() const { return std::ranges::count_if(slots_, &CallSlot::is_running); }
+  [[nodiscard]] auto count() const { return std::ranges::count_if(*slots_, &CallSlot::is_running); }
 
   [[nodiscard]] std::string describe(const platform::CrashCatcher::Crash& crash) const {
     constexpr const char* kAdvice = ". A debugger or -fsanitize=address shows the line";
-    for (const CallSlot& slot : slots_)
+    for (const CallSlot& slot : *slots_)
       if (&slot == crash.mark) return slot.sentence(fmt::format("crashed with {}", crash.cause)) + kAdvice;
-    if (const auto slot = std::ranges::find_if(slots_, &CallSlot::is_running); slot != slots_.end())
+    if (const auto slot = std::ranges::find_if(*slots_, &CallSlot::is_running); slot != slots_->end())
       return slot->sentence(fmt::format("was running when another thread crashed with {}", crash.cause)) + kAdvice;
     return fmt::format("The program crashed with {} between your calls, which may have damaged its memory{}",
                        crash.cause, kAdvice);
@@ -62,13 +63,13 @@ class RunningCalls {
     constexpr double kSlowerFactor = 4, kFirstRoundFactor = 30, kLeastCpuShare = 0.05;
     const double cpu_s = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
     double shards = 0, most_ticks = 0;
-    for (const CallSlot& slot : slots_) {
+    for (const CallSlot& slot : *slots_) {
       shards += static_cast<double>(slot.finished_shards);
       most_ticks = std::max(most_ticks, static_cast<double>(slot.most_ticks));
     }
     const double ticks_per_shard = shards > 0 ? static_cast<double>(finished_ticks) / shards : 0;
     const auto running = static_cast<double>(count());  // They may share one core.
-    for (CallSlot& slot : slots_) {
+    for (CallSlot& slot : *slots_) {
       if (!slot.is_running()) continue;
       const double usual_s = kGuardTick_s * std::max(most_ticks, ticks_per_shard * static_cast<double>(slot.count));
       const double waited_s = kGuardTick_s * static_cast<double>(++slot.ticks);
@@ -83,11 +84,32 @@ class RunningCalls {
     return {};
   }
 
+  // Follows tick(). Empty unless a call has just reached the patience.
+  std::string long_call(double patience_s) {
+    const auto ticks = static_cast<std::uint64_t>(patience_s / kGuardTick_s);
+    for (CallSlot& slot : *child_slots_)
+      if (slot.is_running()) ++slot.ticks;
+    for (const Slots* slots : {slots_.get(), child_slots_.get()})
+      for (const CallSlot& slot : *slots)
+        if (slot.is_running() && slot.ticks == ticks)
+          return slot.sentence(fmt::format("has run for {:.0f} s", patience_s)) +
+                 ". Unless it is that slow, look for an endless loop or a deadlock.";
+    return {};
+  }
+  void enter_child() { slots_ = child_slots_; }
+  void forget_child() {
+    for (CallSlot& slot : *child_slots_) {
+      slot.function = nullptr;
+      slot.ticks = 0;
+    }
+  }
+
   std::atomic<std::uint64_t> finished_ticks{0};  // of `compute`
   std::atomic<bool> threw_after_missing{false}, has_applied{false};
 
  private:
-  std::vector<CallSlot> slots_ = std::vector<CallSlot>(2048);  // twice the most threads of a test
+  using Slots = std::array<CallSlot, 2048>;  // twice the most threads of a test
+  std::shared_ptr<Slots> slots_ = std::make_shared<Slots>(), child_slots_ = platform::share_with_children<Slots>();
 };
 
 class WatchedCode final : public tasks::ShardCode {
@@ -212,17 +234,33 @@ std::string note_on_exception(const config::Choice<tasks::Task>& task) {
   return calls != nullptr && calls->threw_after_missing ? kMissingShardsNote : "";
 }
 
+platform::ChildEnd run_in_watched_child(const config::Choice<tasks::Task>& task,
+                                        const std::function<std::string()>& act,
+                                        const std::function<bool(const platform::ChildTimes&)>& may_go_on) {
+  RunningCalls* const calls = running_calls_of(task);
+  if (calls == nullptr) return platform::run_in_child(act, may_go_on);
+  const auto watched = [&] {
+    calls->enter_child();
+    return act();
+  };
+  platform::ChildEnd end = platform::run_in_child(watched, may_go_on);
+  calls->forget_child();
+  return end;
+}
+
 WorkGuard::WorkGuard(const NetworkStress& network, const StressOptions& options,
-                     std::function<void(StressCell)> end_process) {
+                     std::function<void(StressCell)> end_process, std::function<void(const std::string&)> notify) {
   RunningCalls* const calls = running_calls_of(network.config.task);
   if (calls == nullptr) return;
-  const double patience_s = std::max(seconds(options.patience), network.duration_s.value_or(0) / 10);
+  const double long_s = seconds(options.patience), patience_s = std::max(long_s, network.duration_s.value_or(0) / 10);
   catcher_.emplace();
   ticker_.emplace(duration_from_seconds(kGuardTick_s),
-                  [calls, patience_s, cell = unchecked_cell(network), end = std::move(end_process)]() mutable {
+                  [calls, long_s, patience_s, say = std::move(notify), cell = unchecked_cell(network),
+                   end = std::move(end_process)]() mutable {
                     cell.elapsed_s += kGuardTick_s;
                     const auto crash = platform::CrashCatcher::first_crash();
                     const std::string fault = crash ? calls->describe(*crash) : calls->tick(patience_s);
+                    if (const std::string line = calls->long_call(long_s); !line.empty()) say(line);
                     if (fault.empty()) return;
                     blame_work(cell, Invariant::work_ends, fault);
                     end(cell);

@@ -5,6 +5,7 @@
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/stress/stress.hpp"
 
+#include "core/platform/child_process.hpp"
 #include "core/platform/crash_catcher.hpp"
 
 namespace stakemine::stress {
@@ -16,12 +17,19 @@ void watch_calls(config::Choice<tasks::Task>& task);
 /// A sentence to append if the latest exception came from a run in which shards were missing; else empty.
 [[nodiscard]] std::string note_on_exception(const config::Choice<tasks::Task>& task);
 
+/// platform::run_in_child(), during which a WorkGuard names the child's long calls, but gives no verdict on them.
+[[nodiscard]] platform::ChildEnd run_in_watched_child(
+    const config::Choice<tasks::Task>& task, const std::function<std::string()>& act,
+    const std::function<bool(const platform::ChildTimes&)>& may_go_on);
+
 /// A call hangs if it lasts for the patience or a tenth of the duration, plus several times as long as earlier calls.
 /// In the first round, the patience is 30 times as long while the process uses the processor.
 class WorkGuard {
  public:
   /// \param end_process gets the failed test on another thread. It must not return, because a call cannot be stopped.
-  WorkGuard(const NetworkStress& network, const StressOptions& options, std::function<void(StressCell)> end_process);
+  /// \param notify gets a line on that thread when a call has lasted for the patience.
+  WorkGuard(const NetworkStress& network, const StressOptions& options, std::function<void(StressCell)> end_process,
+            std::function<void(const std::string&)> notify);
 
  private:
   std::optional<platform::CrashCatcher> catcher_;
