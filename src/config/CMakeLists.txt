@@ -5,7 +5,7 @@ stakemine_module(NAME config
     distribution/exponential.cpp distribution/lognormal.cpp distribution/normal.cpp distribution/pareto.cpp
     distribution/uniform.cpp distribution/zipf.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
     table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/sheet.cpp table/table_reader.cpp
-    table/quantity_cells.cpp table/text_file.cpp table/written_number.cpp value.cpp
+    table/quantity_cells.cpp table/text_file.cpp table/written_number.cpp value.cpp distribution/by_stake.cpp
   SETUP_SOURCES
     axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
     document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp

@@ -200,7 +200,8 @@ Axis make_axis(const AxisConfig& config, const std::string& place) {
     }
     if (!config.labels.empty()) point.label = config.labels[k];
     // For linked values, labels that are numbers determine the positions of the points in charts.
-    const auto found = measured(config.labels.empty() ? linked.front().values[k] : Value{point.label});
+    const Value position = config.labels.empty() ? linked.front().values[k] : Value{point.label};
+    const auto found = measured(in_digits(position, linked.front().pointer));
     alike = (alike || !config.labels.empty()) && found && found->dimension == dimension.value_or(found->dimension);
     if (!alike) continue;
     dimension = found->dimension;
@@ -241,6 +242,12 @@ Value in_large_unit(const Value& value) {
     return value;
   // Some sizes must stay whole numbers of bytes.
   return dimension == Dimension::size ? format_quantity(number, dimension) : format_rounded_quantity(number, dimension);
+}
+
+Value in_digits(const Value& value, std::string_view pointer) {
+  if (!value.is_string() || !pointer.ends_with("/parameters")) return value;
+  const std::optional<double> count = parse_short_count(value.string());
+  return count ? as_value(*count, Dimension::none, pointer) : value;
 }
 
 std::string label_of(const Value& value) {

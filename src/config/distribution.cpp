@@ -27,6 +27,8 @@ const Family<Distribution>& Distribution::family() {
           member<Empirical, Distribution>("empirical", "Values of a column of a CSV file, drawn with replacement.",
                                           "Efron 1979, doi:10.1214/aos/1176344552"),
           member<CsvColumn, Distribution>("csv", "A column of a CSV file, one row for each node.", "RFC 4180"),
+          member<ByStake, Distribution>("by_stake", "A miner's speed, bandwidth or capacity follows its stake.",
+                                        "the premise of the Stake Mine algorithm"),
       }};
   return all;
 }

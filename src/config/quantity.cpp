@@ -86,6 +86,12 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
     if (reader.error_count() == errors_before) out = Quantity{constant};
     return;
   }
+  const Value* const type = is_name ? &value : value.find("type");
+  if (!resolved.may_follow_stake && type != nullptr && type->is_string() && type->string() == "by_stake") {
+    reader.error(value, R"("by_stake" is legal only for the speed, bandwidth, upload, download and capacity of a )"
+                        "group in /miners; expected a number or another distribution");
+    return;
+  }
   const InheritedOptions inherited{reader, resolved};
   const auto chosen = read_choice(Distribution::family(), "", value, reader, ChoiceLayout::own_object);
   if (!chosen) return;
@@ -110,6 +116,14 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
 void Codec<Quantity>::write(const Quantity& value, const FieldOptions& options, JsonWriter& writer) {
   if (value.is_constant()) {
     write_number(value.constant(), options, writer);
+  } else if (ByStake::options_of(value) != nullptr && options.dimension != Dimension::none) {
+    // The value for one token may be tiny. Without its unit, the next reader would warn of it.
+    ValueBuilder builder;
+    write_choice(Codec<Choice<Distribution>>::chosen(value.distribution()), builder);
+    Value written = builder.take();
+    for (const char* const key : {"value", "minimum"})
+      written.set(key, format_quantity(written.find(key)->number(), options.dimension));
+    writer.value(written);
   } else {
     write_choice(Codec<Choice<Distribution>>::chosen(value.distribution()), writer);
   }

@@ -6,6 +6,7 @@
 #include "config/pointer_token.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -89,6 +90,7 @@ FieldOptions Reader::resolve(const FieldOptions& options) const {
   if (options.dimension != Dimension::inherited) return options;
   FieldOptions resolved = inherited;
   resolved.required = options.required;
+  if (std::isfinite(options.range.minimum)) resolved.range = options.range;
   return resolved;
 }
 

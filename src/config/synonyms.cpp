@@ -41,6 +41,8 @@ constexpr std::array kSynonyms{
     Synonyms{"l2", "regularization weightdecay lambda"},
     Synonyms{"parameters", "params modelsize weights"},
     Synonyms{"shards", "tasks jobs chunks"},
+    Synonyms{"scaling", "shards globalbatch globalbatchsize"},
+    Synonyms{"number_size", "precision dtype"},
     Synonyms{"stake", "tokens balance deposit weight bond collateral"},
     Synonyms{"speed", "flops compute power cpu gpu performance computespeed"},
     Synonyms{"cores", "cpus threads gpus"},

@@ -109,6 +109,16 @@ std::optional<double> scale_by_unit(double number, std::string_view unit, Dimens
   return std::isfinite(value) ? std::optional{value} : std::nullopt;
 }
 
+std::optional<double> parse_short_count(std::string_view text) {
+  const std::size_t letter = std::string_view{"kKmMbBtT"}.find(text.empty() ? ' ' : text.back());
+  if (letter == std::string_view::npos) return std::nullopt;
+  text.remove_suffix(1);
+  if (text.ends_with(' ')) text.remove_suffix(1);
+  // Reading "4.1e9" is exact, and multiplying 4.1 by 1e9 is not.
+  const auto count = parse_quantity(fmt::format("{}e{}", text, 3 * (letter / 2 + 1)), Dimension::none);
+  return count && *count == std::floor(*count) ? count : std::nullopt;
+}
+
 std::string format_quantity(double value, Dimension dimension) {
   const auto text = [&](const Unit& unit) {
     const double number = number_in_unit(value, unit);

@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace stakemine::config {
 
@@ -15,6 +16,8 @@ namespace stakemine::config {
 [[nodiscard]] Value value_like(double number, const Value& example);
 /// Turns a quantity in its base unit into one that is easy to read, such as "4.21 Gbit/s". Other values stay.
 [[nodiscard]] Value in_large_unit(const Value& value);
+/// Turns a number of parameters such as "7B" into digits, so that it is not taken for bytes. Other values stay.
+[[nodiscard]] Value in_digits(const Value& value, std::string_view pointer);
 /// A string without its quotes, and any other value as JSON.
 [[nodiscard]] std::string label_of(const Value& value);
 /// The number of a quantity in base units; 0 if the value is neither that nor a number.

@@ -2,7 +2,7 @@
 #include "study/candidates.hpp"
 
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/quantity.hpp"
+#include "stakemine/config/distributions.hpp"
 #include "stakemine/network/region_matrix.hpp"
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/limits.hpp"
@@ -15,6 +15,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <map>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -26,19 +27,22 @@ using ReliefKind = config::Relief::Kind;
 constexpr double kHighestRate_bps = 1e15, kHighestSpeed_flops = 1e18, kShortestTime_s = 1e-9;
 
 // The number of a field; for a distribution, the median of a sample with three digits.
-double typical_value(const config::Value& value, const config::FieldOptions& options) {
+// \param stake of the group to which the field belongs, for values that follow it.
+double typical_value(const config::Value& value, const config::FieldOptions& options, const config::Quantity& stake) {
   constexpr std::uint64_t kDraws = 255;
   config::Reader reader{"", ""};
   config::Quantity quantity;
   config::Codec<config::Quantity>::read(quantity, value, options, reader);
   reader.throw_if_errors();
   if (quantity.is_constant()) return quantity.constant();
-  const auto distribution = quantity.make();
+  const auto* const by_stake = config::ByStake::options_of(quantity);
+  const auto distribution = (by_stake != nullptr ? stake : quantity).make();
   const std::uint64_t length = distribution->length().value_or(kDraws), draws = std::min(length, kDraws);
   std::vector<double> sample;
   for (std::uint64_t draw = 0; draw < draws; ++draw) {
     KeyedRandom random{0, Purpose::bootstrap, draw};
     sample.push_back(distribution->sample(draw * length / draws, random));
+    if (by_stake != nullptr) sample.back() = config::ByStake{*by_stake}.sample_at(sample.back(), random);
   }
   return sample.empty() ? 0 : std::strtod(fmt::format("{:.3g}", statistics::median(sample)).c_str(), nullptr);
 }
@@ -78,6 +82,9 @@ class CandidateFinder {
       path_ = {"miners", std::to_string(index)};
       weight_ = static_cast<double>(groups[index].nodes());
       list_weight_ = miners_;
+      stake_ = groups[index].stake.value_or(1);
+      const auto* const speed = config::ByStake::options_of(groups[index].speed);
+      if (speed != nullptr && speed->sigma > 0 && config.allocation) scattered_.insert({path_[0], path_[1], "speed"});
       if (groups[index].nodes() > 0) visit_struct(groups[index]);
     }
   }
@@ -87,7 +94,14 @@ class CandidateFinder {
     for (const Candidate& peer : peers_) best[peer.field] = std::max(best[peer.field], peer.current);
     for (Candidate& peer : peers_) {
       peer.target = best[peer.field];
-      if (peer.is_drawn || peer.current < peer.target) found_.push_back(std::move(peer));
+      if (peer.current == peer.target && scattered_.contains(peer.path)) {
+        // Such a miner is slow for its stake, so equal machines would not help it.
+        static const config::FieldOptions kScatter{.relief = config::becomes("0", "slow miners")};
+        peer.path.emplace_back("sigma");
+        found_.push_back({.path = peer.path, .field = &kScatter});
+      } else if (peer.is_drawn || peer.current < peer.target) {
+        found_.push_back(std::move(peer));
+      }
     }
     return std::move(found_);
   }
@@ -119,7 +133,7 @@ class CandidateFinder {
       const config::Value* value = object.find(field->name());
       path_.push_back(field->name());
       if (field->options().relief.kind == ReliefKind::multiplies) {
-        const double parts = value != nullptr ? value->number() : 1;
+        const double parts = value == nullptr ? 1 : value->is_number() ? value->number() : miners_;  // or "per_miner"
         multipliers_.push_back({.path = path_, .field = &field->options(), .current = parts, .target = parts});
       } else if (field->options().relief.kind == ReliefKind::balances) {
         balanced_.push_back({.path = path_, .field = &field->options()});
@@ -161,7 +175,7 @@ class CandidateFinder {
       add_peer({.path = path_, .field = &options, .current = value.is_number() ? value.number() : state});
     } else if (kind != ReliefKind::unstated) {
       const bool is_table = value.is_object() && field.nested() == &network::MatrixFile::description();
-      add_number(options, value, is_table ? median_of_matrix(value, options) : typical_value(value, options));
+      add_number(options, value, is_table ? median_of_matrix(value, options) : typical_value(value, options, stake_));
     } else if (field.nested() != nullptr) {
       visit_object(*field.nested(), value);
     } else if (field.family() != nullptr) {
@@ -198,6 +212,8 @@ class CandidateFinder {
   std::vector<Peer>* all_;
   double weight_ = 1, list_weight_ = 0;  // as in Peer, for the present path
   std::vector<std::string> path_;
+  config::Quantity stake_;                        // of the present group
+  std::set<std::vector<std::string>> scattered_;  // the paths of speeds that follow stake only roughly
   Candidates found_, multipliers_, balanced_;
   Candidates peers_;  // their targets depend on the other groups
 };

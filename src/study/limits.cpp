@@ -6,6 +6,7 @@
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include "experiment/config/usable_cores.hpp"
 #include "study/candidates.hpp"
 #include "study/graph_candidates.hpp"
 
@@ -26,8 +27,8 @@ bool is_common(const std::vector<config::Quantity>& quantities) {
   });
 }
 
-double power_of(const MinerGroup& group) {
-  return static_cast<double>(group.cores) * (1 - group.background);
+double power_of(const ExperimentConfig& config, const MinerGroup& group) {
+  return static_cast<double>(experiment::usable_cores(config, group)) * (1 - group.background);
 }
 
 bool has_unequal_work(const ExperimentConfig& config) {
@@ -45,7 +46,7 @@ bool has_unequal_speeds(const ExperimentConfig& config) {
   std::vector<config::Quantity> speeds;
   for (const MinerGroup& group : config.miners) speeds.push_back(group.speed);
   return !is_common(speeds) || std::ranges::any_of(config.miners, [&](const MinerGroup& group) {
-    return !group.slowdown.make()->keeps_speed() || power_of(group) != power_of(config.miners.front());
+    return !group.slowdown.make()->keeps_speed() || power_of(config, group) != power_of(config, config.miners.front());
   });
 }
 
@@ -56,7 +57,7 @@ void give_equal_speeds(ExperimentConfig& config) {
   const protocol::Population population = experiment::build_population(sample, config.network.make()->link());
   std::vector<double> speeds;
   for (MinerIndex miner = 0; miner < population.size(); ++miner)
-    speeds.push_back(population.speed_flops[miner] * power_of(config.miners[population.group[miner]]));
+    speeds.push_back(population.speed_flops[miner] * power_of(config, config.miners[population.group[miner]]));
   for (MinerGroup& group : config.miners) {
     group.speed = statistics::median(speeds);
     group.cores = 1;
@@ -132,7 +133,7 @@ std::vector<config::Override> changes_without(Limit limit, const ExperimentConfi
       changes.push_back({{"miners", std::to_string(index), key}, std::move(value)});
     };
     set("speed", equal.miners[index].speed.constant());
-    if (group.cores != 1) set("cores", 1);
+    if (experiment::usable_cores(config, group) != 1) set("cores", 1);
     if (group.background != 0) set("background", 0);
     if (!group.slowdown.make()->keeps_speed()) set("slowdown", "none");
   }

@@ -51,7 +51,9 @@ enum ProbeValue : std::size_t {
   kProbeTargetFigure,
   kProbeSharedLink,
   kProbeWaits,
-  kProbeEnd = kProbeWaits + kProbeWaitColumns.size()
+  kProbeEfficiency = kProbeWaits + kProbeWaitColumns.size(),  // The journals of 0.7.0 end before this one.
+  kProbeStepTime,
+  kProbeEnd
 };
 
 std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const std::vector<config::Override>& set) {
@@ -181,7 +183,9 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .rounds_to_target = values[kProbeTargetRounds],
                .target_figure = values[kProbeTargetFigure],
                .shares_a_link = values[kProbeSharedLink] == 1.0,
-               .waits_s = {values.begin() + kProbeWaits, values.end()}};
+               .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
+               .parallel_efficiency = values[kProbeEfficiency],
+               .step_time_s = values[kProbeStepTime]};
 }
 
 void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
@@ -215,6 +219,8 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
   values[kProbeUsefulShards] = work.useful;
   values[kProbeUsefulFlop] = work.useful_flop;
   values[kProbeSharedLink] = experiment::shares_a_link(summary) ? 1 : 0;
+  values[kProbeEfficiency] = summary.parallel_efficiency;
+  values[kProbeStepTime] = summary.step_time_s;
   append_target_values(result, study, values);
   if (!summary.waits) return;
   std::size_t place = kProbeWaits;

@@ -101,6 +101,7 @@ void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes) {
   for (std::size_t i = 0; i < rescaled.size(); ++i) config.miners[i].count = rescaled[i];
   refuse_short_columns(config, nodes);
   experiment::fit_counts_of_places(config);
+  experiment::fit_servers_to_miners(config);
   experiment::name_miners_in_traces(config);
   if (rescaled != counts) divide_rows_again(config);
   experiment::check_lists(config);

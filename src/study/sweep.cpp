@@ -56,6 +56,9 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
   std::set<std::string> names;
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {
     const std::string place = fmt::format("{}: /axes/{}", config_.file, i);
+    if (std::optional<config::RangeConfig>& range = config_.axes[i].range)
+      for (config::Value* const end : {&range->from, &range->to})
+        *end = config::in_digits(*end, config_.axes[i].pointer);
     axes_.push_back(config::make_axis(config_.axes[i], place));
     if (config_.has_goal() && config_.axes[i].range) axes_.back() = without_repeated_points(axes_.back());
     if (!names.insert(axes_.back().name).second)

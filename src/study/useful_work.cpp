@@ -50,7 +50,7 @@ bool tells_quality(const JudgedFigure& figure) {
 
 WorkMeasure::Basis basis_of_figure(const std::string& path) {
   using enum WorkMeasure::Basis;
-  if (path == "speed_up" || path == "efficiency" || path.ends_with("utilisation")) return assigned;
+  if (path == "speed_up" || path.ends_with("efficiency") || path.ends_with("utilisation")) return assigned;
   const bool is_column = path.starts_with("rounds.csv/");
   const bool is_of_round = is_column ? !path.ends_with("virtual_time_s")
                                      : path.find("round") != std::string::npos || path.starts_with("regions/") ||
@@ -61,7 +61,7 @@ WorkMeasure::Basis basis_of_figure(const std::string& path) {
 // A shorter `step_time` describes a faster machine, and no smaller job.
 bool may_change_work_of_shard(const std::vector<std::string>& path) {
   if (path.empty() || path[0] != "task") return false;
-  return path.size() == 1 || path[1] == "local_steps" || path[1] == "training" ||
+  return path.size() == 1 || path[1] == "local_steps" || path[1] == "training" || path[1] == "scaling" ||
          (path[1].starts_with("shard_") && path[1] != "shard_size");
 }
 
@@ -233,7 +233,8 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
   WorkMeasure::Basis basis = basis_of_figure(first->path);
   if (basis == run && has("stop_when/reached")) return {};  // The figure is then that of reaching a target.
   if (basis == run && has("rounds")) basis = round;
-  if (size == ProblemSize::varies || has("speed_up") || has("efficiency")) basis = assigned;
+  if (size == ProblemSize::varies || has("speed_up") || has("efficiency") || has("parallel_efficiency"))
+    basis = assigned;
   std::vector<WorkMeasure> measures{
       {.basis = basis, .allows_loss = limits("lost_share"), .in_flop = size == ProblemSize::other_shards}};
   for (const JudgedFigure& one : figures) {

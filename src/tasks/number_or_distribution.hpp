@@ -5,11 +5,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/quantity.hpp"
 
-#include <algorithm>
-#include <memory>
 #include <string>
 #include <string_view>
-#include <utility>
 
 namespace stakemine::tasks {
 
@@ -58,20 +55,6 @@ class NumberOrDistribution final : public config::Field {
  private:
   using Codec = config::Codec<config::Quantity>;
   Members members_;
-};
-
-/// A description with such fields among its others.
-template <class T>
-class DescriptionWithDistributions final : public config::ObjectDescription {
- public:
-  explicit DescriptionWithDistributions(config::Description<T>&& others) : ObjectDescription(std::move(others)) {}
-
-  /// \param next the name of the field before which the new one stands.
-  DescriptionWithDistributions&& field_before(std::string_view next, NumberOrDistribution<T> field) && {
-    const auto place = std::ranges::find_if(fields_, [&](const auto& other) { return other->name() == next; });
-    fields_.insert(place, std::make_unique<NumberOrDistribution<T>>(std::move(field)));
-    return std::move(*this);
-  }
 };
 
 }  // namespace stakemine::tasks

@@ -94,33 +94,31 @@ std::string synthetic_summary(const SyntheticOptions& options, const protocol::S
 const config::ObjectDescription& SyntheticTask::Options::description() {
   using config::Dimension;
   static const auto described =
-      DescriptionWithDistributions<Options>{
-          config::Description<Options>(
-              "synthetic",
-              "Simulates only coordination: shards have a given amount of work and size, and nothing is learned.")
-              .field("shards", &Options::shards,
-                     "Total number of shards per round (strong scaling). Default with a list or a column of lengths: "
-                     "its number of values. Unequal shards: at most 1e9.",
-                     {.range = config::between(1, static_cast<double>(stake::Apportionment::kMaxSeats)),
-                      .relief = config::one_per_miner("too few shards")})
-              .field("shards_per_miner", &Options::shards_per_miner,
-                     "Number of shards per round and miner (weak scaling). Default: 4, unless shards is given.",
-                     {.range = config::between(1, 1e9)})
-              .field("shard_time", &Options::shard_time_s,
-                     "Work per shard, as its time on a core of 1 Gflop/s, the default speed. Replaces shard_work.",
-                     {.dimension = Dimension::duration, .range = config::between(0, 1e9), .relief = config::kNoRelief})
-              .field("result_size", &Options::result_size_bytes, "Size of an update.",
-                     {.dimension = Dimension::size, .range = config::between(0, 1e15)})
-              .check(check_synthetic)}
-          .field_before("shard_time", {"shard_work",
-                                       kWorkMembers,
-                                       "Work per shard. A shard keeps its value in all rounds and copies.",
-                                       {.dimension = Dimension::work, .range = config::between(0, kMostShardWork_flop)}})
-          .field_before("result_size",
-                        {"shard_size",
-                         kSizeMembers,
-                         "Size of a shard in an assignment.",
-                         {.dimension = Dimension::size, .range = config::between(0, kMostShardSize_bytes)}});
+      config::Description<Options>(
+          "synthetic",
+          "Simulates only coordination: shards have a given amount of work and size, and nothing is learned.")
+          .field("shards", &Options::shards,
+                 "Total number of shards per round (strong scaling). Default with a list or a column of lengths: "
+                 "its number of values. Unequal shards: at most 1e9.",
+                 {.range = config::between(1, static_cast<double>(stake::Apportionment::kMaxSeats)),
+                  .relief = config::one_per_miner("too few shards")})
+          .field("shards_per_miner", &Options::shards_per_miner,
+                 "Number of shards per round and miner (weak scaling). Default: 4, unless shards is given.",
+                 {.range = config::between(1, 1e9)})
+          .field(LengthField{"shard_work",
+                             kWorkMembers,
+                             "Work per shard. A shard keeps its value in all rounds and copies.",
+                             {.dimension = Dimension::work, .range = config::between(0, kMostShardWork_flop)}})
+          .field("shard_time", &Options::shard_time_s,
+                 "Work per shard, as its time on a core of 1 Gflop/s, the default speed. Replaces shard_work.",
+                 {.dimension = Dimension::duration, .range = config::between(0, 1e9), .relief = config::kNoRelief})
+          .field(LengthField{"shard_size",
+                             kSizeMembers,
+                             "Size of a shard in an assignment.",
+                             {.dimension = Dimension::size, .range = config::between(0, kMostShardSize_bytes)}})
+          .field("result_size", &Options::result_size_bytes, "Size of an update.",
+                 {.dimension = Dimension::size, .range = config::between(0, 1e15)})
+          .check(check_synthetic);
   return described;
 }
 

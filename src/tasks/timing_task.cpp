@@ -4,6 +4,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/tasks/timing_workload.hpp"
 
+#include "config/known_units.hpp"
+#include "config/spelled_number.hpp"
 #include "tasks/check_fragments.hpp"
 
 #include <cmath>
@@ -11,6 +13,31 @@
 #include <fmt/core.h>
 
 namespace stakemine::tasks {
+namespace {
+
+std::optional<double> parse_number_size(std::string_view text) {
+  for (const char* const type : {"fp", "FP", "bf", "BF", "int", "INT", "float", "bfloat"})
+    for (const int bytes : {1, 2, 4, 8})
+      if (text == fmt::format("{}{}", type, 8 * bytes)) return bytes;
+  for (const std::string_view unit : {"-bits", "-bit", "bits", "bit"})
+    if (text.ends_with(unit))
+      if (const auto bits = config::parse_quantity(text.substr(0, text.size() - unit.size()), config::Dimension::none))
+        return *bits / 8;
+  return config::parse_quantity(text, config::Dimension::size);
+}
+
+}  // namespace
+
+std::span<const std::pair<std::string_view, Scaling>> enum_names(Scaling) {
+  static constexpr std::pair<std::string_view, Scaling> kNames[] = {{"weak", Scaling::weak},
+                                                                    {"strong", Scaling::strong}};
+  return kNames;
+}
+
+double TimingTask::Options::step_flop_of_each(std::uint64_t miners) const {
+  const double whole = step_work_flop.value_or(kDefaultSpeed_flops * step_time_s.value_or(0));
+  return scaling == Scaling::strong ? whole / static_cast<double>(miners) : whole;
+}
 
 const config::ObjectDescription& TimingTask::Options::description() {
   using config::Dimension;
@@ -19,10 +46,19 @@ const config::ObjectDescription& TimingTask::Options::description() {
                                    "Simulates the time and the bytes of training a model of a given size. Nothing is "
                                    "learned, and the parameters "
                                    "take no memory.")
-          .field("parameters", &Options::parameters, "Number of parameters of the model.",
-                 {.range = config::between(1, 1e15), .required = true})
-          .field("number_size", &Options::number_size_bytes, "Size of a number that no compression rounds.",
-                 {.dimension = Dimension::size, .range = config::between(1, 16)})
+          .field(config::SpelledNumber<Options, std::uint64_t>{
+              "parameters",
+              &Options::parameters,
+              {R"(a text such as "25M" or "7B")", "[0-9.]+ ?[kKmMbBtT]", config::parse_short_count},
+              "Number of parameters of the model.",
+              {.range = config::between(1, 1e15), .required = true}})
+          .field(config::SpelledNumber<Options, double>{
+              "number_size",
+              &Options::number_size_bytes,
+              {R"(a text such as "2 B", "16 bit", "fp16", "bf16" or "fp32")",
+               "(fp|FP|bf|BF|int|INT|float|bfloat)(8|16|32|64)|[0-9]+[ -]?bits?", parse_number_size},
+              "Size of a number that no compression rounds.",
+              {.dimension = Dimension::size, .range = config::between(1, 16)}})
           .field(
               "step_time", &Options::step_time_s,
               "Time of a step for a miner of 1 Gflop/s, the default speed; one of twice the speed takes half the time.",
@@ -33,6 +69,9 @@ const config::ObjectDescription& TimingTask::Options::description() {
                  {.range = config::between(1, 1e9)})
           .field("match_speed", &Options::match_speed,
                  "Whether slower miners make fewer steps, so that all finish at about the same time.")
+          .field("scaling", &Options::scaling,
+                 "weak: each miner computes a whole step. strong: the step is a global batch on one machine, and the "
+                 "miners divide it equally. Default: weak.")
           .check([](const Options& options, const config::ReportError& report_error) {
             if (options.step_time_s.has_value() == options.step_work_flop.has_value())
               report_error("step_time", options.step_time_s ? "cannot be combined with step_work; remove one of the two"
@@ -44,14 +83,13 @@ const config::ObjectDescription& TimingTask::Options::description() {
 }
 
 std::unique_ptr<protocol::Workload> TimingTask::build(const TaskRequest& request) {
-  constexpr double kDefaultSpeed_flops = 1e9;
   summary_ = fmt::format("timing: {} parameters, {} steps a round", options_.parameters, options_.local_steps);
   check_fragments(request, options_.parameters);
   return std::make_unique<TimingWorkload>(
       TimingWorkload::Shape{
           .parameters = options_.parameters,
           .number_bytes = static_cast<std::uint64_t>(options_.number_size_bytes),
-          .step_flops = options_.step_work_flop.value_or(kDefaultSpeed_flops * options_.step_time_s.value_or(0)),
+          .step_flops = options_.step_flop_of_each(request.miners),
           .local_steps = options_.local_steps,
           .match_speed = options_.match_speed},
       request.miners, request.population, request.compressor, request.sharing, request.download_compressor);

@@ -36,6 +36,8 @@ std::optional<Span> drawn_range(const std::string& name) {
       {"distribution.alpha", {0.8, 4}},
       {"distribution.exponent", {0, 2}},
       {"distribution.lognormal.sigma", {0, 1.5}},
+      {"distribution.by_stake.sigma", {0, 1}},
+      {"distribution.by_stake.exponent", {0, 1}},
       {"data.n_samples", {40, 160}},
       {"data.n_features", {6, 10}},
       {"data.n_informative", {3, 4}},
@@ -186,6 +188,7 @@ double presence(const std::string& name) {
       {"aggregation.center", 0},  // as many numbers as the model has parameters
       {"format", 0},              // describes a file, and the files are fixed
       {"missing_in_columns", 0},
+      {"distribution.by_stake", 0.1},
       {"distribution.unit", 0},
       {"distribution.round_trip", 0},
       {"distribution.where", 0},

@@ -73,6 +73,11 @@ std::uint64_t draw_whole(const Json& schema, const std::string& name, KeyedRando
   return whole({low, std::min(low + kMostAboveLeast, schema.value("maximum", low + kMostAboveLeast))}, random);
 }
 
+bool may_follow_stake(const std::string& name) {
+  return std::ranges::any_of(std::array{"speed", "bandwidth", "upload", "download", "capacity"},
+                             [&](const std::string& key) { return name == "miner_group." + key; });
+}
+
 std::string last_index(const std::string& pointer) {
   const std::string list = pointer.substr(0, pointer.rfind('/'));
   return list.substr(list.rfind('/') + 1);
@@ -100,12 +105,17 @@ Json RandomConfig::draw(const SchemaNode& node, const Place& place) const {
   std::vector<SchemaNode> simple, objects;
   for (const SchemaNode& form : schema_.forms(node))
     (form.schema->contains("properties") ? objects : simple).push_back(form);
+  // The schema offers "by_stake" for every quantity, but only the hardware of miners may have it.
+  if (!objects.empty() && objects.back().name == "distribution.by_stake") {
+    const bool follows = may_follow_stake(node.name) && is_given(objects.back().name, place.pointer + "/by_stake");
+    objects.erase(follows ? objects.begin() : objects.end() - 1, follows ? objects.end() - 1 : objects.end());
+  }
   // A bare name stands for a member of a family, a number for a distribution.
   const bool has_names = !simple.empty() && simple.front().schema->contains("enum");
   const double object_share = simple.empty() ? 1 : has_names ? 0.9 : 0.35;
   std::string unit = place.unit;
   for (const SchemaNode& form : simple)
-    if (form.schema->contains("pattern")) unit = base_unit(*form.schema);
+    if (form.schema->value("pattern", "").starts_with("^[")) unit = base_unit(*form.schema);
   if (!objects.empty() && random.uniform() < object_share)
     return draw_object(objects[random.below(objects.size())], {place.pointer, unit});
   // A part of a distribution that is no quantity, such as the exponent of a tail.

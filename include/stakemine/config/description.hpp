@@ -218,6 +218,13 @@ class Description final : public ObjectDescription {
     return std::move(*this);
   }
 
+  /// Adds a field that reads and writes its members itself.
+  template <std::derived_from<Field> F>
+  [[gnu::cold]] Description&& field(F own) && {
+    add(std::unique_ptr<Field>{new F(std::move(own))});
+    return std::move(*this);
+  }
+
   /// The member is a Choice whose "type" and options are keys of this struct. A bare name can replace the whole object.
   template <class M>
   Description&& choice(M T::*member) && {

@@ -113,6 +113,25 @@ class Zipf final : public Distribution {
   Options options_;
 };
 
+/// Hardware that follows stake. An owner with the stake s gets max(minimum, value · (s / at_stake)^exponent ·
+/// exp(sigma · Z)), where Z is a standard normal draw. sample() gives the value for the stake `at_stake`.
+class ByStake final : public Distribution {
+ public:
+  struct Options {
+    double value = 1, at_stake = 1, exponent = 1, sigma = 0, minimum = 0;
+    static const ObjectDescription& description();
+  };
+  explicit ByStake(const Options& options) : options_(options) {}
+  /// Null unless the quantity has this distribution.
+  [[nodiscard]] static const Options* options_of(const Quantity& quantity);
+  /// \param stake in tokens, ≥ 0. \return a finite number, ≥ 0.
+  [[nodiscard]] double sample_at(double stake, KeyedRandom& random) const;
+
+ private:
+  double do_sample(std::uint64_t, KeyedRandom& random) const override { return sample_at(options_.at_stake, random); }
+  Options options_;
+};
+
 /// The listed values, in order.
 class Explicit final : public Distribution {
  public:

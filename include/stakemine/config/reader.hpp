@@ -55,6 +55,7 @@ struct FieldOptions {
   /// config has it only if it differs from its default.
   bool is_deprecated = false;
   Relief relief = {};
+  bool may_follow_stake = false;  ///< whether a quantity may have the distribution "by_stake"
 };
 
 /// The current place in a document that is being read. Reading continues after errors. Not thread-safe.
@@ -105,7 +106,8 @@ class Reader {
 
   /// Options that fields of dimension `inherited` take from the surrounding field.
   FieldOptions inherited;
-  /// Returns `inherited` for fields of dimension `inherited`, and the given options for others.
+  /// Returns `inherited` for fields of dimension `inherited`, and the given options for others. If such a field has a
+  /// lower bound of its own, it keeps its range.
   [[nodiscard]] FieldOptions resolve(const FieldOptions& options) const;
 
  private:

@@ -454,6 +454,8 @@ struct Summary {
   AssumedValues assumed{};
   std::optional<WaitReport> waits{};  ///< absent without a round, and before 0.7.0
   std::optional<double> destroyed_work{};  ///< the share of all computing time that faults destroyed; absent if none
+  std::optional<double> parallel_efficiency{};  ///< as `speed_up`, but over the speed of all miners; since 0.8.0
+  std::optional<double> step_time_s{};          ///< of the median miner, if speeds change the task's "step_time"
 };
 
 /// The simulator's real time in one phase of the run.

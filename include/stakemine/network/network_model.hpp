@@ -22,6 +22,7 @@ struct HubConfig {
   std::optional<double> upload_bps, download_bps;  ///< replace the bandwidth from and to the coordinator, > 0
   /// Parameter servers, ≥ 1; absent: 1. Each has this link, and carries an equal slice of every message.
   std::optional<std::uint32_t> servers{};
+  bool has_server_per_miner = false;  ///< if so, reading or rescaling a config sets `servers` to its number of miners
   static const config::ObjectDescription& description();
 
   /// The capacities of all servers together.

@@ -383,6 +383,8 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("compute_utilisation", summary.compute_utilisation);
   io("destroyed_work", summary.destroyed_work);
   io("speed_up", summary.speed_up);
+  io("parallel_efficiency", summary.parallel_efficiency);
+  io("step_time_s", summary.step_time_s);
   io("first_train_loss", summary.first_train_loss);
   io("train_loss", summary.train_loss);
   io("test_accuracy", summary.test_accuracy);

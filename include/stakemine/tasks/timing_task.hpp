@@ -6,10 +6,16 @@
 
 namespace stakemine::tasks {
 
+/// Whether each miner computes a whole step (weak scaling), or all miners divide it equally (strong scaling).
+enum class Scaling { weak, strong };
+[[nodiscard]] std::span<const std::pair<std::string_view, Scaling>> enum_names(Scaling);
+
 /// Each miner takes a number of steps on a model of a given size, and sends an update as large as the model. Nothing is
 /// learned, and no memory is taken for the parameters.
 class TimingTask final : public Task {
  public:
+  static constexpr double kDefaultSpeed_flops = 1e9;  ///< at which a step takes its given time
+
   struct Options {
     std::uint64_t parameters = 0;          ///< ≥ 1
     double number_size_bytes = 4;          ///< whole; of an uncompressed number
@@ -17,7 +23,11 @@ class TimingTask final : public Task {
     std::optional<double> step_work_flop;  ///< takes the place of the time
     std::uint64_t local_steps = 1;         ///< steps of a miner in a round
     bool match_speed = false;              ///< slower miners take fewer steps
+    std::optional<Scaling> scaling{};      ///< absent: weak
     static const config::ObjectDescription& description();
+
+    /// The work of one miner in one step. \param miners ≥ 1.
+    [[nodiscard]] double step_flop_of_each(std::uint64_t miners) const;
   };
   explicit TimingTask(const Options& options) : options_(options) {}
 

@@ -98,6 +98,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     group.count = count_of(group);
   }
   if (reader.error_count() == 0) name_miners_in_traces(config);
+  fit_servers_to_miners(config);
   std::uint64_t updates = updates_at_once(config).fewest;
   if (reader.error_count() == 0 && config.aggregation.weighting == aggregation::WeightSource::equal)
     if (const auto clients = config.task.make()->clients())
@@ -201,6 +202,10 @@ std::span<const std::pair<std::string_view, WhenFull>> enum_names(WhenFull) {
 }
 
 const config::ObjectDescription& MinerGroup::description() {
+  const auto hardware = [](Dimension dimension, const config::Relief& relief) -> config::FieldOptions {
+    return {.dimension = dimension, .range = config::above(0), .relief = relief, .may_follow_stake = true};
+  };
+  static const config::FieldOptions kLink = hardware(Dimension::bandwidth, config::rises("the nodes' links"));
   static const auto described =
       Description<MinerGroup>("miner_group",
                               "A group of miners with a common description. Each miner draws its own values.")
@@ -227,10 +232,10 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",
                  {.range = config::at_least(0)})
-          .field(
-              "speed", &MinerGroup::speed, "Computing speed of each core.",
-              {.dimension = Dimension::speed, .range = config::above(0), .relief = config::catches_up("slow miners")})
-          .field("cores", &MinerGroup::cores, "Cores of each miner. Each core computes one shard at a time.",
+          .field("speed", &MinerGroup::speed, "Computing speed of each core.",
+                 hardware(Dimension::speed, config::catches_up("slow miners")))
+          .field("cores", &MinerGroup::cores,
+                 "Cores of each miner. Each core computes one shard at a time. No effect with the task \"timing\".",
                  {.range = config::between(1, 1e6), .relief = config::catches_up("slow miners")})
           .field("background", &MinerGroup::background, "Share of each core that other programs use.",
                  {.range = config::between(0, 0.999), .relief = config::becomes("0", "slow miners")})
@@ -241,19 +246,13 @@ const config::ObjectDescription& MinerGroup::description() {
                  {.dimension = Dimension::duration, .range = config::at_least(0), .relief = config::falls("latency")})
           .field("bandwidth", &MinerGroup::bandwidth,
                  "Bandwidth of each miner's link. Default: as the network model defines.",
-                 {.dimension = Dimension::bandwidth,
-                  .range = config::above(0),
-                  .relief = config::rises("the nodes' links")})
+                 kLink)
           .field("upload", &MinerGroup::upload,
                  "Bandwidth of each miner's link from the miner. Default: bandwidth, or as the network model defines.",
-                 {.dimension = Dimension::bandwidth,
-                  .range = config::above(0),
-                  .relief = config::rises("the nodes' links")})
+                 kLink)
           .field("download", &MinerGroup::download,
                  "Bandwidth of each miner's link to the miner. Default: bandwidth, or as the network model defines.",
-                 {.dimension = Dimension::bandwidth,
-                  .range = config::above(0),
-                  .relief = config::rises("the nodes' links")})
+                 kLink)
           .field("behavior", &MinerGroup::behavior,
                  "How the miners compute and change their updates: honestly, or as an attack.")
           .field("work_cost", &MinerGroup::work_cost,
@@ -263,7 +262,7 @@ const config::ObjectDescription& MinerGroup::description() {
           .field("capacity", &MinerGroup::capacity,
                  "Proven compute of each, in any unit, for the weighting \"collateral\" and the reward \"weight\". An "
                  "owner's identities share it equally. Default: 1.",
-                 {.range = config::between(0, 1e18)})
+                 {.range = config::between(0, 1e18), .may_follow_stake = true})
           .field("confirmed", &MinerGroup::confirmed,
                  "The compute that later checks confirm. The reward \"weight\" withholds the pay for the rest of the "
                  "capacity. Default: the capacity.",

@@ -2,8 +2,11 @@
 #include "experiment/run/listed_nodes.hpp"
 
 #include "stakemine/core/ids.hpp"
+#include "stakemine/experiment/population.hpp"
+#include "stakemine/network/full_mesh.hpp"
 #include "stakemine/network/graph.hpp"
 #include "stakemine/network/regions.hpp"
+#include "stakemine/network/star.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
 #include "experiment/config/node_table.hpp"
@@ -109,6 +112,15 @@ void fit_counts_of(ExperimentConfig& config, std::vector<Place> Options::*list) 
   replace_options(config.network, std::move(options));
 }
 
+template <class Model>
+void fit_servers_of(ExperimentConfig& config) {
+  const auto* const given = config.network.options_as<typename Model::Options>();
+  if (given == nullptr || !given->hub.has_server_per_miner) return;
+  auto options = *given;
+  options.hub.servers = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(config.miner_count(), 1, kMaximumMiners));
+  replace_options(config.network, std::move(options));
+}
+
 }  // namespace
 
 std::vector<std::string> names_of_miners(const ExperimentConfig& config) {
@@ -161,6 +173,30 @@ bool resizes_only_groups(std::span<const config::Override> changes) {
 void fit_counts_of_places(ExperimentConfig& config) {
   fit_counts_of(config, &network::Regions::Options::regions);
   fit_counts_of(config, &network::Graph::Options::nodes);
+}
+
+void fit_servers_to_miners(ExperimentConfig& config) {
+  fit_servers_of<network::Star>(config);
+  fit_servers_of<network::FullMesh>(config);
+  fit_servers_of<network::Regions>(config);
+  fit_servers_of<network::Graph>(config);
+}
+
+std::vector<std::pair<std::string, std::uint64_t>> nodes_by_place(const ExperimentConfig& config) {
+  const auto model = config.network.make();
+  std::vector<std::pair<std::string, std::uint64_t>> counts;
+  for (const std::string& name : model->places()) counts.emplace_back(name, 0);
+  if (counts.empty()) return counts;
+  const NodeColumns nodes{config};
+  // The places depend only on the number of nodes and their groups, so latency and bandwidth do not matter here.
+  const std::vector<double> zeros(nodes.group.size());
+  const network::LinkColumns links{.latency_s = zeros,
+                                   .bandwidth_bps = zeros,
+                                   .group = nodes.group,
+                                   .groups = nodes.names,
+                                   .listed_place = nodes.places};
+  for (const std::uint32_t place : model->place_of_nodes(links)) ++counts[place].second;
+  return counts;
 }
 
 }  // namespace stakemine::experiment

@@ -6,6 +6,7 @@
 
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace stakemine::experiment {
@@ -23,6 +24,13 @@ void name_miners_in_traces(ExperimentConfig& config);
 
 /// Changes the counts of regions, or of a graph's nodes, in proportion, so that they hold the nodes of the groups.
 void fit_counts_of_places(ExperimentConfig& config);
+
+/// Gives a hub with `"servers": "per_miner"` its number of servers. Call it whenever counts change.
+void fit_servers_to_miners(ExperimentConfig& config);
+
+/// The name of each region, or node of a graph, and how many miners and validators it has. Empty without places.
+/// \throws UserError if the places cannot hold exactly these nodes.
+[[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> nodes_by_place(const ExperimentConfig& config);
 
 /// Whether the changes set the count of a group, and leave the places as they are. The places then follow the groups.
 [[nodiscard]] bool resizes_only_groups(std::span<const config::Override> changes);

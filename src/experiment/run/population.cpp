@@ -7,10 +7,12 @@
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
 
+#include "experiment/config/usable_cores.hpp"
 #include "experiment/run/listed_nodes.hpp"
 #include "experiment/run/row_orders.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <memory>
 #include <numeric>
@@ -30,6 +32,8 @@ struct Owners {
   std::uint64_t first = 0, count = 0, identities = 1, first_member = 0;
   std::span<const std::uint32_t> rows = {};  // [count] of the CSV file with their stakes; empty: by index in the group
   unsigned threads = 1;                      // that may draw their values
+  std::span<const double> stakes = {};       // [count · identities] the whole stake of each identity's owner
+  Machines machines = Machines::separate;
 
   [[nodiscard]] std::uint64_t row(std::uint64_t owner) const {
     return rows.empty() ? first_member + owner : rows[owner];
@@ -50,6 +54,7 @@ void draw(std::vector<double>& column, const config::Quantity& quantity, const O
   }
   const auto distribution = quantity.make();
   const bool has_rows = quantity.distribution().options_as<config::CsvColumn::Options>() != nullptr;
+  const auto* const by_stake = dynamic_cast<const config::ByStake*>(distribution.get());
   constexpr std::uint64_t kOwnersPerJob = 4096;
   const std::size_t before = column.size(), jobs = owners.count / kOwnersPerJob + 1;
   column.resize(before + owners.count * owners.identities);
@@ -58,10 +63,26 @@ void draw(std::vector<double>& column, const config::Quantity& quantity, const O
          ++index) {
       KeyedRandom random{key.seed, key.purpose, owners.first + index, key.stream};
       const std::uint64_t place = has_rows ? owners.row(index) : owners.first_member + index;
-      std::fill_n(&column[before + index * owners.identities], owners.identities, distribution->sample(place, random));
+      const double value = by_stake != nullptr ? by_stake->sample_at(owners.stakes[index * owners.identities], random)
+                                               : distribution->sample(place, random);
+      std::fill_n(&column[before + index * owners.identities], owners.identities, value);
     }
     return [] {};
   });
+}
+
+// Divides the values that were drawn last among the identities of their owners.
+void share_among_identities(std::vector<double>& column, const Owners& owners) {
+  for (double& value : std::span{column}.last(owners.count * owners.identities))
+    value /= static_cast<double>(owners.identities);
+}
+
+// Draws a speed or a bandwidth. Splitting a stake creates no hardware, so identities always share what follows stake.
+void draw_hardware(std::vector<double>& column, const config::Quantity& quantity, const Owners& owners,
+                   const DrawKey& key) {
+  draw(column, quantity, owners, key);
+  if (owners.machines == Machines::shared || config::ByStake::options_of(quantity) != nullptr)
+    share_among_identities(column, owners);
 }
 
 // The quantity that determines one direction of a group's links. If neither the group nor the network names the
@@ -100,7 +121,7 @@ class LinkDraws {
       return {links_.bandwidth_bps};
     };
     const auto draw_direction = [&](std::vector<double>& column, const DirectionQuantity& direction) {
-      draw(column, direction.quantity, owners, {seed_, Purpose::bandwidth, direction.stream});
+      draw_hardware(column, direction.quantity, owners, {seed_, Purpose::bandwidth, direction.stream});
     };
     draw_direction(population_.bandwidth_bps, of_direction(download, links_.download_bps, kDownloadStream));
     if (names_direction_)
@@ -138,9 +159,8 @@ class CapacityDraws {
  private:
   void draw_shared(std::vector<double>& column, const config::Quantity& quantity, const Owners& owners,
                    std::uint64_t stream) const {
-    const std::size_t first = column.size();
     draw(column, quantity, owners, {seed_, Purpose::stake, stream});
-    for (double& value : std::span{column}.subspan(first)) value /= static_cast<double>(owners.identities);
+    share_among_identities(column, owners);
   }
 
   std::uint64_t seed_;
@@ -161,18 +181,31 @@ class Behaviors {
   std::map<std::pair<std::string, const void*>, std::shared_ptr<const adversary::Behavior>> by_options_;
 };
 
-protocol::HostTraits host_of(const MinerGroup& group, const adversary::Behavior& behavior) {
-  protocol::HostTraits host{static_cast<double>(group.cores), group.background, group.slowdown.make()};
+protocol::HostTraits host_of(const ExperimentConfig& config, const MinerGroup& group,
+                             const adversary::Behavior& behavior) {
+  protocol::HostTraits host{static_cast<double>(usable_cores(config, group)), group.background, group.slowdown.make()};
   if (host.slowdown->keeps_speed()) host.slowdown = nullptr;
   host.work_share = behavior.work_share();
   return host;
 }
 
-// Divides each owner's speed and link among its identities. The group must be the last one that was drawn.
-void share_machines(const MinerGroup& group, protocol::Population& population) {
-  for (std::vector<double>* column : {&population.speed_flops, &population.bandwidth_bps, &population.upload_bps})
-    for (double& value : std::span{*column}.last(column->empty() ? 0 : group.nodes()))
-      value /= static_cast<double>(group.identities);
+// Refuses a miner whose stake gives it no speed or no link. The group must be the last one that was drawn.
+void refuse_missing_hardware(const ExperimentConfig& config, const MinerGroup& group, const Owners& owners,
+                             const protocol::Population& population) {
+  const auto check = [&](std::string_view field, const std::optional<config::Quantity>& quantity,
+                         const std::vector<double>& column) {
+    if (!quantity || config::ByStake::options_of(*quantity) == nullptr) return;
+    const std::size_t first = column.size() - group.nodes();
+    for (std::size_t miner = first; miner < column.size(); ++miner)
+      if (!std::isnormal(column[miner]))
+        throw UserError(fmt::format(R"({}: /miners/{}/{}: is 0 for miner {}, whose stake is {}; set a "minimum" above 0)",
+                                    config.file, &group - config.miners.data(), field, miner,
+                                    owners.stakes[miner - first]));
+  };
+  check("speed", group.speed, population.speed_flops);
+  check("download", group.download, population.bandwidth_bps);
+  check("upload", group.upload, population.upload_bps);
+  check("bandwidth", group.bandwidth, group.download ? population.upload_bps : population.bandwidth_bps);
 }
 
 // The stake delegated to one miner or validator.
@@ -345,7 +378,7 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
   LinkDraws link_draws{config, links, population};
   CapacityDraws capacity_draws{config, population};
   const auto draw_holders = [&](const auto& group, const config::Quantity& stake, std::uint64_t count,
-                                std::uint64_t identities) {
+                                std::uint64_t identities, Machines machines) {
     owners = {owners.first + owners.count,
               count,
               identities,
@@ -353,6 +386,8 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
               orders.rows(group.rows, group.first_member, count),
               config.runtime.threads};
     draw(stakes, stake, owners, {config.seed, Purpose::stake});
+    owners.stakes = std::span{stakes}.last(count * identities);
+    owners.machines = machines;
     link_draws.draw_group(group, owners);
   };
   const bool has_costs = std::ranges::any_of(config.miners, [](const MinerGroup& group) {
@@ -361,16 +396,15 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
   Behaviors behaviors;
   for (const MinerGroup& group : config.miners) {
     const std::uint64_t count = group.nodes();
-    draw_holders(group, *group.stake, *group.count, group.identities);
-    draw(population.speed_flops, group.speed, owners, {config.seed, Purpose::speed});
-    if (group.machines == Machines::shared) share_machines(group, population);
+    draw_holders(group, *group.stake, *group.count, group.identities, group.machines);
+    draw_hardware(population.speed_flops, group.speed, owners, {config.seed, Purpose::speed});
+    refuse_missing_hardware(config, group, owners, population);
     capacity_draws.draw_group(group, owners);
     // Behaviours draw from round 1 on.
     if (has_costs) draw(population.work_cost, group.work_cost, owners, {config.seed, Purpose::behavior});
-    const auto identities = static_cast<double>(group.identities);
-    for (std::size_t miner = stakes.size() - count; miner < stakes.size(); ++miner) stakes[miner] /= identities;
+    share_among_identities(stakes, owners);
     auto behavior = behaviors.of(group.behavior);
-    auto host = host_of(group, *behavior);
+    auto host = host_of(config, group, *behavior);
     population.has_plain_hosts = population.has_plain_hosts && host.is_plain();
     population.groups.push_back({.name = group.name,
                                  .first = static_cast<MinerIndex>(population.group.size()),
@@ -383,7 +417,7 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
     population.group.insert(population.group.end(), count, static_cast<std::uint32_t>(population.groups.size() - 1));
   }
   for (const ValidatorGroupConfig& group : config.validators) {
-    draw_holders(group, group.stake, group.count, 1);
+    draw_holders(group, group.stake, group.count, 1, Machines::separate);
     protocol::ValidatorPopulation& validators = population.validators;
     validators.groups.push_back(validator_group(group, population));
     validators.group.insert(validators.group.end(), group.count,

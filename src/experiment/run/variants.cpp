@@ -7,6 +7,7 @@
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "experiment/run/listed_nodes.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/run_stop.hpp"
 
@@ -110,6 +111,7 @@ ExperimentConfig vary_config(const ExperimentConfig& config, const Variant& vari
         !edit_members(whole, &ExperimentConfig::validators, "validators", edit, varied))
       throw UserError(fmt::format("{}: unknown group \"{}\"; expected the name of a group of miners or validators",
                                   config.file, edit.group));
+  fit_servers_to_miners(varied);
   return varied;
 }
 
@@ -118,6 +120,7 @@ void describe_members(ExperimentConfig& config, const ExperimentConfig& other, s
   const bool is_found = describe_in(&ExperimentConfig::miners, config, other, group, members) ||
                         describe_in(&ExperimentConfig::validators, config, other, group, members);
   STAKEMINE_ASSERT(is_found, "the group exists");
+  fit_servers_to_miners(config);
 }
 
 RunResult SeedRuns::run(ExperimentConfig& varied, const std::string& name) {

@@ -64,7 +64,7 @@ bool gains_from_loss(std::string_view path) {
   if (path.starts_with('/')) path.remove_prefix(1);
   const std::string_view name = path.substr(path.rfind('/') + 1);
   return name.ends_with("_s") || name.find("bytes") != std::string_view::npos || name == "messages" ||
-         name == "seconds" || name == "speed_up" || path == "efficiency" || name == "compute_utilisation" ||
+         name == "seconds" || name == "speed_up" || name.ends_with("efficiency") || name == "compute_utilisation" ||
          path.starts_with("cost/");
 }
 

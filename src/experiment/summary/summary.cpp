@@ -92,8 +92,10 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
       [&] { summary.rewards = concentration(run.rewards); },
       [&] { summary.work_share = concentration(run.shards); },
       [&] {
-        if (run.hub && summary.virtual_time_s > 0 && run.has_work)
-          summary.speed_up = run.work_flops / summary.virtual_time_s / median_miner_flops(network.config, result.miners);
+        if (!run.hub || summary.virtual_time_s <= 0 || !run.has_work) return;
+        const std::vector<double> speeds = flops_of_miners(network.config, result.miners);
+        summary.speed_up = run.work_flops / summary.virtual_time_s / statistics::median(speeds);
+        summary.parallel_efficiency = run.work_flops / summary.virtual_time_s / tree_sum(speeds);
       },
   };
   const unsigned threads = network.population.size() < kManyMiners ? 1 : engine::worker_count(run.report.threads);
@@ -101,6 +103,16 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
     parts[part]();
     return [] {};
   });
+}
+
+std::optional<double> changed_step_time_s(const Network& network) {
+  const auto* const task = network.config.task.options_as<tasks::TimingTask::Options>();
+  const protocol::Population& miners = network.population;
+  const auto is_default = [](double speed_flops) { return speed_flops == tasks::TimingTask::kDefaultSpeed_flops; };
+  if (task == nullptr || !task->step_time_s || std::ranges::all_of(miners.speed_flops, is_default)) return std::nullopt;
+  std::vector<double> times_s(miners.size(), task->step_flop_of_each(miners.size()));
+  for (MinerIndex miner = 0; miner < miners.size(); ++miner) times_s[miner] /= miners.nominal_speed_flops(miner);
+  return statistics::median(times_s);
 }
 
 FaultReport fault_report(const NetworkRun& run) {
@@ -245,6 +257,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     (run.totals["results"].count() == 0 ? summary.last_refusal : summary.warnings.emplace_back()) = run.late_in_tree;
   summary.work_largest_deviation = run.largest_deviation;
   summary.task = network.task->summary();
+  summary.step_time_s = changed_step_time_s(network);
   summary.skew = network.task->skew();
   summary.test_rows = network.task->test_rows();
   summary.allocation = summary.skew ? "none: miners hold the data"

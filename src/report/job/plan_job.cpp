@@ -58,10 +58,12 @@ study::PlanConfig checked_plan(const PlanQuestion& question) {
                                 option, range.pointer));
   if (question.seeds < 1 || question.seeds > study::kMostPlanSeeds)
     throw UserError(fmt::format("--seeds: {} is not legal; expected 1 to {}", question.seeds, study::kMostPlanSeeds));
+  const config::Value from = config::in_digits(range.from, range.pointer);
+  const config::Value to = config::in_digits(range.to, range.pointer);
   study::PlanConfig plan{.goal = range.goal,
                          .pointer = range.pointer,
-                         .from = with_unit_of(range.from, range.to),
-                         .to = with_unit_of(range.to, range.from),
+                         .from = with_unit_of(from, to),
+                         .to = with_unit_of(to, from),
                          .require = question.require,
                          .seeds = question.seeds};
   const std::vector<config::AxisPoint> ends = axis_of_ends({plan.from, plan.to}).points;

@@ -63,21 +63,23 @@ std::vector<std::optional<double>> costs_of(const TrialRecord& record, double no
 
 // The mean speed-up is the mean work divided by the mean round, so that the two agree. A mean of quotients would be
 // larger. Its intervals follow from how far each seed moves the logarithm of this quotient (the delta method).
-void average_speed_ups_by_time(StudyResult& result, std::span<const std::uint64_t> sizes, std::uint64_t seed) {
+// An efficiency is averaged in the same way.
+void average_by_time(std::string_view column, StudyResult& result, std::span<const std::uint64_t> sizes,
+                     std::uint64_t seed) {
   using study::ScaleMeasure;
-  const auto work_of = [](const TrialRecord& record) {
-    return measure_of(record, ScaleMeasure::speed_up).value_or(0) *
-           measure_of(record, ScaleMeasure::round_time_s).value_or(0);
+  const auto rate = static_cast<ScaleMeasure>(std::ranges::find(result.measures, column) - result.measures.begin());
+  const auto work_of = [&](const TrialRecord& record) {
+    return measure_of(record, rate).value_or(0) * measure_of(record, ScaleMeasure::round_time_s).value_or(0);
   };
   const auto summary = [&](std::uint64_t cell, ScaleMeasure measure) -> study::MeasureSummary& {
     return result.summaries[cell * result.measures.size() + static_cast<std::size_t>(measure)];
   };
   std::vector<TrialRecord> effects = result.records;
-  std::erase_if(effects, [](const TrialRecord& record) { return !measure_of(record, ScaleMeasure::speed_up); });
+  std::erase_if(effects, [&](const TrialRecord& record) { return !measure_of(record, rate); });
   std::vector<double> work(sizes.size());
   for (const TrialRecord& record : effects) {
     const std::uint64_t cell = result.trials[record.trial].cell;
-    work[cell] += work_of(record) / static_cast<double>(summary(cell, ScaleMeasure::speed_up).count);
+    work[cell] += work_of(record) / static_cast<double>(summary(cell, rate).count);
   }
   for (TrialRecord& record : effects) {
     const std::uint64_t cell = result.trials[record.trial].cell;
@@ -86,7 +88,7 @@ void average_speed_ups_by_time(StudyResult& result, std::span<const std::uint64_
   }
   const auto spread = study::summarise_cells(result.trials, effects, sizes.size(), 1, std::nullopt, seed);
   for (std::uint64_t cell = 0; cell < sizes.size(); ++cell) {
-    if (summary(cell, ScaleMeasure::speed_up).count < 2 || work[cell] <= 0) continue;
+    if (summary(cell, rate).count < 2 || work[cell] <= 0) continue;
     const auto replace = [&](study::MeasureSummary& measure, double mean) {
       const auto around = [&](const std::optional<statistics::Interval>& log) -> std::optional<statistics::Interval> {
         if (!log) return std::nullopt;
@@ -96,9 +98,10 @@ void average_speed_ups_by_time(StudyResult& result, std::span<const std::uint64_
       measure.student = around(spread[cell].student);
       measure.bootstrap = around(spread[cell].bootstrap);
     };
-    const double speed_up = work[cell] / summary(cell, ScaleMeasure::round_time_s).mean;
-    replace(summary(cell, ScaleMeasure::speed_up), speed_up);
-    replace(summary(cell, ScaleMeasure::efficiency), speed_up / static_cast<double>(sizes[cell]));
+    const double mean_rate = work[cell] / summary(cell, ScaleMeasure::round_time_s).mean;
+    replace(summary(cell, rate), mean_rate);
+    if (rate == ScaleMeasure::speed_up)
+      replace(summary(cell, ScaleMeasure::efficiency), mean_rate / static_cast<double>(sizes[cell]));
   }
 }
 
@@ -122,6 +125,7 @@ void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
   names.insert(names.end(), qualities.begin(), qualities.end());
   names.insert(names.end(), {"rounds_to_target", "lost_share", "useful_shards", "useful_flop"});
   names.insert(names.end(), study::kProbeWaitColumns.begin(), study::kProbeWaitColumns.end());
+  names.insert(names.end(), {"parallel_efficiency", "step_time_s"});
   for (TrialRecord& record : result.records) {
     const std::optional<study::Probe> run = study::probe_of(record);
     std::vector<std::optional<double>>& values = record.values;
@@ -134,6 +138,7 @@ void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
       }
       values.insert(values.end(), {run->rounds_to_target, run->lost_share, run->useful_shards, run->useful_flop});
       values.insert(values.end(), run->waits_s.begin(), run->waits_s.end());
+      values.insert(values.end(), {run->parallel_efficiency, run->step_time_s});
     }
     values.resize(names.size());
   }
@@ -180,7 +185,8 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
   add_key_measures(result);
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
                                             std::nullopt, study.base().seed);
-  average_speed_ups_by_time(result, study.sizes(), study.base().seed);
+  for (const char* const column : {"speed_up", "parallel_efficiency"})
+    average_by_time(column, result, study.sizes(), study.base().seed);
   return result;
 }
 

@@ -4,6 +4,7 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
@@ -141,6 +142,15 @@ bool is_among(const std::vector<std::string>& columns, const MetricConfig& metri
   return std::ranges::find(columns, metric.column) != columns.end();
 }
 
+void warn_of_misleading_efficiency(const MetricConfig& metric, const experiment::Summary& run) {
+  constexpr double kTolerated = 0.1;
+  if (without_slash(metric.field) != "efficiency" || !run.speed_up || !run.parallel_efficiency) return;
+  const double difference = *run.speed_up / static_cast<double>(run.miners) - *run.parallel_efficiency;
+  if (std::abs(difference) > kTolerated * *run.parallel_efficiency)
+    warn_of_input("efficiency", "assumes that all miners are as fast as the median one, which is off by over a tenth "
+                                "here; use parallel_efficiency");
+}
+
 }  // namespace
 
 Metrics::Metrics(const study::SweepConfig& sweep) : Metrics(sweep, {}) {}
@@ -166,6 +176,7 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
   std::vector<std::optional<double>> values;
   for (const MetricConfig& metric : metrics_) {
     check_work_metric(metric, result.summary);
+    warn_of_misleading_efficiency(metric, result.summary);
     if (!column_of_metric(metric).empty()) {
       values.push_back(is_among(own_columns_, metric) ? last_value(result.results, metric.column)
                                                       : column_value(metric, result));

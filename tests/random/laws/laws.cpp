@@ -235,7 +235,7 @@ void slow_down(Json& section, double factor) {
     if (name == "step_time" || name == "shard_time") continue;
     if (value.is_string()) {
       value = slowed(value.get<std::string>(), factor).value_or(value.get<std::string>());
-    } else if ((is_time || is_rate) && value.contains("type")) {
+    } else if ((is_time || is_rate) && value.contains("type") && value["type"] != "by_stake") {
       scale_distribution(value, is_time ? factor : 1 / factor);
     } else if (value.is_structured()) {
       slow_down(value, factor);
