@@ -8,6 +8,6 @@ stakemine_module(NAME study
           graph_candidates.cpp
           useful_work.cpp
           dispatch_designs.cpp
-          sweep_check.cpp
+          sweep_check.cpp advice_check.cpp confirmation.cpp search_runs.cpp
           batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

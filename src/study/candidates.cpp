@@ -309,14 +309,6 @@ Candidates balanced_numbers_of(const experiment::ExperimentConfig& config) {
   return CandidateFinder{config}.take_balanced();
 }
 
-std::optional<Candidate> tree_instead_of_hub(const experiment::ExperimentConfig& config) {
-  static const config::FieldOptions kType{
-      .relief = config::becomes("tree", name_of(Limit::hub), "It needs trusted aggregators with links of 10 Gbit/s.")};
-  // Any other rule would give other results in a tree.
-  if (!config.exchange.is_hub() || !config.aggregation.make()->is_weighted_mean()) return std::nullopt;
-  return Candidate{.path = {"exchange", "type"}, .field = &kType};
-}
-
 Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit) {
   Candidates chosen;
   for (const Candidate& candidate : candidates)

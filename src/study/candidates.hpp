@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The changes of a config that may make it faster. They follow from the descriptions of its fields
-/// (config/relief.hpp); only tree_instead_of_hub() and design_search.cpp know fields by name.
+/// (config/relief.hpp); only the search for designs knows fields by name.
 #pragma once
 
 #include "stakemine/config/reader.hpp"
@@ -9,7 +9,6 @@
 
 #include <cstddef>
 #include <memory>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -55,8 +54,6 @@ struct Peer {
 /// The numbers that can be too small and too large, also where the config leaves them out. They are not among the other
 /// candidates, and have no targets yet.
 [[nodiscard]] Candidates balanced_numbers_of(const experiment::ExperimentConfig& config);
-/// The change from the exchange "hub" to "tree", which may be illegal; absent if it would change the aggregates.
-[[nodiscard]] std::optional<Candidate> tree_instead_of_hub(const experiment::ExperimentConfig& config);
 [[nodiscard]] Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit);
 
 /// Returns the most demanding kind of advice among the fields of a change. A change of a number counts as a purchase

@@ -2,13 +2,12 @@
 /// Compares a network of one size with the same network after a change.
 #pragma once
 
+#include "study/advice_check.hpp"
 #include "study/candidates.hpp"
-#include "study/probes.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <utility>
 #include <vector>
 
 namespace stakemine::study {
@@ -26,21 +25,17 @@ class ChangeJudge {
   [[nodiscard]] bool screens() const { return whole_ != nullptr; }
   /// Simulates these changes together, under the first seed. It only saves time: gain() alone gives the same.
   void prepare(std::span<const Candidates> changes);
-  /// The same under all seeds, for factor().
-  void prepare_factors(std::span<const Candidates> changes);
 
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
 
   /// Returns the factor that the change gains under the first seed; 0 if it must not be advised.
   [[nodiscard]] double gain(const Candidates& change);
-  /// The same over the other seeds, if there are any; absent if no run has a result, or if the network is stalled.
+  /// The mean gain over the study's seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
-  /// False if the interval of that factor includes no gain.
-  [[nodiscard]] bool gains_surely(const Candidates& change);
   [[nodiscard]] const Probe& base() const { return base_; }
-  /// Whether the change does enough useful work under every seed, and learns as well as before in their mean.
-  [[nodiscard]] bool holds_under_all_seeds(const Candidates& change);
+  /// What the change achieves under the first seed.
+  [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
   /// The share of the shards that the changed network loses under the first seed.
   [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
   /// The share of them that is useful.
@@ -48,21 +43,18 @@ class ChangeJudge {
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
   /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
-  /// one loses too much; absent if it does not matter.
+  /// one loses everything; absent if it does not matter.
   [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
-  /// \param change has a gain. \param complete the same fields, relieved completely.
-  [[nodiscard]] Remedy remedy(const Candidates& change, const Candidates& complete);
+  /// Tests a change that has an aim under new seeds, and loosens its time limits if they lose work there. Returns its
+  /// figures; absent if it does not hold.
+  [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change);
 
  private:
-  using Pairs = std::vector<std::pair<Probe, Probe>>;  ///< without and with a change, for each seed
-
-  /// Leaves out the seeds under which a run has no result.
-  [[nodiscard]] Pairs pairs(const Candidates& change, std::uint64_t first, std::uint64_t last);
-  [[nodiscard]] Pairs pairs_of_factor(const Candidates& change);
+  /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
+  [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds);
   [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed) const;
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
-  [[nodiscard]] std::optional<Candidate> ending_the_loss(Candidate time_limit);
   [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);
 
   Probes& probes_;

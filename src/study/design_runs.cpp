@@ -4,8 +4,6 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 
-#include "study/search_trials.hpp"
-
 #include <string>
 #include <utility>
 
@@ -22,81 +20,39 @@ std::uint64_t number_of_design_run(const Design& design, std::uint64_t repetitio
 // The last value of a record is the outcome.
 DesignRun design_run_of(const TrialRecord& record, std::uint64_t seed) {
   DesignRun run{.seed = seed, .failure = record.failure, .values = record.values};
+  run.key_figures = record.key_figures;
+  run.notes = record.notes;
   if (run.values.empty()) return run;
   run.outcome = stored_outcome(run.values.back());
   run.values.pop_back();
   return run;
 }
 
-}  // namespace
-
-// The wanted runs that have no record, as a study that stores each under its number in the plan.
-class DesignRuns::Batch final : public Study, public TrialObserver {
- public:
-  Batch(DesignRuns& runs, std::span<const WantedRuns> wanted) : runs_(&runs), wanted_(wanted) {
-    for (std::uint64_t cell = 0; cell < wanted.size(); ++cell)
-      for (std::uint64_t k = wanted[cell].first; k < wanted[cell].first + wanted[cell].count; ++k)
-        if (!runs.records_.contains(number_of_design_run(*wanted[cell].design, k)))
-          trials_.push_back({.cell = cell, .repetition = k, .seed = runs.sweep_->first_seed() + k});
-  }
-
-  void run() {
-    if (trials_.empty()) return;
-    StudyOptions options = runs_->options_;
-    options.observer = this;
-    (void)run_search_step(*this, estimate_cells(*this), options, runs_->data_);
-  }
-
-  [[nodiscard]] std::uint64_t cell_count() const override { return wanted_.size(); }
-  [[nodiscard]] std::uint64_t trial_count() const override { return trials_.size(); }
-  [[nodiscard]] Trial trial(std::uint64_t index) const override { return trials_[index]; }
-  [[nodiscard]] std::vector<Round> wanted_rounds() const override { return runs_->sweep_->wanted_rounds(); }
-  [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override {
-    return runs_->sweep_->config_with(wanted_[cell].design->changes);
-  }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& /*trial*/,
-                                                           const experiment::ExperimentConfig& /*config*/,
-                                                           const experiment::RunResult& result) const override {
-    std::vector<std::optional<double>> values = runs_->measure_(result);
+Meter with_outcome(DesignRuns::Measure measure) {
+  return [own = std::move(measure)](const Trial&, const auto& /*config*/, const experiment::RunResult& result) {
+    std::vector<std::optional<double>> values = own(result);
     values.emplace_back(static_cast<double>(experiment::judge(result.summary).outcome));
     return values;
-  }
-
-  void trial_finished(const TrialRecord& record, double share) override {
-    const Trial& finished = trials_[record.trial];
-    TrialRecord numbered = record;
-    numbered.trial = number_of_design_run(*wanted_[finished.cell].design, finished.repetition);
-    runs_->journal_->append(numbered);
-    if (runs_->options_.observer != nullptr) runs_->options_.observer->trial_finished(numbered, share);
-    runs_->records_[numbered.trial] = numbered;
-  }
-
- private:
-  DesignRuns* runs_;
-  std::span<const WantedRuns> wanted_;
-  std::vector<Trial> trials_;
-};
-
-DesignRuns::DesignRuns(const Sweep& sweep, std::span<const TrialRecord> records) : sweep_(&sweep) {
-  for (const TrialRecord& record : records) records_[record.trial] = record;
+  };
 }
+
+}  // namespace
 
 DesignRuns::DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options)
-    : sweep_(&sweep), journal_(&journal), measure_(std::move(measure)), options_(std::move(options)) {
-  for (const TrialRecord& record : journal.records())
-    if (record.failure.empty()) records_[record.trial] = record;
-}
+    : sweep_(&sweep), runs_({&journal, std::move(options), with_outcome(std::move(measure)), sweep.wanted_rounds()}) {}
 
 bool DesignRuns::fill(std::span<const WantedRuns> wanted) {
-  if (journal_ != nullptr) Batch{*this, wanted}.run();
-  bool has_all = true;
+  std::vector<RunRequest> requests;
   for (const WantedRuns& one : wanted) {
-    for (std::uint64_t k = one.first; k < one.first + one.count; ++k) {
-      const auto found = records_.find(number_of_design_run(*one.design, k));
-      has_all = has_all && found != records_.end();
-      if (found != records_.end()) one.design->runs.push_back(design_run_of(found->second, sweep_->first_seed() + k));
-    }
+    requests.push_back({[this, &one] { return sweep_->config_with(one.design->changes); }});
+    for (std::uint64_t k = one.first; k < one.first + one.count; ++k)
+      requests.back().runs.push_back({number_of_design_run(*one.design, k), {.seed = sweep_->first_seed() + k}});
   }
+  const bool has_all = runs_.prepare(requests);
+  for (std::size_t i = 0; i < wanted.size(); ++i)
+    for (const auto& [number, trial] : requests[i].runs)
+      if (const TrialRecord* const record = runs_.find(number))
+        wanted[i].design->runs.push_back(design_run_of(*record, trial.seed));
   return has_all;
 }
 

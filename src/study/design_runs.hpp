@@ -2,15 +2,11 @@
 /// The runs of a plan over a sweep file. They come from its journal, and those that it lacks are run and added.
 #pragma once
 
-#include "stakemine/study/journal.hpp"
-#include "stakemine/study/sweep.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
-
 #include "study/goal.hpp"
+#include "study/search_runs.hpp"
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <span>
 #include <vector>
@@ -28,7 +24,7 @@ class DesignRuns {
   using Measure = std::function<std::vector<std::optional<double>>(const experiment::RunResult&)>;
 
   /// Only looks up these records. \param sweep must outlive this.
-  DesignRuns(const Sweep& sweep, std::span<const TrialRecord> records);
+  DesignRuns(const Sweep& sweep, std::span<const TrialRecord> records) : sweep_(&sweep), runs_(records) {}
   /// Also runs what the journal lacks, or has as a failure. \param journal must outlive this. \param measure returns
   /// the sweep's metrics; it is called from several threads at once.
   DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options);
@@ -37,14 +33,8 @@ class DesignRuns {
   [[nodiscard]] bool fill(std::span<const WantedRuns> wanted);
 
  private:
-  class Batch;
-
   const Sweep* sweep_;
-  std::map<std::uint64_t, TrialRecord> records_;  // by their numbers
-  Journal* journal_ = nullptr;
-  tasks::LoadedData data_;
-  Measure measure_;
-  StudyOptions options_;
+  SearchRuns runs_;
 };
 
 }  // namespace stakemine::study

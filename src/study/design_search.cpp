@@ -25,8 +25,18 @@ struct DesignOption {
   Candidates relieves{};  // the limit, relieved completely; empty if the option is a limit of its own
 };
 
-Candidates with_addition(const Candidates& change, const Candidates& addition) {
-  return joined_changes(std::array{change, addition});
+Candidates with_addition(Candidates change, const Candidates& addition) {
+  for (const Candidate& field : addition)
+    if (std::ranges::count(change, field.path, &Candidate::path) == 0) change.push_back(field);
+  return change;
+}
+
+// A number of a tree's shape with the round value near nodes^(twelfths / 12). With √nodes, no parent of two levels has
+// many children.
+Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
+  const double value = std::pow(static_cast<double>(nodes), twelfths / 12.0);
+  number.target = std::max(number.field->range.minimum, std::round(round_number(step_at_most(1.1 * value))));
+  return number;
 }
 
 class DesignSearch {
@@ -40,7 +50,6 @@ class DesignSearch {
     add_wait();
     add_compression();
     add_quorum();
-    add_reassignment();
   }
 
   std::vector<Change> run() {
@@ -67,16 +76,16 @@ class DesignSearch {
   }
 
   // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
-  void try_chunks(double most_chunks, std::vector<Change>& found) {
+  void try_chunks(double most_chunks, std::vector<Change>& found, SizeLimits& size) {
     std::vector<DesignOption> options;
-    for (const auto& [variants, relieves] :
-         dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks))
-      if (judge_.gain(relieves) >= kLeastGain) options.push_back({.variants = variants, .relieves = relieves});
+    for (const auto& [variants, relieves, is_too_dear] :
+         dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks)) {
+      if (is_too_dear) size.skipped = {overrides_of(variants.front())};
+      if (!is_too_dear && judge_.gain(relieves) >= kLeastGain)
+        options.push_back({.variants = variants, .relieves = relieves});
+    }
     prepare(options, {}, 1);
-    for (const DesignOption& one : options)
-      if (const Candidates* const chosen = choose(one, {}, 1))
-        found.push_back(
-            {one.relieves, *chosen, judge_.gain(*chosen), AdviceKind::design, one.relieves.front().limit()});
+    for (const DesignOption& one : options) offer(one, found);
   }
 
   // A ring leaves the sum with the miners, so it suits only those that train a model on their own data. It has no use
@@ -87,12 +96,9 @@ class DesignSearch {
                                   "Miners must reach and trust each other, and one that fails breaks the ring.")};
     const Candidates ring{Candidate{.path = {"exchange", "type"}, .field = &kRing}};
     // Pieces in a ring take no `message_time`, so the ring would gain that for nothing.
-    if (!tree_instead_of_hub(config_) || !config_.task.make()->miners_hold_data() ||
-        config_.protocol.message_time_s > 0)
-      return;
+    if (!averages_at_hub() || !config_.task.make()->miners_hold_data() || config_.protocol.message_time_s > 0) return;
     const DesignOption option{.variants = {ring}, .relieves = limit_named(name_of(Limit::hub))};
-    if (!option.relieves.empty() && may_help(option) && choose(option, {}, 1) != nullptr)
-      found.push_back({option.relieves, ring, judge_.gain(ring), AdviceKind::design, name_of(Limit::hub)});
+    if (!option.relieves.empty() && may_help(option)) offer(option, found);
   }
 
   // The steps of a ring grow with its members, and the slowest link delays each of them.
@@ -114,8 +120,7 @@ class DesignSearch {
     for (const Candidate& number : balanced_numbers_of(with_overrides(config_, overrides_of(tree))))
       for (const int twelfths : {6, 4})
         option.variants.push_back(with_addition(tree, {balanced(number, config_.miner_count(), twelfths)}));
-    if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1))
-      found.push_back({*chosen, *chosen, judge_.gain(*chosen), AdviceKind::design, kLimit});
+    offer(option, found);
   }
 
   // Under a long deadline, `reassign` alone only adds another wait, and a shorter deadline alone leaves the work lost.
@@ -137,11 +142,17 @@ class DesignSearch {
       if (!is_legal(both) || 4 * judge_.lost_share(both) > lost) break;
       option.variants.push_back(std::move(both));
     }
-    if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1))
-      found.push_back({*chosen, *chosen, judge_.gain(*chosen), AdviceKind::design, kLimit});
+    offer(option, found);
   }
 
  private:
+  void offer(const DesignOption& option, std::vector<Change>& found) {
+    if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1)) {
+      const Candidates& complete = option.relieves.empty() ? *chosen : option.relieves;
+      found.push_back({complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()});
+    }
+  }
+
   // Reading a config takes as long as a small run, and no other thread helps with it. So each answer is kept.
   [[nodiscard]] bool is_legal(const Candidates& change) {
     const std::vector<config::Override> set = overrides_of(change);
@@ -154,6 +165,11 @@ class DesignSearch {
     return known->second;
   }
   [[nodiscard]] double gain_of(const Candidates& change) { return is_legal(change) ? judge_.gain(change) : 0; }
+
+  // Any other rule would give other results in a tree or a ring.
+  [[nodiscard]] bool averages_at_hub() const {
+    return config_.exchange.is_hub() && config_.aggregation.make()->is_weighted_mean();
+  }
 
   [[nodiscard]] Candidates limit_named(std::string_view name) const {
     return of_limit(joined_changes(reliefs_.limits()), name);
@@ -179,8 +195,10 @@ class DesignSearch {
         options_.push_back({.variants = {limit}});  // Another limit may hide this one.
       }
     }
-    if (Candidates by_speed = reliefs_.work_by_speed(); !by_speed.empty())
-      options_.push_back({.variants = {std::move(by_speed)}});
+    const Candidates by_speed = reliefs_.work_by_speed(), without_stake = limit_named(name_of(Limit::stake));
+    if (by_speed.empty()) return;
+    options_.push_back({.variants = {by_speed}});
+    if (!without_stake.empty()) options_.back().variants.push_back(with_addition(without_stake, by_speed));
   }
 
   void add_servers() {
@@ -196,30 +214,30 @@ class DesignSearch {
 
   // New aggregators get the link of the coordinator or of a miner, whichever is faster. With their default, a tree
   // would hide a purchase in a slow network, and be useless in a fast one.
-  [[nodiscard]] Candidates with_present_links(Candidate tree) const {
+  [[nodiscard]] Candidates new_tree() const {
     static const config::FieldOptions kType{
         .relief = config::becomes("tree", name_of(Limit::hub), "It needs further machines as trusted aggregators.")};
     static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
                                             .relief = config::balances(name_of(Limit::hub))};
     std::map<std::string, double> of_hub;
     for (const Candidate& one : limit_named(name_of(Limit::hub))) of_hub[one.path.back()] = one.current;
-    if (of_hub.empty()) return {std::move(tree)};
+    const Candidate tree{.path = {"exchange", "type"}, .field = &kType};
+    if (of_hub.empty()) return {tree};
     Candidate link{.path = {"exchange", "bandwidth"}, .field = &kLink};
     for (const char* const way : {"upload", "download"})
       link.target = std::max(link.target, of_hub[of_hub.contains(way) ? way : "bandwidth"]);
     for (const Candidate& one : limit_named(name_of(Limit::links)))
       if (one.path == std::vector<std::string>{"network", "link", "bandwidth"})
         link.target = std::max(link.target, one.current);
-    tree.field = &kType;
-    return {std::move(tree), std::move(link)};
+    return {tree, link};
   }
 
   void add_tree() {
     constexpr int kFewest = 3, kUsual = 6, kMost = 9;
     DesignOption option;
     Candidates type;
-    if (const std::optional<Candidate> tree = tree_instead_of_hub(config_); tree && is_legal({*tree})) {
-      type = with_present_links(*tree);
+    if (averages_at_hub() && is_legal(new_tree())) {
+      type = new_tree();
       option.sample = kUsual - kFewest;
       option.relieves =
           strongest_of({name_of(Limit::hub), name_of(Limit::messages)}, joined_changes(reliefs_.limits()), judge_);
@@ -289,25 +307,11 @@ class DesignSearch {
   void add_quorum() {
     constexpr std::string_view kLimit = "the last miners";
     constexpr std::string_view kCaution = "The work of the slowest miners is lost, with any data that only they hold.";
-    static const std::array kQuorums{config::FieldOptions{.relief = config::becomes("0.99", kLimit, kCaution)},
-                                     config::FieldOptions{.relief = config::becomes("0.95", kLimit, kCaution)},
-                                     config::FieldOptions{.relief = config::becomes("0.9", kLimit, kCaution)}};
+    static const config::FieldOptions kQuorum{.relief = config::becomes("1", kLimit, kCaution)};
     if (judge_.is_stalled()) return;
     DesignOption option{.variants = {}, .sample = 2};
-    for (const config::FieldOptions& quorum : kQuorums)
-      option.variants.push_back({Candidate{.path = {"protocol", "quorum"}, .field = &quorum}});
-    options_.push_back(std::move(option));
-  }
-
-  // It makes a round longer, so it gains only if that adds more work than time, or if a target needs the lost work.
-  void add_reassignment() {
-    constexpr std::string_view kLimit = "lost work";
-    static const std::array kTimes{config::FieldOptions{.relief = config::becomes("1", kLimit)},
-                                   config::FieldOptions{.relief = config::becomes("3", kLimit)}};
-    if (config_.protocol.reassign > 0 || judge_.base().lost_share == 0 || judge_.is_stalled()) return;
-    DesignOption option{.variants = {}, .sample = 0};
-    for (const config::FieldOptions& times : kTimes)
-      option.variants.push_back({Candidate{.path = {"protocol", "reassign"}, .field = &times}});
+    for (const double share : {0.99, 0.95, 0.9})
+      option.variants.push_back({Candidate{.path = {"protocol", "quorum"}, .field = &kQuorum, .target = share}});
     options_.push_back(std::move(option));
   }
 
@@ -399,20 +403,49 @@ class DesignSearch {
 
 }  // namespace
 
-Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
-  const double value = std::pow(static_cast<double>(nodes), twelfths / 12.0);
-  number.target = std::max(number.field->range.minimum, std::round(round_number(step_at_most(1.1 * value))));
-  return number;
-}
-
 std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
-                                   ReliefSearch& reliefs, double most_chunks) {
+                                   ReliefSearch& reliefs, double most_chunks, SizeLimits& size) {
   DesignSearch search{config, judge, reliefs};
   std::vector<Change> found = search.run();
-  search.try_chunks(most_chunks, found);
+  search.try_chunks(most_chunks, found, size);
   search.try_ring(found);
   search.try_tree_instead_of_ring(found);
   search.try_early_reassignment(found);
+  return found;
+}
+
+std::vector<Change> search_lost_work(const experiment::ExperimentConfig& config, ChangeJudge& judge) {
+  static const config::FieldOptions kNumber{.relief = config::becomes("1", "lost work")};
+  const auto setting = [](const char* key, double number) {
+    return Candidate{.path = {"protocol", key}, .field = &kNumber, .target = number};
+  };
+  const bool misses_target = judge.base().target_figure && !judge.base().time_to_target_s;
+  if (judge.is_stalled() || 1 - judge.base().useful_share <= (misses_target ? 0 : kNotableLoss)) return {};
+  std::vector<Change> found;
+  // A later value wins only with a better aim, or with clearly more work.
+  const auto try_values = [&](const Candidates& values) {
+    const double most = judge.useful_share({values.back()});
+    if (most <= judge.base().useful_share) return;
+    Candidates best;
+    const auto worth = [&](const Candidates& one, double bonus) {
+      return std::pair{judge.aim(one), -judge.useful_share(one) - bonus};
+    };
+    for (const Candidate& value : values) {
+      if (judge.aim({value}) && (best.empty() || worth({value}, 0) < worth(best, kNotableLoss))) best = {value};
+      if (!best.empty() && judge.useful_share(best) >= most) break;
+    }
+    if (!best.empty()) found.push_back({best, best, judge.gain(best), AdviceKind::design});
+  };
+  const auto times = static_cast<double>(config.protocol.reassign);
+  try_values({setting("reassign", times + 1), setting("reassign", times + 3)});
+  if (config.protocol.quorum && misses_target) try_values({setting("quorum", 1)});
+  for (const Candidate& limit : of_limit(candidates_of(config), "time limits")) {
+    if (limit.current <= 0) continue;
+    Candidates longer;
+    for (const int steps : {1, 2, 3, 5, 7, 10})
+      longer.emplace_back(limit).target = round_number(step_at_most(limit.current) + steps);
+    try_values(longer);
+  }
   return found;
 }
 

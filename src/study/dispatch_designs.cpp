@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/dispatch_designs.hpp"
 
+#include "stakemine/network/graph.hpp"
+
 #include <algorithm>
 #include <cmath>
-
-#include <fmt/core.h>
 
 namespace stakemine::study {
 namespace {
@@ -17,12 +17,14 @@ Candidates dispatch_setting(const char* key, double number) {
   return {Candidate{.path = {"protocol", "dispatch", key}, .field = &kSetting, .target = number}};
 }
 
-// On shared links other than the hub's, the cost of simulating a message grows with the number of miners.
+// On links that both directions share, the cost of simulating a message grows with the number of miners.
 double affordable_chunks(const experiment::ExperimentConfig& config, double most_of_run) {
   constexpr double kMostOfRound = 2e5, kOnSharedLinks = 1e8;
-  const bool is_star = config.network.make()->places().empty();
+  const auto* const graph = config.network.options_as<network::Graph::Options>();
+  const bool is_linear = graph == nullptr || std::ranges::count(graph->links, network::GraphSharing::shared,
+                                                                &network::GraphLinkConfig::sharing) == 0;
   const double of_run =
-      is_star ? most_of_run : std::min(most_of_run, kOnSharedLinks / static_cast<double>(config.miner_count()));
+      is_linear ? most_of_run : std::min(most_of_run, kOnSharedLinks / static_cast<double>(config.miner_count()));
   return std::min(kMostOfRound, of_run / static_cast<double>(config.rounds));
 }
 
@@ -103,6 +105,9 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
         chunk < present && shards / chunk <= affordable_chunks(config, most_chunks))
       smaller.push_back(chunk);
   if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
+  if (const double chunk = chunk_for_turns(config, shards, 4);
+      smaller.empty() && chunk < present && ends_unevenly(config, judge.base()))
+    designs.push_back({.variants = {dispatch_setting("chunk", chunk)}, .relieves = {}, .is_too_dear = true});
   if (!rules) return designs;
 
   const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
@@ -117,14 +122,6 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
       strongest_of({name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)},
                    reliefs, judge));
   return designs;
-}
-
-std::string effect_on_pay(const Candidates& change, const Probe& before, const Probe& after) {
-  const auto is_of_dispatch = [](const Candidate& one) { return one.path.size() > 1 && one.path[1] == "dispatch"; };
-  if (std::ranges::none_of(change, is_of_dispatch) || !before.pay_moved || !after.pay_moved) return {};
-  if (std::round(100 * *after.pay_moved) == std::round(100 * *before.pay_moved)) return {};
-  return fmt::format("Then {:.0f} % of the pay goes to other miners than by stake; now it is {:.0f} %.",
-                     100 * *after.pay_moved, 100 * *before.pay_moved);
 }
 
 }  // namespace stakemine::study

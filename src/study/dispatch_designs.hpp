@@ -7,7 +7,6 @@
 #include "study/change_judge.hpp"
 
 #include <initializer_list>
-#include <string>
 #include <vector>
 
 namespace stakemine::study {
@@ -15,9 +14,10 @@ namespace stakemine::study {
 struct DispatchDesign {
   std::vector<Candidates> variants;  ///< the mildest first; they may be illegal
   Candidates relieves;               ///< the limit that they work against, relieved completely
+  bool is_too_dear = false;          ///< to simulate
 };
 
-/// Without `dispatch` in the config: using it, unless that takes too long to simulate. With it: other sizes of chunks,
+/// Without `dispatch` in the config: using it. With it: other sizes of chunks,
 /// stealing, backups and probes. \param reliefs the candidates of all limits. \param most_chunks of a whole run.
 [[nodiscard]] std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config,
                                                            const Candidates& reliefs, ChangeJudge& judge,
@@ -26,8 +26,5 @@ struct DispatchDesign {
 /// The candidates of the limit whose end gains most; empty if the network has none of them.
 [[nodiscard]] Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs,
                                       ChangeJudge& judge);
-
-/// A sentence about what a change of /protocol/dispatch does to pay; empty for other changes.
-[[nodiscard]] std::string effect_on_pay(const Candidates& change, const Probe& before, const Probe& after);
 
 }  // namespace stakemine::study

@@ -65,6 +65,8 @@ struct DesignRun {
   std::vector<std::optional<double>> values{};  ///< begins with the sweep's metrics
   std::uint64_t row = 0;                        ///< in the study's table, from 0
   double lost_share = 0;                        ///< stands in for the useful work that older journals lack
+  std::vector<experiment::KeyFigure> key_figures{};
+  std::vector<experiment::RunNote> notes{};
 
   /// Whether it finished its rounds with updates, and did not diverge.
   [[nodiscard]] bool has_worked() const;

@@ -18,6 +18,7 @@
 #include <cmath>
 #include <functional>
 #include <limits>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -40,7 +41,8 @@ bool grows_job(const Change& change) {
 }
 
 void add_caution(Remedy& remedy, std::string_view sentence) {
-  remedy.caution.append(remedy.caution.empty() ? "" : " ").append(sentence);
+  if (remedy.caution.find(sentence) == std::string::npos)
+    remedy.caution.append(remedy.caution.empty() ? "" : " ").append(sentence);
 }
 
 // Whether a change asks for all fields of an earlier one, and gains little more.
@@ -59,17 +61,17 @@ bool is_link_of_new_aggregators(const Candidate& field) {
 }
 
 // The limit of the nodes' links also covers the links between regions or in a graph. An advice names those it means.
-void name_links(const Change& change, const experiment::ExperimentConfig& config, std::vector<std::string>& limits) {
+void name_links(const Change& change, const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                std::vector<std::string>& limits) {
   const std::string_view of_nodes = name_of(Limit::links);
   if (std::erase(limits, of_nodes) == 0) return;
-  const Candidates links = of_limit(change.moderate, of_nodes);
-  for (const Candidate& field : of_limit(change.complete, of_nodes)) {
-    const std::string name = name_of_links(limit_of_link(field), links, config);
-    if (std::ranges::count(limits, name) == 0) limits.emplace_back(name);
-  }
-  // A change of the design relieves all links at once, so it does not show which of them matter.
-  if (change.kind == AdviceKind::design && !change.limit.empty() && limits.size() == 2)
-    limits = {limits[0] + " or " + limits[1]};
+  std::map<Limit, Candidates> kinds;
+  for (const Candidate& field : of_limit(change.complete, of_nodes)) kinds[limit_of_link(field)].push_back(field);
+  // Links that gain nothing alone count only if all hide each other.
+  const auto is_idle = [&](const auto& kind) { return judge.gain(kind.second) < kLeastGain; };
+  if (kinds.size() > 1 && !std::ranges::all_of(kinds, is_idle)) std::erase_if(kinds, is_idle);
+  for (const auto& kind : kinds)
+    limits.push_back(name_of_links(kind.first, of_limit(change.moderate, of_nodes), config));
 }
 
 // If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
@@ -79,11 +81,8 @@ bool gains_clearly(ChangeJudge& judge, const Change& change, double most_useful)
          shortfall_of(judge.useful_share(change.moderate), most_useful) <= kToleratedShortfall;
 }
 
-bool holds_beyond_first_seed(ChangeJudge& judge, const Change& change) {
-  return judge.holds_under_all_seeds(change.moderate) && judge.gains_surely(change.moderate);
-}
-
 void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
+  if (advice.empty()) return;
   std::ranges::stable_sort(
       advice, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
   double most = 0;
@@ -96,7 +95,15 @@ void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
     first = std::ranges::max_element(advice, {}, [](const Change& change) {
       return std::pair{!grows_job(change), change.gain};
     });
-  if (first != advice.end()) std::rotate(advice.begin(), first, first + 1);
+  std::rotate(advice.begin(), first, first + 1);
+  const auto move_up = [&](AdviceAim aim, auto place) {
+    const auto found = std::find_if(place, advice.end(), [&](const Change& change) {
+      return (change.remedy ? change.remedy->check->aim : judge.aim(change.moderate)) == aim;
+    });
+    if (found != advice.end()) std::rotate(place, found, found + 1);
+  };
+  move_up(AdviceAim::target, advice.begin());
+  move_up(AdviceAim::lost_work, advice.begin() + 1);
 }
 
 enum class SizeRole : std::uint8_t {
@@ -118,16 +125,12 @@ class SizeSearch {
     if (is_main) judge_.prepare(reliefs_.limits());
     advise_level();
     if (is_main || !has_clear_gain())
-      advise(search_designs(config_, judge_, reliefs_, is_main ? kChunksOfMainSize : kChunksOfOtherSizes));
+      advise(search_designs(config_, judge_, reliefs_, is_main ? kChunksOfMainSize : kChunksOfOtherSizes, found));
     if (is_main || !has_clear_gain()) {
       reliefs_.search(is_main);
       advise(reliefs_.changes());
     }
-    const bool has_other_advice = !advice_.empty();
-    if (!has_clear_gain()) advise_faster_miners();
-    found.only_faster_miners_help = !has_other_advice && !advice_.empty();
     rank_advice(judge_, advice_);
-    if (!is_main && !advice_.empty()) advice_.resize(1);
     return std::move(advice_);
   }
 
@@ -168,7 +171,7 @@ class SizeSearch {
       drop_idle_fields(change);
       const auto is_repeated = [&](const Change& earlier) { return adds_nothing_to(change, earlier); };
       if (change.gain >= kLeastGain && std::ranges::count(advice_, change.kind, &Change::kind) < kMostOfAKind &&
-          std::ranges::none_of(advice_, is_repeated) && (judge_.screens() || holds_beyond_first_seed(judge_, change)))
+          std::ranges::none_of(advice_, is_repeated))
         advice_.push_back(std::move(change));
     }
   }
@@ -185,14 +188,6 @@ class SizeSearch {
     advise({std::move(change)});
   }
 
-  void advise_faster_miners() {
-    const Candidates speeds = faster_miners(config_);
-    if (speeds.empty() || judge_.gain(speeds) < kLeastGain) return;
-    Change change = reliefs_.smallest(speeds, kLargestPurchase);
-    change.limit = "computing";
-    advise({std::move(change)});
-  }
-
   const experiment::ExperimentConfig& config_;
   ChangeJudge& judge_;
   ReliefSearch reliefs_;
@@ -200,39 +195,51 @@ class SizeSearch {
 };
 
 // Measures the best few of the screened changes in whole runs. Absent if the first one does not keep its promise.
-std::optional<std::vector<Change>> confirmed_advice(ChangeJudge& judge, std::vector<Change> screened) {
-  constexpr std::size_t kMostConfirmed = 3;
+std::optional<std::vector<Change>> in_whole_runs(ChangeJudge& judge, std::vector<Change> screened, SizeRole role) {
+  constexpr std::size_t kMostKept = 3;
   constexpr double kKeptOfPromise = 0.8;
-  if (screened.size() > kMostConfirmed) {
+  if (screened.size() > kMostKept) {
     // The largest gain may be of a later kind, and is always worth knowing.
     const auto largest = std::ranges::max_element(screened, {}, &Change::gain);
-    if (const auto last = screened.begin() + kMostConfirmed - 1; largest > last) std::iter_swap(last, largest);
-    screened.resize(kMostConfirmed);
+    if (const auto last = screened.begin() + kMostKept - 1; largest > last) std::iter_swap(last, largest);
   }
-  std::vector<Candidates> changes;
-  for (const Change& change : screened) changes.push_back(change.moderate);
-  judge.prepare_factors(changes);
+  screened.resize(std::min(screened.size(), role == SizeRole::other ? 1 : kMostKept));
+  if (!screened.empty() && judge.gain(screened[0].moderate) < std::max(kLeastGain, kKeptOfPromise * screened[0].gain))
+    return std::nullopt;
+  for (Change& change : screened) change.gain = judge.gain(change.moderate);
+  return screened;
+}
+
+// Keeps the changes that hold under new seeds, and ranks them by their gains there.
+std::vector<Change> confirmed_advice(ChangeJudge& judge, std::vector<Change> changes, SizeRole role) {
+  rank_advice(judge, changes);
   std::vector<Change> advice;
-  for (Change& change : screened) {
-    const double promised = std::exchange(change.gain, judge.gain(change.moderate));
-    const bool holds = change.gain >= kLeastGain && holds_beyond_first_seed(judge, change);
-    if (advice.empty() && (!holds || change.gain < kKeptOfPromise * promised)) return std::nullopt;
-    if (holds) advice.push_back(std::move(change));
+  for (Change& change : changes) {
+    if (judge.aim(change.moderate)) change.remedy = judge.confirmed(change.moderate);
+    if (!change.remedy) continue;
+    if (change.remedy->factor) change.gain = change.remedy->factor->value;
+    advice.push_back(std::move(change));
+    if (role == SizeRole::other) break;
   }
   rank_advice(judge, advice);
   return advice;
 }
 
 Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge, const Change& change) {
-  Remedy remedy = judge.remedy(change.moderate, change.complete);
+  Remedy remedy = *change.remedy;
   remedy.kind = change.kind;
+  for (const Candidate& field : change.moderate) {
+    if (std::ranges::count(remedy.limits, field.limit()) == 0) remedy.limits.emplace_back(field.limit());
+    add_caution(remedy, field.field->relief.caution);
+    if (field.is_drawn) add_caution(remedy, "One value replaces a whole distribution.");
+  }
   if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
-  name_links(change, config, remedy.limits);
+  name_links(change, config, judge, remedy.limits);
   if (grows_job(change))
     add_caution(remedy, "More shards are a larger job, so the factor compares the work in a second.");
   // A change of the design may also save time that belongs to other limits.
-  if (remedy.time_share && change.kind == AdviceKind::design && !change.limit.empty())
-    remedy.time_share = judge.saved_share(change.complete, change.complete);
+  if (remedy.metric == "virtual_time_s")
+    remedy.time_share = judge.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
   return remedy;
 }
 
@@ -240,12 +247,15 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
   const std::optional<Probe> base = probes.run({.nodes = found.nodes});
   if (!base) return;
   const experiment::ExperimentConfig config = base_of_size(study, found.nodes);
-  ChangeJudge judge{probes, found.nodes, *base, role == SizeRole::other ? 1 : study.repetitions(found.nodes)};
+  ChangeJudge judge{probes, found.nodes, *base, study.repetitions(found.nodes)};
   std::optional<std::vector<Change>> advice;
   if (std::optional<ChangeJudge> quick = judge.screening(config))
-    advice = confirmed_advice(judge, SizeSearch{config, *quick}.run(role, found));
+    advice = in_whole_runs(judge, SizeSearch{config, *quick}.run(role, found), role);
   if (!advice) advice = SizeSearch{config, judge}.run(role, found);
-  for (const Change& change : *advice) found.remedies.push_back(remedy_of(config, judge, change));
+  for (Change& change : search_lost_work(config, judge)) advice->push_back(std::move(change));
+  for (const Change& change : confirmed_advice(judge, std::move(*advice), role))
+    found.remedies.push_back(remedy_of(config, judge, change));
+  found.only_faster_miners_help = found.remedies.empty() && judge.gain(faster_miners(config)) >= kLeastGain;
 
   if (!base->shares_a_link || !base->round_s || !experiment::may_stay_in_step(config)) return;
   const std::optional<Probe> noisy = probes.run({found.nodes, 0, experiment::speed_noise(config)});
@@ -278,11 +288,11 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
 // Fewer miners need longer for the same job. Called from the largest size down, it names the first that loses work.
 void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const Probe& base, Probes& probes) {
   constexpr const char* kLoses = "It loses over a tenth of the work with ";
-  const auto is_time_limit = [](const config::Override& one) {
+  const auto cuts_off = [](const config::Override& one) {
     return one.path.back() == "deadline" || one.path.back() == "wait";
   };
   for (Remedy& remedy : remedies) {
-    if (std::ranges::none_of(remedy.set, is_time_limit) || remedy.caution.find(kLoses) != std::string::npos) continue;
+    if (std::ranges::none_of(remedy.set, cuts_off) || remedy.caution.find(kLoses) != std::string::npos) continue;
     const std::optional<Probe> after = probes.run({nodes, 0, remedy.set});
     if (after && shortfall_of(after->work, base.work) > kToleratedShortfall)
       add_caution(remedy, kLoses + std::to_string(nodes) + (nodes == 1 ? " node." : " nodes."));
@@ -292,7 +302,10 @@ void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const
 LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecord> records,
                              const Probes::Simulator* simulator) {
   Probes probes{study, records, simulator};
-  const bool has_target = target_of(study).has_value();
+  // The main size is the largest that reaches the target, or else the largest of all.
+  std::uint64_t main_nodes = study.sizes().back();
+  for (const std::uint64_t nodes : study.sizes())
+    if (probes.of_curve(nodes).value_or(Probe{}).time_to_target_s) main_nodes = nodes;
   LimitSearch search;
   std::optional<std::size_t> main_size;
   for (auto nodes = study.sizes().rbegin(); nodes != study.sizes().rend(); ++nodes) {
@@ -307,10 +320,9 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     found.lost_share = base->lost_share;
     found.is_decided_by_start = base->is_decided_by_start;
     found.has_untimed_messages = base->has_untimed_messages;
-    // No change of the timing mends a training that diverges, or that misses its target although its updates arrive.
-    const bool misses_target = has_target && !base->time_to_target_s && base->work > 0;
-    if (!study.options().seeks_advice || base->outcome == experiment::Outcome::diverged || misses_target) continue;
-    const bool is_main = is_largest || (has_target && !main_size);
+    // No change of the timing mends a training that diverges.
+    if (!study.options().seeks_advice || base->outcome == experiment::Outcome::diverged) continue;
+    const bool is_main = *nodes == main_nodes;
     if (is_main) main_size = search.sizes.size() - 1;
     search_size(study, probes, is_largest ? SizeRole::largest : is_main ? SizeRole::main : SizeRole::other, found);
     if (main_size && !is_main) check_time_limits(search.sizes[*main_size].remedies, *nodes, *base, probes);
@@ -326,6 +338,29 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
 std::string_view name_of(AdviceKind kind) {
   constexpr std::array<std::string_view, 3> kNames{"level", "design", "purchase"};
   return kNames.at(static_cast<std::size_t>(kind));
+}
+
+std::string_view name_of(AdviceAim aim) {
+  constexpr std::array<std::string_view, 3> kNames{"target", "speed", "lost_work"};
+  return kNames.at(static_cast<std::size_t>(aim));
+}
+
+const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
+  const auto gain = [](const LimitGain& one) {
+    return one.factor.interval && one.factor.interval->low <= 1 ? 0 : one.factor.value;
+  };
+  const auto best = std::ranges::max_element(limits, {}, gain);
+  return best != limits.end() && gain(*best) >= kLeastGain ? &*best : nullptr;
+}
+
+std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
+  std::vector<SizedRemedy> all;
+  for (const SizeLimits& size : search.sizes)
+    for (const Remedy& remedy : size.remedies) all.push_back({size.nodes, &remedy});
+  std::ranges::stable_sort(all, {}, [](const SizedRemedy& one) {
+    return one.remedy->check.value_or(AdviceCheck{}).time_to_target_s.value_or(INFINITY);
+  });
+  return all;
 }
 
 double LimitSearch::lost_share_with(std::uint64_t nodes) const {

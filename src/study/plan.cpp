@@ -5,21 +5,18 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/digest.hpp"
-#include "stakemine/study/journal.hpp"
 
 #include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
 #include "study/batch/batch.hpp"
+#include "study/confirmation.hpp"
 #include "study/goal.hpp"
 #include "study/plan_endings.hpp"
-#include "study/search_trials.hpp"
+#include "study/search_runs.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <limits>
-#include <map>
-#include <set>
 #include <utility>
 
 #include <fmt/core.h>
@@ -46,17 +43,31 @@ config::AxisConfig axis_of_plan(const PlanConfig& plan) {
   return axis;
 }
 
-std::uint64_t plan_trial_number(const config::Value& value, std::uint64_t repetition) {
-  return search_trial_number(fmt::format("{} {}", config::to_json(value), repetition));
+RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, const config::Value& value,
+                        SeedRange seeds) {
+  RunRequest request{[&subject, value] { return subject.config(value); }};
+  for (std::uint64_t k = seeds.first; k < seeds.end(); ++k)
+    request.runs.push_back(
+        {search_trial_number(fmt::format("{} {}", config::to_json(value), k)), {0, k, plan.first_seed + k}});
+  return request;
+}
+
+std::vector<RunRequest> first_requests(const PlanConfig& plan, const PlanSubject& subject) {
+  std::vector<RunRequest> requests;
+  for (const config::Value& value : first_values(plan))
+    requests.push_back(plan_request(plan, subject, value, {0, plan.seeds}));
+  return requests;
 }
 
 enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
 
-std::vector<std::optional<double>> plan_values(std::optional<double> figure, const experiment::Summary& summary) {
+std::vector<std::optional<double>> plan_values(const PlanSubject& subject, const experiment::RunResult& result) {
   std::vector<std::optional<double>> values(kPlanValues);
-  values[kPlanFigure] = figure;
-  values[kPlanOutcome] = static_cast<double>(experiment::judge(summary).outcome);
-  values[kPlanLostShare] = experiment::lost_share(summary);
+  values[kPlanFigure] = subject.figure(result);
+  values[kPlanOutcome] = static_cast<double>(experiment::judge(result.summary).outcome);
+  values[kPlanLostShare] = experiment::lost_share(result.summary);
+  if (subject.further_figures)
+    for (const std::optional<double>& figure : subject.further_figures(result)) values.push_back(figure);
   return values;
 }
 
@@ -67,7 +78,9 @@ PlanRun plan_run_of(const TrialRecord& record) {
           .failure = record.failure,
           .outcome = stored_outcome(values[kPlanOutcome]),
           .lost_share = values[kPlanLostShare].value_or(0),
-          .further_figures = {values.begin() + kPlanValues, values.end()}};
+          .further_figures = {values.begin() + kPlanValues, values.end()},
+          .key_figures = record.key_figures,
+          .notes = record.notes};
 }
 
 bool rises_and_falls(std::span<const PlanAttempt> attempts) {
@@ -87,11 +100,12 @@ bool ends_bisection(const PlanConfig& plan, double one, double other) {
   return std::abs(one - other) <= (plan.whole ? 1 : kPlanTolerance * std::min(std::abs(one), std::abs(other)));
 }
 
-// The values that the bisection may try after the next one, for as many whole steps as have at most `most` values.
-std::vector<config::Value> later_middles(const PlanConfig& plan, const PlanResult& so_far, std::size_t most) {
+// The values that the bisection may try next, for as many whole steps as have at most `most` values.
+std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Value& one, const config::Value& other,
+                                        std::size_t most) {
   using Ends = std::pair<config::Value, config::Value>;
   std::vector<config::Value> middles;
-  std::vector<Ends> step{{so_far.meets->value, so_far.wanted.front()}, {so_far.wanted.front(), so_far.fails->value}};
+  std::vector<Ends> step{{one, other}};
   while (!step.empty() && middles.size() + step.size() <= most)
     for (const auto& [meets, fails] : std::exchange(step, {})) {
       const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), meets, fails);
@@ -105,28 +119,17 @@ std::vector<config::Value> later_middles(const PlanConfig& plan, const PlanResul
 
 class PlanSearch {
  public:
-  PlanSearch(const PlanConfig& plan, const config::Condition& condition, std::span<const TrialRecord> records)
-      : plan_(plan), condition_(condition), conditions_(plan.further_conditions) {
+  // \param width so many runs keep all threads busy.
+  PlanSearch(const PlanConfig& plan, const config::Condition& condition, const PlanSubject& subject, SearchRuns& runs,
+             std::size_t width)
+      : plan_(plan), subject_(subject), runs_(runs), width_(width), conditions_(plan.further_conditions) {
     conditions_.insert(conditions_.begin(), condition);
-    std::vector<JudgedFigure> figures;
-    figures.reserve(conditions_.size());
-    for (const config::Condition& one : conditions_)
-      figures.push_back({one.figure, figures.size(), config::is_upper_limit(one)});
-    const auto has_stop = [&](const TrialRecord& record) { return ends_with(plan_run_of(record), kHasStop); };
-    result_.implies_stop = std::ranges::count(figures, "stop_when/reached", &JudgedFigure::path) == 0 &&
-                           std::ranges::any_of(records, has_stop);
-    if (result_.implies_stop) figures.push_back({"stop_when/reached"});
-    for (WorkMeasure& measure : implied_measures(figures, ProblemSize::varies))
-      most_work_.emplace_back(std::move(measure), 0);
-    result_.compares_work = !most_work_.empty();
-    for (const TrialRecord& record : records) records_[record.trial] = &record;
   }
 
   PlanResult follow() && {
+    runs_.prepare(first_requests(plan_, subject_));
     for (const config::Value& value : first_values(plan_)) attempt(value);
-    for (auto& [measure, most] : most_work_)
-      for (const PlanAttempt& one : result_.attempts)
-        if (one.mean) most = std::max(most, further_figures_of(one).mean_work(measure));
+    imply_conditions();
     for (PlanAttempt& one : result_.attempts) judge(one);
     if (!result_.wanted.empty()) return std::move(result_);
     const std::vector<PlanAttempt>& first = result_.attempts;
@@ -145,6 +148,22 @@ class PlanSearch {
   }
 
  private:
+  void imply_conditions() {
+    std::vector<JudgedFigure> figures;
+    for (const config::Condition& one : conditions_)
+      figures.push_back({one.figure, figures.size(), config::is_upper_limit(one)});
+    const auto has_stop = [&](const PlanAttempt& one) { return ends_with(one, kHasStop); };
+    result_.implies_stop = std::ranges::count(figures, "stop_when/reached", &JudgedFigure::path) == 0 &&
+                           std::ranges::any_of(result_.attempts, has_stop);
+    if (result_.implies_stop) figures.push_back({"stop_when/reached"});
+    for (const WorkMeasure& measure : implied_measures(figures, ProblemSize::varies)) {
+      double& most = most_work_.emplace_back(measure, 0).second;
+      for (const PlanAttempt& one : result_.attempts)
+        if (one.mean) most = std::max(most, further_figures_of(one).mean_work(measure));
+    }
+    result_.compares_work = !most_work_.empty();
+  }
+
   [[nodiscard]] static Design further_figures_of(const PlanAttempt& one) {
     Design further;
     for (const PlanRun& run : one.runs)
@@ -152,20 +171,50 @@ class PlanSearch {
     return further;
   }
 
-  [[nodiscard]] bool ends_with(const PlanRun& run, PlanEnding ending) const {
+  [[nodiscard]] bool ends_with(const PlanAttempt& one, PlanEnding ending) const {
     const std::size_t place = plan_.further_conditions.size() + ending;
-    return work_in(run.further_figures) && place < values_before_work(run.further_figures) &&
-           run.further_figures[place] == 1.0;
+    return std::ranges::any_of(one.runs, [&](const PlanRun& run) {
+      return work_in(run.further_figures) && place < values_before_work(run.further_figures) &&
+             run.further_figures[place] == 1.0;
+    });
   }
 
   void judge(PlanAttempt& one) const {
-    one.misses_stop = result_.implies_stop &&
-                      std::ranges::any_of(one.runs, [&](const PlanRun& run) { return ends_with(run, kMissesItsStop); });
+    one.misses_stop = result_.implies_stop && ends_with(one, kMissesItsStop);
     one.loses_too_much =
         one.mean && std::ranges::any_of(most_work_, [&](const auto& most) {
           return shortfall_of(further_figures_of(one).mean_work(most.first), most.second) > kToleratedShortfall;
         });
     one.meets = misses_of(one) == 0;
+  }
+
+  [[nodiscard]] Evidence evidence_for(const PlanAttempt& one) const {
+    if (!one.meets) return Evidence::refuted;
+    for (std::size_t i = 0; i < conditions_.size(); ++i) {
+      const double side = config::is_upper_limit(conditions_[i]) ? -1 : 1;
+      std::vector<double> margins;
+      for (const PlanRun& run : one.runs)
+        margins.push_back(side * (*(i == 0 ? run.figure : run.further_figures[i - 1]) - conditions_[i].limit));
+      if (evidence_of(margins) == Evidence::undecided) return Evidence::undecided;
+    }
+    return Evidence::held;
+  }
+
+  // Values beyond the answer, up to the next that fails. Each is half as far from it as the one before.
+  [[nodiscard]] std::vector<config::Value> safer_values(const PlanAttempt& answer) const {
+    constexpr std::size_t kMostValues = 7;
+    std::vector<config::Value> values;
+    for (const PlanAttempt& one : std::span{result_.attempts}.first(first_values(plan_).size())) {
+      if (plan_.goal == PlanGoal::least ? one.number <= answer.number : one.number >= answer.number) continue;
+      values = {one.value};
+      if (!one.meets) break;
+    }
+    while (!values.empty() && values.size() < kMostValues) {
+      const std::vector<config::Value> middle = next_middles(plan_, answer.value, values.back(), 1);
+      if (middle.empty()) break;
+      values.push_back(middle.front());
+    }
+    return values;
   }
 
   // New seeds tell nothing if all seeds agree. The runs of releases without this check have no useful work.
@@ -174,43 +223,69 @@ class PlanSearch {
     const auto agrees = [&](const PlanRun& run) {
       return run.figure == first.figure && run.further_figures == first.further_figures;
     };
-    if (!work_in(first.further_figures) || (plan_.seeds > 1 && std::ranges::all_of(answer.runs, agrees))) return;
-    if (attempt(answer.value, plan_.seeds)) {
-      result_.check = std::move(result_.attempts.back());
-      result_.attempts.pop_back();
+    result_.is_confirmed = plan_.seeds > 1 && std::ranges::all_of(answer.runs, agrees);
+    if (result_.is_confirmed || !work_in(first.further_figures)) return;
+    std::vector<config::Value> values = safer_values(answer);
+    values.push_back(answer.value);
+    std::optional<PlanAttempt> last, held;
+    const auto test = [&](SeedRange seeds) {
+      last = measure(values.back(), seeds);
+      if (!result_.check) result_.check = last;
+      return last ? evidence_for(*last) : Evidence::missing;
+    };
+    const auto retreat = [&] {
+      if (!held && last->meets) held = last;  // If no value holds with its interval, the mean must do.
+      values.pop_back();
+      return !values.empty();
+    };
+    const Evidence evidence = confirm({plan_.seeds, plan_.seeds}, kMostNewSeeds, test, retreat);
+    if (evidence == Evidence::held) held = last;
+    if (evidence != Evidence::missing) {
+      if (held && held->number != answer.number) result_.safer = held;
+      result_.is_confirmed = evidence == Evidence::held && !result_.safer && plan_.seeds > 1;
+    } else if (result_.check && first.key_figures.empty()) {  // Before 0.8.0, a plan ended after its first check.
+      result_.wanted.clear();
+      result_.early_runs.clear();
     } else {
       result_.outcome = PlanOutcome::unfinished;
     }
   }
 
-  // Adds the attempt with this value, from the repetition `begin` on. Returns false if a run is missing.
-  bool attempt(const config::Value& value, std::uint64_t begin = 0) {
+  // Adds the attempt with this value. Returns false if a run is missing.
+  bool attempt(const config::Value& value, std::span<const config::Value> ahead = {}) {
+    const std::optional<PlanAttempt> made = measure(value, {0, plan_.seeds}, ahead);
+    if (made) result_.attempts.push_back(*made);
+    return made.has_value();
+  }
+
+  std::optional<PlanAttempt> measure(const config::Value& value, SeedRange seeds,
+                                     std::span<const config::Value> ahead = {}) {
+    std::vector requests{plan_request(plan_, subject_, value, seeds)};
+    for (const config::Value& later : ahead)
+      requests.emplace_back(plan_request(plan_, subject_, later, seeds)).is_ahead = true;
+    runs_.prepare(requests);
     PlanAttempt made;
     made.value = value;
     made.number = config::number_in_base_unit(value);
     std::vector<EarlyPlanRun> known;
-    for (std::uint64_t repetition = begin; repetition < begin + plan_.seeds; ++repetition)
-      if (const auto found = records_.find(plan_trial_number(value, repetition)); found != records_.end())
-        known.push_back({.number = made.number, .repetition = repetition, .run = plan_run_of(*found->second)});
-    if (known.size() < plan_.seeds) {
+    for (const auto& [number, trial] : requests.front().runs)
+      if (const TrialRecord* const record = runs_.find(number))
+        known.push_back({made.number, trial.repetition, plan_run_of(*record)});
+    if (known.size() < seeds.count) {
       result_.wanted.push_back(value);
       result_.early_runs.insert(result_.early_runs.end(), known.begin(), known.end());
-      return false;
+      return std::nullopt;
     }
     double sum = 0;
-    for (EarlyPlanRun& one : known) {
-      sum += one.run.figure.value_or(std::numeric_limits<double>::quiet_NaN());
-      made.runs.push_back(std::move(one.run));
-    }
+    for (const EarlyPlanRun& one : known) sum += made.runs.emplace_back(one.run).figure.value_or(NAN);
     // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
     const std::optional<double> first = made.runs.front().figure;
     const bool are_equal = std::ranges::count(made.runs, first, &PlanRun::figure) == std::ssize(made.runs);
-    if (!std::isnan(sum)) made.mean = are_equal ? first : sum / static_cast<double>(plan_.seeds);
+    if (!std::isnan(sum)) made.mean = are_equal ? first : sum / static_cast<double>(seeds.count);
     const Design further = further_figures_of(made);
     for (std::size_t i = 0; i < plan_.further_conditions.size(); ++i) made.further_means.push_back(further.mean(i));
     judge(made);
-    result_.attempts.push_back(std::move(made));
-    return true;
+    return made;
   }
 
   [[nodiscard]] static std::optional<double> mean_of(const PlanAttempt& one, std::size_t condition) {
@@ -260,7 +335,7 @@ class PlanSearch {
     result_.fails = *std::ranges::min_element(result_.attempts, {}, [this](const PlanAttempt& one) {
       if (!one.mean) return std::pair{2.0, 0.0};
       return std::pair{std::max(one.misses_stop ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
-                       conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - condition_.limit)};
+                       conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - conditions_[0].limit)};
     });
   }
 
@@ -283,7 +358,8 @@ class PlanSearch {
       const std::optional<config::Value> middle =
           step < kMostBisections ? config::halfway(axis, meets.value, fails.value) : far_middle(meets, fails);
       result_.gave_up = step >= 2 * kMostBisections || (!middle && step >= kMostBisections);
-      if (!middle || result_.gave_up || !attempt(*middle)) break;
+      if (!middle || result_.gave_up) break;
+      if (!attempt(*middle, next_middles(plan_, meets.value, fails.value, width_ / plan_.seeds))) break;
       (result_.attempts.back().meets ? meets : fails) = result_.attempts.back();
     }
     if (result_.wanted.empty()) result_.outcome = PlanOutcome::found;
@@ -292,100 +368,12 @@ class PlanSearch {
   }
 
   const PlanConfig& plan_;
-  const config::Condition& condition_;
-  std::vector<config::Condition> conditions_;  // this one and the further ones
-  std::map<std::uint64_t, const TrialRecord*> records_;
+  const PlanSubject& subject_;
+  SearchRuns& runs_;
+  std::size_t width_;
+  std::vector<config::Condition> conditions_;
   std::vector<std::pair<WorkMeasure, double>> most_work_;
   PlanResult result_;
-};
-
-// The runs of some values that have no record yet.
-class PlanRuns final : public Study {
- public:
-  PlanRuns(const PlanConfig& plan, const PlanSubject& subject, std::vector<config::Value> values,
-           std::span<const TrialRecord> records, std::uint64_t begin = 0)
-      : subject_(subject), values_(std::move(values)) {
-    std::set<std::uint64_t> known;
-    for (const TrialRecord& record : records) known.insert(record.trial);
-    for (std::uint64_t cell = 0; cell < values_.size(); ++cell)
-      for (std::uint64_t repetition = begin; repetition < begin + plan.seeds; ++repetition)
-        if (!known.contains(plan_trial_number(values_[cell], repetition)))
-          trials_.push_back({.cell = cell, .repetition = repetition, .seed = plan.first_seed + repetition});
-  }
-
-  [[nodiscard]] std::uint64_t cell_count() const override { return values_.size(); }
-  [[nodiscard]] std::uint64_t trial_count() const override { return trials_.size(); }
-  [[nodiscard]] Trial trial(std::uint64_t index) const override { return trials_[index]; }
-  [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override {
-    return subject_.config(values_[cell]);
-  }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& /*trial*/,
-                                                           const experiment::ExperimentConfig& /*config*/,
-                                                           const experiment::RunResult& result) const override {
-    std::vector<std::optional<double>> values = plan_values(subject_.figure(result), result.summary);
-    if (subject_.further_figures)
-      for (const std::optional<double>& figure : subject_.further_figures(result)) values.push_back(figure);
-    return values;
-  }
-
-  [[nodiscard]] std::uint64_t number_in_plan(std::uint64_t index) const {
-    return plan_trial_number(values_[trials_[index].cell], trials_[index].repetition);
-  }
-
- private:
-  const PlanSubject& subject_;
-  std::vector<config::Value> values_;
-  std::vector<Trial> trials_;
-};
-
-// Stores each run under its number in the plan. A run that was made ahead counts only when the search wants it, so the
-// journal has the same runs for any number of threads.
-class PlanRecorder final : public TrialObserver {
- public:
-  PlanRecorder(const PlanConfig& plan, Journal& journal, TrialObserver* observer)
-      : seeds_(plan.seeds), journal_(journal), observer_(observer), records_(journal.records()) {
-    std::erase_if(records_, [](const TrialRecord& record) { return !record.failure.empty(); });
-  }
-
-  [[nodiscard]] std::span<const TrialRecord> records() const { return records_; }
-  // The cells from `wanted` on are made ahead.
-  void watch(const PlanRuns& runs, std::size_t wanted) {
-    runs_ = &runs;
-    wanted_ = wanted;
-  }
-
-  // Returns whether there were such runs.
-  bool keep_runs_made_ahead(const config::Value& value) {
-    const std::size_t before = records_.size();
-    for (std::uint64_t repetition = 0; repetition < seeds_; ++repetition)
-      if (const auto made = ahead_.extract(plan_trial_number(value, repetition))) keep(made.mapped());
-    return records_.size() > before;
-  }
-
-  void trial_finished(const TrialRecord& record, double /*share*/) override {
-    TrialRecord numbered = record;
-    numbered.trial = runs_->number_in_plan(record.trial);
-    if (runs_->trial(record.trial).cell < wanted_) return keep(numbered);
-    ahead_[numbered.trial] = numbered;
-  }
-
- private:
-  void keep(const TrialRecord& record) {
-    records_.push_back(record);
-    journal_.append(records_.back());
-    // The number of values is not known in advance, so the share approaches 1 without reaching it.
-    constexpr double kUsualValues = 15;
-    const double values = static_cast<double>(records_.size()) / static_cast<double>(seeds_);
-    if (observer_ != nullptr) observer_->trial_finished(records_.back(), values / std::max(kUsualValues, values + 1));
-  }
-
-  std::uint64_t seeds_;
-  Journal& journal_;
-  TrialObserver* observer_;
-  std::vector<TrialRecord> records_;
-  const PlanRuns* runs_ = nullptr;
-  std::size_t wanted_ = 0;
-  std::map<std::uint64_t, TrialRecord> ahead_;
 };
 
 }  // namespace
@@ -445,32 +433,27 @@ std::vector<config::Value> first_values(const PlanConfig& plan) {
 
 PlanResult follow_plan(const PlanConfig& plan, const config::Condition& condition,
                        std::span<const TrialRecord> records) {
-  return PlanSearch{plan, condition, records}.follow();
+  SearchRuns runs{records};
+  return PlanSearch{plan, condition, {}, runs, 0}.follow();
 }
 
 void check_plan(const PlanConfig& plan, const PlanSubject& subject, config::InputFiles& inputs) {
-  (void)check_cells(PlanRuns{plan, subject, first_values(plan), {}}, &inputs);
+  SearchRuns::check(first_requests(plan, subject), inputs);
 }
 
 PlanResult run_plan(const PlanConfig& plan, const config::Condition& condition, const PlanSubject& subject,
                     Journal& journal, const StudyOptions& options) {
-  PlanRecorder recorder{plan, journal, options.observer};
-  StudyOptions recorded = options;
-  recorded.observer = &recorder;
-  PlanResult result = follow_plan(plan, condition, recorder.records());
-  tasks::LoadedData data;
-  const std::size_t values_at_once = batch_width(options.threads) / plan.seeds;
-  for (bool goes_on = true; goes_on && !result.wanted.empty();
-       result = follow_plan(plan, condition, recorder.records())) {
-    if (recorder.keep_runs_made_ahead(result.wanted.front())) continue;
-    const bool is_check = result.meets && config::number_in_base_unit(result.wanted.front()) == result.meets->number;
-    std::vector<config::Value> values = result.wanted;
-    if (!is_check && result.meets && result.fails && values_at_once > 1)
-      for (config::Value& later : later_middles(plan, result, values_at_once - 1)) values.push_back(std::move(later));
-    const PlanRuns runs{plan, subject, std::move(values), recorder.records(), is_check ? plan.seeds : 0};
-    recorder.watch(runs, result.wanted.size());
-    goes_on = run_search_step(runs, estimate_cells(runs), recorded, data);
-  }
+  const auto measure = [&](const Trial&, const auto& /*config*/, const auto& run) { return plan_values(subject, run); };
+  std::size_t finished = journal.records().size();
+  // The number of values is not known in advance, so the share approaches 1 without reaching it.
+  const auto observer = [&](const TrialRecord& record, const Trial&) {
+    constexpr double kUsualValues = 15;
+    const double values = static_cast<double>(++finished) / static_cast<double>(plan.seeds);
+    if (options.observer != nullptr)
+      options.observer->trial_finished(record, values / std::max(kUsualValues, values + 1));
+  };
+  SearchRuns runs{{&journal, options, measure, {}, observer}};
+  PlanResult result = PlanSearch{plan, condition, subject, runs, batch_width(options.threads)}.follow();
   journal.sync();
   return result;
 }

@@ -4,17 +4,13 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/study/journal.hpp"
 
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/equal_miners.hpp"
 #include "experiment/summary/lost_work.hpp"
-#include "study/batch/study_ranks.hpp"
 #include "study/candidates.hpp"
-#include "study/graph_candidates.hpp"
 #include "study/own_work_trials.hpp"
-#include "study/search_trials.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -27,6 +23,8 @@
 
 namespace stakemine::study {
 namespace {
+
+constexpr const char* kLackOfMemory = "out of memory";
 
 enum ProbeValue : std::size_t {
   kProbeOutcome = kScaleMeasures,
@@ -59,64 +57,6 @@ enum ProbeValue : std::size_t {
 std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const std::vector<config::Override>& set) {
   return search_trial_number(fmt::format("{} {}{}", nodes, repetition, text_of_changes(set)));
 }
-
-// Independent runs, with the measures of a scaling study. It passes on the record of each under the run's own number.
-class ProbeBatch final : public Study, public TrialObserver {
- public:
-  struct Run {
-    std::uint64_t number = 0, repetition = 0, cell = 0;
-  };
-  using Store = std::function<void(TrialRecord record, std::uint64_t nodes)>;
-
-  ProbeBatch(const ScaleStudy& study, std::vector<experiment::ExperimentConfig> cells, std::vector<Run> runs,
-             Store store)
-      : study_(study), cells_(std::move(cells)), runs_(std::move(runs)), store_(std::move(store)) {}
-
-  [[nodiscard]] std::uint64_t cell_count() const override { return cells_.size(); }
-  [[nodiscard]] std::uint64_t trial_count() const override { return runs_.size(); }
-  [[nodiscard]] Trial trial(std::uint64_t index) const override {
-    const Run& one = runs_[index];
-    return {one.cell, one.repetition, cells_[one.cell].seed + one.repetition};
-  }
-  [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override { return cells_[cell]; }
-  [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
-                                                           const experiment::ExperimentConfig& config,
-                                                           const experiment::RunResult& result) const override {
-    return study_.measure(trial, config, result);
-  }
-
-  void trial_finished(const TrialRecord& record, double /*share*/) override {
-    // Such a failure says nothing about the change.
-    if (record.failure == kLackOfMemory) {
-      lacks_memory_ = true;
-      return;
-    }
-    TrialRecord numbered = record;
-    numbered.trial = runs_[record.trial].number;
-    store_(std::move(numbered), cells_[runs_[record.trial].cell].miner_count());
-  }
-
-  void run(StudyOptions options, tasks::LoadedData& data) {
-    options.observer = this;
-    const bool may_overlap =
-        runs_.size() > 1 && (options.order == StudyOptions::Order::concurrent || ranks_of_study().count() > 1);
-    std::vector<CellEstimate> estimates =
-        may_overlap ? estimate_cells(*this) : std::vector<CellEstimate>(cells_.size());
-    // These runs are not timed, so they need no warming up, which a short estimate would cause.
-    for (CellEstimate& estimate : estimates) estimate.seconds = 1;
-    (void)run_search_step(*this, estimates, options, data);
-    if (lacks_memory_) throw RunError(kLackOfMemory);
-  }
-
- private:
-  static constexpr const char* kLackOfMemory = "out of memory";
-
-  const ScaleStudy& study_;
-  std::vector<experiment::ExperimentConfig> cells_;
-  std::vector<Run> runs_;
-  Store store_;
-  bool lacks_memory_ = false;
-};
 
 void append_target_values(const experiment::RunResult& result, const ScaleStudy& study,
                           std::vector<std::optional<double>>& values) {
@@ -176,6 +116,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .shards = value(static_cast<std::size_t>(ScaleMeasure::shards)),
                .pay_moved = values[kProbePayMoved],
                .has_untimed_messages = values[kProbeUntimed] == 1.0,
+               .key_figures = record.key_figures,
                .rounds = values[kProbeRounds],
                .useful_shards = values[kProbeUsefulShards],
                .useful_flop = values[kProbeUsefulFlop],
@@ -248,59 +189,54 @@ experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t
 // The trials of the study itself are runs of the search too: the unchanged networks, and most of the released limits.
 // That does not hold with a target accuracy, at which only the runs of the search stop.
 Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator)
-    : study_(study), simulator_(simulator) {
-  const bool lifts_limits = study.cell_count() > study.grid_cells();
-  const Candidates of_largest = lifts_limits ? candidates_of(base_of_size(study, study.sizes().back())) : Candidates{};
+    : study_(study),
+      simulator_(simulator),
+      runs_(simulator == nullptr ? SearchRuns{records}
+                                 : SearchRuns{{.journal = &simulator->journal,
+                                               .options = simulator->options,
+                                               .measure = std::bind_front(&ScaleStudy::measure, &study),
+                                               .observer = std::bind_front(&Probes::observe, this)}}) {
+  std::map<std::optional<Limit>, std::vector<config::Override>> lifted;
   for (const TrialRecord& record : records) {
-    if (is_search_trial(record.trial)) {
-      // As in every study, a run that has failed is tried again.
-      if (record.failure.empty() || simulator == nullptr) known_[record.trial] = probe_of(record);
-    } else if (record.trial < study.trial_count() && (has_probe_values(record) || !record.failure.empty())) {
-      const Trial trial = study.trial(record.trial);
-      const ScaleStudy::Cell cell = study.cell(trial.cell);
-      if (!cell.without && trial.repetition == 0) curve_[cell.nodes] = probe_of(record);
-      if (study.options().target_accuracy) continue;
-      if (cell.without == Limit::speed) continue;  // This trial has equal speeds, which no relief gives.
-      Candidates lifted = cell.without ? of_limit(of_largest, name_of(*cell.without)) : Candidates{};
-      if (cell.without == Limit::links)  // The links of graphs and regions have their own trials.
-        std::erase_if(lifted, [](const Candidate& link) { return limit_of_link(link) != Limit::links; });
-      if (!cell.without || !lifted.empty())
-        known_[probe_number(cell.nodes, trial.repetition, overrides_of(lifted))] = probe_of(record);
-    }
+    if (record.trial >= study.trial_count() || (!has_probe_values(record) && record.failure.empty())) continue;
+    const Trial trial = study.trial(record.trial);
+    const auto [nodes, threads, limit] = study.cell(trial.cell);
+    if (!limit && trial.repetition == 0) curve_[nodes] = probe_of(record);
+    if (study.options().target_accuracy || limit == Limit::speed) continue;  // No relief gives equal speeds.
+    if (limit && !lifted.contains(limit)) lifted[limit] = changes_without(*limit, base_of_size(study, nodes));
+    if (!limit || !lifted[limit].empty()) runs_.alias(probe_number(nodes, trial.repetition, lifted[limit]), record);
   }
 }
 
 void Probes::prepare(std::span<const ProbeRequest> batch) {
   if (simulator_ == nullptr || simulator_->options.stop.stop_requested()) return;
-  std::vector<ProbeBatch::Run> runs;
-  std::vector<experiment::ExperimentConfig> cells;
-  std::map<std::uint64_t, std::size_t> cell_of;  // by the number under the first seed
+  std::vector<RunRequest> requests;
+  std::map<std::uint64_t, std::size_t> places;  // by the number under the first seed
   for (const auto& [nodes, repetition, set] : batch) {
-    const std::uint64_t number = probe_number(nodes, repetition, set);
-    if (known_.contains(number) || std::ranges::count(runs, number, &ProbeBatch::Run::number) > 0) continue;
+    const std::uint64_t number = probe_number(nodes, repetition, set), key = probe_number(nodes, 0, set);
+    if (runs_.find(number) != nullptr) continue;
+    const Trial trial{nodes, repetition, study_.base().seed + repetition};
     try {
-      const std::uint64_t key = probe_number(nodes, 0, set);
-      if (!cell_of.contains(key)) {
-        cells.push_back(with_overrides(base_of_size(study_, nodes), set));
-        cells.back().runtime.threads = study_.threads().back();
-        skip_work(cells.back(), study_.work_outline());
-        cell_of[key] = cells.size() - 1;
+      if (!places.contains(key)) {
+        experiment::ExperimentConfig changed = with_overrides(base_of_size(study_, nodes), set);
+        changed.runtime.threads = study_.threads().back();
+        skip_work(changed, study_.work_outline());
+        places[key] = requests.size();
+        requests.push_back({[kept = std::move(changed)] { return kept; }});
       }
-      runs.push_back({number, repetition, cell_of[key]});
+      requests[places[key]].runs.push_back({number, trial});
     } catch (const UserError& error) {
-      store({.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}}, nodes);
+      runs_.store({.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}}, trial);
     }
   }
-  if (runs.empty()) return;
-  ProbeBatch together{study_, std::move(cells), std::move(runs),
-                      [this](TrialRecord record, std::uint64_t nodes) { store(std::move(record), nodes); }};
-  together.run(simulator_->options, data_);
+  runs_.prepare(requests);
+  if (lacks_memory_) throw RunError(kLackOfMemory);  // Such a failure says nothing about the change.
 }
 
 std::optional<Probe> Probes::run(const ProbeRequest& request) {
   prepare({&request, 1});
-  const auto found = known_.find(probe_number(request.nodes, request.repetition, request.set));
-  if (found != known_.end()) return found->second;
+  if (const TrialRecord* const record = runs_.find(probe_number(request.nodes, request.repetition, request.set)))
+    return probe_of(*record);
   ++missing_;
   return std::nullopt;
 }
@@ -309,9 +245,9 @@ std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {
   return curve_.contains(nodes) ? curve_[nodes] : run({.nodes = nodes});
 }
 
-void Probes::store(TrialRecord record, std::uint64_t nodes) {
-  known_[record.trial] = probe_of(record);
-  simulator_->journal.append(std::move(record));
+void Probes::observe(const TrialRecord& record, const Trial& trial) {
+  const std::uint64_t nodes = trial.cell;
+  lacks_memory_ = lacks_memory_ || record.failure == kLackOfMemory;
   // The number of runs is not known in advance, so the share approaches 1 without reaching it.
   constexpr double kUsualRuns = 4;
   const double usual_nodes = kUsualRuns * std::accumulate(study_.sizes().begin(), study_.sizes().end(), 0.0);

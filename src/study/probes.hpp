@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The runs of the search for limits. Each is simulated at most once: its record stays in the journal.
+/// The runs of the search for limits.
 #pragma once
 
 #include "stakemine/study/limit_search.hpp"
-#include "stakemine/tasks/loaded_data.hpp"
+
+#include "study/search_runs.hpp"
 
 #include <array>
 #include <cstdint>
@@ -38,6 +39,7 @@ struct Probe {
   double shards = 0;                  ///< of a round
   std::optional<double> pay_moved{};  ///< as in experiment::DispatchReport
   bool has_untimed_messages = false;
+  std::vector<experiment::KeyFigure> key_figures{};
   std::optional<double> rounds{}, useful_shards{}, useful_flop{};  ///< of the whole run
   std::optional<double> time_to_target_s{}, rounds_to_target{};    ///< absent unless it has reached a target
   std::optional<double> target_figure{};                           ///< the last value of the target's column
@@ -88,13 +90,13 @@ class Probes {
   [[nodiscard]] std::uint64_t missing() const { return missing_; }
 
  private:
-  void store(TrialRecord record, std::uint64_t nodes);
+  void observe(const TrialRecord& record, const Trial& trial);
 
   const ScaleStudy& study_;
   const Simulator* simulator_;
-  std::map<std::uint64_t, std::optional<Probe>> known_;  ///< by the number of the trial
+  SearchRuns runs_;
   std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
-  tasks::LoadedData data_;
+  bool lacks_memory_ = false;
   std::uint64_t missing_ = 0;
   double simulated_nodes_ = 0;
 };

@@ -95,7 +95,6 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
   std::erase_if(others, [&](const Candidates& limit) {
     return std::ranges::any_of(released, [&](Limit one) { return name_of(one) == limit.front().limit(); });
   });
-  judge_.prepare_factors(others);
   std::vector<LimitGain> gains;
   for (const Candidates& limit : others)
     if (const auto factor = judge_.factor(limit))

@@ -26,7 +26,8 @@ struct Change {
   Candidates moderate;  ///< what is advised
   double gain = 0;      ///< of `moderate`
   AdviceKind kind = AdviceKind::purchase;
-  std::string_view limit{};  ///< if the fields of `moderate` do not tell it
+  std::string_view limit{};        ///< if the fields of `moderate` do not tell it
+  std::optional<Remedy> remedy{};  ///< once it is confirmed
 };
 
 class ReliefSearch {

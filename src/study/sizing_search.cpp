@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/sizing_search.hpp"
 
+#include "study/confirmation.hpp"
 #include "study/design_guide.hpp"
 #include "study/design_space.hpp"
 
@@ -77,6 +78,7 @@ class SizingSearch {
     } catch (const RunsAreMissing&) {
       result_.chosen = best(goal_);
       result_.checks.clear();
+      result_.safer_checks.clear();
     }
     return std::move(result_);
   }
@@ -144,17 +146,17 @@ class SizingSearch {
   }
 
   // The measure of work stays once a design is chosen.
-  void confirm(const Goal& goal) {
-    confirm_likely_designs(goal);
+  void complete(const Goal& goal) {
+    complete_likely_designs(goal);
     if (result_.chosen) return;
     for (const Requirement& requirement : goal_.requirements)
       if (requirement.work) measure_most_work(*requirement.work);
     find_most_work(goal_, result_.designs);
-    confirm_likely_designs(goal);
+    complete_likely_designs(goal);
   }
 
   // Gives all seeds to each design that may be better than the best one that has them, the most likely first.
-  void confirm_likely_designs(const Goal& goal) {
+  void complete_likely_designs(const Goal& goal) {
     constexpr double kDeviations = 2;
     while (seeds_ > 1) {
       const SeedCorrection correction{goal_, result_.designs};
@@ -182,7 +184,7 @@ class SizingSearch {
       for (const double value : space_.axes()[axis].neighbours(points_[*leader][axis]))
         points.emplace_back(points_[*leader])[axis] = value;
     const bool are_new = try_points(points);
-    confirm(goal_);
+    complete(goal_);
     return are_new;
   }
 
@@ -197,7 +199,7 @@ class SizingSearch {
         valid.push_back(space_.axes()[axis].value_of(sweep_->points(sweep_->valid_cell())[axis]));
       try_points({valid});
     }
-    confirm(goal_);
+    complete(goal_);
   }
 
   void explore() {
@@ -219,7 +221,7 @@ class SizingSearch {
         points.push_back(proposal->point);
       }
       if (!try_points(points)) return;
-      confirm(goal_);
+      complete(goal_);
     }
     try_neighbouring_choices();
   }
@@ -235,7 +237,7 @@ class SizingSearch {
       DesignPoint point = points_[*leader];
       point[axis] = space_.axes()[axis].moved(point[axis], direction * steps);
       try_points({point});
-      confirm(goal);
+      complete(goal);
       const bool gains = best(goal) != leader;
       if (!gains && steps == 1) return;
       if (!gains) gains_to_wait = kGainsBeforeGrowth;
@@ -268,8 +270,8 @@ class SizingSearch {
           points.push_back(proposal->point);
       if (!try_points(points)) break;
     }
-    for (const Goal& goal : goals) confirm(goal);
-    confirm(goal_);
+    for (const Goal& goal : goals) complete(goal);
+    complete(goal_);
   }
 
   // A figure can jump, for example where one slow miner decides. The fitted models and short moves miss a better
@@ -285,7 +287,7 @@ class SizingSearch {
       const std::size_t most = is_met(goal_) ? 3 * most_explored(space_) / 2 : 3 * most_explored(space_);
       if (designs_run_ + points.size() > most) return;
       try_points(points);
-      confirm(goal_);
+      complete(goal_);
       if (is_met(goal_) && best(goal_) == leader) return;
       search_briefly({goal_});
       if (best(goal_) != leader) polish(goal_);
@@ -303,8 +305,8 @@ class SizingSearch {
           points.emplace_back(points_[*leader])[axis] =
               range.value_at(range.position(points_[*leader][axis] * (1 + share)));
     try_points(points);
-    for (const Goal& goal : goals) confirm(goal);
-    confirm(goal_);
+    for (const Goal& goal : goals) complete(goal);
+    complete(goal_);
   }
 
   void try_other_limits() {
@@ -318,7 +320,7 @@ class SizingSearch {
     for (const Goal& goal : goals)
       if (is_met(goal) && best(goal) != best(goal_) && designs_run_ < 2 * most_explored(space_))
         slide_along_ranges(goal);
-    confirm(goal_);
+    complete(goal_);
   }
 
   // The goal whose limits leave room for the difference that a failed check has shown. Absent if a run of it failed.
@@ -336,33 +338,35 @@ class SizingSearch {
   }
 
   void check() {
-    constexpr std::uint64_t kFewestSeeds = 3, kMostSeeds = 20;
-    constexpr std::size_t kMostChecks = 3;
+    constexpr std::uint64_t kFewestSeeds = 3;
+    constexpr std::size_t kMostChecks = 5;
     constexpr double kMostSacrificed = 0.03;
-    const std::uint64_t count = std::clamp(seeds_, kFewestSeeds, kMostSeeds);
     const auto objective_of = [&](std::size_t index) {
       return result_.designs[index].mean(goal_.objective.metric).value_or(0);
     };
     const std::size_t first = result_.chosen.value_or(0);
     std::size_t index = first;
-    for (std::optional<Goal> stricter = goal_;;) {
-      const std::uint64_t used = seeds_ + count * result_.checks.size();
-      DesignCheck made{.index = index, .design = space_.design_at(points_[index])};
-      fill({{.design = &made.design, .first = used, .count = count}});
-      result_.checks.push_back(made);
-      result_.chosen = index;
-      if (standing_of(goal_, made.design).meets() || result_.checks.size() == kMostChecks) return;
-      stricter = stricter_goal(stricter.value_or(goal_), made);
-      if (!stricter) return;
+    std::optional<Goal> stricter = goal_;
+    std::vector<DesignCheck>* checks = &result_.checks;
+    const auto test = [&](SeedRange seeds) {
+      if (-goal_.gain(objective_of(index), objective_of(first)) > kMostSacrificed) checks = &result_.safer_checks;
+      checks->push_back({index, space_.design_at(points_[index])});
+      fill({{&checks->back().design, seeds.first, seeds.count}});
+      return standing_of(goal_, checks->back().design).meets() ? Evidence::held : Evidence::refuted;
+    };
+    const auto retreat = [&] {
+      stricter = stricter_goal(*stricter, checks->back());
+      if (!stricter || result_.checks.size() + result_.safer_checks.size() == kMostChecks) return false;
       search_briefly({*stricter});
-      if (!is_met(*stricter)) return;
-      polish(*stricter);
+      // If no design leaves that much room, the closest one may still hold.
+      if (is_met(*stricter)) polish(*stricter);
       index = best(*stricter).value_or(index);
-      if (index == made.index || !standing_of(goal_, result_.designs[index]).meets()) return;
-      if (-goal_.gain(objective_of(index), objective_of(first)) <= kMostSacrificed) continue;
+      return index != checks->back().index && standing_of(goal_, result_.designs[index]).meets();
+    };
+    const SeedRange seeds{seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
+    if (confirm(seeds, seeds.count, test, retreat) == Evidence::held && checks != &result_.checks)
       result_.safer = index;
-      return;
-    }
+    result_.chosen = result_.checks.back().index;
   }
 
   // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.

@@ -8,8 +8,8 @@
 ///  2. It moves the best design along each range, down to steps of 1 % or a whole number. It then tries values
 ///     across each axis, and goes on from a better design.
 ///  3. It searches briefly with each limit a tenth looser and tighter.
-///  4. It checks the best design under new seeds. If that misses a condition, it steps back from the limit, as long as
-///     this costs at most 3 % of the objective, and checks again.
+///  4. It checks the best design under new seeds. If that misses a condition, it steps back from the limit, and checks
+///     again. The new design replaces the answer if it costs at most 3 % of the objective.
 #pragma once
 
 #include "study/design_runs.hpp"
@@ -34,9 +34,10 @@ struct SearchResult {
   /// The answer, or the closest design, or the best so far. Absent if none has a result.
   std::optional<std::size_t> chosen{};
   std::vector<DesignCheck> checks{};  ///< the last one is that of the answer
-  /// If the answer fails its check: a design that leaves enough room, but costs too much to replace it.
+  /// If the answer fails its check: a design that held under new seeds, but costs too much to replace it.
   std::optional<std::size_t> safer{};
-  std::vector<std::size_t> axes_at_end{};  ///< the ranges at whose end the chosen design lies
+  std::vector<std::size_t> axes_at_end{};   ///< the ranges at whose end the chosen design lies
+  std::vector<DesignCheck> safer_checks{};  ///< of such designs; if there is `safer`, the last one is its check
 };
 
 /// The result is unfinished if `runs` lacks a run that the search needs.

@@ -71,13 +71,6 @@ class RandomAnswers : public testing::Test {
       const Json advice = read_json(path("scale") / "advice.json");
       double most = 1;
       for (const Json& one : advice) most = std::max(most, one.value("times_as_fast", 1.0));
-      // To make all miners faster always helps, so `scale` advises it only if nothing else doubles the speed.
-      if (planted->field == "/miners/0/speed" && planted->config.at("miners").size() == 1 &&
-          std::ranges::none_of(advice, [&](const Json& one) { return one.at("set").contains(planted->field); })) {
-        EXPECT_GE(most, 2) << "case " << number << ": " << advice.dump() << "\n" << planted->config.dump();
-        EXPECT_GT(replay(path("scale")), 0U);
-        continue;
-      }
       const double share = most / planted->gain;
       least_share = std::min(least_share, share);
       EXPECT_GE(share, kLeastShare) << "case " << number << ": lifting " << planted->field << " gains " << planted->gain
@@ -169,6 +162,9 @@ class RandomAnswers : public testing::Test {
     const Json flat = resolved.flatten();
     for (const auto& [pointer, value] : flat.items())
       if (slower(value, 1) && !pointer.starts_with("/task/")) fields.emplace_back(pointer);
+    // To make all computers faster is no advice.
+    if (resolved.at("miners").size() == 1)
+      std::erase_if(fields, [](const auto& field) { return field.to_string().starts_with("/miners/0/speed"); });
     KeyedRandom random{2, Purpose::test, number};
     for (int attempt = 0; attempt < kAttempts; ++attempt) {
       const Json::json_pointer& field = fields.at(random.below(fields.size()));
@@ -192,9 +188,8 @@ class RandomAnswers : public testing::Test {
     return std::nullopt;
   }
 
-  // `scale` gives no advice for a network that fails, or that misses its target.
+  // `scale` gives no advice for a network that fails.
   static bool learns_or_needs_not(const Json& summary) {
-    if (!summary.value("/stop_when/reached"_json_pointer, true)) return false;
     const std::string outcome = summary.value("/judgement/outcome"_json_pointer, "");
     return outcome == "completed" || outcome == "learned" || outcome == "not_learned";
   }

@@ -252,7 +252,6 @@ class Studies(unittest.TestCase):
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
         text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
         self.assertRegex(text, "holds? this network back.[^-]*--set /protocol/dispatch/chunk=")
-        self.assertRegex(text, r"Then [1-9]\d? % of the pay goes to other miners than by stake; now it is 0 %")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}

@@ -382,7 +382,7 @@ class Scale(Case):
         self.assertIn("The regions' links hold this network back", text)
         self.assertEqual(list(advice["set"]), ["/network/regions/1/uplink"])
         designs = {one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]}
-        self.assertEqual(designs, {"the nodes' links or the regions' links"})
+        self.assertEqual(designs, {"the regions' links"})
 
     def test_a_time_limit_of_zero_is_left_alone(self):
         text, _ = self.scale(validators=[{"count": 4}], consensus={"type": "quorum", "timeout_step": 0})

@@ -179,9 +179,9 @@ TEST(LimitSearch, OffersNoChangeOfTheDesignThatLearnsLess) {
 
 TEST(LimitSearch, TellsTheCostIfItIsKnown) {
   ScaleOptions options{.nodes = {20}, .threads = {1}, .repetitions = 1};
-  EXPECT_FALSE(find({study_of({}).base(), options}).best.cost);
+  EXPECT_FALSE(find({study_of({"/network/link/latency=4 s"}).base(), options}).best.cost);
   options.cost = [](const experiment::Summary& summary) { return 2 * summary.virtual_time_s; };
-  const Remedy best = find({study_of({}).base(), options}).best;
+  const Remedy best = find({study_of({"/network/link/latency=4 s"}).base(), options}).best;
   EXPECT_EQ(best.cost.value_or(BeforeAndAfter{}).before, 2 * best.before);
   EXPECT_EQ(best.cost.value_or(BeforeAndAfter{}).after, 2 * best.after);
 }
@@ -213,8 +213,7 @@ TEST(LimitSearch, FindsTheKeyAgreementOfSecureAggregation) {
 
 TEST(LimitSearch, GivesIdleMinersShardsAndMeasuresThatByTheSpeedUp) {
   const Found found = find(study_of({R"(/task={"type": "synthetic", "shards": 2, "shard_work": "10 Gflop"})"}));
-  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed")) << "more shards are another job";
-  const Remedy& more = found.size.remedies.at(1);
+  const Remedy& more = found.best;
   EXPECT_EQ(text_of(more), "/task/shards=20");
   EXPECT_EQ(more.metric, "speed_up");
   EXPECT_NEAR(more.factor.value_or(SpeedFactor{}).value, 10, 0.1);
@@ -299,17 +298,24 @@ TEST(LimitSearch, LengthensADeadlineUntilEveryUpdateArrives) {
   EXPECT_THAT(texts_of(found), Contains("/protocol/deadline=100s")) << "the slow miner needs 40 s";
 }
 
-TEST(LimitSearch, AdvisesFasterMinersIfNothingElseHelps) {
+TEST(LimitSearch, DoesNotAdviseFasterComputersForAll) {
   const Found found = find(study_of({}));
   EXPECT_TRUE(found.size.only_faster_miners_help);
-  EXPECT_EQ(text_of(found.best), "/miners/0/speed=10Gflop/s");
+  EXPECT_THAT(found.size.remedies, IsEmpty());
+  EXPECT_THAT(texts_of(find(study_of({"/miners/0/background=0.3"}))), ElementsAre("/miners/0/background=0"));
 }
 
-TEST(LimitSearch, PutsFasterMinersBeforeASmallGain) {
-  const Found found = find(study_of({"/miners/0/speed=10 Mflop/s", "/miners/0/background=0.3"}));
-  ASSERT_EQ(found.size.remedies.size(), 2U);
-  EXPECT_THAT(found.fields, ElementsAre("/miners/0/speed"));
-  EXPECT_THAT(found.size.remedies[1].limits, ElementsAre("slow miners"));
+TEST(LimitSearch, NamesTheChunksThatAreTooDearToSimulate) {
+  const ScaleStudy study =
+      study_of({"/rounds=1", "/miners/0/cores=10000", "/task/shards_per_miner=40000", "/task/shard_size=0",
+                R"(/miners/0/stake={"type": "pareto", "minimum": 1, "alpha": 1})"});
+  EXPECT_EQ(config::pointer_of(find(study).size.skipped.at(0).at(0).path), "/protocol/dispatch/chunk");
+}
+
+TEST(LimitSearch, CallsOnlyAClearGainABottleneck) {
+  const std::vector<LimitGain> limits{{"noise", {3, statistics::Interval{0.9, 10}}}, {"small", {1.05}}, {"hub", {2}}};
+  EXPECT_EQ(bottleneck_of(limits), &limits[2]);
+  EXPECT_EQ(bottleneck_of(std::span{limits}.first(2)), nullptr);
 }
 
 TEST(LimitSearch, NeedsNoFasterMinersIfLessBackgroundLoadGainsClearly) {

@@ -213,7 +213,7 @@ class Advice(Case):
         self.assertRegex(text, r"/protocol/deadline=\S+ It loses over a tenth of the work with 10 nodes")
 
     def test_a_larger_job_is_not_the_first_advice(self):
-        self.scale(JOB | {"rounds": 1, "miners": [{}]}, "400")
+        self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")
         self.assertNotIn("/task/shards", self.read("out/advice.json")[0]["set"])
 
     def test_miners_that_return_get_probes(self):
@@ -230,12 +230,6 @@ class Causes(Case):
         text = self.scale(MODEL, "1,100", "--no-advice")
         self.assertRegex(text, "mostly for computing.*falls mostly because of the wait for the coordinator's link")
         self.assertNotIn("because", self.scale(MODEL, "1,2", "--no-advice", "--force"))
-
-    def test_faster_miners_do_not_hide_the_limit(self):
-        self.assertIn("link holds this network back, but faster computers for all gain more", self.scale(MODEL, "1,100"))
-
-    def test_faster_miners_are_not_the_limit_of_a_smaller_size(self):
-        self.assertNotIn("is computing", self.scale(MODEL, "100,400", "--verbose"))
 
     def test_an_asynchronous_study_names_the_wait_that_grows(self):
         text = self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "3200")
@@ -324,7 +318,7 @@ class Designs(Case):
         self.assertIn({"/protocol/dispatch/prefetch": 1}, self.advised(network, "2"))
 
     def test_faster_miners_raise_the_charted_speed_up(self):
-        self.scale(MODEL, "2")
+        self.scale(MODEL | {"miners": [{"background": 0.5}]}, "2")
         advised = self.page_data("out")["advised"][0]
         self.assertAlmostEqual(advised["speed_up"], 2 * 10 / advised["round_s"])
 

@@ -7,10 +7,10 @@
 ///    these together.
 /// 3. All fields of one limit are relieved together (config/relief.hpp), or all limits if they hide each other. Halving
 ///    finds the few fields that bring 90 % of the gain. These change by at most a factor of ten.
-/// 4. If nothing doubles the speed, the miners get faster computers.
+/// 4. If work is lost, it is reassigned, or the coordinator waits longer.
 ///
-/// If runs are long, these steps use only their first few rounds, and the best changes are confirmed in whole runs.
-/// With a target, a change gains by the time to reach it, and only the sizes that reach it are searched.
+/// If runs are long, the first three steps use only their first few rounds. With a target, a change gains by the time
+/// to reach it. Each change must then achieve an AdviceAim in whole runs, under seeds that the search has not used.
 ///
 /// A change counts only if its run did not fail, and did nine tenths of the useful work. After a change of the design,
 /// a model must also learn as well as before. Every run goes into the study's journal, so the search can be resumed,
@@ -47,9 +47,36 @@ enum class AdviceKind : std::uint8_t {
 };
 [[nodiscard]] std::string_view name_of(AdviceKind kind);
 
-/// A figure without and with a change, under the first seed.
+/// A figure without and with a change.
 struct BeforeAndAfter {
   double before = 0, after = 0;
+};
+
+/// What a change achieves. It has the first of these that holds.
+enum class AdviceAim : std::uint8_t {
+  target,     ///< it reaches a target that the network misses
+  speed,      ///< it gains a tenth
+  lost_work,  ///< it halves the lost work, or gets work done where none was; it may be slower
+};
+[[nodiscard]] std::string_view name_of(AdviceAim aim);
+
+/// A figure that a change makes worse.
+struct Harm {
+  std::string figure;  ///< its path in summary.json
+  BeforeAndAfter mean;
+};
+
+/// What a change does under the seeds of its factor.
+struct AdviceCheck {
+  AdviceAim aim = AdviceAim::speed;
+  std::uint64_t new_seeds = 0;                ///< 0: the figures are those of the search's own seed
+  bool is_confirmed = false;                  ///< false if there were too few new seeds
+  BeforeAndAfter lost_share{};                ///< means
+  double worst_lost_share = 0;                ///< of any seed, with the change
+  std::optional<BeforeAndAfter> pay_moved{};  ///< the mean share of the pay that goes to other miners than by stake
+  std::vector<Harm> harms{};                  ///< besides time, lost work and pay
+  std::uint64_t reached = 0;                  ///< the seeds under which the changed network reaches the target
+  std::optional<double> time_to_target_s{};   ///< its mean; absent unless all seeds reach it
 };
 
 /// A change of a config that was simulated.
@@ -61,8 +88,7 @@ struct Remedy {
   /// seed.
   std::string metric;
   double before = 0, after = 0;
-  /// Only the largest size has several seeds, which then leave out the first. Absent if no work was done before the
-  /// change.
+  /// Under the seeds of `check`. Absent if no work was done before the change.
   std::optional<SpeedFactor> factor;
   /// The share of the time that vanishes if these fields are relieved completely; only for "virtual_time_s".
   std::optional<double> time_share;
@@ -71,8 +97,9 @@ struct Remedy {
   std::optional<AdviceKind> kind{};
   std::optional<BeforeAndAfter> round_s{};
   std::optional<BeforeAndAfter> cost{};  ///< of the whole run; only with prices
-  /// The same two as geometric means over the seeds of `factor`; absent without a factor.
+  /// The same two as geometric means over the seeds of `factor`.
   std::optional<BeforeAndAfter> mean_round_s{}, mean_cost{};
+  std::optional<AdviceCheck> check{};  ///< absent in studies before 0.8.0
 };
 
 /// The gain of a network if all fields of one limit are relieved.
@@ -82,14 +109,17 @@ struct LimitGain {
   std::vector<config::Override> set{};  ///< gives this gain
 };
 
+/// The limit whose removal gains most; null unless one gains a tenth, with an interval above 1.
+[[nodiscard]] const LimitGain* bottleneck_of(std::span<const LimitGain> limits);
+
 struct SizeLimits {
   std::uint64_t nodes = 0;
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
   bool is_complete = false;                    ///< whether no run of the search is missing
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
-  /// The first is the best one of the first kind that doubles the speed; if none does, it has the largest gain. The
-  /// others follow by kind, and then by gain. Only the largest size has these others; with a target, the
-  /// largest that reaches it.
+  /// The first reaches a missed target, or is the best one of the first kind that doubles the speed, or has the largest
+  /// gain. Then comes one for the lost work, and the others by kind and gain. Only the largest size has these others,
+  /// and the largest that reaches a target.
   std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
   double lost_share = 0;             ///< of the unchanged network, under the first seed
@@ -99,6 +129,7 @@ struct SizeLimits {
   bool has_untimed_messages = false;  ///< the coordinator has very many, and the config gives them no time
   /// A round without and with 5 % of noise in the speeds, if exactly equal miners change it by over a tenth.
   std::optional<BeforeAndAfter> round_s_with_noise{};
+  std::vector<std::vector<config::Override>> skipped{};  ///< the changes that would take too long to simulate
 };
 
 struct LimitSearch {
@@ -107,6 +138,13 @@ struct LimitSearch {
   /// That of the unchanged network of this size; 0 if it is unknown.
   [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;
 };
+
+struct SizedRemedy {
+  std::uint64_t nodes = 0;
+  const Remedy* remedy = nullptr;  ///< in the search
+};
+/// All remedies in the order of advice.json: by their time to the target, and else as in `search`.
+[[nodiscard]] std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search);
 
 /// Is called after each run of the search. \param share an estimate of the finished part, in [0, 1).
 using SearchObserver = std::function<void(double share, std::uint64_t nodes)>;

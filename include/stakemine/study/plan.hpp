@@ -53,6 +53,8 @@ struct PlanRun {
   experiment::Outcome outcome = experiment::Outcome::completed;
   double lost_share = 0;                                 ///< of the assigned shards: those without an accepted update
   std::vector<std::optional<double>> further_figures{};  ///< begins with those of the further conditions
+  std::vector<experiment::KeyFigure> key_figures{};
+  std::vector<experiment::RunNote> notes{};
 };
 
 /// One value of the field, under all seeds.
@@ -102,6 +104,10 @@ struct PlanResult {
   bool compares_work = false;  ///< whether the conditions imply one on useful work
   std::optional<PlanAttempt> check{};  ///< the value of `meets` under the next seeds, which the search has not used
   bool implies_stop = false;           ///< whether the runs must reach their `stop_when`, though no condition says so
+  /// Whether `meets` holds under new seeds, with its 95 % interval. If `check` leaves a doubt, more seeds decide.
+  bool is_confirmed = false;
+  /// Otherwise the nearest value that held, with its runs under further new seeds; absent if none was found.
+  std::optional<PlanAttempt> safer{};
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.

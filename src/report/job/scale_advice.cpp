@@ -6,7 +6,6 @@
 #include "stakemine/report/scale_report.hpp"
 
 #include "report/answer/finding.hpp"
-#include "study/probes.hpp"
 
 #include <algorithm>
 
@@ -34,9 +33,9 @@ std::string fields_text(const study::Remedy& remedy) {
   return remedy.set.size() > kMostFields ? text + " and more" : text;
 }
 
-Advice advice_for(const study::SizeLimits& size, const study::Remedy& remedy) {
-  Advice advice{advice_base_name(size.nodes), remedy.set, remedy.metric, remedy.before, remedy.after};
-  advice.details.push_back({"nodes", size.nodes});
+Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
+  Advice advice{advice_base_name(nodes), remedy.set, remedy.metric, remedy.before, remedy.after};
+  advice.details.push_back({"nodes", nodes});
   advice.details.push_back({"limit", listed_words(remedy.limits)});
   if (remedy.kind) {
     advice.details.push_back({"kind", study::name_of(*remedy.kind)});
@@ -49,6 +48,20 @@ Advice advice_for(const study::SizeLimits& size, const study::Remedy& remedy) {
   };
   add_figure("round_s", remedy.round_s);
   add_figure("cost", remedy.cost);
+  if (const auto& check = remedy.check) {
+    advice.details.push_back({"aim", study::name_of(check->aim)});
+    advice.details.push_back({"new_seeds", check->new_seeds});
+    advice.details.push_back({"confirmed", check->is_confirmed});
+    add_figure("mean_lost_share", check->lost_share);
+    advice.details.push_back({"worst_lost_share", check->worst_lost_share});
+    add_figure("pay_moved", check->pay_moved);
+    if (check->reached > 0) advice.details.push_back({"reached", check->reached});
+    if (check->time_to_target_s) advice.details.push_back({"time_to_target_s", *check->time_to_target_s});
+    config::Value harms = config::Value::make_object();
+    for (const auto& [figure, mean] : check->harms)
+      harms.set(figure, config::Value::make_object({{"before", mean.before}, {"after", mean.after}}));
+    advice.details.push_back({"harms", harms});
+  }
   if (!remedy.factor) return advice;
   advice.details.push_back({"times_as_fast", remedy.factor->value});
   if (const auto& interval = remedy.factor->interval) {
@@ -84,7 +97,6 @@ std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const
   std::vector<NamedHash> files;
   std::vector<Advice> advice;
   for (const study::SizeLimits& size : search.sizes) {
-    for (const study::Remedy& remedy : size.remedies) advice.push_back(advice_for(size, remedy));
     if (size.remedies.empty()) {
       directory.remove(advice_base_name(size.nodes));
       continue;
@@ -93,11 +105,7 @@ std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const
       out << experiment::resolved_text(study::base_of_size(study, size.nodes));
     }));
   }
-  // With a target, all sizes compete for the same time.
-  if (study::target_of(study))
-    std::ranges::stable_sort(advice, {}, [](const Advice& one) {
-      return std::pair{one.metric != "virtual_time_s", one.after};
-    });
+  for (const auto& [nodes, remedy] : study::ranked_remedies(search)) advice.push_back(advice_for(nodes, *remedy));
   files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
   return files;
 }

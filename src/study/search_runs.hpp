@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The runs of a search. Each is simulated at most once: its record stays in the journal.
+#pragma once
+
+#include "stakemine/study/journal.hpp"
+#include "stakemine/study/sweep.hpp"
+
+#include "study/search_trials.hpp"
+
+#include <functional>
+#include <map>
+#include <span>
+
+namespace stakemine::study {
+
+/// A config under some seeds.
+struct RunRequest {
+  struct Run {
+    std::uint64_t number = 0;  ///< in the journal; is_search_trial() holds for it
+    Trial trial;               ///< its cell means something only to the search
+  };
+  std::function<experiment::ExperimentConfig()> config;  ///< is called from several threads at once
+  std::vector<Run> runs{};
+  /// Such runs only fill free threads. They count when the search wants them, so no journal depends on the threads.
+  bool is_ahead = false;
+};
+
+class SearchRuns {
+ public:
+  struct Simulator {
+    Journal* journal = nullptr;
+    StudyOptions options{};
+    Meter measure{};
+    std::vector<Round> wanted_rounds{};
+    /// Is told of each new record, instead of the observer of `options`.
+    std::function<void(const TrialRecord&, const Trial&)> observer{};
+  };
+
+  /// Only looks up these records.
+  explicit SearchRuns(std::span<const TrialRecord> records);
+  /// Also runs what the journal lacks, or has as a failure.
+  explicit SearchRuns(Simulator simulator);
+
+  /// As check_cells(), for the configs of these requests.
+  static void check(std::span<const RunRequest> requests, config::InputFiles& inputs);
+  /// Simulates the missing runs together. \param estimates [requests] or empty. \return whether all have a record now.
+  bool prepare(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates = {});
+  /// Null if the run is missing.
+  [[nodiscard]] const TrialRecord* find(std::uint64_t number) const;
+  /// Lets a record that the journal has under another number stand for this run.
+  void alias(std::uint64_t number, const TrialRecord& record) { records_[number] = record; }
+  /// Adds a record to the journal. \param share of the present batch.
+  void store(const TrialRecord& record, const Trial& trial, double share = 0);
+
+ private:
+  class Batch;
+
+  Simulator simulator_;
+  std::map<std::uint64_t, TrialRecord> records_, ahead_;
+  tasks::LoadedData data_;
+  bool is_stopped_ = false;
+};
+
+}  // namespace stakemine::study

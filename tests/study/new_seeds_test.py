@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The advice of `scale` and the values of plans hold under seeds that their searches have not used."""
+
+import unittest
+from statistics import fmean, geometric_mean
+
+from study_case import StudyCase
+
+PARETO = {"type": "pareto", "minimum": 5, "alpha": 1.5}
+TASK = {"type": "synthetic", "shards": 256, "shard_time": 0.2}
+JOB = {"seed": 1, "rounds": 1, "task": TASK, "miners": [{}]}
+NOISY = JOB | {"miners": [{"count": 8, "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]}
+
+
+class Case(StudyCase):
+    def advice(self, network, nodes, *words):
+        self.write("network.json", network)
+        self.call("scale", "network.json", "--nodes", nodes, *words, "--threads=1", "--out=out", "--force")
+        return self.read("out/advice.json")
+
+    def replay(self, base, changes, figure, seed=101, seeds=20):
+        sweep = {"base": base, "set": changes, "seed": seed, "repetitions": seeds, "metrics": [figure]}
+        self.write("replay.json", sweep)
+        self.call("sweep", "replay.json", "--out=replay", "--force")
+        return [float(row[figure]) for row in self.rows("replay/sweep.csv")]
+
+
+class Advice(Case):
+    def test_a_deadline_leaves_room_for_a_larger_top_stake(self):
+        lossy = {"miners": [{"stake": PARETO}], "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": 60}}
+        deadlines = [one for one in self.advice(JOB | lossy | {"rounds": 6}, "32") if "/protocol/deadline" in one["set"]]
+        self.assertTrue(deadlines)
+        for one in deadlines:
+            self.assertEqual((one["new_seeds"], one["confirmed"]), (20, True))
+            lost = self.replay(f"out/{one['base']}", one["set"], "lost_share", seeds=30)
+            self.assertLess(max(lost), one["mean_lost_share_after"] + 0.1, one)
+
+    def test_a_gain_of_the_first_seed_alone_is_no_advice(self):
+        main = {"count": 3, "stake": PARETO, "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.4}}
+        main["slowdown"] = {"type": "lognormal", "sigma": 0.3}
+        network = {
+            "seed": 7,
+            "rounds": 6,
+            "task": TASK | {"shards": 128, "result_size": 1e7},
+            "miners": [main, {"stake": 2, "behavior": "free_rider"}],
+            "network": {"hub": {"bandwidth": 1e9}, "link": {"latency": 0.005}},
+            "protocol": {"verification": {"type": "audit", "probability": 0.1}},
+        }
+        self.assertEqual([one for one in self.advice(network, "64") if one["low"] < 1.1], [])
+
+    def test_the_figures_are_those_of_the_new_seeds_at_every_size(self):
+        firsts = {one["nodes"]: one for one in reversed(self.advice(JOB | {"miners": [{"stake": PARETO}]}, "8,16"))}
+        for one in (firsts[8], firsts[16]):
+            before, after = (self.replay(f"out/{one['base']}", x, "round_s", 2, one["new_seeds"]) for x in ({}, one["set"]))
+            self.assertAlmostEqual(one["times_as_fast"], geometric_mean(before) / geometric_mean(after))
+
+    def test_a_missed_target_gets_advice(self):
+        data = {"type": "make_blobs", "n_samples": 200, "n_features": 8, "centers": 8, "standardize": True}
+        task = {"type": "learning", "data": data, "placement": {"type": "label", "classes_per_miner": 1}}
+        task["training"] = {"type": "distributed_gradient", "learning_rate": 1}
+        miners = [{"count": 2}, {"count": 6, "latency": "120 ms"}]
+        network = JOB | {"rounds": 5, "task": task, "miners": miners, "protocol": {"deadline": "200 ms"}}
+        advice = self.advice(network, "8", "--target=0.9")
+        self.assertEqual((advice[0]["aim"], advice[0]["reached"]), ("target", advice[0]["new_seeds"]))
+        self.assertIn({"/protocol/deadline": "250ms"}, [one["set"] for one in advice])
+
+    def test_a_half_lost_job_gets_retries(self):
+        churn = [{"type": "weibull", "up": "5 h", "down": "5 min", "up_shape": 10, "effect": "leave"}]
+        task = TASK | {"shards": 200, "shard_time": "4 h"}
+        advice = self.advice(JOB | {"task": task, "faults": {"churn": churn}, "protocol": {"dispatch": {}}}, "50")
+        [retries] = [one for one in advice[:2] if one["set"] == {"/protocol/reassign": 3}]
+        self.assertLess(retries["mean_lost_share_after"], retries["mean_lost_share_before"] / 2)
+
+    def test_work_by_speed_alone_is_one_change(self):
+        miners = [{"count": 8, "speed": 1e13, "stake": 1000}, {"count": 40, "speed": 5e11, "stake": 200}]
+        task = {"type": "synthetic", "shards": 1000, "shard_work": 2e12}
+        advice = self.advice(JOB | {"task": task, "miners": miners}, "48", "--repetitions=1")
+        [both] = [one for one in advice if set(one["set"]) == {"/allocation/weighting", "/allocation/speed"}]
+        self.assertAlmostEqual(both["round_s_after"], 20, delta=0.5)
+        self.assertAlmostEqual(both["pay_moved_after"], 0.3)
+        self.assertEqual((both["new_seeds"], both["confirmed"]), (0, False))
+
+    def test_more_servers_show_their_cost(self):
+        network = JOB | {"task": TASK | {"result_size": 1e7}, "network": {"hub": {"bandwidth": 1e8}}}
+        advice = self.advice(network | {"prices": {"server_hour": 3600}}, "16", "--repetitions=1")
+        [servers] = [one for one in advice if list(one["set"]) == ["/network/hub/servers"]]
+        cost = {"before": servers["cost_before"], "after": servers["cost_after"]}
+        self.assertEqual(servers["harms"], {"cost/total": cost})
+
+
+class Plans(Case):
+    def plan(self, network, *words):
+        self.write("network.json", network)
+        self.call("plan", *words, "--out=out", "--force")
+        return self.read("out/summary.json")
+
+    def test_a_boundary_that_fails_gets_a_safer_value(self):
+        for goal, pointer, side in (("--least", "/miners/0/count", 1), ("--most", "/task/shards", -1)):
+            plan = self.plan(NOISY, "network.json", goal, f"{pointer}=1,256", "--require=round_s <= 3")
+            self.assertFalse(plan["confirmed"])
+            self.assertGreater(side * plan["safer"]["value"], side * plan["meets"]["value"])
+            times = self.replay("network.json", {pointer: plan["safer"]["value"]}, "round_s", seeds=60)
+            self.assertTrue(2 < fmean(times) <= 3, fmean(times))
+
+    def test_a_value_with_room_needs_no_safer_one(self):
+        plan = self.plan(NOISY, "network.json", "--least=/miners/0/count=8,16", "--require=round_s <= 60")
+        self.assertEqual((plan["confirmed"], "safer" in plan), (True, False))
+
+
+if __name__ == "__main__":
+    unittest.main()
