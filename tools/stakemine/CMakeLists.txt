@@ -26,6 +26,7 @@ endif()
 # The hub is a library for its tests. Boost.Beast is slow to compile, so one source contains all of it.
 add_library(stakemine_hub STATIC hub/access.cpp hub/http.cpp hub/hub.cpp hub/run_files.cpp hub/server.cpp hub/simulations.cpp hub/table_rows.cpp)
 target_include_directories(stakemine_hub PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
+target_include_directories(stakemine_hub PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_hub PUBLIC stakemine::report PRIVATE Boost::headers Threads::Threads fmt::fmt)
 
 # The command line is a library, because stakemine::run_main gives it to a user's program.

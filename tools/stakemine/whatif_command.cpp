@@ -18,7 +18,7 @@ int whatif_command(const WhatIfArguments& arguments) {
   question.config = config::parse_json_file(arguments.config);
   for (const config::Override& change : parse_overrides(arguments.sets))
     config::apply_override(question.config, change);
-  StudyTerminal terminal{{.out = arguments.out, .command_line = arguments.command_line}};
+  StudyTerminal terminal{{.out = arguments.out, .command_line = arguments.command_line}, stderr};
   report::WhatIfJob job{std::move(question), terminal.options()};
   std::fputs(job.plan().c_str(), stderr);
 

@@ -82,6 +82,8 @@ class WhatIf {
   /// Writes a CSV table with a row for each finished run: the controls, repetition, seed, digest, time_to_target_s,
   /// test_accuracy, virtual_time_s and lost_share.
   void write_table(std::ostream& out) const;
+  /// For a terminal: the key figures of the first combinations, and the warnings of all. Requires a complete run().
+  [[nodiscard]] std::string text() const;
 
  private:
   void complete(WhatIfControl& control) const;

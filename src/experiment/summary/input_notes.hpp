@@ -13,7 +13,7 @@ namespace stakemine::experiment {
 
 /// As RunResult::inputs.
 [[nodiscard]] std::vector<RunNote> input_notes_of(const ExperimentConfig& config);
-/// Whether a note with this topic is one of input_notes_of(). All others are warnings.
+/// Whether a note with this topic is about the inputs. All others are warnings.
 [[nodiscard]] bool is_input_topic(std::string_view topic);
 /// Lists the fields that the user wrote, and that change nothing under this clock. It may be empty.
 [[nodiscard]] std::string inputs_without_effect(const ExperimentConfig& config, Clock clock);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/result_warnings.hpp"
 
+#include "stakemine/config/units.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include "experiment/summary/unpaid_miners.hpp"
@@ -20,6 +21,10 @@ class ResultWarnings {
       : result_(result), summary_(result.summary), judgement_(judge(result.summary)) {}
 
   std::vector<RunNote> all() && {
+    if (const auto step_s = summary_.step_time_s)
+      add("step time",
+          fmt::format("{} on the median miner, because `speed` scales the `step_time` of a miner of 1 Gflop/s",
+                      config::format_quantity(std::stod(fmt::format("{:.3g}", *step_s)), config::Dimension::duration)));
     add("outcome", problem_of(summary_, judgement_));
     if (summary_.rounds == 0) return std::move(notes_);
     check_updates();

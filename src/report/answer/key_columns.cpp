@@ -18,14 +18,6 @@
 namespace stakemine::report {
 namespace {
 
-std::vector<double> key_values(const RowRuns& row, std::string_view path) {
-  std::vector<double> values;
-  for (const study::TrialRecord* run : row.runs)
-    for (const experiment::KeyFigure& figure : run->key_figures)
-      if (figure.path == path) values.push_back(figure.value);
-  return values;
-}
-
 // Returns by how much the mean of `own` is worse, or 0 unless that is clear. It is clear if it exceeds a tenth, or five
 // points of a share, and if the values or the intervals of the two rows do not overlap.
 double clear_harm(const ResultFigure& figure, std::span<const double> own, std::span<const double> rival) {
@@ -92,7 +84,17 @@ std::vector<std::string> key_paths(std::span<const RowRuns> rows) {
       for (const experiment::KeyFigure& figure : run->key_figures)
         if (!experiment::is_absent_harm(figure) && std::ranges::count(paths, figure.path) == 0)
           paths.push_back(figure.path);
+  std::ranges::stable_sort(paths, {},
+                           [](const std::string& path) { return std::ranges::find(experiment::kKeyPaths, path); });
   return paths;
+}
+
+std::vector<double> key_values(const RowRuns& row, std::string_view path) {
+  std::vector<double> values;
+  for (const study::TrialRecord* run : row.runs)
+    for (const experiment::KeyFigure& figure : run->key_figures)
+      if (figure.path == path) values.push_back(figure.value);
+  return values;
 }
 
 std::string mean_text(std::string_view path, std::span<const double> values, std::size_t runs) {

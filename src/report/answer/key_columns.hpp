@@ -23,6 +23,8 @@ struct RowRuns {
 
 /// The paths of the key figures that a table of these runs shows (experiment/summary/key_figures.hpp).
 [[nodiscard]] std::vector<std::string> key_paths(std::span<const RowRuns> rows);
+/// The values of a key figure, in the order of the runs that have it.
+[[nodiscard]] std::vector<double> key_values(const RowRuns& row, std::string_view path);
 
 /// Writes a mean with its 95 % interval. If some runs lack a finite value, it counts the others instead, as in "reached
 /// in 1 of 3": a mean of the survivors would be too good. \param values those that the runs have.

@@ -4,6 +4,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/result_warnings.hpp"
+#include "incentive/token.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"

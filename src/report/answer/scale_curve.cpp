@@ -102,7 +102,7 @@ ResultTable curve_table(const ScaleReport& report) {
     if (table.heads.size() > before) shown.push_back(path);
   };
   if (report.target) add(kTargetColumn, "time to " + target_words(report));
-  for (const char* column : {kRoundColumn, "step_time_s", "speed_up", "parallel_efficiency"}) add(column);
+  for (const char* column : {kRoundColumn, "speed_up", "parallel_efficiency"}) add(column);
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
   const std::vector<RowRuns> runs = runs_of_sizes(rows);

@@ -10,6 +10,9 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "experiment/summary/input_notes.hpp"
+#include "experiment/summary/result_warnings.hpp"
+#include "report/answer/key_columns.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -135,10 +138,11 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
     answer.problem = "No round ended in the time that this preview has. Choose fewer miners, or run and keep it.";
   answer.lost_share = experiment::lost_share(summary);
   answer.useful_shards = summary.useful_shards.value_or(0);
-  if (const auto success = answer.judgement.attack_success)
-    answer.warning = fmt::format("The attack succeeds on {} of the targeted rows.", format_percent(*success));
-  for (const std::string& warning : summary.warnings)
-    answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(warning) + ".";
+  answer.record = record_of(result);
+  const std::string problem = experiment::problem_of(summary, answer.judgement);
+  for (const auto& [topic, text] : answer.record.notes)
+    if (!experiment::is_input_topic(topic) && text != problem)
+      answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(text) + ".";
   const protocol::MetricId column{column_of(answer.judgement.measure)};
   std::vector<const experiment::RoundRecord*> evaluated;
   for (const experiment::RoundRecord& round : result.rounds)

@@ -66,6 +66,7 @@ StudyJobResult WhatIfJob::run(std::stop_token stop) {
   result.files = memory.take_files();
   if (result.is_complete && options_.out)
     write_file_atomically(page(), [&](std::ostream& out) { out << result.files["report.html"]; });
+  if (result.is_complete && options_.found) options_.found(whatif_.text());
   return result;
 }
 

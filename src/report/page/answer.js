@@ -9,7 +9,7 @@ const valueText = (value) => (typeof value === 'string' ? value : value === null
 function fieldName(pointer, config) {
   const tokens = pointer.split('/').slice(1).map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'));
   const words = tokens.map((token, i) => {
-    if (i && /^\d+$/.test(token)) return config?.[tokens[i - 1]]?.[token]?.name || `group ${token}`;
+    if (i && /^\d+$/.test(token)) return config?.[tokens[i - 1]]?.[token]?.name || (/^(miners|validators)$/.test(tokens[i - 1]) ? `group ${token}` : `[${token}]`);
     return tokens.length > 1 && i < tokens.length - 1 && /^(network|task|training|miners|validators)$/.test(token) ? '' : token;
   });
   return words.filter(Boolean).join(' ').replaceAll('_', ' ');
@@ -34,87 +34,48 @@ function addSliders(box, controls, positions, changed) {
       changed(inputs.map((one) => +one.value));
     });
     box.append(element('div', {class: 'control', title: pointer}, element('label', {for: id}, name), shown, input));
+    const names = values.map((value) => value?.type ?? value);
+    if (names.every((one) => /^[a-z_]+$/.test(one))) input.after(element('div', {class: 'ticks small', 'aria-hidden': 'true'}, ...names.map((one) => element('span', {}, valueText(one)))));
     return input;
   });
 }
 
-const areComparable = (run, unchanged) => run !== unchanged && unchanged.rounds > 0;
-
-const workOfRound = (run) => run.useful_shards / run.rounds;
-// As in sweeps and plans, up to a tenth less useful work counts as equal.
-const doesLessWork = (run, other) => workOfRound(run) < (0.9 - 1e-9) * workOfRound(other);
-
-// Rounds that do unequal work are compared by their work per second. The text begins with a space.
-function unequalWorkText(run, unchanged) {
-  if (!doesLessWork(run, unchanged) && !doesLessWork(unchanged, run)) return '';
-  const both = (figure) => `${significant(figure(run))} instead of ${significant(figure(unchanged))}`;
-  const rate = (one) => one.useful_shards / one.virtual_time_s;
-  return ` The rounds do unequal work. Useful shards per round: ${both(workOfRound)}; per second: ${both(rate)}.`;
-}
-
-function comparedWith(before, time) {
-  if (before === time) return '';
-  if (before === null) return ', which the unchanged config does not reach';
-  const ratio = time / before;
-  if (ratio > 0.95 && ratio < 1.05) return ', about as fast as before';
-  return ratio > 1 ? `, ${significant(ratio, 2)} times as long as before` : `, ${significant(1 / ratio, 2)} times as fast as before`;
-}
-
-// Describes the times of all seeds; null stands for a run that did not reach the target.
-function rangeText(times, before) {
-  const reached = times.filter((time) => time !== null), seeds = times.length;
-  if (seeds === 1) return 'This is one seed. Others may give another time.';
-  const low = duration(Math.min(...reached)), high = duration(Math.max(...reached)), range = low === high ? low : `${low} to ${high}`;
-  const text = !reached.length ? `None of ${seeds} seeds reaches it.` :
-      reached.length < seeds ? `${reached.length} of ${seeds} seeds reach it, after ${range}.` : `${range} over ${seeds} seeds.`;
-  if (!before || before.length < seeds) return text;
-  const later = times.filter((time, i) => (time ?? Infinity) > (before[i] ?? Infinity)).length;
-  const sooner = times.filter((time, i) => (time ?? Infinity) < (before[i] ?? Infinity)).length;
-  if (!later && !sooner) return text;
-  const parts = [later && `later with ${later}`, sooner && `sooner with ${sooner}`].filter(Boolean);
-  return `${text} Compared seed by seed with the unchanged config: ${parts.join(', ')}.`;
-}
-
 const roundsText = (run) => `${run.interrupted ? 'the first ' : ''}${plural(run.rounds, 'round')}`;
+const timeToTarget = (time) => (time === null ? 'not reached' : duration(time));
+const rangeOf = (texts) => [...new Set([texts[0], texts.at(-1)])].join(' to ');
 
-// The headline and the line below it, for a task that is judged by its accuracy.
-function targetTexts(run, unchanged, target) {
-  const goal = `${finePercent(target)} accuracy`, time = run.time_to_target_s, before = unchanged.time_to_target_s;
-  return [time === null ? `${goal} is not reached in ${roundsText(run)}${before === null ? '' : `; before, it took ${duration(before)}`}` :
-      `${goal} after ${duration(time)}${areComparable(run, unchanged) ? comparedWith(before, time) : ''}`,
-  rangeText(run.times, areComparable(run, unchanged) ? unchanged.times : null)];
+// The rows of a run's table, as {label: [text of the first seed, text of all seeds]}. goal: empty if accuracy does not fit the task.
+function figuresOf(run, goal) {
+  if (!goal) return run.key_figures;
+  const reached = run.times.filter((time) => time !== null).sort((a, b) => a - b);
+  const range = reached.length < run.times.length ? `reached in ${reached.length} of ${run.times.length}` : rangeOf(reached.map((time) => duration(time)));
+  return {[`time to ${goal}`]: [timeToTarget(run.time_to_target_s), range], ...run.key_figures};
 }
 
-// The same for all other tasks.
-function measureTexts(run, unchanged) {
-  const {measure, values = []} = run, write = writerOf(measure), time = run.virtual_time_s;
-  const ends = [...new Set([Math.min(...values), Math.max(...values)].map(write))].join(' to ');
-  const range = values.length > 1 ? `${ends} over ${values.length} seeds.` : 'This is one seed. Others may give another result.';
-  const isComparable = run !== unchanged && !unchanged.problem && unchanged.measure.path === measure.path;
-  if (measure.path === 'virtual_time_s') {
-    const hasBefore = isComparable && areComparable(run, unchanged);
-    const pace = hasBefore && !doesLessWork(run, unchanged) ? comparedWith(unchanged.virtual_time_s / unchanged.rounds, time / run.rounds) : '';
-    return [`A round takes ${duration(time / run.rounds)}${pace}${run.useful_shards === 0 ? ', but does no useful work' : ''}`,
-      (values.length > 1 ? `The whole run: ${range}` : range) + (hasBefore ? unequalWorkText(run, unchanged) : '')];
-  }
-  const before = isComparable ? `; before, ${write(unchanged.measure.value)} after ${duration(unchanged.virtual_time_s)}` : '';
-  return [`${capitalised(measure.label)} ${write(measure.value)} after ${duration(time)}${before}`, range];
+function showKeyFigures(run, unchanged, goal) {
+  const own = figuresOf(run, goal), before = figuresOf(unchanged, goal);
+  const columnsOf = (name, figures, seeds) => [`${name}, first seed`, `${seeds} seeds`].slice(0, seeds)
+      .map((head, i) => ({head, number: true, cell: (label) => figures[label]?.[i] ?? '–'}));
+  const columns = [{head: 'Figure', cell: (label) => label}, ...(run === unchanged ? [] : columnsOf('These values', own, run.times.length)),
+    ...columnsOf('Unchanged', before, unchanged.times.length)];
+  byId('range').replaceChildren(table({label: 'Key figures', rows: Object.keys({...own, ...before}), columns}),
+      ...resultNodes(run.warning ? [{rank: 'warning', text: run.warning}] : []));
 }
 
-// Shows a run and the times of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, test_accuracy, interrupted,
-// time_to_target_s, times, measure, values, problem, warning, loss, useful_shards, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
+// Shows a run and the figures of all seeds so far. run, unchanged: {digest, rounds, miners, virtual_time_s, interrupted, time_to_target_s,
+// times, measure, key_figures, problem, warning, curve: {x, y}}; `unchanged` is the same object as `run` if no value was changed.
 function showAnswer(run, unchanged, target) {
-  const hasTarget = run.measure.path === 'test_accuracy' && run.rounds > 0;
-  const [headline, range] = hasTarget ? targetTexts(run, unchanged, target) : measureTexts(run, unchanged);
-  const answer = byId('time-to-target'), reached = run.times.filter((one) => one !== null);
-  answer.textContent = run.problem ?? (run.loss ? `${headline}, with ${run.loss}` : headline);
+  const hasTarget = run.measure.path === 'test_accuracy' && run.rounds > 0, goal = hasTarget ? `${finePercent(target)} accuracy` : '';
+  const answer = byId('time-to-target'), reached = run.times.filter((one) => one !== null), time = run.time_to_target_s;
+  answer.textContent = run.problem ?? (!hasTarget ? capitalised(Object.entries(run.key_figures).map(([label, [text]]) => `${label} ${text}`).join(', ')) :
+      time === null ? `${goal} is not reached in ${roundsText(run)}` : `${goal} after ${duration(time)}`);
   answer.dataset.seconds = run.time_to_target_s ?? '';
   answer.dataset.low = reached.length ? Math.min(...reached) : '';
   answer.dataset.high = reached.length === run.times.length ? Math.max(...reached) : '';
   answer.dataset.seeds = run.times.length;
-  byId('range').textContent = [run.rounds && range, run.warning ?? (run.measure.path === 'scores/auc' && `${targetTexts(run, run, target)[0]}.`)].filter(Boolean).join(' ');
+  showKeyFigures(run, unchanged, goal);
   const result = byId('result');
-  result.textContent = !run.rounds ? '' : `${plural(run.miners, 'miner')}, ${roundsText(run)}, ${duration(run.virtual_time_s)} of simulated time${run.rounds && hasTarget ? `; ${percent(run.test_accuracy)} accuracy in the end` : ''}.`;
+  result.textContent = !run.rounds ? '' : `${plural(run.miners, 'miner')}, ${roundsText(run)}, ${duration(run.virtual_time_s)} of simulated time.`;
   result.dataset.digest = run.digest;
   const others = run === unchanged || unchanged.measure.path !== run.measure.path ? [] : [{name: 'unchanged config', colour: 'soft', dash: 'solid', ...unchanged.curve}];
   drawCurves(byId('chart'), byId('key'), [{name: run === unchanged ? 'unchanged config' : 'with these values', colour: 'bad', dash: 'solid', ...run.curve}, ...others],

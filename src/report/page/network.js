@@ -17,13 +17,22 @@ function showErrors({error, errors = error ? [{pointer: '/', message: error}] : 
   byId('errors').replaceChildren(...errors.map(({pointer, message}) => element('li', {'data-pointer': pointer}, pointer === '/' ? message : `${pointer}: ${message}`)));
 }
 
+// Joins the answers of several seeds, as a what-if page has them. A run lacks the key figure of a harm that it did not have.
+function summary(runs) {
+  const labels = [...new Set(runs.flatMap((run) => Object.keys(run.key_figures)))];
+  const texts = (label) => {
+    const seeds = runs.map((run) => run.key_figures[label] ?? ['none', 0]);
+    return [seeds[0][0], rangeOf(seeds.sort((a, b) => a[1] - b[1]).map(([text]) => text))];
+  };
+  return {...runs[0], times: runs.map((run) => run.time_to_target_s), key_figures: Object.fromEntries(labels.map((label) => [label, texts(label)]))};
+}
+
 // Returns a function that simulates a config and shows the answer. The config's own seed is answered first; the others then add the range.
 function answerer(unchangedConfig, target) {
   const simulate = (config, k, signal) => request('try', {target, within_s: kAnswerWithin_s,
     config: k ? {...config, seed: parseJson(`${BigInt.asUintN(64, BigInt(JSON.stringify(config.seed)) + BigInt(k))}`)} : config}, signal);
   const unchangedResponses = [];  // by seed; they are never abandoned, since all answers are compared with them
   const simulateUnchanged = (k) => (unchangedResponses[k] ??= simulate(unchangedConfig, k));
-  const summary = (runs) => ({...runs[0], times: runs.map((run) => run.time_to_target_s)});
   let asked = new AbortController();
   return async (config) => {
     asked.abort();
@@ -39,7 +48,7 @@ function answerer(unchangedConfig, target) {
       runs.push(now.data);
       before.push(old.status === 200 ? old.data : now.data);
       const run = summary(runs);
-      showAnswer(run, run.digest === before[0].digest ? run : summary(before), target);
+      showAnswer(run, isUnchanged ? run : summary(before), target);
     }
   };
 }

@@ -2,7 +2,7 @@
 // The first screen of the hub: the table of all runs, and the curves of the selected ones.
 'use strict';
 
-const kRowHeight = 34, kMostCurves = 12, kMostFields = 40;
+const kRowHeight = 34, kMostCurves = 12, kMostFields = 12;
 // These fields have columns of their own, or describe the run only for people.
 const kOwnColumns = new Set(['/seed', '/description', '/$schema']);
 
@@ -13,12 +13,14 @@ let sort = query.get('sort') || '-started';
 let runs = [], fields = {}, common = {};  // common: the config of one run, for the fields on which all agree
 let figures = {};  // the descriptions of the figures that a run may have, by their keys
 let ordered = [], shown = [], columns = [], comparisons = 0, loaded = null;
+let unknownName = '';  // in a comparison of the filter
 let drawnRows = new Map();  // the rows that exist, by the id of their run
 
 // The columns that do not come from the configs, as [key, title].
 const runColumns = () => [['state', 'state'], ['outcome', 'outcome'], ...Object.entries(figures).map(([key, {label}]) => [key, label]),
   ['real_time_s', 'real time'], ['miners', 'miners'], ['seed', 'seed']];
 
+const localTime = (iso) => iso && new Date(iso).toLocaleString(undefined, {dateStyle: 'medium', timeStyle: 'short'});
 const valueOf = (run, name) => {
   if (name === 'virtual_time_s' || name === 'real_time_s') return (run.clock === 'wall') === (name === 'real_time_s') ? run.virtual_time_s : undefined;
   if (!name.startsWith('/')) return run[name] ?? undefined;
@@ -31,6 +33,7 @@ const textOf = (run, name) => {
   if (value === undefined) return '';
   if (name === 'state' && value === 'running') return run.round ? `round ${count(run.round)} of ${count(run.rounds_configured)}` : 'running';
   if (name === 'test_accuracy') return percent(value);
+  if (name === 'started' && value) return localTime(value);
   if (name === 'outcome') return value.replaceAll('_', ' ');
   if (name === 'real_time_s') return duration(value);
   if (figures[name] && typeof value === 'number') return writerOf(figures[name])(value);
@@ -50,7 +53,10 @@ function termOf(word) {
   const [, name, comparison, text] = /^([^<>=]+)([<>]=?|=)(.+)$/.exec(word) || [];
   const names = ['id', 'started', 'digest', 'rounds', 'wall_time_s', ...runColumns().map(([key]) => key), ...Object.keys(fields)];
   const isCommon = name?.startsWith('/') && valueAt(common, name) !== undefined;
-  const known = name && (names.find((key) => key === name || key.endsWith(`/${name}`)) ?? (isCommon ? name : null));
+  const heads = [...runColumns(), ...Object.keys(fields).map((key) => [key, fieldName(key)])];
+  const [byHead] = heads.find(([, title]) => title.toLowerCase() === name?.toLowerCase().replaceAll('_', ' ')) ?? [];
+  const known = name && (names.find((key) => key === name) ?? byHead ?? names.find((key) => key.endsWith(`/${name}`)) ?? (isCommon ? name : null));
+  if (name && !known) unknownName = name;
   if (!known) return (run) => (run.text ??= [run.id, run.state, run.description, run.started, ...runColumns().map(([key]) => textOf(run, key)), ...Object.keys(fields).map((field) => valueOf(run, field))]
       .filter((value) => value !== undefined).map((value) => valueText(value)).join('\n').toLowerCase()).includes(word.toLowerCase());
   return (run) => {
@@ -123,10 +129,12 @@ function drawHead(hiddenFields) {
   heads.find((head) => head.dataset.column === focused)?.firstChild.focus();
   byId('runs').setAttribute('aria-rowcount', shown.length + 1);
   byId('count').textContent = (shown.length === runs.length ? plural(runs.length, 'run') : `${count(shown.length)} of ${plural(runs.length, 'run')}`) +
-      (hiddenFields > 0 ? `; ${hiddenFields} more fields differ` : '');
+      (hiddenFields > 0 ? `; ${hiddenFields} more fields differ` : '') +
+      (unknownName && `; no column is called “${unknownName}” (write _ for a space, as in round_time<5)`);
 }
 
 function draw() {
+  unknownName = '';
   const terms = (filter.value.match(/(?:[^\s"]|"[^"]*"?)+/g) || []).map((word) => termOf(word.replaceAll('"', '')));
   shown = ordered.filter((run) => terms.every((passes) => passes(run)));
   const stored = shown.filter((run) => run.digest);  // running simulations have no fields yet
@@ -176,7 +184,7 @@ function showStudies(studies) {
   byId('studies').dataset.state = state;
   const link = ({id, unfinished}) => unfinished ? `${id} (no page yet: it is running, or waits for --resume or stakemine report)` : element('a', {href: `api/runs/${encodeURIComponent(id)}/report.html`, target: '_blank', rel: 'noopener'}, id);
   byId('studies').replaceChildren(...studies.length ? [table({caption: 'Studies', rows: studies.sort((a, b) => b.started.localeCompare(a.started)), columns: [{head: 'study', cell: link},
-    ...['kind', 'description', 'started'].map((key) => ({head: key, wide: key !== 'kind', cell: (study) => study[key]}))]})] : []);
+    ...['kind', 'description', 'started'].map((key) => ({head: key, wide: key !== 'kind', cell: (study) => (key === 'started' ? localTime(study[key]) : study[key])}))]})] : []);
 }
 
 async function load() {

@@ -32,14 +32,15 @@ function wantedSliders(config) {
   const usesHub = !['all_reduce', 'gossip'].includes(typeOf(config.exchange));
   const latency = usesLink ? pointerOfSize(config, '/network/link/latency') : ofLargest('latency');
   const least = amount(valueAt(config, latency.replace(/maximum$/, 'minimum')));
+  const dataNameMiners = typeOf(config.task?.placement) === 'column';
   const attackers = (own) => [1, 2, 4, 8, 16, ...wholeMultiples([0.5, 1.5, 2, 3])(own)];
   return [
     usesHub && ['/network/hub/bandwidth', () => kHubBandwidths],
     [latency, () => kLatencies.filter((value) => !latency.endsWith('maximum') || amount(value) >= least)],
     ['/task/training/local_epochs', () => [1, 2, 5, 10, 20, 50]],
     ['/task/training/learning_rate', scaledBy([0.1, 0.2, 0.5, 1, 2, 5, 10])],
-    [`/miners/${groups.findIndex((group) => !isHonest(group))}/count`, attackers],
-    isHonest(groups[largest] ?? {}) && !hasFixedSize(groups[largest] ?? {}) &&
+    !dataNameMiners && [`/miners/${groups.findIndex((group) => !isHonest(group))}/count`, attackers],
+    !dataNameMiners && isHonest(groups[largest] ?? {}) && !hasFixedSize(groups[largest] ?? {}) &&
         [`/miners/${largest}/count`, wholeMultiples([0.001, 0.01, 0.1, 0.5, 2, 10])],
     !ofLargest('upload').endsWith('maximum') && [ofLargest('upload'), () => kUploads],
     ['/exchange/aggregators', wholeMultiples([0.01, 0.1, 0.5, 2, 4])],

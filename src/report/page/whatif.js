@@ -25,6 +25,7 @@ addSliders(byId('controls'), data.controls.map((control) => ({...control, name: 
   answerAt(moved);
 });
 answerAt(positions);
+drawResult(byId('tables'), data.result);
 byId('story').textContent = `Every position of the sliders was simulated under ${plural(data.seeds, 'seed')}: ${plural(data.cells.length * data.seeds, 'run')}. ` +
     'The headline and the curves are those of the config\'s own seed. The page needs no server and loads nothing.';
 if (data.config) {

@@ -11,6 +11,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
+#include "experiment/summary/key_figures.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/page_data/page_json.hpp"
@@ -29,20 +30,11 @@ namespace stakemine::report {
 namespace {
 
 // The columns of scale.csv that are compared, if a study has them.
-const std::vector<std::string> kCurveColumns{"time_to_target_s",
-                                             "round_time_s",
-                                             "speed_up",
-                                             "parallel_efficiency",
-                                             "test_accuracy",
-                                             "test_auc",
-                                             "test_rmse",
-                                             "train_loss",
-                                             "lost_share",
-                                             "attack/targeted_success_rate",
-                                             "quorum/forgeries_committed",
-                                             "privacy/epsilon",
-                                             "attack/reward_share",
-                                             "cost/total"};
+std::vector<std::string> curve_columns() {
+  std::vector<std::string> columns{"time_to_target_s", "round_time_s", "speed_up", "parallel_efficiency", "test_auc"};
+  columns.insert(columns.end(), experiment::kKeyPaths.begin(), experiment::kKeyPaths.end());
+  return columns;
+}
 
 struct StoredMean {
   double runs = 0, mean = 0;
@@ -95,7 +87,7 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   ResultTable table{.topic = "curve"};
   table.add_column("nodes", rows, [](const auto& row) { return format_count(row.first); });
   table.add_column("study", rows, [&](const auto& row) { return names[row.second]; });
-  for (const std::string& column : kCurveColumns)
+  for (const std::string& column : curve_columns())
     if (column != "speed_up")  // Each study has its own median miner.
       table.add_column(figure_of(path_of_scale_column(column)).label, rows,
                        [&](const auto& row) { return mean_on_curve(column, studies[row.second][column], row.first); });
@@ -155,7 +147,7 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
   write_page_findings(json, findings_of_curves(studies, names, folders));
   json.key("charts");
   json.begin_array();
-  for (const std::string& column : kCurveColumns) {
+  for (const std::string& column : curve_columns()) {
     json.begin_object();
     members.text("measure", column);
     members.text("label", figure_of(path_of_scale_column(column)).label);
@@ -178,7 +170,7 @@ std::vector<std::vector<std::string>> curve_differences(const std::filesystem::p
   for (StoredCurves* const study : {&first, &second})
     for (const auto& [nodes, round] : (*study)["round_time_s"]) sizes.insert(nodes);
   std::vector<std::vector<std::string>> rows;
-  for (const std::string& column : kCurveColumns) {
+  for (const std::string& column : curve_columns()) {
     const StoredCurve &before = first[column], &after = second[column];
     for (const std::uint64_t nodes : sizes) {
       const bool has_both = before.contains(nodes) && after.contains(nodes);

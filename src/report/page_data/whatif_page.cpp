@@ -3,12 +3,17 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/whatif.hpp"
+#include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
+#include "report/answer/choice.hpp"
+#include "report/answer/key_columns.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/result_text.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 
@@ -26,9 +31,35 @@ std::vector<double> with_digits(const std::vector<double>& values, int digits) {
   return shorter;
 }
 
-}  // namespace
+RowRuns runs_of_answers(std::string name, std::span<const TargetAnswer> seeds) {
+  RowRuns row{std::move(name)};
+  for (const TargetAnswer& seed : seeds) row.runs.push_back(&seed.record);
+  return row;
+}
 
-void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
+// Writes each key figure under its label. One seed has its text and its number. Several seeds have the texts of the
+// first seed and of their range.
+void write_key_figures(config::JsonWriter& json, std::span<const TargetAnswer> seeds) {
+  const RowRuns row = runs_of_answers("", seeds);
+  config::Value figures = config::Value::make_object();
+  const auto add = [&](const std::string& path, const std::vector<double>& values) {
+    const std::string low = format_result(path, std::ranges::min(values)), high = format_result(path, std::ranges::max(values));
+    const config::Value range = low == high ? low : low + " to " + high;
+    figures.set(figure_of(path).label,
+                config::Value::make_array({format_result(path, values.front()), seeds.size() > 1 ? range : values.front()}));
+  };
+  for (const std::string& path : key_paths({&row, 1})) add(path, key_values(row, path));
+  // A round may be shorter only because it does less.
+  std::vector<double> rates;
+  for (const TargetAnswer& seed : seeds)
+    if (seed.judgement.measure == experiment::Measure::time && seed.virtual_time_s > 0)
+      rates.push_back(seed.useful_shards / seed.virtual_time_s);
+  if (!rates.empty()) add("useful_rate", rates);
+  json.key("key_figures");
+  json.value(figures);
+}
+
+void write_first_seed(config::JsonWriter& json, const TargetAnswer& answer) {
   JsonMembers members{json};
   members.text("digest", answer.digest);
   members.count("miners", answer.miners);
@@ -58,6 +89,39 @@ void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
   json.end_object();
 }
 
+std::vector<RowRuns> runs_of_combinations(const study::Sweep& sweep, std::span<const TargetAnswer> answers) {
+  const std::size_t seeds = answers.size() / sweep.cell_count();
+  std::vector<RowRuns> rows;
+  for (std::size_t cell = 0; cell < sweep.cell_count(); ++cell)
+    rows.push_back(runs_of_answers(sweep.name(cell), answers.subspan(cell * seeds, seeds)));
+  return rows;
+}
+
+Findings findings_of_combinations(std::span<const RowRuns> rows) {
+  constexpr std::size_t kMostRows = 20;
+  const std::size_t seeds = rows.front().runs.size();
+  const std::span shown = rows.first(std::min(kMostRows, rows.size()));
+  Findings findings{fmt::format("{}, {}{}", plural(rows.size(), "combination"), plural(seeds, "seed"), seeds > 1 ? " (mean ± 95 % CI)" : "")};
+  ResultTable table{.topic = "cells"};
+  if (shown.size() < rows.size()) table.caption = fmt::format("the first {}; the sliders reach all", shown.size());
+  table.add_column("values", shown, [](const RowRuns& row) { return row.name; });
+  add_key_columns(table, shown);
+  findings.add(std::move(table));
+  add_notes(findings, rows);
+  return findings;
+}
+
+}  // namespace
+
+void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
+  write_first_seed(json, answer);
+  write_key_figures(json, {&answer, 1});
+}
+
+std::string WhatIf::text() const {
+  return result_text(findings_of_combinations(runs_of_combinations(*sweep_, answers_)));
+}
+
 void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   constexpr std::size_t kMostConfigBytes = 64'000;
   TextStream text;
@@ -69,6 +133,8 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   members.text("title", is_described ? description->string() : std::filesystem::path{question_.file}.stem().string());
   members.number("target", question_.target_accuracy);
   members.count("seeds", question_.seeds);
+  json.key("result");
+  findings_of_combinations(runs_of_combinations(*sweep_, answers_)).write_parts(json);
   json.key("config");
   config::to_json(question_.config).size() <= kMostConfigBytes ? json.value(question_.config) : json.null();
   json.key("controls");
@@ -88,18 +154,13 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   json.begin_array();
   for (std::size_t first = 0; first < answers_.size(); first += question_.seeds) {
     json.begin_object();
-    write_answer(json, answers_[first]);
+    write_first_seed(json, answers_[first]);
+    write_key_figures(json, std::span{answers_}.subspan(first, question_.seeds));
     json.key("times");
     json.begin_array();
     for (std::size_t trial = first; trial < first + question_.seeds; ++trial)
       answers_[trial].time_to_target_s ? json.number(*answers_[trial].time_to_target_s) : json.null();
     json.end_array();
-    if (answers_[first].judgement.measure != experiment::Measure::accuracy) {
-      std::vector<double> values;
-      for (std::size_t trial = first; trial < first + question_.seeds; ++trial)
-        if (const auto value = answers_[trial].judgement.value) values.push_back(*value);
-      members.numbers("values", with_digits(values, 5));
-    }
     json.end_object();
   }
   json.end_array();

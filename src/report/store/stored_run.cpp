@@ -8,7 +8,6 @@
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/study_directory.hpp"
 
-#include "experiment/summary/input_notes.hpp"
 #include "report/store/stored_notes.hpp"
 #include "report/store/formula_text.hpp"
 #include "report/store/joining_columns.hpp"
@@ -213,7 +212,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   read_baselines(directory / "baselines.csv", run.result);
   // config.json names every field, so only findings.json knows which of them were defaults.
   run.result.inputs = stored_notes(directory);
-  std::erase_if(run.result.inputs, [](const auto& note) { return !experiment::is_input_topic(note.topic); });
+  std::erase_if(run.result.inputs, [](const auto& note) { return note.topic != "defaults" && note.topic != "no effect"; });
   const fs::path timeline = directory / "timeline.json";
   if (std::error_code ignored; fs::exists(timeline, ignored))
     run.result.timeline = timeline_from(config::parse_json_file(timeline), timeline.string());

@@ -9,8 +9,11 @@
 #include "stakemine/report/result_members.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "experiment/summary/key_figures.hpp"
+
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <fstream>
 #include <utility>
 
@@ -38,6 +41,11 @@ bool has_parts(const std::filesystem::path& folder) {
          !report::part_folders(folder).empty();
 }
 
+std::string key_of_column(const std::string& path) {
+  if (path == "scores/auc") return "test_auc";
+  return path == "privacy/epsilon" ? "epsilon" : path;
+}
+
 }  // namespace
 
 void add_judgement(const config::Value& summary, config::Value& row) {
@@ -53,10 +61,8 @@ void add_judgement(const config::Value& summary, config::Value& row) {
   row.set("outcome", std::string{name_of(judgement.outcome)});
   row.set("clock", read.clock);
   if (read.scores && read.scores->figures.auc) row.set("test_auc", *read.scores->figures.auc);
-  if (read.test_rmse) row.set("test_rmse", *read.test_rmse);
-  if (read.privacy) row.set("epsilon", read.privacy->epsilon);
-  if (const double lost = lost_share(read); experiment::judge_loss(lost) != experiment::Loss::negligible)
-    row.set("lost_share", lost);
+  for (const experiment::KeyFigure& figure : experiment::key_figures_of(read))
+    if (!is_absent_harm(figure) && !std::isnan(figure.value)) row.set(key_of_column(figure.path), figure.value);
   if (judgement.measure == experiment::Measure::time) return;
   const bool has_curve =
       judgement.measure != experiment::Measure::auc || read.metrics[protocol::MetricId{"test_auc"}.index()];
@@ -64,17 +70,12 @@ void add_judgement(const config::Value& summary, config::Value& row) {
 }
 
 config::Value column_figures() {
-  constexpr std::array<std::pair<const char*, const char*>, 7> kColumns{{{"test_accuracy", "test_accuracy"},
-                                                                         {"test_auc", "scores/auc"},
-                                                                         {"test_rmse", "test_rmse"},
-                                                                         {"train_loss", "train_loss"},
-                                                                         {"epsilon", "privacy/epsilon"},
-                                                                         {"virtual_time_s", "virtual_time_s"},
-                                                                         {"lost_share", "lost_share"}}};
   config::Value figures = config::Value::make_object();
-  for (const auto& [key, path] : kColumns) {
+  std::vector<std::string> paths{experiment::kKeyPaths.begin(), experiment::kKeyPaths.end()};
+  paths.emplace_back("virtual_time_s");
+  for (const std::string& path : paths) {
     const report::ResultFigure figure = report::figure_of(path);
-    figures.set(key,
+    figures.set(key_of_column(path),
                 config::Value::make_object({{"label", figure.label}, {"unit", std::string{name_of(figure.unit)}}}));
   }
   return figures;
