@@ -231,6 +231,7 @@ class Plan(Study):
              conditions, the closest
     figures  of a sweep file: that design's objective and the figures of its conditions
     value    of one field: its value in base units; None if the search has found none
+    safer    of one field: the nearest value that held on new seeds, if `value` did not; else None
     summary  the content of summary.json
     runs     plan.csv as a DataFrame
     """
@@ -253,6 +254,11 @@ class Plan(Study):
     @property
     def value(self) -> float | None:
         value: float | None = self.summary.get("meets", {}).get("value")
+        return value
+
+    @property
+    def safer(self) -> float | None:
+        value: float | None = self.summary.get("safer", {}).get("value")
         return value
 
     @property

@@ -31,11 +31,8 @@ stakemine_module(NAME report
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
-    answer/sweep_caveats.cpp
-    answer/sweep_figures.cpp
     answer/sweep_ranking.cpp
-    answer/sweep_sizes.cpp
-    answer/unfit_figures.cpp
+    answer/verdicts.cpp
     answer/wait_words.cpp
     job/catalog.cpp
     job/comparison_text.cpp
@@ -144,7 +141,6 @@ stakemine_module(NAME report
     text/scale_terminal.cpp
     text/scale_words.cpp
     text/stress_words.cpp
-    text/sweep_table.cpp
     text/table.cpp
     text/wording.cpp
   DEPENDS core config engine experiment statistics study game stress

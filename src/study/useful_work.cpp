@@ -4,7 +4,6 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/experiment/judgement.hpp"
 
-#include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/lost_work.hpp"
 
 #include <algorithm>
@@ -18,13 +17,6 @@ namespace {
 // of the first, and a mark. The journals of 0.6.0 have another mark, and no flop.
 constexpr double kWorkMark = -0x1.776f726cp+40, kMarkWithoutFlop = -0x1.776f726bp+40;
 constexpr std::size_t kValuesOfWork = 7, kValuesOfFlop = 2;
-// One value holds the sum of these flags.
-constexpr double kStartFlag = 1, kUntimedFlag = 2, kForgedFlag = 4;
-
-bool has_work_flag(std::span<const std::optional<double>> values, double flag) {
-  return values_before_work(values) < values.size() &&
-         std::fmod(values.last(kValuesOfWork)[4].value_or(0), 2 * flag) >= flag;
-}
 
 std::string region_of_figure(const std::string& path) {
   return path.starts_with("regions/") ? path.substr(0, path.rfind('/')) : "";
@@ -136,10 +128,7 @@ void append_work(const experiment::RunResult& result, std::span<const std::strin
   const RunWork work = work_of(summary);
   values.insert(values.end(), {work.useful_flop, work.useful_flop_rate});
   values.insert(values.end(), {work.useful, work.assigned, work.rounds, work.lost_share,
-                               (is_decided_by_start(result) ? kStartFlag : 0) +
-                                   (experiment::has_untimed_messages(summary) ? kUntimedFlag : 0) +
-                                   (summary.quorum && summary.quorum->forgeries_committed > 0 ? kForgedFlag : 0),
-                               static_cast<double>(regional), kWorkMark});
+                               is_decided_by_start(result) ? 1 : 0, static_cast<double>(regional), kWorkMark});
 }
 
 std::size_t values_before_work(std::span<const std::optional<double>> values) {
@@ -162,7 +151,7 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
                  .assigned = own[1].value_or(0),
                  .rounds = own[2].value_or(0),
                  .lost_share = own[3].value_or(0),
-                 .is_decided_by_start = has_work_flag(values, kStartFlag),
+                 .is_decided_by_start = std::fmod(own[4].value_or(0), 2) == 1,  // 0.7.0 has more flags there.
                  .lost_in_region = {regional.begin(), regional.end()},
                  .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
                  .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0)};
@@ -170,14 +159,6 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
 
 bool has_decisive_start(std::span<const std::optional<double>> values) {
   return work_in(values).value_or(RunWork{}).is_decided_by_start;
-}
-
-bool has_untimed_messages(std::span<const std::optional<double>> values) {
-  return has_work_flag(values, kUntimedFlag);
-}
-
-bool has_forged_rounds(std::span<const std::optional<double>> values) {
-  return has_work_flag(values, kForgedFlag);
 }
 
 double WorkMeasure::of(const RunWork& work) const {

@@ -50,10 +50,6 @@ void append_work(const experiment::RunResult& result, std::span<const std::strin
 [[nodiscard]] std::optional<RunWork> work_in(std::span<const std::optional<double>> values);
 /// As is_decided_by_start().
 [[nodiscard]] bool has_decisive_start(std::span<const std::optional<double>> values);
-/// As experiment::has_untimed_messages().
-[[nodiscard]] bool has_untimed_messages(std::span<const std::optional<double>> values);
-/// Whether the validators have committed the aggregate of a leader that forged it.
-[[nodiscard]] bool has_forged_rounds(std::span<const std::optional<double>> values);
 
 /// One way in which the work of designs is compared.
 struct WorkMeasure {

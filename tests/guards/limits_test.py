@@ -45,7 +45,7 @@ class Limits(ProgramTest):
                 with self.subTest(ends):
                     found = self.plan(SMALL, goal, f"{pointer}={ends}", "virtual_time_s <= 20 s")
                     self.assertAlmostEqual(found["meets"]["value"] / right, 1, delta=0.011)
-                    self.assertNotIn("gave up", found["answer"])
+                    self.assertNotIn("gave up", str(self.read("p/findings.json")))
 
     def plan_of_file(self, axis, *words, status=0, **keys):
         goal = {"base": self.write("network.json", SMALL), "axes": [axis], "repetitions": 1, **keys}
@@ -87,7 +87,7 @@ class Limits(ProgramTest):
         limit = self.read("zero/summary.json")["train_loss"]
         found = self.plan(FEDERATED, "--most", "/task/model/l2=0,1e30", f"train_loss <= {limit}")
         self.assertEqual(found["meets"]["value"], 0)
-        self.assertIn("gave up", found["answer"])
+        self.assertIn("gave up", str(self.read("p/findings.json")))
 
     def test_a_plain_end_takes_the_unit_of_the_other(self):
         question = "/faults/loss/rate={}", "virtual_time_s <= 50 s"

@@ -267,7 +267,7 @@ class TaskObjects(unittest.TestCase):
         task, rate = Steps(), "/task/training/server_learning_rate"
         for evaluate in (lambda p: {"accuracy": p[0] / 10}, lambda p: {"loss": 1 / p[0]}):
             task.evaluate = evaluate
-            self.assertRegex(sm.sweep(network(task=task), {rate: [1, 2]}, seeds=2).answer, "^Choose `[^`]*2`")
+            self.assertRegex(sm.sweep(network(task=task), {rate: [1, 2]}, seeds=2).answer, "^[^`]*: `[^`]*2`")
 
     def test_state_their_epsilon(self):
         run = sm.run(network(privacy={"unit": "miner", "clip": 1, "budget": 3}))

@@ -243,8 +243,8 @@ class Answers(unittest.TestCase):
             Path(scratch, "network.json").write_text(json.dumps(BASE | {"task": task}))
             Path(scratch, "sweep.json").write_text(json.dumps(sweep))
             said = subprocess.run([PROGRAM, "sweep", "sweep.json"], cwd=scratch, capture_output=True, check=True).stdout
-        self.assertIn(b"rises from 10 s with `sigma = 0`", said)
-        self.assertNotIn(b"Choose", said)
+        self.assertIn(b"from 10 s (`sigma = 0`)", said)
+        self.assertNotIn(b"Lowest", said)
 
     def scale(self, task: dict, nodes: str) -> str:
         ended = Command("scale", task, "--nodes", nodes, "--repetitions", "1", protocol=SHARED)

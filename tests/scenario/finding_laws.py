@@ -55,14 +55,8 @@ def rows_of(folder: Path, figure: Finding) -> list[Row]:
     return [row for row in rows if all(matches(row[key], wanted) for key, wanted in figure["where"].items())]
 
 
-def rows_that_chose(folder: Path, figure: Finding) -> list[Row]:
-    """The rows of sweep.csv behind a figure, or those that its runs repeat under new seeds."""
-
-    def trial(row: Row) -> list[str]:
-        return list(row.values())[: list(row).index("seed")]
-
-    trials = [trial(row) for row in rows_of(folder, figure)]
-    return [row for row in read_rows(folder / "sweep.csv") if trial(row) in trials]
+def verdict_of(findings: list[Finding]) -> Finding:
+    return next(one for one in findings if one["rank"] == "answer")
 
 
 def stored_number(folder: Path, figure: Finding) -> float:
@@ -127,31 +121,25 @@ def like_with_like(folder: Path, findings: list[Finding]) -> list[str]:
     broken = []
     idle = rows_with_less_work(folder)
     for finding in findings:
-        is_best = finding["topic"].startswith("best ") or re.match(
-            "Choose|From|With one seed|The best", finding["clause"]
-        )
         for figure in finding["figures"]:
-            losses = [float(row["lost_share"]) for row in rows_of(folder, figure)]
-            if is_best and any(row in idle for row in rows_that_chose(folder, figure)):
+            rows = rows_of(folder, figure)
+            if finding["clause"].startswith("Lowest") and any(row in idle for row in rows):
                 broken.append(f"{figure['subject']} does too little: {finding['clause']}")
-            beside = re.search(
-                re.escape(figure["text"]) + r"(: [^(]*)? \([^()]* of the shards lost\)", finding["clause"]
-            )
-            if statistics.fmean(losses) > 0.0101 and not beside:
-                broken.append(f"the loss of {figure['subject']} is not shown: {finding['clause']}")
+        if finding["topic"] == "cells" and "lost_share" not in [figure["column"] for figure in finding["figures"]]:
+            broken.append(f"the loss is not shown: {finding['clause']}")
     return broken
 
 
 def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
     """Law 3, for a sweep that is judged by its time: no option that does enough work is faster than the chosen one."""
-    chosen = next((one for one in findings if re.match("Choose|With one seed", one["clause"])), None)
+    chosen = next((one for one in findings if one["clause"].startswith("Lowest")), None)
     if chosen is None:
         return []
     figure = chosen["figures"][0]
     options: dict[tuple[str, ...], list[Row]] = {}
     for row in read_rows(folder / "sweep.csv"):
         options.setdefault(tuple(row[axis] for axis in figure["where"]), []).append(row)
-    if (own := rows_that_chose(folder, figure)) not in options.values():
+    if (own := rows_of(folder, figure)) not in options.values():
         return []  # The mean leaves out some runs.
     mean = statistics.fmean(float(row[figure["column"]]) for row in own)
     idle = rows_with_less_work(folder)

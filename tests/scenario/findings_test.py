@@ -162,9 +162,8 @@ class Laws(Commands):
 
     def test_each_law_finds_a_planted_fault(self):
         self.deadlines()
-        choice = self.findings[0]
-        figure = choice["figures"][0] | {"file": "sweep.csv"}
-        del figure["rows"]
+        choice = laws.verdict_of(self.findings)
+        figure = choice["figures"][0]
 
         def planted(**changes):
             return [choice | {"figures": [figure | changes]}]
@@ -193,10 +192,9 @@ class Laws(Commands):
 class Losses(Commands):
     def test_a_sweep_chooses_the_shortest_deadline_that_loses_little(self):
         self.deadlines()
-        self.assertRegex(self.answer, r"^Choose `deadline 2.6 s`: time of a round .* of the shards lost\)")
-        self.assertIn("`deadline 1.2 s` did", self.answer)
-        self.assertIn("shards lost", self.text.split("to baseline")[1].splitlines()[0])
-        self.assertRegex(self.findings_of("card")[-1], "^2 of 4")
+        self.assertEqual(self.stored("advice.json")[0]["choice"], "deadline 2.6 s")
+        self.assertRegex(self.text, r"1.2 s .* 50.0 %.*\s+did 50.0 % less useful work")
+        self.assertRegex(self.text, r"2.6 s .* 5.0 %.* best")
 
     def test_a_plan_finds_the_values_between_losing_and_waiting(self):
         self.command("plan", THREE_SPEEDS, "--least", "/protocol/deadline=10ms,1000s", "--require", "round_s <= 2.5 s")
@@ -213,7 +211,7 @@ class Losses(Commands):
     def test_rounding_keeps_a_figure_off_its_limit(self):
         config = HOMES | {"protocol": {"deadline": "2.5004 s"}}
         self.command("plan", config, "--least", "/rounds=1,2", "--require", "round_s <= 2.5 s", status=1)
-        self.assertIn("gives 2.5004 s", self.answer)
+        self.assertIn(" 2.5004 s", self.answer)
 
     def test_scale_begins_with_its_answer_and_shows_the_loss(self):
         self.command("scale", HOMES | {"protocol": {"quorum": 0.8}}, "--nodes", "10,20", "--repetitions", "1")
@@ -263,11 +261,11 @@ class Choices(Commands):
     def test_an_axis_of_seeds_gives_the_interval_of_its_seeds(self):
         axis = {"pointer": "/protocol/quorum", "values": [0.9, 1]}
         self.sweep(HOMES, {"axes": [axis], "repetitions": 6, "metrics": ["round_s"]})
-        plain = [figure["text"] for figure in self.findings[0]["figures"]]
+        plain = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]]
         seeds = {"name": "start", "pointer": "/seed", "values": [1, 2, 3, 4]}
         self.sweep(HOMES, {"axes": [axis, seeds], "repetitions": 3, "metrics": ["round_s"]})
-        self.assertEqual([figure["text"] for figure in self.findings[0]["figures"]], plain)
-        self.assertIn("Means over 6 seeds", " ".join(self.findings_of("basis")))
+        self.assertEqual([figure["text"] for figure in laws.verdict_of(self.findings)["figures"]], plain)
+        self.assertIn("on average over start, 6 seeds", self.text)
 
     def test_advice_replays_with_a_stop_condition(self):
         for limit in (0.7, 0.999):
@@ -299,7 +297,7 @@ class Choices(Commands):
         last = self.stored()["compare"]["miners"][-1]
         self.sweep(base, {"axes": [], "repetitions": 4, "metrics": [f"/compare/miners/{last['name']}/together"]})
         self.assertEqual(float(list(laws.read_rows(self.out / "sweep.csv")[0].values())[-1]), last["together"])
-        self.assertEqual(self.findings_of("warning"), [])
+        self.assertNotIn("the index in", self.answer)
         self.sweep(base, {"axes": [], "repetitions": 4, "metrics": ["/compare/miners/1/together"]})
         self.assertIn("the index in `/compare/miners/1/together` means", self.answer)
 
@@ -312,18 +310,8 @@ class Baselines(Commands):
         ]
         sweep = {"axes": axes, "repetitions": 2, "metrics": ["virtual_time_s"], "baseline": {"rounds": 2}}
         self.sweep(HOMES | {"miners": [{"count": 4}]}, sweep)
-        by_rounds, by_speed = (one for one in self.findings if one["rank"] == "answer")
-        self.assertEqual([figure["where"]["rounds"] for figure in by_speed["figures"]], ["2", "2"])
-        self.assertEqual([figure["where"]["rounds"] for figure in by_rounds["figures"]], ["1", "4"])
-        self.assertEqual(len({figure["where"]["speed"] for figure in by_rounds["figures"]}), 1)
-
-    def test_the_value_from_which_nothing_changes_stays_with_its_axis(self):
-        axes = [
-            {"name": "hub", "pointer": "/network/hub/bandwidth", "values": [1e7, 1e12, 1e13]},
-            {"name": "rounds", "pointer": "/rounds", "values": [1, 2]},
-        ]
-        self.sweep(HOMES, {"axes": axes, "repetitions": 2, "metrics": ["round_s"], "baseline": {"rounds": 1}})
-        self.assertRegex(self.findings_of("answer")[1], r"^With `rounds = 1`, .*\. From `hub = .*` on, it no longer")
+        rows = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == ("cells", "line")]
+        self.assertEqual([re.search("to baseline (.)", row)[1] for row in rows], list("-b+-++"))
 
 
 class Averages(Commands):
@@ -333,10 +321,10 @@ class Averages(Commands):
             {"name": "hostile", "pointer": "/miners/1/count", "values": [0, 2, 12]},
         ]
         self.sweep(ATTACKED, {"axes": axes, "repetitions": 2, "metrics": ["test_accuracy"]})
-        self.assertGreater(self.findings[0]["figures"][0]["value"], 0.8)
-        self.assertIn("on average over the cells that work", self.answer)
-        self.assertRegex(self.answer, r"Even `trimmed_mean` [^.]* in 2 of 6 runs, all with `hostile = 12`\.")
-        self.assertRegex(self.answer, r"`mean` [^.]* in 4 of 6 runs, none before `hostile = 2`\.")
+        self.assertGreater(laws.verdict_of(self.findings)["figures"][0]["value"], 0.8)
+        self.assertIn("except where all choices fail", self.text)
+        cells = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == ("cells", "line")]
+        self.assertEqual(["in 2 of 2 runs" in cell for cell in cells], [False, True, True, False, False, True])
 
     def test_a_choice_shows_its_price_in_another_metric(self):
         axis = {"name": "share", "pointer": "/protocol/verification/probability", "values": [0.1, 0.9]}
@@ -344,7 +332,9 @@ class Averages(Commands):
         base["task"] = base["task"] | {"placement": "coordinator"}
         metrics = ["/verification/error_rate", "/verification/overhead"]
         self.sweep(base, {"axes": [axis], "repetitions": 3, "metrics": metrics})
-        self.assertRegex(self.answer, r"^Choose `share 0.9`.* By [a-z ]+, `share 0.1` is better: ")
+        self.assertEqual(self.stored("advice.json")[0]["choice"], "share 0.9")
+        rare, often = (one["figures"][1]["value"] for one in self.findings[:2])
+        self.assertLess(rare, often)
 
     def test_an_easier_problem_is_no_choice(self):
         honest = ATTACKED | {"miners": [{"count": 4}], "rounds": 3}
@@ -353,21 +343,22 @@ class Averages(Commands):
             (HOMES, "/task/parameters", [1000, 10000000], "round_s"),
         ):
             self.sweep(base, {"axes": [{"pointer": pointer, "values": values}], "repetitions": 3, "metrics": [metric]})
-            self.assertIn(" rises from ", self.answer)
+            self.assertEqual(laws.verdict_of(self.findings)["topic"], "range")
             self.assertEqual(self.stored("advice.json"), [])
 
     def test_miners_do_not_seem_busy_because_their_work_is_lost(self):
         axis = {"pointer": "/protocol/quorum", "values": [0.3, 0.95]}
         self.sweep(HOMES, {"axes": [axis], "repetitions": 2, "metrics": ["compute_utilisation"]})
-        self.assertRegex(self.answer, "^Choose `quorum 0.95`.* `quorum 0.3` did 68.4 % less useful work")
+        self.assertEqual(self.stored("advice.json")[0]["choice"], "quorum 0.95")
+        self.assertIn("did 68.4 % less useful work", self.text)
 
     def test_equal_cells_of_a_shipped_base_are_called_equal(self):
         axis = {"pointer": "/network/hub/bandwidth", "values": [1e9, 2e9]}
         self.command("sweep", {"base": "stake-mine-demo", "axes": [axis], "repetitions": 1, "metrics": ["messages"]})
-        self.assertEqual(self.answer, "The axes make no difference to messages: it is 10 in 2 cells.")
+        self.assertRegex(self.answer, "from 10 .* to 10 .*no clear difference")
         self.write("stake-mine-demo", HOMES)  # A file of the same name comes first.
         self.command("sweep", {"base": "stake-mine-demo", "axes": [axis], "repetitions": 1, "metrics": ["messages"]})
-        self.assertIn("it is 400 in 2 cells", self.answer)
+        self.assertRegex(self.answer, "from 400 .* to 400 ")
 
 
 class Runs(Commands):

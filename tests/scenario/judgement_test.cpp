@@ -61,7 +61,8 @@ class Judged : public testing::Test {
     for (const std::string& set : sets)
       base[json::json_pointer(set.substr(0, set.find('=')))] = json::parse(set.substr(set.find('=') + 1));
     (void)folder_.write("network.json", base.dump());
-    return execute({"sweep", folder_.write("grid.json", R"({"base": "network.json", )" + members + "}")}, {});
+    execute({"sweep", folder_.write("grid.json", R"({"base": "network.json", )" + members + "}")}, {});
+    return output_;
   }
   [[nodiscard]] json stored(const char* name) const { return json::parse(read_file(folder_ / "out" / name)); }
   [[nodiscard]] json summary() const { return stored("summary.json"); }
@@ -181,39 +182,37 @@ TEST_F(Judged, ASweepRecommendsNoRunThatDiverged) {
   for (const char* rounds : {"/rounds=20", "/rounds=900"}) {
     EXPECT_THAT(sweep({kNumbers, rounds}, R"("metrics": ["test_rmse"], "repetitions": 3,
                       "axes": [{"pointer": "/task/training/learning_rate", "values": [9, 0.5]}])"),
-                AllOf(StartsWith("Choose `learning_rate 0.5`: error"),
-                      HasSubstr("`learning_rate 9` diverged in 3 of 3 runs"), Not(HasSubstr("nan"))));
+                AllOf(HasSubstr(": `learning_rate 0.5` (as in the config)"), HasSubstr("diverged in 3 of 3 runs"),
+                      Not(HasSubstr("nan"))));
     EXPECT_EQ(replayed_advice()["set"], json({{"/task/training/learning_rate", 0.5}}));
   }
 }
 
 TEST_F(Judged, ASweepRecommendsNoDeadlineThatNobodyMeets) {
-  EXPECT_THAT(
-      sweep({R"(/miners/0/speed="1 Mflop/s")"}, R"("metrics": ["virtual_time_s"], "repetitions": 2,
+  EXPECT_THAT(sweep({R"(/miners/0/speed="1 Mflop/s")"}, R"("metrics": ["virtual_time_s"], "repetitions": 2,
                     "axes": [{"pointer": "/protocol/deadline", "values": ["50 ms", "1 s"]}])"),
-      AllOf(StartsWith("Choose `deadline 1 s`"), HasSubstr("`deadline 50 ms` got no updates and learned nothing")));
+              AllOf(HasSubstr(": `deadline 1 s`"), HasSubstr("got no updates and learned nothing")));
   replayed_advice();
 }
 
 TEST_F(Judged, ASweepCountsTheRunsThatReachItsTarget) {
-  EXPECT_THAT(
-      sweep({}, R"("metrics": ["time_to_target_s"], "target": 0.9, "repetitions": 3,
+  EXPECT_THAT(sweep({}, R"("metrics": ["time_to_target_s"], "target": 0.9, "repetitions": 3,
                     "axes": [{"pointer": "/task/training/learning_rate", "values": [0.0001, 0.2]}])"),
-      AllOf(StartsWith("Choose `learning_rate 0.2`"), HasSubstr("in 3 of 3 runs"), HasSubstr("in 0 of 3 runs")));
+              AllOf(HasSubstr("`learning_rate 0.2`"), HasSubstr("not reached"), HasSubstr("in 0 of 3 runs")));
   replayed_advice();
 }
 
 TEST_F(Judged, ASweepOfARareOutcomeComparesTheAuc) {
   EXPECT_THAT(sweep({kRare}, R"("metrics": ["test_accuracy"], "repetitions": 2,
                     "axes": [{"pointer": "/task/training/learning_rate", "values": [0.1, 0.2]}])"),
-              HasSubstr("so the runs are compared by their AUC"));
+              HasSubstr("Highest AUC"));
 }
 
 TEST_F(Judged, TheAdviceOfASweepChangesTheDefaultsThatDependOnItsAxis) {
   EXPECT_THAT(
       sweep({attackers(1, R"({"type": "sign_flip", "scale": 30})")}, R"("metrics": ["/scores/auc"], "repetitions": 3,
                     "axes": [{"pointer": "/aggregation/type", "values": ["mean", "trimmed_mean"]}])"),
-      StartsWith("Choose `trimmed_mean`: AUC"));
+      HasSubstr(": `trimmed_mean`"));
   replayed_advice();
 }
 

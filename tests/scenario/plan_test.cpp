@@ -74,7 +74,7 @@ TEST_F(Plan, FindsTheLeastAggregatorsAndWarnsThatMoreAreSlower) {
   EXPECT_NEAR(found["meets"]["mean"].get<double>(), 19.66, 0.01);
   EXPECT_EQ(found["fails"]["value"], 9);
   EXPECT_EQ(found["monotonic"], false);
-  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("better values may lie between"));
+  EXPECT_THAT(read_file(path("p/findings.json")), HasSubstr("better values may lie between"));
 }
 
 TEST_F(Plan, NarrowsAQuantityToOnePercent) {
@@ -91,7 +91,7 @@ TEST_F(Plan, PrefersTheUpperEndOfARangeThatBeginsAtZero) {
       search({"--most", "/network/link/latency=0,8 s", "--require", "virtual_time_s <= 165 s", "--seeds", "1"});
   EXPECT_NEAR(found["meets"]["value"].get<double>(), 1.5, 0.016);
   EXPECT_GT(found["fails"]["value"], found["meets"]["value"]);
-  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("gives 165.02 s"));
+  EXPECT_THAT(read_file(path("p/findings.json")), HasSubstr(" 165.02 s"));
 }
 
 TEST_F(Plan, SaysIfThePreferredEndIsEnough) {
@@ -106,11 +106,11 @@ TEST_F(Plan, DoesNotMeetALimitByLosingTheWork) {
   const auto answer = [&](const std::string& change, const std::string& out, int status) {
     const Outcome outcome = run_program(command(least_servers({"--set", change}), out));
     EXPECT_EQ(outcome.status, status) << outcome.err;
-    return summary(out)["answer"].get<std::string>();
+    return outcome.out;
   };
-  EXPECT_THAT(answer("/protocol/deadline=15 s", "none", 0),
-              HasSubstr("is 13. It gives 14.3 s; 12 gives 15 s (100 % of the shards lost)."));
-  EXPECT_THAT(answer("/protocol/quorum=0.5", "half", 0), HasSubstr("s (50.0 % of the shards lost); "));
+  EXPECT_THAT(answer("/protocol/deadline=15 s", "none", 0), testing::ContainsRegex("12 +15 s[ 0-9s]+100 %"));
+  EXPECT_EQ(summary("none")["meets"]["value"], 13);
+  EXPECT_THAT(answer("/protocol/quorum=0.5", "half", 0), HasSubstr("50.0 %  meets"));
   EXPECT_THAT(answer("/protocol/deadline=200 s", "whole", 0), testing::Not(HasSubstr("lost")));
 }
 
@@ -124,7 +124,7 @@ TEST_F(Plan, NamesTheClosestAttemptIfNothingIsEnough) {
 TEST_F(Plan, CountsAMissingNumberAsAFailure) {
   const json found = search({"--least", "/network/hub/servers=1,2", "--require", "attack/attackers >= 1"}, 1);
   EXPECT_TRUE(found["fails"]["mean"].is_null());
-  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("a run has no `attack/attackers`"));
+  EXPECT_THAT(found["answer"].get<std::string>(), HasSubstr("a run has no attack/attackers"));
 }
 
 TEST_F(Plan, AveragesOverTheSeedsFromThatOfTheConfig) {

@@ -128,7 +128,7 @@ class Goal(Case):
         }
         best = min((cell for cell in means if means[cell][1] <= 9), key=means.get)
         self.assertNotEqual(best, min(means, key=means.get))
-        self.assertIn(f"Choose n = {best[0]}, link = {best[1]}", text.replace("`", ""))
+        self.assertIn(f"conditions: n = {best[0]}, link = {best[1]}", text.replace("`", ""))
         advice = self.read("sweep/advice.json")[0]
         self.assertEqual(
             self.run_network(advice["set"], f"sweep/{advice['base']}")["cost"]["per_round"], advice["after"]
@@ -165,47 +165,47 @@ class Goal(Case):
         link = {"pointer": "/exchange/bandwidth", "range": {"from": "4 Gbit/s", "to": "4.2 Gbit/s", "count": 3}}
         self.assertIn("4.1 Gbit/s", self.study("sweep", axes=[link], repetitions=1))
         search = ("--least", "/exchange/bandwidth=4100000000 bit/s,5 Gbit/s", "--require", "round_s <= 1 h")
-        self.assertIn("= 4.1 Gbit/s gives", self.call("plan", "network.json", *search, "--seeds", "1"))
+        self.assertIn(": 4.1 Gbit/s", self.call("plan", "network.json", *search, "--seeds", "1"))
 
-    def test_a_card_does_not_hide_a_failed_check(self):
+    def test_a_failed_check_names_the_condition_that_it_missed(self):
         limit = self.run_network({"/seed": 2})["round_s"]
         fresh = statistics.fmean(self.run_network({"/seed": seed})["round_s"] for seed in (3, 4, 5))
         self.assertGreater(fresh, limit)
         axes = [LINK | {"values": ["1 Gbit/s"]}]
         self.study("plan", axes=axes, seed=2, repetitions=1, require=[f"round_s <= {limit}", "lost_share <= 0"])
-        cards = {one["topic"]: one["clause"] for one in self.read("plan/findings.json") if one["rank"] == "card"}
-        self.assertIn(f"{fresh:.3g} s: under new seeds, misses round_s", cards["time of a round"])
-        self.assertIn("meets lost_share", cards["share of lost shards"])
+        (check,) = (one for one in self.read("plan/findings.json") if one["topic"] == "check")
+        self.assertEqual(check["rank"], "warning")
+        self.assertTrue(check["clause"].endswith(f"misses round_s <= {limit}"), check)
 
     def test_a_design_that_never_reaches_its_stop_is_out(self):
         rounds = {"name": "length", "pointer": "/rounds", "values": [1, 4]}
         keys = {"axes": [rounds], "set": {"/stop_when": "round >= 3"}, "least": "cost/total"}
         for command in ("sweep", "plan"):
             text = self.study(command, require=None, **keys).replace("`", "")
-            self.assertRegex(text, "Choose length = 4.*stop_when/reached >= 1 is implied")
+            self.assertRegex(text, "conditions: length = 4.*implied stop_when/reached >= 1")
             text = self.study(command, require=["stop_when/reached >= 0"], **keys).replace("`", "")
-            self.assertIn("Choose length = 1", text)
+            self.assertIn("conditions: length = 1", text)
         search = ("plan", "network.json", "--set", "/stop_when=round >= 3", "--least", "/rounds=1,4", "--seeds", "2")
         search += ("--require", "round_s <= 1 h", "--out", "one", "--force")
-        self.assertRegex(self.call(*search), "is 3.*2 gives .*misses `stop_when`.*`stop_when/reached >= 1` is implied")
-        self.assertIn("`/rounds` = 1", self.call(*search, "--require", "stop_when/reached >= 0"))
-        self.assertNotIn("But", self.call(*search, "--require", "stop_when/reached >= 1"))
+        self.assertRegex(self.call(*search), "misses stop_when 3 .*: 3, .*implied `stop_when/reached >= 1`")
+        self.assertIn(": 1 (the end", self.call(*search, "--require", "stop_when/reached >= 0"))
+        self.assertNotIn("their last round", self.call(*search, "--require", "stop_when/reached >= 1"))
         self.assertEqual(self.read("one/summary.json")["meets"]["value"], 3)
 
     def test_losing_shards_wins_only_if_a_condition_allows_it(self):
         for command in ("sweep", "plan"):
-            self.assertIn("quorum = 1", self.study(command, axes=[QUORUM], require=None))
-            self.assertIn("quorum = 0.5", self.study(command, axes=[QUORUM], require=["lost_share <= 60 %"]))
+            self.assertIn(": `quorum = 1", self.study(command, axes=[QUORUM], require=None))
+            self.assertIn(": `quorum = 0.5", self.study(command, axes=[QUORUM], require=["lost_share <= 60 %"]))
 
     def test_no_loss_does_not_bind_unless_a_loss_would_gain(self):
-        self.assertIn("lost_share <= 0` does not bind", self.study("sweep", axes=[LINK], require=["lost_share <= 0"]))
-        self.assertIn("lost_share <= 0` binds", self.study("sweep", axes=[QUORUM], require=["lost_share <= 0"]))
+        self.assertIn("lost_share <= 0 no", self.study("sweep", axes=[LINK], require=["lost_share <= 0"]))
+        self.assertIn("lost_share <= 0 yes", self.study("sweep", axes=[QUORUM], require=["lost_share <= 0"]))
 
     def test_a_tie_is_named(self):
         price = {"name": "price", "pointer": "/prices/server_hour", "values": [3, 1]}
         text = self.study("sweep", axes=[price], require=None, least="round_s")
-        self.assertIn("1 other design with exactly the same time of a round: `price = 1`", text)
-        self.assertNotIn("exactly the same", self.study("sweep", axes=[price], require=None))
+        self.assertIn("tied within 1 % with `price = 1`", text)
+        self.assertNotIn("tied", self.study("sweep", axes=[price], require=None))
 
     def test_a_design_that_its_privacy_budget_ends_early_gets_a_warning(self):
         task = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
@@ -214,21 +214,21 @@ class Goal(Case):
         budget = {"name": "budget", "pointer": "/privacy/budget", "values": [5, 100]}
         for command in ("sweep", "plan"):
             text = self.study(command, axes=[budget], require=["useful_shards >= 0"], least="virtual_time_s")
-            self.assertRegex(text, "budget = 5.*its runs end after [1-7] of 8 rounds")
+            self.assertRegex(text, "budget = 5.*add the condition `rounds >= 8`")
             text = self.study(command, axes=[budget], require=None, least="virtual_time_s")
-            self.assertIn("Choose `budget = 100`", text)
-            self.assertNotIn("its runs end", text)
+            self.assertIn("conditions: `budget = 100`", text)
+            self.assertNotIn("their last round", text)
         search = ("plan", "network.json", "--least", "/privacy/budget=5,100", "--seeds", "1", "--out", "one", "--force")
         search += ("--require", "virtual_time_s <= 1 h", "--require", "lost_share <= 0")
-        self.assertIn("ends before its last round in 1 of 1 run; add the condition `rounds >= 8`", self.call(*search))
-        self.assertNotIn("its last round", self.call(*search, "--require", "rounds >= 8"))
+        self.assertIn("add the condition `rounds >= 8`", self.call(*search))
+        self.assertNotIn("their last round", self.call(*search, "--require", "rounds >= 8"))
         self.assertEqual(self.read("one/meets/summary.json")["rounds"], 8)
 
     def test_refused_cells_are_skipped_and_counted(self):
         axes = [{"name": "n", "pointer": "/exchange/aggregators", "values": [0, 8]}, LINK]
         for command in ("sweep", "plan"):
             text = self.study(command, axes=axes, require=None)
-            self.assertIn("Skipped 2 designs", text)
+            self.assertIn("skipped 2 designs", text)
             self.assertIn("n = 8", text)
         self.assertEqual(self.read("plan/summary.json")["skipped"], 2)
 
@@ -236,7 +236,7 @@ class Goal(Case):
         deadline = {"name": "deadline", "pointer": "/protocol/deadline", "values": ["1 s", "100 s"]}
         for command in ("sweep", "plan"):
             text = self.study(command, axes=[deadline], require=None).replace("`", "")
-            self.assertIn("1 design had no result: deadline = 1 s got no updates.", text)
+            self.assertRegex(text, " 1 s .* got no updates.*no result 1 design")
         advice = self.read("sweep/advice.json")[0]
         self.assertEqual(advice["before"], advice["after"], "a run without updates has no cost to compare with")
         failures = {(row["deadline"], row["failure"]) for row in laws.read_rows(self.folder / "plan/plan.csv")}
@@ -244,7 +244,8 @@ class Goal(Case):
 
     def test_no_share_above_100_percent_is_offered_as_a_limit(self):
         text = self.study("sweep", axes=[QUORUM], require=["lost_share <= 95 %"])
-        self.assertIn("A limit of 85.5 % changes nothing.", text)
+        self.assertIn("85.5 %: no change", text)
+        self.assertNotIn("looser", text)
 
     def test_a_looser_limit_gets_no_credit_for_a_design_that_meets_the_present_one(self):
         upload = {"type": "lognormal", "median": "10 Mbit/s", "sigma": 0.6}
@@ -264,7 +265,7 @@ class Goal(Case):
         text = self.study("plan", axes=axes, require=["cost/per_round <= 0.15"], least="round_s")
         looser = self.read("plan/summary.json")["conditions"][0]["looser"]
         self.assertLessEqual(looser["figures"]["cost/per_round"], 0.15)
-        self.assertRegex(text, "of 0.165( or 0.135)? changes nothing")
+        self.assertIn("0.165: no change", text)
 
     def random_network(self, seed, task, sigmas, upload, hub, prices):
         """Writes a network of the kind that tests/bench/sizing_bench.py draws."""
@@ -296,7 +297,7 @@ class Goal(Case):
         link = {"pointer": "/exchange/bandwidth", "range": {"from": "100 Mbit/s", "to": "10 Gbit/s"}}
         fixed = {"/exchange/aggregators": 2, "/exchange/compression": ["sign"]}
         text = self.study("plan", axes=[link], set=fixed, require=["round_s <= 21.67"], repetitions=1)
-        above_the_chosen = text.rpartition(" chosen")[0].rpartition("lost_share")[2]
+        above_the_chosen = text.rpartition(" chosen")[0]
         self.assertIn("too close", above_the_chosen)
         self.assertNotIn("meets", above_the_chosen)
         self.assertIn("too close: meets the conditions, but", text)
@@ -403,8 +404,8 @@ class PlainSweep(Case):
         deadlines = {"name": "deadline", "pointer": "/protocol/deadline", "values": ["1 s", "100 s", "200 s"]}
         return self.study("sweep", axes=[deadlines], metrics=["round_s"], require=None, least=None)
 
-    def test_a_time_that_never_fell_is_not_said_to_have_fallen(self):
-        self.assertIn("From deadline 100 s on, time of a round does not change clearly", self.sweep().replace("`", ""))
+    def test_equal_times_tie(self):
+        self.assertRegex(self.sweep(), ": `deadline 100 s`.*tied within 1 % with `deadline 200 s`")
 
     def test_a_range_has_each_whole_number_once(self):
         for pointer, ends, count, expected in [
@@ -417,19 +418,12 @@ class PlainSweep(Case):
             self.study("sweep", axes=[axis], repetitions=1, require=None, least=None, metrics=["round_s"])
             self.assertEqual([row["n"] for row in laws.read_rows(self.folder / "sweep/sweep.csv")], expected)
 
-    def test_a_repeated_value_does_not_show_that_a_figure_stays(self):
-        slow = {"/network/hub/bandwidth": 1e8}
-        axes = [{"name": "servers", "pointer": "/network/hub/servers", "values": [1, 2, 2]}]
-        plain = {"require": None, "least": None, "metrics": ["round_s"], "set": slow}
-        self.assertNotIn("no longer", self.study("sweep", axes=axes, **plain))
-        self.assertNotIn("no longer", self.study("sweep", axes=[*axes, LINK], baseline={"servers": 1}, **plain))
-
     def test_an_unfinished_sweep_says_so_in_its_answer(self):
-        self.assertNotIn("This answer has only", self.sweep())
+        self.assertNotIn("this result has only", self.sweep())
         journal = self.folder / "sweep/trials.journal"
         journal.write_text("".join(journal.read_text().splitlines(keepends=True)[:6]))
         self.call("report", "sweep")
-        self.assertIn("This answer has only 5 of 6 runs", (self.folder / "sweep/report.html").read_text())
+        self.assertIn("this result has only 5 of 6 runs", (self.folder / "sweep/report.html").read_text())
 
 
 if __name__ == "__main__":

@@ -138,7 +138,7 @@ TEST_F(TrainingCommands, ASweepCountsTheRunsThatNeverGetThere) {
   const Outcome outcome = run_program({"sweep", path("sweep.json"), "--out", path("sweep")});
   std::string text = outcome.out;
   std::ranges::replace(text, '\n', ' ');
-  EXPECT_THAT(text, HasSubstr("`rate 0.001` reached the target in 0 of 2 runs"));
+  EXPECT_THAT(text, HasSubstr("reached the target in 0 of 2 runs"));
 }
 
 }  // namespace

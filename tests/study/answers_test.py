@@ -43,22 +43,22 @@ class Case(StudyCase):
 class UsefulWork(Case):
     def test_rounds_that_commit_nothing_do_not_win(self):
         axis = ("/consensus/timeout", ["400 ms", "5 s"])
-        self.assertIn("Choose `timeout 5 s`", self.study("sweep", VOTES, *axis, metrics=["round_s", "useful_shards"]))
+        self.assertIn("work: `timeout 5 s`", self.study("sweep", VOTES, *axis, metrics=["round_s", "useful_shards"]))
         self.assertEqual([float(row["useful_shards"]) for row in self.rows("out/sweep.csv")], [0, 0, 80, 80])
         text = self.study("plan", VOTES, *axis, least="round_s", require=["lost_share <= 5 %"])
-        self.assertIn("Choose `timeout = 5 s`", text)
+        self.assertIn("conditions: `timeout = 5 s`", text)
 
     def test_small_rounds_win_only_if_the_condition_is_lifted(self):
-        self.assertIn("`asynchronous` did 95.0 % less", self.study("sweep", {}, *MODES, metrics=["virtual_time_s"]))
+        self.assertIn("did 95.0 % less", self.study("sweep", {}, *MODES, metrics=["virtual_time_s"]))
         for command in ("sweep", "plan"):
             text = self.study(command, {}, *MODES, least="cost/per_round")
-            self.assertRegex(text, "Choose `mode = synchronous`.*`useful_shards >= 0` lifts")
+            self.assertRegex(text, "conditions: `mode = synchronous`.*`useful_shards >= 0` lifts")
             text = self.study(command, {}, *MODES, least="cost/per_round", require=["useful_shards >= 0"])
-            self.assertRegex(text, "Choose `mode = asynchronous`.*the start of the run")
+            self.assertRegex(text, ": `mode = asynchronous`.*the start of the run")
 
     def test_options_that_only_do_less_work_have_not_failed(self):
         text = self.study("sweep", UNEQUAL, "/protocol/quorum", [0.4, 0.5, 0.6, 0.7, 1], metrics=["round_s"])
-        self.assertIn("1 other option did too little useful work.", text)
+        self.assertEqual((text.count("less useful work in"), text.count("fail least")), (4, 0))
 
     def test_a_goal_with_a_quality_implies_nothing(self):
         audits = {
@@ -68,7 +68,7 @@ class UsefulWork(Case):
         }
         goal = {"least": "verification/error_rate", "require": ["round_s <= 60 s"]}
         text = self.study("sweep", audits, "/protocol/verification/probability", [0.1, 1], **goal)
-        self.assertIn("Choose `probability = 1`", text)
+        self.assertIn(": `probability = 1`", text)
         self.assertNotIn("implied", text)
 
     def test_a_region_is_not_fast_because_its_miners_are_dropped(self):
@@ -82,7 +82,7 @@ class UsefulWork(Case):
         require = ["regions/2024/response_s <= 50 s"]
         self.assertIn("meets all conditions", self.study(*question, status=1, least="round_s", require=require))
         require.append("regions/2024/lost_share <= 80 %")
-        self.assertIn("Choose `deadline = 30 s`", self.study(*question, least="round_s", require=require))
+        self.assertIn("conditions: `deadline = 30 s`", self.study(*question, least="round_s", require=require))
 
     def test_a_first_round_that_decides_is_named(self):
         rounding = [{"type": "quantize", "bits": 8}]
@@ -94,11 +94,11 @@ class UsefulWork(Case):
     def test_a_deadline_that_nobody_meets_is_not_fast_on_average(self):
         ends = {"pointer": "/protocol", "values": [{"deadline": "30 s"}, {"quorum": 0.5}], "labels": ["time", "half"]}
         links = {"pointer": "/network/link/bandwidth", "values": [1e7, 1e9]}
-        self.assertNotIn("Choose", self.study("sweep", {}, "", [], axes=[ends, links], metrics=["round_s"]))
+        self.assertNotIn("Lowest", self.study("sweep", {}, "", [], axes=[ends, links], metrics=["round_s"]))
 
     def test_a_plan_of_one_field_says_why_a_fast_value_is_out(self):
         search = ("--least", "/consensus/timeout=10ms,10s", "--require", "round_s <= 1 h", "--seeds", "1")
-        self.assertRegex(self.on_network("plan", VOTES, *search), r"; 596.199 ms gives [^;]*too little useful work\.")
+        self.assertRegex(self.on_network("plan", VOTES, *search), r"596.199 ms [\d. s%]*too little useful work")
 
     def compare(self, network, *changes):
         self.write("network.json", TIMING | network)
@@ -117,22 +117,27 @@ class UsefulWork(Case):
     def test_a_cost_until_the_stop_includes_the_lost_work(self):
         learning = {"task": {"type": "learning", "data": "make_classification"}, "stop_when": "test_accuracy >= 0.1"}
         search = ("--least", "/protocol/quorum=0.5,1", "--require", "cost/total <= 5", "--seeds", "1")
-        self.assertRegex(self.on_network("plan", learning, *search), "^Even the lower end.* EUR")
+        self.assertRegex(self.on_network("plan", learning, *search), "the end of the range.* EUR")
 
 
 class NewSeeds(Case):
     BITS = ("/exchange/compression", [[{"type": "quantize", "bits": 4}], []])
 
-    def test_the_headline_of_a_sweep_is_from_new_seeds_and_its_tables_stay(self):
+    def quoted(self):
+        return next(one for one in self.read("out/findings.json") if one["rank"] == "answer")["figures"][0]["value"]
+
+    def test_new_seeds_change_no_figure_of_a_sweep(self):
         for question in ({"metrics": ["round_s"]}, {"least": "round_s"}):
             text = self.study("sweep", UNEQUAL, *self.BITS, **question, repetitions=4, new_seeds=False)
-            self.assertIn("so they may be too good", text)
+            self.assertIn("may be too good", text)
+            quoted = self.quoted()
             tables = {name: self.text(f"out/{name}") for name in ("sweep.csv", "summary.csv", "advice.json")}
             self.assertNotIn("too good", self.study("sweep", UNEQUAL, *self.BITS, **question, repetitions=4))
             self.assertEqual(tables, {name: self.text(f"out/{name}") for name in tables})
             short = f"{self.BITS[0]}={json.dumps(self.BITS[1][0])}"
             fresh = [self.plain("--set", short, "--seed", seed)["round_s"] for seed in "5678"]
-            self.assertAlmostEqual(self.read("out/findings.json")[0]["figures"][0]["value"], statistics.fmean(fresh))
+            self.assertEqual([float(row["round_s"]) for row in self.rows("out/new_seeds.csv")[:4]], fresh)
+            self.assertEqual(self.quoted(), quoted)
             self.assertEqual([row["seed"] for row in self.rows("out/new_seeds.csv")[:4]], list("5678"))
 
     def test_parts_and_a_killed_check_give_the_same_answer(self):
@@ -141,7 +146,7 @@ class NewSeeds(Case):
         lines = self.text("out/trials.journal").splitlines(keepends=True)
         self.write("out/trials.journal", "".join(lines[:-3]))
         self.call("report", "out")
-        self.assertIn("so they may be too good", str(self.page_data("out")))
+        self.assertIn("may be too good", str(self.page_data("out")))
         self.call("sweep", "goal.json", "--out", "out", "--resume")
         self.assertEqual(self.text("out/trials.journal").count("\n"), len(lines))
         for part in ("2/2", "1/2"):
@@ -157,11 +162,11 @@ class NewSeeds(Case):
         limit, network = 1.05 * times[lucky], UNEQUAL | {"seed": lucky}
         goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
         text = self.study("sweep", network, "/prices/server_hour", [1, 2], **goal, repetitions=1)
-        self.assertIn("But under 1 new seed, it misses `round_s", text)
+        self.assertIn("refuted on 1 new seed: it misses round_s", text)
         # Under the next seed, this deadline loses the work of the slowest miner.
         ends = ("/protocol", [{"deadline": limit}, {"quorum": 0.95}])
         text = self.study("sweep", network, *ends, metrics=["lost_share"], repetitions=1)
-        self.assertIn("But new seeds show no clear lead", text)
+        self.assertIn("refuted on 1 new seed: its lead", text)
 
     def test_a_limit_within_the_scatter_of_the_seeds_is_named(self):
         self.write("network.json", TIMING | UNEQUAL)
@@ -171,16 +176,40 @@ class NewSeeds(Case):
             text = self.study("sweep", UNEQUAL, "/prices/server_hour", [1, 2], **goal)
             self.assertEqual("may hold only by chance" in text, limit == longest)
 
-    def test_the_headline_of_a_plan_has_the_figures_of_its_check(self):
+    def test_the_headline_of_a_plan_has_the_figures_of_its_table(self):
         self.study("plan", UNEQUAL, "/network/link/latency", ["20 ms"], least="round_s")
-        fresh = statistics.fmean(self.plain("--seed", seed)["round_s"] for seed in "345")
-        self.assertAlmostEqual(self.read("out/findings.json")[0]["figures"][0]["value"], fresh)
+        searched = statistics.fmean(self.plain("--seed", seed)["round_s"] for seed in "12")
+        self.assertAlmostEqual(self.quoted(), searched)
 
     def test_the_plan_of_one_field_is_checked(self):
         self.on_network("plan", UNEQUAL, "--most", "/rounds=3,4", "--require", "round_s <= 1 h", "--seeds", "2")
         fresh = statistics.fmean(self.plain("--seed", seed)["round_s"] for seed in "34")
         self.assertAlmostEqual(self.read("out/summary.json")["check"]["mean"], fresh)
-        self.assertAlmostEqual(self.read("out/findings.json")[0]["figures"][0]["value"], fresh)
+        self.assertAlmostEqual(self.quoted(), self.read("out/summary.json")["meets"]["mean"])
+
+
+class Harms(Case):
+    def test_each_study_gives_the_warning_of_its_runs_once(self):
+        far = {"network": {"link": {"bandwidth": "1 Gbit/s", "latency": "40 ms"}}}
+        axis = ("/rounds", [3, 4])
+        texts = [self.study(command, far, *axis, least="round_s") for command in ("sweep", "plan")]
+        texts.append(self.study("sweep", far, *axis, metrics=["round_s"]))
+        texts.append(self.on_network("plan", far, "--most", "/rounds=3,4", "--require", "round_s <= 1 h"))
+        (warning,) = self.plain()["warnings"]
+        self.assertEqual([text.count(warning) for text in texts], [1, 1, 1, 1])
+
+    def test_a_plan_of_one_field_names_the_forgeries_of_its_answer(self):
+        validators = [{"count": 7}, {"count": 3, "as_leader": {"forges": "sign_flip"}}]
+        network = VOTES | {"rounds": 20, "validators": validators, "consensus": {"type": "quorum", "leader": {}}}
+        question = ("--least", "/consensus/leader/check=0,1", "--require", "rounds >= 1", "--seeds", "1")
+        self.assertIn("committed a forged aggregate [0", self.on_network("plan", network, *question))
+        self.assertRegex(self.read("out/summary.json")["answer"], ": 0 .*, but .*forge")
+
+    def test_a_plan_whose_boundary_fails_names_a_value_that_held(self):
+        self.on_network("plan", UNEQUAL, "--most", "/task/step_time=1s,100s", "--require", "round_s <= 60 s")
+        summary = self.read("out/summary.json")
+        self.assertLess(summary["safer"]["value"], summary["meets"]["value"])
+        self.assertIn(f"Safer: {summary['safer']['value']:g} s", summary["answer"])
 
 
 class Tables(Case):
@@ -197,8 +226,8 @@ class Tables(Case):
         self.assertEqual(self.read("out/meets/summary.json")["time_to_target_s"], first)
 
     def test_a_cost_may_have_its_own_currency(self):
-        self.assertIn("Choose", self.study("sweep", {}, *MODES, least="round_s", require=["cost/total <= 5 EUR"]))
-        self.assertRegex(self.study("sweep", {}, *MODES, metrics=["/cost/total"]), r"cost [\d.]+ EUR")
+        self.assertIn("Lowest", self.study("sweep", {}, *MODES, least="round_s", require=["cost/total <= 5 EUR"]))
+        self.assertRegex(self.study("sweep", {}, *MODES, metrics=["/cost/total"]), r", [\d.]+ EUR")
         refusal = self.study("sweep", {}, *MODES, status=2, least="round_s", require=["cost/total <= 5 USD"])
         self.assertIn("expected EUR", refusal)
 

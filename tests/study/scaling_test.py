@@ -333,7 +333,7 @@ class EqualMiners(Case):
         self.assertIn("With 5 % of noise in their speed, a round of 21 nodes takes", self.scale(IN_STEP, "21"))
         self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))
         plan = ("plan", "network.json", "--least", "/miners/0/count=1,200", "--require", "round_s <= 20 min")
-        noisy = re.search(r"is (\d+)\.", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]
+        noisy = re.search(r"`: (\d+),", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]
         self.assertIn(f"With 5 % of noise in their speed, the answer is {noisy}.", self.call(*plan, "--seeds", "1"))
 
 
@@ -370,17 +370,17 @@ class Sweeps(Case):
         ]
         axes[1]["values"] = ["hub", {"type": "tree", "aggregators": 5, "latency": "50 ms"}]
         text = self.sweep(BUSY, axes, metrics=["round_s"])
-        self.assertRegex(text, "^The best choice depends on `nodes`: `hub` up to 20 and `tree` from 200 on.")
+        self.assertRegex(text, "on average: `tree`.*: `nodes = 5, exchange = hub` and `nodes = 20, exchange = hub`")
 
     def test_shards_of_different_work_are_compared_in_flop(self):
         timing = {"type": "timing", "parameters": 100_000_000, "step_time": 1}
         network = {"seed": 1, "rounds": 2, "task": timing, "miners": [{"count": 8}]}
         axes = [{"pointer": "/task/local_steps", "values": [1, 100]}]
         for keys in ({"metrics": ["useful_rate"]}, {"most": "useful_rate"}):
-            self.assertRegex(self.sweep(network, axes, **keys), "^Choose `local_steps (= )?100`.*by `useful_flop_rate`")
+            self.assertRegex(self.sweep(network, axes, **keys), ": `local_steps (= )?100`")
             advice = self.read("out/advice.json")[0]
             self.assertEqual(advice["after"], self.plain(network, "--set", "/task/local_steps=100")[advice["metric"]])
-        self.assertRegex(self.sweep(network, axes, metrics=["round_s"]), "`local_steps 1` did 99.0 % less useful work")
+        self.assertRegex(self.sweep(network, axes, metrics=["round_s"]), "did 99.0 % less useful work")
 
 
 class UsefulWork(Case):
@@ -400,7 +400,7 @@ class UsefulWork(Case):
         network = JOB | {"miners": [{"count": 10}], "validators": validators, "consensus": consensus}
         self.assertEqual(self.useful(network), (700, 700e9))
         axes = [{"pointer": "/consensus/leader/check", "values": [0, 1]}]
-        self.assertIn("But `check 0` commits forged rounds.", self.sweep(network, axes, metrics=["useful_rate"]))
+        self.assertIn("a forged aggregate [`check = 0`", self.sweep(network, axes, metrics=["useful_rate"]))
 
     def test_infinities_without_numbers_get_a_warning(self):
         warnings = self.plain(JOB | {"miners": [{"count": 3}, {"behavior": "infinite"}]})["warnings"]

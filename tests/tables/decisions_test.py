@@ -89,16 +89,16 @@ class Decisions(InFolder):
         lossy = {"miners": [{"count": 40}], "faults": {"loss": {"rate": 0.05}}, "protocol": {"deadline": "9 s"}}
         Path("base.json").write_text(json.dumps(TIMING | lossy))
         done = self.command("plan", "base.json", "--most=/protocol/deadline=5s,20s", "--require=round_s <= 10 s")
-        self.assertRegex(done.stdout, r"\(up to [\d.]+ % of the shards lost\)")
+        self.assertRegex(done.stdout, r"[\d.]+ % ± [\d.]+ +meets")
 
     def test_shutting_miners_out_does_not_count_as_paying_them(self):
         small, large = SUBNET["miners"]
         base = SUBNET | {"miners": [small | {"latency": "1000 s"}, large]}
         self.sweep(base, "/identity/minimum_stake", [0, 50], "round_s")
-        self.assertIn("shuts out honest miners", advice_in("out")[0]["caveat"])
+        self.assertIn("shuts out 6 honest miners", advice_in("out")[0]["caveat"])
         base["protocol"] = {"deadline": "500 s"}
         said = self.sweep(base, "/identity/minimum_stake", [0, 50], "/consensus/unpaid_honest_miners")
-        self.assertRegex(said, "^Nothing is recommended.*6 of 10")
+        self.assertRegex(said, "Nothing is ranked.*shuts out 6")
         self.assertEqual(advice_in("out"), [])
 
     def assert_goal_warns(self, base, pointer, values, figure, warning):
@@ -113,9 +113,9 @@ class Decisions(InFolder):
     def test_a_goal_says_that_its_choice_shuts_miners_out(self):
         small, large = SUBNET["miners"]
         base = SUBNET | {"miners": [small | {"latency": "1000 s"}, large]}
-        self.assert_goal_warns(base, "/identity/minimum_stake", [0, 50], "round_s", "shuts out honest.*6 of 10")
+        self.assert_goal_warns(base, "/identity/minimum_stake", [0, 50], "round_s", "shuts out 6 honest")
         done = self.command("plan", "base.json", "--least=/identity/minimum_stake=0,50", "--require=round_s <= 900 s")
-        self.assertRegex(" ".join(done.stdout.split()), "shuts out honest.*6 of 10")
+        self.assertRegex(" ".join(done.stdout.split()), "shuts out 6 honest")
 
     def test_a_goal_says_that_its_figure_counts_identities(self):
         miners = [{"count": 4, "stake": 100}, {"name": "sybil", "stake": 100, "identities": 6}]
@@ -149,9 +149,9 @@ class Decisions(InFolder):
         miners = [{"count": 4, "stake": 100}, {"name": "sybil", "stake": 100, "identities": 6}]
         base = {"seed": 1, "rounds": 2, "task": {"type": "synthetic", "shards": 300}, "miners": miners}
         axis = ("/allocation/weighting", ["stake", "equal"])
-        self.assertRegex(self.sweep(base, *axis, "/rewards/gini"), "^Nothing is recommended.*`sybil` as 6")
+        self.assertRegex(self.sweep(base, *axis, "/rewards/gini"), "Nothing is ranked.*`sybil` as 6")
         self.assertEqual(advice_in("out"), [])
-        self.assertRegex(self.sweep(base, *axis, "/splitting/0/pay/gain"), "^Choose `stake`")
+        self.assertRegex(self.sweep(base, *axis, "/splitting/0/pay/gain"), ": `stake`")
         for weighting in axis[1]:
             found = self.findings(base | {"allocation": {"weighting": weighting}})
             Path("run").rename(weighting)
@@ -163,7 +163,7 @@ class Decisions(InFolder):
         miners = [{"count": 10, "stake": {"type": "pareto", "minimum": 10, "alpha": 1}}]
         base = {"seed": 1, "rounds": 1, "task": {"type": "synthetic", "shards": 100}, "miners": miners}
         axis = ("/allocation/weighting", ["stake", "equal"])
-        self.assertRegex(self.sweep(base, *axis, "round_s"), "no clear difference.*set more `repetitions`")
+        self.assertRegex(self.sweep(base, *axis, "round_s"), "undecided.*`repetitions`")
         self.assertNotIn("`repetitions`", self.sweep(base | {"miners": [{"count": 10}]}, *axis, "round_s"))
 
     def test_a_small_turn_far_from_the_limit_promises_nothing(self):
@@ -174,7 +174,7 @@ class Decisions(InFolder):
         self.command("plan", "base.json", *goal, "--seeds=2", "--out=out", "--threads=1")
         summary = json.loads(Path("out/summary.json").read_text())
         self.assertFalse(summary["monotonic"])
-        self.assertNotIn("better values", summary["answer"])
+        self.assertNotIn("better values", Path("out/findings.json").read_text())
 
 
 if __name__ == "__main__":

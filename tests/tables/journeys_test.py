@@ -106,7 +106,7 @@ class Configs(InFolder):
     def test_a_sweep_tells_who_is_shut_out(self):
         axis = {"pointer": "/identity/minimum_stake", "values": [0, 50]}
         said = self.sweep([axis], metrics=["round_s"], set={"/miners/0/latency": "10 s"})
-        self.assertRegex(said, "`minimum_stake 50` shuts out honest miners.*6 of 10")
+        self.assertRegex(said, "shuts out 6 honest miners.*`minimum_stake = 50`")
 
     def test_the_advice_of_a_sweep_starts_at_its_baseline(self):
         axes = [

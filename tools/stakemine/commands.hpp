@@ -59,6 +59,7 @@ struct PlanArguments {
   std::optional<std::uint64_t> seeds, seed, rounds;
   std::optional<std::uint32_t> threads;
   StudyArguments study;
+  bool verbose = false;
 };
 int plan_command(const PlanArguments& arguments);
 
@@ -68,6 +69,7 @@ struct SweepArguments {
   std::optional<std::uint32_t> threads;
   std::optional<double> target;
   StudyArguments study;
+  bool verbose = false;
 };
 int sweep_command(const SweepArguments& arguments);
 

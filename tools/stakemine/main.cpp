@@ -148,6 +148,7 @@ void add_sweep(CLI::App& app, SweepArguments& arguments) {
           "Run only this part of the sweep. All parts share --out, at once or one after another, on any machine; "
           "then join them with `stakemine report DIR`")
       ->type_name("K/N");
+  sweep.add_flag("--verbose", arguments.verbose, "Also print more cells, all metrics, and differences to the baseline");
   add_study(sweep, arguments.study, "<sweep>");
 }
 
@@ -170,6 +171,7 @@ void add_plan(CLI::App& app, PlanArguments& arguments) {
   add_number(plan, "--seed", arguments.seed, "The first of these seeds, instead of the config's");
   add_number(plan, "--rounds", arguments.rounds, "Number of rounds, instead of the config's");
   add_number(plan, "--threads", arguments.threads, "Number of threads (0: one per core)");
+  plan.add_flag("--verbose", arguments.verbose, "Also print the other designs that were tried");
   add_study(plan, arguments.study, "<config>-plan");
 }
 

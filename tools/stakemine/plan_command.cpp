@@ -6,18 +6,20 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/plan_job.hpp"
 #include "stakemine/report/sizing_job.hpp"
+#include "stakemine/terminal.hpp"
 
 #include "core/printable.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/job/work_metric_names.hpp"
+#include "report/text/result_text.hpp"
 
 #include <fmt/core.h>
 
 namespace stakemine::tools {
 namespace {
 
-void print_plan(const report::Answer& answer, const std::string& table, const report::StudyJobResult& done) {
-  fmt::print("{}{}", report::terminal_text(answer), table);
-  std::fflush(stdout);
+void print_plan(const std::string& text, const report::StudyJobResult& done) {
+  print_result(text);
   fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/plan.csv\n", printable(done.directory.string()));
 }
 
@@ -45,9 +47,12 @@ study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
 
 int plan_sweep_file(const PlanArguments& arguments) {
   StudyTerminal terminal{arguments.study};
-  report::SizingJob job{sweep_of_plan(arguments), {.threads = arguments.threads.value_or(0)}, terminal.options()};
+  report::SizingJob job{sweep_of_plan(arguments),
+                        {.threads = arguments.threads.value_or(0),
+                         .verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief},
+                        terminal.options()};
   const report::SizingJobResult done = terminal.run(job);
-  if (!arguments.study.quiet) print_plan(done.answer, done.table, done);
+  if (!arguments.study.quiet) print_plan(done.text, done);
   if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
   const int status = end_study(done);
   return status == kDone && done.outcome == study::PlanOutcome::out_of_reach ? kFailed : status;
@@ -76,7 +81,7 @@ int plan_command(const PlanArguments& arguments) {
        .also_require = {arguments.require.begin() + 1, arguments.require.end()}},
       terminal.options()};
   const report::PlanJobResult done = terminal.run(job);
-  if (!arguments.study.quiet) print_plan(report::answer_of(done.report), report::plan_table(done.report), done);
+  if (!arguments.study.quiet) print_plan(report::result_text(report::findings_of(done.report)), done);
   if (!arguments.study.quiet && done.report.assumes_work) advise_profile(arguments.config, arguments.sets);
   const int status = end_study(done);
   return status == kDone && !done.report.result.meets ? kFailed : status;

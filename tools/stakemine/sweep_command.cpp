@@ -4,16 +4,18 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/sweep_job.hpp"
+#include "stakemine/terminal.hpp"
 
 #include "core/printable.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/store/program_name.hpp"
+#include "report/text/result_text.hpp"
 
 #include <fmt/core.h>
 
 namespace stakemine::tools {
 
 int sweep_command(const SweepArguments& arguments) {
-  constexpr std::size_t kMostTableLines = 40;
   std::vector<config::Override> overrides = parse_overrides(arguments.sets);
   if (arguments.target) overrides.push_back({{"target"}, *arguments.target});
   report::SweepOptions how;
@@ -31,9 +33,8 @@ int sweep_command(const SweepArguments& arguments) {
     return end_study(done, "Interrupted. The finished runs are saved; to continue, repeat the command\n");
   }
   if (!arguments.study.quiet) {
-    std::fputs(report::terminal_text(report::answer_of(*done.report)).c_str(), stdout);
-    std::fputs(report::sweep_table(*done.report, kMostTableLines).c_str(), stdout);
-    std::fflush(stdout);
+    print_result(report::result_text(report::findings_of(*done.report),
+                                     arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief));
     fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/sweep.csv\n", printable(done.directory.string()));
     advise_profile(arguments.sweep, arguments.sets);
   }

@@ -7,6 +7,7 @@
 
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/report/answer.hpp"
+#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/study_job.hpp"
 #include "stakemine/study/plan.hpp"
@@ -22,6 +23,7 @@ namespace stakemine::report {
 
 struct SizingOptions {
   std::uint32_t threads = 0;  ///< number of runs at the same time; 0: one per core. No result depends on it.
+  Verbosity verbosity = Verbosity::brief;  ///< of SizingJobResult::text
 };
 
 struct SizingJobResult : StudyJobResult {
@@ -33,6 +35,7 @@ struct SizingJobResult : StudyJobResult {
   std::uint64_t runs = 0;
   Answer answer{};
   std::string table{};  ///< the best designs, for a terminal
+  std::string text{};   ///< the whole result, as the command prints it
 };
 
 class SizingJob {

@@ -21,9 +21,6 @@ void report_coordinator(const ExperimentConfig& config, const NetworkRun& run, R
   return summary.coordinator && !summary.coordinator->utilisation;
 }
 /// What a study says if a run has them.
-inline constexpr const char* kUntimedMessages =
-    "The coordinator handles more than 50,000 messages in a second, and no time was assumed for them; set "
-    "`/protocol/message_time`.";
 
 /// As DispatchReport::pay_moved. \param amounts [miners].
 [[nodiscard]] std::optional<double> moved_from_stake(const MinerTable& miners, std::span<const std::uint64_t> amounts);

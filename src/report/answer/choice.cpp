@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/choice.hpp"
 
-#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <functional>
 
 #include <fmt/core.h>
 
@@ -40,25 +38,6 @@ std::string with_unit(FigureUnit unit, double value) {
   constexpr std::uint64_t kLargestWithoutExponent = 999'999'999'999;
   const bool is_whole = unit == FigureUnit::count ? whole >= 100 : whole >= 1000 && whole <= kLargestWithoutExponent;
   return is_whole ? format_count(whole) : format_significant(value);
-}
-
-Clause quoted_names(const std::vector<Option>& options, std::string_view last_word) {
-  std::vector<Clause> names;
-  for (const Option& option : options) names.push_back(say("`{}`", option.name));
-  return list_clauses(names, last_word);
-}
-
-Clause value_and_name(const Option& option) {
-  return say("{} for `{}`", option.value.of(option.name), option.name);
-}
-
-// Each of a few options shows its own value. Of many, the two ends do.
-Clause own_values(const std::vector<Option>& options) {
-  if (options.size() > kMostOptionsNamed)
-    return say("from {} to {}", value_and_name(options.front()), value_and_name(options.back()));
-  std::vector<Clause> values;
-  for (const Option& option : options) values.push_back(value_and_name(option));
-  return list_clauses(values, "and");
 }
 
 // The place of a margin's first digit. For a duration, it is one of the unit in which the margin is written.
@@ -150,54 +129,6 @@ ShownFigure figure_in_table(std::string file, std::string column, config::Value 
 std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval) {
   if (!interval) return std::nullopt;
   return std::max(interval->high - value, value - interval->low);
-}
-
-Clause recommend(std::string_view measure, std::string_view where, const std::vector<Option>& ranked) {
-  std::vector<Option> best = ranked;
-  std::erase_if(best, [](const Option& option) { return option.is_clearly_worse; });
-  const bool are_few = best.size() <= kMostOptionsNamed;
-  if (best.size() == ranked.size())
-    return say("There is no clear difference in {} between {}{}: {}.", measure,
-               are_few ? quoted_names(best, "and") : fmt::format("{} options", best.size()), where, own_values(best));
-  const Option& last = *std::find_if(ranked.rbegin(), ranked.rend(), std::mem_fn(&Option::is_clearly_worse));
-  if (!are_few)
-    return say("Avoid `{}`, with {} {}{}. The {} best options do not clearly differ: {}.", last.name, measure,
-               last.value.of(last.name), where, format_count(best.size()), own_values(best));
-  // Long names, such as those of combinations, are written only once.
-  constexpr std::size_t kMostRepeatedCharacters = 70;
-  if (best.size() > 1 && quoted_names(best, "or").text.size() > kMostRepeatedCharacters)
-    return say("Choose `{}`: {} {}{}, compared with {}. Not clearly worse: {}.", best.front().name, measure,
-               best.front().value.of(best.front().name), where, value_and_name(last),
-               own_values({best.begin() + 1, best.end()}));
-  return say("Choose {}: {} {}{}, compared with {}.", quoted_names(best, "or"), measure,
-             best.size() == 1 ? best.front().value.of(best.front().name) : own_values(best), where,
-             value_and_name(last));
-}
-
-bool has_tie(const std::vector<Option>& ranked) {
-  return std::ranges::count(ranked, false, &Option::is_clearly_worse) > 1;
-}
-
-Answer fit_headline(const std::vector<std::string>& sentences, const std::string& basis) {
-  constexpr std::ptrdiff_t kMostLines = 3;
-  const auto joined = [](const std::string& first, const std::string& second) {
-    return first.empty() || second.empty() ? first + second : first + " " + second;
-  };
-  Answer answer;
-  for (const std::string& sentence : sentences) {
-    const std::string longer = joined(answer.text, sentence);
-    // An empty line follows the text.
-    const bool fits = std::ranges::count(terminal_text({longer, ""}), '\n') <= kMostLines + 1;
-    // A sentence must not come before the one to which it refers.
-    const bool must_follow = !answer.basis.empty() && sentence.starts_with("For this result");
-    if (answer.text.empty() || (fits && !must_follow)) {
-      answer.text = longer;
-    } else {
-      answer.basis = joined(answer.basis, sentence);
-    }
-  }
-  answer.basis = joined(answer.basis, basis);
-  return answer;
 }
 
 }  // namespace stakemine::report

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Sentences that recommend one of several options, or say that there is no clear difference.
+/// Writes figures with their units and intervals, and says where they are stored.
 #pragma once
 
 #include "stakemine/config/units.hpp"
@@ -10,7 +10,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace stakemine::report {
 
@@ -33,26 +32,5 @@ namespace stakemine::report {
                                           std::string text);
 /// The larger distance from the value to an end of its interval.
 [[nodiscard]] std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval);
-
-struct Answer;
-
-/// If more options than this tie, a recommendation names only the first and the last.
-inline constexpr std::size_t kMostOptionsNamed = 3;
-
-struct Option {
-  std::string name;
-  Clause value;                   ///< from format_result()
-  bool is_clearly_worse = false;  ///< than the best one
-};
-
-/// \param measure such as "accuracy". \param where such as " under this attack"; may be empty. \param ranked at least
-/// two options, the best first.
-[[nodiscard]] Clause recommend(std::string_view measure, std::string_view where, const std::vector<Option>& ranked);
-/// Whether several options share the first place. The answer must then say what counts as a tie.
-[[nodiscard]] bool has_tie(const std::vector<Option>& ranked);
-
-/// Makes an answer whose text has at most three lines in a terminal. \param sentences the most important first; empty
-/// ones are skipped. The first is always in the text. Those that do not fit there begin the basis.
-[[nodiscard]] Answer fit_headline(const std::vector<std::string>& sentences, const std::string& basis);
 
 }  // namespace stakemine::report

@@ -3,14 +3,11 @@
 
 #include "stakemine/report/wording.hpp"
 
-#include "core/printable.hpp"
 #include "experiment/summary/cost.hpp"
-#include "report/answer/choice.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/sweep_ranking.hpp"
-#include "report/answer/unfit_figures.hpp"
+#include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "report/text/text_width.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -20,29 +17,6 @@
 
 namespace stakemine::report {
 namespace {
-
-// The best designs with all seeds that meet the goal, and those better ones that miss it least.
-std::vector<const study::Design*> designs_worth_showing(const DesignStudy& designs) {
-  constexpr std::size_t kMostOfAKind = 5;
-  const study::Standing chosen = study::standing_of(designs.goal, designs.chosen);
-  std::vector<std::pair<study::Standing, std::size_t>> ranked;
-  for (const study::Design& design : designs.result.designs)
-    ranked.emplace_back(study::standing_of(designs.goal, design), ranked.size());
-  std::ranges::sort(ranked);
-  std::vector<const study::Design*> meeting, missing;
-  for (const auto& [standing, index] : ranked) {
-    const study::Design& design = designs.result.designs[index];
-    const bool is_shown = standing.meets() ? design.has_all_seeds
-                                           : standing.tier == study::Standing::Tier::misses &&
-                                                 (!chosen.meets() || standing.objective < chosen.objective);
-    if (auto& kind = standing.meets() ? meeting : missing; is_shown && kind.size() < kMostOfAKind)
-      kind.push_back(&design);
-  }
-  if (chosen.meets() && std::ranges::count(meeting, &designs.chosen_design()) == 0)
-    meeting.push_back(&designs.chosen_design());
-  meeting.insert(meeting.end(), missing.begin(), missing.end());
-  return meeting;
-}
 
 std::vector<study::Design> designs_of_cells(const SweepReport& report) {
   const study::Sweep& sweep = *report.sweep;
@@ -56,7 +30,12 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
     if (!record.failure.empty() && sweep.skips(trial.cell)) {
       design.refusal = sweep.refusal_of(design.changes);
     } else {
-      design.runs.push_back({.seed = trial.seed, .failure = record.failure, .values = record.values, .row = row});
+      design.runs.push_back({.seed = trial.seed,
+                             .failure = record.failure,
+                             .values = record.values,
+                             .row = row,
+                             .key_figures = record.key_figures,
+                             .notes = record.notes});
       if (record.failure.empty()) {
         const TrialJudgement judgement = judgement_in(record.values, report.result.measures.size());
         design.runs.back().outcome = judgement.outcome;
@@ -69,30 +48,13 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
   return cells;
 }
 
-constexpr std::string_view kTooClose = "too close";
-
-Clause caveat_of_design(const DesignStudy& designs, experiment::ExperimentConfig config) {
-  std::vector<std::string> paths{designs.goal.objective.path};
-  for (const study::Requirement& one : designs.goal.requirements) paths.push_back(one.figure.path);
-  for (const std::string& path : paths) {
-    if (Clause sentence = unlike_models_sentence(*designs.sweep, path); !sentence.empty()) return sentence;
-    if (Clause sentence = split_owner_sentence(config, path); !sentence.empty()) return sentence;
-  }
-  if (std::ranges::none_of(designs.sweep->axes(), varies_admission)) return {};
-  const study::Design& chosen = designs.chosen_design();
-  for (const study::DesignRun& run : chosen.runs) {
-    config.seed = run.seed;
-    if (Clause sentence = shut_out_sentence(config, designs.name_of(chosen)); !sentence.empty()) return sentence;
-  }
-  return {};
-}
-
 }  // namespace
 
 std::uint64_t DesignStudy::run_count() const {
   std::uint64_t count = 0;
   for (const study::Design& design : result.designs) count += design.runs.size();
   for (const study::DesignCheck& check : result.checks) count += check.design.runs.size();
+  for (const study::DesignCheck& check : result.safer_checks) count += check.design.runs.size();
   return count;
 }
 
@@ -125,8 +87,21 @@ std::string DesignStudy::name_of(const study::Design& design) const {
   return text.empty() ? "the only cell" : text;
 }
 
-std::string DesignStudy::value_text(const std::string& path, double value, std::optional<double> limit) const {
-  return with_currency(limit ? format_beside_limit(path, value, *limit) : format_result(path, value), path, currency);
+std::vector<const study::Design*> DesignStudy::ranked() const {
+  std::vector<std::pair<study::Standing, const study::Design*>> standings;
+  standings.reserve(result.designs.size());
+  for (const study::Design& design : result.designs) standings.emplace_back(study::standing_of(goal, design), &design);
+  std::ranges::sort(standings);
+  std::vector<const study::Design*> designs(standings.size());
+  std::ranges::transform(standings, designs.begin(), [](const auto& one) { return one.second; });
+  return designs;
+}
+
+std::vector<std::string> DesignStudy::asked_paths() const {
+  std::vector<std::string> paths{goal.objective.path};
+  for (const study::Requirement& one : goal.requirements)
+    if (!one.is_implied) paths.push_back(one.figure.path);
+  return paths;
 }
 
 std::string DesignStudy::fault_of(const study::Design& design) const {
@@ -144,7 +119,8 @@ std::string DesignStudy::fault_of(const study::Design& design) const {
   }
   std::vector<std::string> texts;
   for (const std::size_t missed : study::missed_requirements(goal, *criteria))
-    texts.push_back(goal.requirements[missed].text);
+    texts.push_back(goal.requirements[missed].text +
+                    (goal.requirements[missed].work ? " with " + format_loss((*criteria)[missed + 1]) : ""));
   return texts.empty() ? "" : "misses " + listed_words(texts);
 }
 
@@ -174,14 +150,16 @@ void complete_study(DesignStudy& designs) {
   designs.chosen = study::criteria_of(designs.goal, designs.chosen_design());
   if (designs.chosen && designs.is_met())
     designs.trade_offs = study::trade_offs_of(designs.goal, designs.result.designs, *designs.chosen);
-  const experiment::ExperimentConfig config = designs.is_plan
-                                                  ? designs.sweep->config_with(designs.chosen_design().changes)
-                                                  : designs.sweep->config(*designs.result.chosen);
+  const auto make_config = [&, cell = *designs.result.chosen] {
+    return designs.is_plan ? designs.sweep->config_with(designs.chosen_design().changes) : designs.sweep->config(cell);
+  };
+  const experiment::ExperimentConfig config = make_config();
   designs.currency = config.prices ? config.prices->currency : "";
   designs.servers = experiment::hub_of_config(config).servers.value_or(1);
   designs.miners = config.miner_count();
   designs.due_rounds = config.stop_when ? 0 : config.rounds;
-  designs.caveat = caveat_of_design(designs, config);
+  for (const std::string& path : designs.asked_paths())
+    if (designs.caveat.empty()) designs.caveat = why_unfit(path, make_config, designs.sweep->axes());
 }
 
 DesignStudy designs_of_sweep(const SweepReport& report) {
@@ -196,50 +174,6 @@ DesignStudy designs_of_sweep(const SweepReport& report) {
   if (report.is_complete)
     designs.result.outcome = designs.is_met() ? study::PlanOutcome::found : study::PlanOutcome::out_of_reach;
   return designs;
-}
-
-std::string design_table(const DesignStudy& designs) {
-  constexpr std::size_t kWidth = 120;
-  std::vector<std::vector<std::string>> rows(1);
-  for (const config::Axis& axis : designs.sweep->axes()) rows.front().push_back(axis.name);
-  rows.front().push_back(designs.goal.objective.path);
-  const std::vector<std::size_t> shown = designs.telling_requirements();
-  for (const std::size_t i : shown) {
-    const study::Requirement& requirement = designs.goal.requirements[i];
-    rows.front().push_back(requirement.work ? requirement.figure.name : requirement.figure.path);
-  }
-  rows.front().emplace_back();
-  for (const study::Design* design : designs_worth_showing(designs)) {
-    const study::Criteria criteria = study::criteria_of(designs.goal, *design).value_or(study::Criteria{});
-    std::vector<std::string> row = design->labels;
-    row.push_back(designs.value_text(designs.goal.objective.path, criteria.front()));
-    for (const std::size_t i : shown) {
-      const study::Requirement& requirement = designs.goal.requirements[i];
-      row.push_back(designs.value_text(requirement.figure.path, criteria[i + 1], requirement.condition.limit));
-    }
-    row.emplace_back(designs.verdict_on(*design));
-    rows.push_back(std::move(row));
-  }
-  if (rows.size() == 1) return {};
-  std::vector<std::size_t> widths(rows.front().size());
-  for (std::vector<std::string>& row : rows)
-    for (std::size_t i = 0; i < row.size(); ++i)
-      widths[i] = std::max(widths[i], width_of_text(row[i] = printable(row[i])));
-  std::string text;
-  for (const std::vector<std::string>& row : rows) {
-    std::size_t used = 0;
-    for (std::size_t i = 0; i < row.size() && (i + 1 < row.size() || !row[i].empty()); ++i) {
-      const bool is_broken = used > 0 && used + 2 + widths[i] > kWidth;  // The row goes on in a further line.
-      text += is_broken ? "\n  " : used > 0 ? "  " : "";
-      used = (is_broken ? 0 : used) + (used > 0 ? 2 : 0) + widths[i];
-      text += std::string(widths[i] - width_of_text(row[i]), ' ') + row[i];
-    }
-    text += '\n';
-  }
-  if (std::ranges::any_of(rows, [](const std::vector<std::string>& row) { return row.back() == kTooClose; }))
-    text += fmt::format("{}: meets the conditions, but with less room than the check under new seeds calls for.\n",
-                        kTooClose);
-  return text;
 }
 
 }  // namespace stakemine::report

@@ -15,6 +15,8 @@
 
 namespace stakemine::report {
 
+inline constexpr std::string_view kTooClose = "too close";
+
 struct DesignStudy {
   const study::Sweep* sweep = nullptr;  ///< must outlive this
   study::Goal goal{};
@@ -29,12 +31,16 @@ struct DesignStudy {
   std::string currency{};
   std::uint64_t servers = 0, miners = 0;  ///< of the chosen design
   std::uint64_t due_rounds = 0;           ///< of its config; 0 if "stop_when" may end it earlier
-  Clause caveat{};                        ///< why its figures may mislead
+  std::string caveat{};                   ///< why its figures may mislead
 
   [[nodiscard]] const study::Design& chosen_design() const { return result.designs[result.chosen.value_or(0)]; }
   [[nodiscard]] bool is_met() const { return study::standing_of(goal, chosen).meets(); }
   [[nodiscard]] std::uint64_t run_count() const;
   [[nodiscard]] std::uint64_t skipped_count() const;
+  /// All designs, the best first.
+  [[nodiscard]] std::vector<const study::Design*> ranked() const;
+  /// The figures of the objective, and of the conditions that the user has written.
+  [[nodiscard]] std::vector<std::string> asked_paths() const;
   /// Of the chosen design.
   [[nodiscard]] std::uint64_t aggregators() const;
   /// The place of a figure of summary.json among the metrics, if it is one.
@@ -44,8 +50,6 @@ struct DesignStudy {
 
   /// Such as "aggregators = 79, link = 10 Gbit/s".
   [[nodiscard]] std::string name_of(const study::Design& design) const;
-  /// A figure's value with its unit or currency. Beside a limit, it has the digits that tell the two apart.
-  [[nodiscard]] std::string value_text(const std::string& path, double value, std::optional<double> limit = {}) const;
   /// Why a design does not meet the goal, such as "misses round_s <= 60 s"; empty if it does.
   [[nodiscard]] std::string fault_of(const study::Design& design) const;
   /// The requirements that tables and charts show: the first, and all others except those on work that no design lacks.
@@ -59,7 +63,5 @@ void complete_study(DesignStudy& designs);
 [[nodiscard]] DesignStudy designs_of_sweep(const SweepReport& report);
 
 [[nodiscard]] Findings findings_of(const DesignStudy& designs);
-/// A table for a terminal: the best designs that meet the goal, and the closest of the better ones that do not.
-[[nodiscard]] std::string design_table(const DesignStudy& designs);
 
 }  // namespace stakemine::report

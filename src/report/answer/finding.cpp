@@ -151,11 +151,6 @@ std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> rank
   return selected;
 }
 
-void Findings::qualify_answer(const Clause& sentence) {
-  const auto first = std::ranges::find_if(all_, [](const Finding& one) { return one.rank <= FindingRank::warning; });
-  if (first != all_.end()) first->clause = join_clauses({first->clause, sentence}, " ");
-}
-
 Answer Findings::answer() const {
   const std::vector<std::string> verdicts = texts({FindingRank::answer});
   std::vector<Clause> basis;

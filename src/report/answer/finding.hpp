@@ -131,8 +131,6 @@ class Findings {
   void add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note);
   /// Makes this the answer, unless the result has a verdict. It repeats the key figures, so it is no part.
   void answer_without_verdict(std::string_view topic, Clause key_figures);
-  /// Adds a sentence to the first one of the answer, so that it always stands in the headline.
-  void qualify_answer(const Clause& sentence);
 
   [[nodiscard]] const std::string& title() const { return title_; }
   [[nodiscard]] const std::vector<ResultPart>& parts() const { return parts_; }

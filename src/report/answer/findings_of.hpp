@@ -12,10 +12,6 @@ namespace stakemine::game {
 struct Report;
 }  // namespace stakemine::game
 
-namespace stakemine::study {
-struct PlanAttempt;
-}
-
 namespace stakemine::report {
 
 struct PlanReport;
@@ -33,10 +29,5 @@ struct SweepReport;
 [[nodiscard]] Findings findings_of(const game::Report& report);
 /// Compares runs. \param names [runs] as in names_of().
 [[nodiscard]] Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::string>& names);
-
-/// Such as "up to 25.0 % of the shards lost", if the seeds differ; empty if the loss is negligible.
-[[nodiscard]] std::string largest_loss_of(const study::PlanAttempt& attempt);
-/// The implied condition that a value misses, as a predicate; empty if there is none, or if its lost shards show it.
-[[nodiscard]] std::string implied_miss_of(const study::PlanAttempt& attempt);
 
 }  // namespace stakemine::report

@@ -3,15 +3,13 @@
 
 #include "stakemine/report/wording.hpp"
 
-#include "report/answer/choice.hpp"
+#include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <functional>
 #include <set>
-#include <tuple>
 
 #include <fmt/core.h>
 
@@ -22,10 +20,6 @@ bool is_usable_outcome(experiment::Outcome outcome) {
   experiment::Judgement judgement;
   judgement.outcome = outcome;
   return judgement.is_usable();
-}
-
-double failed_share(const Candidate& candidate) {
-  return static_cast<double>(candidate.failures.failed) / static_cast<double>(candidate.failures.runs);
 }
 
 std::string name_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {
@@ -41,116 +35,112 @@ std::string name_on_axes(const study::Sweep& sweep, std::uint64_t cell, const st
   return join_clauses(parts, ", ").text;
 }
 
-// One candidate for each combination that has failed or has a value of the figure.
-std::vector<Candidate> candidates_of(const JudgedSweep& judged, const std::vector<std::size_t>& axes) {
-  const std::vector<std::uint64_t> cells = first_cells_of(judged.sweep(), axes);
-  std::vector<Candidate> candidates;
-  for (std::uint64_t cell = 0; cell < judged.sweep().cell_count(); ++cell) {
-    if (cell_on_axes(judged.sweep(), cell, axes) != cell) continue;
-    Candidate one;
-    one.cell = cell;
-    one.name = name_on_axes(judged.sweep(), cell, axes);
-    bool has_value = false;
-    for (const std::uint64_t first : cells) {
-      for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-        const JudgedSweep::Trial& trial = judged.trial(first + cell, repetition);
-        one.failures.add(trial);
-        has_value = has_value || trial.value;
-      }
-    }
-    if (has_value || one.failures.failed > 0) candidates.push_back(std::move(one));
+std::vector<std::size_t> choice_axes(const study::Sweep& sweep) {
+  std::vector<std::size_t> choices;
+  for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis) {
+    const std::vector<config::AxisPoint>& points = sweep.axes()[axis].points;
+    if (points.size() > 1 && !is_circumstance(points.front().changes.front().path)) choices.push_back(axis);
   }
-  return candidates;
+  return choices;
 }
 
-// The runs of a candidate that are averaged: the first cell of their circumstances, and their repetition.
-using Circumstances = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
-
-void take_means(const JudgedSweep& judged, const Circumstances& circumstances, Candidate& one) {
-  std::map<std::uint64_t, double> runs_of_seed;
-  for (const auto& [first, repetition] : circumstances) {
-    const JudgedSweep::Trial& trial = judged.trial(first + one.cell, repetition);
-    const std::uint64_t seed = judged.sweep().trial((first + one.cell) * judged.repetitions() + repetition).seed;
-    one.means[seed] += trial.value.value_or(0);
-    ++runs_of_seed[seed];
-    one.mean += trial.value.value_or(0);
-    one.lost_share += trial.judgement.lost_share.value_or(0);
-    one.rows.push_back(trial.row);
-  }
-  for (auto& [seed, sum] : one.means) sum /= runs_of_seed[seed];
-  one.mean /= std::max(1.0, static_cast<double>(circumstances.size()));
-  one.lost_share /= std::max(1.0, static_cast<double>(circumstances.size()));
-}
-
-// A run that fails is often short and cheap for that reason.
-bool is_comparable(const JudgedSweep& judged, std::uint64_t cell, std::uint64_t repetition) {
-  const JudgedSweep::Trial& trial = judged.trial(cell, repetition);
-  return trial.value && !(trial.is_failed && judged.gains_from_loss());
-}
-
-// Averages over the other axes, where all candidates have a value, so that they are compared under equal circumstances.
-// The repetitions of an axis of seeds overlap, and each run counts once. Circumstances in which all candidates always
-// fail are left out: they do not tell these apart, and the mean would be far from that of any cell.
-void average(const JudgedSweep& judged, AxisRanking& ranking) {
-  const std::vector<std::size_t>& axes = ranking.axes;
-  std::vector<Candidate>& candidates = ranking.ranked;
-  const study::Sweep& sweep = judged.sweep();
-  std::vector<std::size_t> besides_seeds;
+std::vector<std::size_t> seed_axes(const study::Sweep& sweep) {
+  std::vector<std::size_t> axes;
   for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis)
     if (const auto& changes = sweep.axes()[axis].points.front().changes;
-        changes.size() > 1 || changes.front().path.front() != "seed")
-      besides_seeds.push_back(axis);
-  Circumstances common;
+        changes.size() == 1 && changes.front().path.front() == "seed")
+      axes.push_back(axis);
+  return axes;
+}
+
+// The repetitions of an axis of seeds overlap, and each run counts once.
+Candidate candidate_in(const JudgedSweep& judged, std::uint64_t option, std::span<const std::uint64_t> settings) {
+  const study::Sweep& sweep = judged.sweep();
+  Candidate one{.cell = option};
   std::set<std::pair<std::uint64_t, std::uint64_t>> counted;
-  for (const std::uint64_t first : first_cells_of(sweep, axes)) {
-    const auto always_fails = [&](const Candidate& one) {
-      return failed_runs_of(judged, first + one.cell).failed == judged.repetitions();
-    };
-    // Under an axis of seeds, a cell fails by chance.
-    if (besides_seeds.size() == sweep.axes().size() && std::ranges::all_of(candidates, always_fails)) {
-      ranking.skips_failed_cells = true;
-      continue;
-    }
+  std::map<std::uint64_t, std::vector<double>> by_seed;
+  for (const std::uint64_t setting : settings) {
+    const std::uint64_t cell = setting + option, network = cell - cell_on_axes(sweep, cell, seed_axes(sweep));
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
-      const auto counts = [&](const Candidate& one) { return is_comparable(judged, first + one.cell, repetition); };
-      const std::uint64_t seed = sweep.trial(first * judged.repetitions() + repetition).seed;
-      if (std::ranges::all_of(candidates, counts) &&
-          counted.emplace(cell_on_axes(sweep, first, besides_seeds), seed).second)
-        common.emplace_back(first, repetition);
+      const JudgedSweep::Trial& trial = judged.trial(cell, repetition);
+      const std::uint64_t seed = sweep.trial(cell * judged.repetitions() + repetition).seed;
+      if (!trial.has_record || !counted.emplace(network, seed).second) continue;
+      one.failures.add(trial);
+      one.rows.push_back(trial.row);
+      if (trial.value) by_seed[seed].push_back(*trial.value);
+      if (!trial.value || (trial.is_failed && judged.gains_from_loss())) ++one.missing;
     }
   }
-  for (Candidate& one : candidates) take_means(judged, common, one);
+  for (const auto& [seed, values] : by_seed) one.mean += one.means[seed] = statistics::mean(values);
+  one.mean /= std::max(1.0, static_cast<double>(by_seed.size()));
+  return one;
 }
 
-// The best values must be the last ones of an ascending axis: at least two, but not all.
-std::optional<std::size_t> find_plateau(const study::Sweep& sweep, std::size_t index,
-                                        const std::vector<Candidate>& ranked) {
-  const config::Axis& axis = sweep.axes()[index];
-  const auto point_of = [&](const Candidate& one) { return sweep.points(one.cell)[index]; };
-  const auto has_number = [](const config::AxisPoint& point) { return point.number.has_value(); };
-  if (!std::ranges::all_of(axis.points, has_number) ||
-      !std::ranges::is_sorted(axis.points, {}, &config::AxisPoint::number))
-    return std::nullopt;
-  const auto best = static_cast<std::size_t>(std::ranges::count(ranked, false, &Candidate::is_clearly_worse));
-  if (best < 2 || best == axis.points.size()) return std::nullopt;
-  const std::size_t first = axis.points.size() - best;
-  if (axis.points[first].number == axis.points.back().number) return std::nullopt;  // One value is repeated.
-  if (std::ranges::any_of(ranked, [&](const Candidate& one) { return !one.is_clearly_worse && point_of(one) < first; }))
-    return std::nullopt;
-  return static_cast<std::size_t>(std::ranges::find(ranked, first, point_of) - ranked.begin());
+// By how much the first value is larger, as a share of the larger one.
+double relative_lead(double first, double second) {
+  return first == second ? 0 : (first - second) / std::max(std::abs(first), std::abs(second));
 }
 
-// Whether the value that is chosen on average is clearly worse than another with some values of the other choices.
-bool depends_on_other_choices(const JudgedSweep& judged, const AxisRanking& single, const AxisRanking& combined) {
-  const auto value_of = [&](const Candidate& one) { return cell_on_axes(judged.sweep(), one.cell, single.axes); };
-  for (const Candidate& chosen : combined.ranked) {
-    if (value_of(chosen) != single.chosen().cell) continue;
-    for (const Candidate& other : combined.ranked)
-      if (other.cell - value_of(other) == chosen.cell - value_of(chosen) &&
-          has_clear_lead(judged.figure().better, other, chosen))
-        return true;
+std::vector<Candidate> ranked_options(const JudgedSweep& judged, std::span<const std::uint64_t> options,
+                                      std::span<const std::uint64_t> settings) {
+  std::vector<Candidate> ranked;
+  for (const std::uint64_t option : options)
+    if (Candidate one = candidate_in(judged, option, settings); !one.means.empty() || one.failures.failed > 0)
+      ranked.push_back(std::move(one));
+  const auto defects = [](const Candidate& one) {
+    const auto runs = static_cast<double>(one.failures.runs);
+    return std::pair{static_cast<double>(one.failures.failed) / runs, static_cast<double>(one.missing) / runs};
+  };
+  std::ranges::stable_sort(ranked, {}, [&](const Candidate& one) {
+    return std::pair{defects(one), judged.figure().better == Better::higher ? -one.mean : one.mean};
+  });
+  for (Candidate& one : ranked)
+    one.place = defects(one) > defects(ranked.front()) ? Place::set_aside : place_beside(ranked.front(), one);
+  return ranked;
+}
+
+std::vector<std::string> exceptions_of(const JudgedSweep& judged, const Ranking& ranking,
+                                       std::span<const std::uint64_t> options) {
+  constexpr double kLeastException = 0.05;
+  std::vector<std::string> cells;
+  for (const std::uint64_t setting : ranking.settings) {
+    const std::vector<Candidate> local = ranked_options(judged, options, {&setting, 1});
+    const auto own = std::ranges::find(local, ranking.best().cell, &Candidate::cell);
+    if (own == local.end() || own->place < Place::worse || local.front().failures.failed > 0) continue;
+    if (own->place == Place::set_aside || std::abs(relative_lead(local.front().mean, own->mean)) > kLeastException)
+      cells.push_back(judged.sweep().name(setting + local.front().cell));
   }
-  return false;
+  return cells;
+}
+
+void describe_best(const SweepReport& report, const JudgedSweep& judged, Ranking& ranking) {
+  const study::Sweep& sweep = judged.sweep();
+  const Candidate& best = ranking.best();
+  const std::string& path = judged.figure().path;
+  for (const std::size_t axis : ranking.axes)
+    std::ranges::copy(sweep.axes()[axis].points[sweep.points(best.cell)[axis]].changes,
+                      std::back_inserter(ranking.changes));
+  std::set<std::uint64_t> seeds;
+  for (const std::uint64_t row : best.rows) {
+    seeds.insert(sweep.trial(report.result.records[row].trial).seed);
+    if (ranking.shut_out.empty()) ranking.shut_out = shut_out_note(report.result.records[row].notes);
+  }
+  ranking.seeds = seeds.size();
+  for (const std::uint64_t setting : ranking.settings) {
+    if (ranking.unfit.empty())
+      ranking.unfit = why_unfit(
+          path, [&] { return sweep.config(setting + best.cell); }, sweep.axes());
+    if (!ranking.harms.empty()) continue;
+    // An average could hide a harm, so each setting is looked at alone.
+    std::vector<Candidate> rivals;
+    for (const Candidate& one : ranking.ranked)
+      if (one.place != Place::set_aside)
+        rivals.push_back(ranking.is_averaged ? cell_candidate(judged, setting + one.cell) : one);
+    const std::vector<RowRuns> rows = runs_of(report, rivals);
+    ranking.harms = harms_of(rows.front(), rows, path);
+  }
+  if (path == "consensus/unpaid_honest_miners" && !ranking.shut_out.empty())
+    ranking.unfit = "this metric counts only unpaid miners that got work, and " + ranking.shut_out;
 }
 
 }  // namespace
@@ -169,8 +159,9 @@ bool is_circumstance(const std::vector<std::string>& path) {
 }
 
 std::string currency_of(const study::Sweep& sweep) {
-  const auto is_cost = [](const study::MetricConfig& metric) { return figure_path_of(metric).starts_with("cost/"); };
-  if (std::ranges::none_of(sweep.sweep_config().metrics, is_cost)) return {};
+  const auto is_of_prices = [](const config::Override& change) { return change.path.front() == "prices"; };
+  if (sweep.base_document().find("prices") == nullptr && std::ranges::none_of(sweep.changes(0), is_of_prices))
+    return {};
   for (const config::Override& change : sweep.axis_changes(0))
     if (change.path.back() == "prices" || change.path.back() == "currency") return {};
   const experiment::ExperimentConfig config = sweep.config(sweep.valid_cell());
@@ -287,11 +278,6 @@ void FailedRuns::add(const JudgedSweep::Trial& trial) {
   ++by_outcome[trial.judgement.outcome];
 }
 
-bool FailedRuns::mostly_miss_target() const {
-  const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
-  return usual != by_outcome.end() && lossy <= usual->second && is_usable_outcome(usual->first);
-}
-
 std::string FailedRuns::text() const {
   const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
   const std::string all = plural(runs, "run");
@@ -300,7 +286,7 @@ std::string FailedRuns::text() const {
     return fmt::format("did {} useful work{} in {} of {}", shortfall == 1 ? "no" : format_loss(shortfall) + " less",
                        lossy == failed ? "" : " or failed otherwise", format_count(failed), all);
   }
-  if (mostly_miss_target())
+  if (is_usable_outcome(usual->first))
     return fmt::format("reached the target in {} of {}", format_count(runs - failed + lossy), all);
   std::string words{outcome_words(usual->first)};
   if (usual->first == experiment::Outcome::no_updates && has_model) words += " and learned nothing";
@@ -316,15 +302,18 @@ FailedRuns failed_runs_of(const JudgedSweep& judged, std::uint64_t cell) {
 }
 
 Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell) {
-  Candidate one;
-  one.cell = cell;
+  Candidate one = candidate_in(judged, cell, std::array<std::uint64_t, 1>{0});
   one.name = judged.sweep().name(cell);
-  one.failures = failed_runs_of(judged, cell);
-  Circumstances measured;
-  for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition)
-    if (judged.trial(cell, repetition).value) measured.emplace_back(0, repetition);
-  take_means(judged, measured, one);
   return one;
+}
+
+std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const Candidate> candidates) {
+  std::vector<RowRuns> rows;
+  for (const Candidate& one : candidates) {
+    rows.push_back({"`" + one.name + "`"});
+    for (const std::uint64_t row : one.rows) rows.back().runs.push_back(&report.result.records[row]);
+  }
+  return rows;
 }
 
 // Runs that depend little on their seed would prove differences of a single test row without the least difference.
@@ -346,106 +335,76 @@ bool is_clearly_more(const Candidate& more, const Candidate& less) {
          (logarithms.size() == differences.size() && is_positive(logarithms));
 }
 
-bool has_clear_lead(Better better, const Candidate& first, const Candidate& second) {
-  return better == Better::higher ? is_clearly_more(first, second) : is_clearly_more(second, first);
+std::string_view name_of(Place place) {
+  constexpr std::array<std::string_view, 5> kNames{"best", "tie", "undecided", "", ""};
+  return kNames.at(static_cast<std::size_t>(place));
 }
 
-std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes) {
-  const Better better = judged.figure().better;
-  std::vector<Candidate> candidates = candidates_of(judged, axes);
-  if (better == Better::neither || candidates.size() < 2) return std::nullopt;
-  const double least = failed_share(*std::ranges::min_element(candidates, {}, failed_share));
-  if (least == 1) return std::nullopt;
-  AxisRanking ranking;
-  ranking.axes = axes;
-  for (Candidate& one : candidates)
-    (failed_share(one) > least ? ranking.set_aside : ranking.ranked).push_back(std::move(one));
-  std::ranges::stable_sort(ranking.set_aside, std::greater<>{}, failed_share);
-  average(judged, ranking);
-  if (ranking.ranked.front().means.empty()) return std::nullopt;
-  std::ranges::stable_sort(ranking.ranked, {},
-                           [&](const Candidate& one) { return better == Better::higher ? -one.mean : one.mean; });
-  const Candidate& best = ranking.ranked.front();
-  for (Candidate& one : ranking.ranked) one.is_clearly_worse = has_clear_lead(better, best, one);
-  if (axes.size() == 1) ranking.plateau = find_plateau(judged.sweep(), axes.front(), ranking.ranked);
+Place place_beside(const Candidate& best, const Candidate& other) {
+  if (&best == &other) return Place::best;
+  if (best.missing + other.missing > 0) return Place::undecided;  // The means are those of the survivors.
+  if (std::abs(relative_lead(best.mean, other.mean)) <= kLeastDifference) return Place::tie;
+  return (best.mean > other.mean ? is_clearly_more(best, other) : is_clearly_more(other, best)) ? Place::worse
+                                                                                                : Place::undecided;
+}
+
+std::vector<const Candidate*> Ranking::to_confirm() const {
+  const auto rejected = std::ranges::find_if(ranked, [](const Candidate& one) { return one.place >= Place::worse; });
+  if (rejected == ranked.end() || !unfit.empty()) return {};
+  if (rejected->place == Place::set_aside) return {&best()};
+  return {&best(), &*rejected};
+}
+
+std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep& judged) {
+  const study::Sweep& sweep = judged.sweep();
+  Ranking ranking{.axes = choice_axes(sweep)};
+  if (judged.figure().better == Better::neither || ranking.axes.empty()) return std::nullopt;
+  const bool varies_seed = !seed_axes(sweep).empty();  // A single cell then fails or wins by chance.
+  std::vector<std::uint64_t> options;
+  std::set<std::uint64_t> settings;
+  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
+    const std::uint64_t option = cell_on_axes(sweep, cell, ranking.axes);
+    if (option == cell) options.push_back(cell);
+    if (varies_seed || failed_runs_of(judged, cell).failed < judged.repetitions()) settings.insert(cell - option);
+  }
+  ranking.settings.assign(settings.begin(), settings.end());
+  ranking.is_averaged = options.size() < sweep.cell_count();
+  ranking.skips_failed_cells = options.size() * settings.size() < sweep.cell_count();
+  ranking.ranked = ranked_options(judged, options, ranking.settings);
+  if (ranking.ranked.size() < 2 || ranking.best().failures.failed == ranking.best().failures.runs) return std::nullopt;
+  for (Candidate& one : ranking.ranked) one.name = name_on_axes(sweep, one.cell, ranking.axes);
+  if (!varies_seed) ranking.exceptions = exceptions_of(judged, ranking, options);
+  describe_best(report, judged, ranking);
   return ranking;
 }
 
-std::vector<std::size_t> AxisRanking::in_recommendation() const {
-  std::vector<std::size_t> best, worse;
-  for (std::size_t i = 0; i < ranked.size(); ++i) (ranked[i].is_clearly_worse ? worse : best).push_back(i);
-  if (worse.empty() && set_aside.empty()) return {};
-  if (plateau) best = {*plateau, std::ranges::max(best, {}, [&](std::size_t i) { return ranked[i].cell; })};
-  if (best.size() > kMostOptionsNamed) best = {best.front(), best.back()};
-  if (!worse.empty()) best.push_back(worse.back());
-  return best;
-}
-
-std::optional<AxisRanking> under_new_seeds(const SweepReport& report, AxisRanking ranking) {
-  const std::vector<std::size_t> shown = ranking.in_recommendation();
-  if (!report.check || shown.empty()) return std::nullopt;
+std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& report, const JudgedSweep& judged,
+                                                        const Ranking& ranking) {
+  using enum study::Evidence;
+  const std::vector<const Candidate*> tested = ranking.to_confirm();
+  if (!report.check || tested.empty()) return {missing, ""};
   const JudgedSweep fresh{*report.check};
-  if (fresh.replacement() != JudgedSweep{report}.replacement()) return std::nullopt;
-  const Candidate chosen = ranking.chosen();
-  for (const std::size_t place : shown) {
-    Candidate& one = ranking.ranked[place];
-    one = {.cell = one.cell,
-           .name = one.name,
-           .failures = {},
-           .means = {},
-           .rows = {},
-           .is_clearly_worse = one.is_clearly_worse};
+  const Candidate best = candidate_in(fresh, tested.front()->cell, ranking.settings);
+  const Candidate rival = candidate_in(fresh, tested.back()->cell, ranking.settings);
+  if (std::min(best.rows.size(), rival.rows.size()) < ranking.best().rows.size() ||
+      fresh.replacement() != judged.replacement())
+    return {missing, ""};
+  if (best.failures.failed > ranking.best().failures.failed)
+    return {refuted, fmt::format("`{}` {}", ranking.best().name, best.failures.text())};
+  if (tested.size() == 1)
+    return {held, best.failures.failed > 0 ? "it " + best.failures.text() : "none of its runs failed"};
+  if (rival.failures.failed > best.failures.failed)
+    return {held, fmt::format("`{}` {}", tested.back()->name, rival.failures.text())};
+  const double sign = judged.figure().better == Better::higher ? 1 : -1;
+  std::vector<double> leads;
+  for (const auto& [seed, value] : rival.means) {
+    const auto own = best.means.find(seed);
+    leads.push_back(own == best.means.end() ? NAN : sign * relative_lead(own->second, value));
   }
-  Circumstances common;
-  for (const std::uint64_t row : chosen.rows) {
-    const study::Trial& trial = report.result.trials[report.result.records[row].trial];
-    bool counts = true;
-    for (const std::size_t place : shown) {
-      const std::uint64_t cell = trial.cell - chosen.cell + ranking.ranked[place].cell;
-      if (!fresh.trial(cell, trial.repetition).has_record) return std::nullopt;
-      ranking.ranked[place].failures.add(fresh.trial(cell, trial.repetition));
-      counts = counts && is_comparable(fresh, cell, trial.repetition);
-    }
-    if (counts) common.emplace_back(trial.cell - chosen.cell, trial.repetition);
-  }
-  for (const std::size_t place : shown) take_means(fresh, common, ranking.ranked[place]);
-  return ranking;
-}
-
-std::vector<std::size_t> choice_axes(const study::Sweep& sweep) {
-  std::vector<std::size_t> choices;
-  for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis) {
-    const std::vector<config::AxisPoint>& points = sweep.axes()[axis].points;
-    if (points.size() > 1 && !is_circumstance(points.front().changes.front().path)) choices.push_back(axis);
-  }
-  return choices;
-}
-
-std::optional<AxisRanking> rank_choices(const JudgedSweep& judged) {
-  // A choice that decides whether runs fail matters more than one that changes the figure.
-  const auto importance = [](const AxisRanking& ranking) {
-    const Candidate& best = ranking.ranked.front();
-    return std::tuple{ranking.set_aside.empty() ? 0 : failed_share(ranking.set_aside.front()) - failed_share(best),
-                      std::abs(best.mean - ranking.ranked.back().mean)};
-  };
-  std::optional<AxisRanking> most;
-  const std::vector<std::size_t> choices = choice_axes(judged.sweep());
-  for (const std::size_t axis : choices) {
-    std::optional<AxisRanking> ranking = rank_axes(judged, {axis});
-    if (ranking && (!most || importance(*ranking) > importance(*most))) most = std::move(ranking);
-  }
-  std::optional<AxisRanking> combined = choices.size() > 1 ? rank_axes(judged, choices) : std::nullopt;
-  if (!combined || !most) return combined ? combined : most;
-  const auto agrees = [&](const Candidate& one) {
-    return !one.is_clearly_worse && cell_on_axes(judged.sweep(), one.cell, most->axes) == most->chosen().cell;
-  };
-  const bool fails_more = failed_share(most->chosen()) > failed_share(combined->chosen());
-  // A value that fails only together with some other choices must not be set aside for all.
-  constexpr std::ptrdiff_t kFewBest = 3;
-  const bool is_decisive = !most->set_aside.empty() && combined->ranked.back().is_clearly_worse &&
-                           std::ranges::count(combined->ranked, false, &Candidate::is_clearly_worse) <= kFewBest;
-  const bool interacts = !agrees(combined->ranked.front()) && depends_on_other_choices(judged, *most, *combined);
-  return fails_more || is_decisive || interacts || std::ranges::none_of(combined->ranked, agrees) ? combined : most;
+  // Equal values are no lead.
+  const study::Evidence evidence = leads.empty() || best.mean == rival.mean ? refuted : study::evidence_of(leads);
+  return {evidence, fmt::format("its lead over `{}`{}", tested.back()->name,
+                                evidence == held ? "" : "; use more seeds (`repetitions`)")};
 }
 
 std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {
@@ -458,11 +417,11 @@ std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell, const 
   return first;
 }
 
-std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep, const std::vector<std::size_t>& axes) {
-  std::vector<std::uint64_t> cells;
-  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
-    if (cell_on_axes(sweep, cell, axes) == 0) cells.push_back(cell);
-  return cells;
+std::vector<std::size_t> other_axes(const study::Sweep& sweep, const std::vector<std::size_t>& axes) {
+  std::vector<std::size_t> others;
+  for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis)
+    if (std::ranges::count(axes, axis) == 0) others.push_back(axis);
+  return others;
 }
 
 }  // namespace stakemine::report

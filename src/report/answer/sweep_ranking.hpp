@@ -6,6 +6,8 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/sweep_report.hpp"
 
+#include "report/answer/key_columns.hpp"
+#include "study/confirmation.hpp"
 #include "study/useful_work.hpp"
 
 #include <cstddef>
@@ -17,7 +19,7 @@
 
 namespace stakemine::report {
 
-/// That of the sweep's prices; empty if it measures no cost, or if an axis may change the currency.
+/// That of the sweep's prices; empty if it has none, or if an axis may change the currency.
 [[nodiscard]] std::string currency_of(const study::Sweep& sweep);
 
 /// The figure by which a sweep is judged, and the judgement of each trial.
@@ -76,65 +78,73 @@ struct FailedRuns {
   void add(const JudgedSweep::Trial& trial);
   /// The mean of all runs.
   [[nodiscard]] double lost_share() const { return runs > 0 ? lost_sum / static_cast<double>(runs) : 0; }
-  /// Whether the usual failure is a usable run that misses the target.
-  [[nodiscard]] bool mostly_miss_target() const;
   /// Such as "diverged in 5 of 5 runs". Requires a failed run.
   [[nodiscard]] std::string text() const;
 };
 [[nodiscard]] FailedRuns failed_runs_of(const JudgedSweep& judged, std::uint64_t cell);
 
-/// A value of an axis, or a combination of values of several axes.
+/// Says how an option compares with the best one.
+enum class Place : std::uint8_t {
+  best,
+  tie,        ///< within kLeastDifference
+  undecided,  ///< further away, but the seeds cannot separate the two
+  worse,
+  set_aside,  ///< it fails more often
+};
+/// Empty for the last two.
+[[nodiscard]] std::string_view name_of(Place place);
+
+/// A cell, or a combination of values of some axes.
 struct Candidate {
   std::uint64_t cell = 0;  ///< the first one with these values
-  std::string name;
-  FailedRuns failures;
-  std::map<std::uint64_t, double> means;  ///< of the figure, by seed
-  double mean = 0, lost_share = 0;        ///< over the averaged runs
-  std::vector<std::uint64_t> rows;        ///< of these runs in sweep.csv
-  bool is_clearly_worse = false;          ///< than the first of the ranking
+  std::string name{};
+  FailedRuns failures{};
+  std::map<std::uint64_t, double> means{};  ///< of the figure, by seed
+  double mean = 0;
+  std::vector<std::uint64_t> rows{};  ///< of all its runs in sweep.csv
+  std::uint64_t missing = 0;          ///< the runs that lack the figure, or whose failure may have improved it
+  Place place = Place::worse;
 };
 
-/// The candidate with all runs of one cell that have a value.
 [[nodiscard]] Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell);
+[[nodiscard]] std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const Candidate> candidates);
 /// Two means that differ by at most this share are equal.
 inline constexpr double kLeastDifference = 0.01;
 /// Whether the first mean is larger with 95 % confidence, judged by runs with the same seeds, and by enough to matter.
 [[nodiscard]] bool is_clearly_more(const Candidate& more, const Candidate& less);
-/// The same for the direction in which the figure is better.
-[[nodiscard]] bool has_clear_lead(Better better, const Candidate& first, const Candidate& second);
+[[nodiscard]] Place place_beside(const Candidate& best, const Candidate& other);
 
-struct AxisRanking {
+/// Orders the combinations of the axes that the designer of a network chooses. The other axes are the *setting*.
+struct Ranking {
   std::vector<std::size_t> axes;
-  std::vector<Candidate> ranked;     ///< those that failed least often, the best first; at least one
-  std::vector<Candidate> set_aside;  ///< those that failed more often, the worst first
-  /// If the figure improves along a numeric axis and then stays: the place in `ranked` of the value from which it
-  /// stays.
-  std::optional<std::size_t> plateau;
-  bool skips_failed_cells = false;  ///< whether the means leave out circumstances in which all of `ranked` fail
+  /// The first cell of each setting. Adding the `cell` of a candidate gives the candidate's cells.
+  std::vector<std::uint64_t> settings{};
+  bool is_averaged = false;         ///< whether the grid has several settings
+  bool skips_failed_cells = false;  ///< whether those are left out in which every run fails
+  std::vector<Candidate> ranked{};  ///< by their failures, and then by their means; at least two
+  // The rest is about the best one.
+  std::size_t seeds = 0;
+  std::vector<config::Override> changes{};
+  std::vector<std::string> exceptions{};  ///< the cells that are clearly better in their setting
+  std::string harms{};                    ///< from harms_of()
+  std::string shut_out{};                 ///< from shut_out_note()
+  std::string unfit{};                    ///< from why_unfit(); nothing is recommended then
 
-  [[nodiscard]] const Candidate& chosen() const { return ranked[plateau.value_or(0)]; }
-  /// The places in `ranked` whose figures the recommendation shows; none if it rejects no option.
-  [[nodiscard]] std::vector<std::size_t> in_recommendation() const;
+  [[nodiscard]] const Candidate& best() const { return ranked.front(); }
+  /// The best one, and the nearest that is clearly worse if there is one. Empty if no option is rejected.
+  [[nodiscard]] std::vector<const Candidate*> to_confirm() const;
 };
 
-/// The same order, with the means and failures of the report's check for the candidates in the recommendation. Absent
-/// if the check lacks one of their runs.
-[[nodiscard]] std::optional<AxisRanking> under_new_seeds(const SweepReport& report, AxisRanking ranking);
+/// Returns nothing if the figure has no better direction, or if fewer than two options can be compared.
+[[nodiscard]] std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep& judged);
+/// Judges the runs of Ranking::to_confirm() under new seeds, and says what they showed.
+[[nodiscard]] std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& report,
+                                                                      const JudgedSweep& judged,
+                                                                      const Ranking& ranking);
 
-/// Ranks the combinations of the values of these axes. Returns nothing if the figure has no better direction, or if
-/// fewer than two can be compared.
-[[nodiscard]] std::optional<AxisRanking> rank_axes(const JudgedSweep& judged, const std::vector<std::size_t>& axes);
 /// Whether the field of a config describes the circumstances of a network, which its designer does not choose.
 [[nodiscard]] bool is_circumstance(const std::vector<std::string>& path);
-/// The axes that the designer of a network chooses: those of its protocol, but not miners, network, faults and the
-/// problem to be solved.
-[[nodiscard]] std::vector<std::size_t> choice_axes(const study::Sweep& sweep);
-/// The ranking of the choice that matters most. If no best combination of all choices has its chosen value, if that
-/// value depends on the other choices, or if failures decide, it is the ranking of the combinations.
-[[nodiscard]] std::optional<AxisRanking> rank_choices(const JudgedSweep& judged);
-/// The cells in which these axes have their first values. Adding the `cell` of a candidate gives the candidate's cells.
-[[nodiscard]] std::vector<std::uint64_t> first_cells_of(const study::Sweep& sweep,
-                                                        const std::vector<std::size_t>& axes);
+[[nodiscard]] std::vector<std::size_t> other_axes(const study::Sweep& sweep, const std::vector<std::size_t>& axes);
 /// The first cell that agrees with this one on these axes.
 [[nodiscard]] std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell,
                                          const std::vector<std::size_t>& axes);

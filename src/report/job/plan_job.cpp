@@ -8,18 +8,15 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/run_directory.hpp"
-#include "stakemine/report/run_job.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "config/value_like.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/summary/equal_miners.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/goal.hpp"
-#include "report/answer/unfit_figures.hpp"
-#include "report/job/study_session.hpp"
+#include "report/answer/verdicts.hpp"
+#include "report/job/plan_steps.hpp"
 #include "report/job/work_metric_names.hpp"
-#include "report/store/library_command.hpp"
 #include "study/candidates.hpp"
 
 #include <algorithm>
@@ -106,20 +103,6 @@ Metrics metrics_of_conditions(const PlanReport& report) {
   return Metrics{sweep};
 }
 
-class PlanProgress final : public study::TrialObserver {
- public:
-  explicit PlanProgress(const StudyJobOptions& options) : options_(&options) {
-    show_progress(options, {.what = "", .share = 0, .begins_part = true});
-  }
-  void trial_finished(const study::TrialRecord& /*record*/, double share) override {
-    show_progress(*options_, {.what = fmt::format("searching, run {}", format_count(++runs_)), .share = share});
-  }
-
- private:
-  const StudyJobOptions* options_;
-  std::uint64_t runs_ = 0;
-};
-
 // Repeats the search with noise, if the answer has miners that may stay in step on a shared link.
 std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& report, study::PlanSubject subject,
                                                          const study::StudyOptions& trials) {
@@ -139,21 +122,6 @@ std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& repor
                                         experiment::kToleratedNoiseEffect * std::abs(answer->number);
   if (stays || noisy.outcome == study::PlanOutcome::unfinished) return std::nullopt;
   return noisy;
-}
-
-std::string caveat_of_plan(const PlanReport& report, const study::PlanSubject& subject) {
-  const study::PlanConfig& plan = report.plan;
-  const std::optional<study::PlanAttempt>& answer = report.result.meets;
-  if (!answer) return {};
-  experiment::ExperimentConfig config = subject.config(answer->value);
-  Clause caveat = split_owner_sentence(config, report.condition.figure);
-  for (const config::Condition& condition : plan.further_conditions)
-    if (caveat.empty()) caveat = split_owner_sentence(config, condition.figure);
-  for (std::uint64_t run = 0; caveat.empty() && run < plan.seeds && plan.pointer.starts_with("/identity/"); ++run) {
-    config.seed = plan.first_seed + run;
-    caveat = shut_out_sentence(config, config::label_of(answer->value));
-  }
-  return caveat.text;
 }
 
 }  // namespace
@@ -237,12 +205,9 @@ bool PlanJob::keep_run(const std::filesystem::path& folder, const std::optional<
     remove_run_directory(folder);
     return true;
   }
-  show_progress(options_, {.what = fmt::format("writing the run `{}`", folder.filename().string()), .share = {}});
   experiment::ExperimentConfig config = config_with(attempt->value);
   if (question_.threads) config.runtime.threads = *question_.threads;
-  RunJob job{config,
-             {.out = folder, .start = RunStart::replace, .command_line = command_of_kept_run(options_.command_line)}};
-  return !job.run(stop).result.summary.interrupted;
+  return keep_run_of_plan(config, folder, options_, stop);
 }
 
 // Both ends count, since the defaults of other fields may follow from the value.
@@ -274,14 +239,17 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   report.result = study::follow_plan(plan, report.condition, session.journal().records());
   write_plan_files(session.directory(), report, resolved, session.manifest());
 
-  PlanProgress progress{options_};
+  PlanProgress progress{options_, 0};
   trials.stop = stop;
   trials.asks_only_times = are_only_times(figures_of_conditions(report_));
   trials.observer = &progress;
   trials.inputs = &inputs_;
   report.result = study::run_plan(plan, report.condition, subject(), session.journal(), trials);
   if (report.result.outcome != study::PlanOutcome::unfinished) {
-    report.caveat = caveat_of_plan(report, subject());
+    if (const auto& meets = report.result.meets)
+      for (const study::MetricConfig& metric : figures_of_conditions(report))
+        if (report.caveat.empty())
+          report.caveat = why_unfit(metric.field, [this, value = meets->value] { return config_with(value); });
     report.with_noise = other_answer_with_noise(report, subject(), trials);
     result.is_complete = !experiment::may_stay_in_step(first) || !stop.stop_requested();
   }

@@ -3,15 +3,14 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/run_directory.hpp"
-#include "stakemine/report/run_job.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "report/answer/goal.hpp"
+#include "report/answer/verdicts.hpp"
+#include "report/job/plan_steps.hpp"
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
-#include "report/job/study_session.hpp"
 #include "report/job/work_metric_names.hpp"
-#include "report/store/library_command.hpp"
+#include "report/text/result_text.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>
@@ -34,32 +33,6 @@ Metrics metrics_of_goal(const study::Sweep& sweep) {
   return Metrics{sweep.sweep_config()};
 }
 
-// The number of runs is not known in advance, so the share approaches 1 without reaching it.
-class SizingProgress final : public study::TrialObserver {
- public:
-  SizingProgress(const StudyJobOptions& options, const study::Sweep& sweep, std::uint64_t before)
-      : options_(&options), runs_(before) {
-    constexpr double kDesignsPerAxis = 20, kDesignsWithAllSeeds = 15;
-    usual_ = kDesignsPerAxis * static_cast<double>(sweep.axes().size()) +
-             kDesignsWithAllSeeds * static_cast<double>(sweep.sweep_config().repetitions);
-    show_progress(options, {.what = "", .share = done(), .begins_part = true});
-  }
-  void trial_finished(const study::TrialRecord& /*record*/, double /*share*/) override {
-    ++runs_;
-    show_progress(*options_, {.what = fmt::format("searching, run {}", format_count(runs_)), .share = done()});
-  }
-
- private:
-  [[nodiscard]] double done() const {
-    constexpr double kRunsAhead = 10;
-    return static_cast<double>(runs_) / std::max(usual_, static_cast<double>(runs_) + kRunsAhead);
-  }
-
-  const StudyJobOptions* options_;
-  std::uint64_t runs_;
-  double usual_ = 0;
-};
-
 // Returns false if the run was stopped.
 bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& folder, const SizingOptions& how,
                      const StudyJobOptions& options, const std::stop_token& stop) {
@@ -69,16 +42,10 @@ bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& fo
     remove_run_directory(folder / name);
     return true;
   }
-  show_progress(options, {.what = fmt::format("writing the run `{}`", name), .share = {}});
   experiment::ExperimentConfig config = designs.sweep->config_with(designs.chosen_design().changes);
   config.seed = designs.sweep->first_seed();
   if (how.threads > 0) config.runtime.threads = how.threads;
-  RunJob job{config,
-             {.out = folder / name,
-              .start = RunStart::replace,
-              .target_accuracy = designs.sweep->sweep_config().target,
-              .command_line = command_of_kept_run(options.command_line)}};
-  return !job.run(stop).result.summary.interrupted;
+  return keep_run_of_plan(config, folder / name, options, stop, designs.sweep->sweep_config().target);
 }
 
 }  // namespace
@@ -131,7 +98,9 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
     write_sizing_files(session.directory(), follow_sizing(sweep_, stored), session.manifest());
   }
 
-  SizingProgress progress{options_, sweep_, journal.records().size()};
+  constexpr std::uint64_t kDesignsPerAxis = 20, kDesignsWithAllSeeds = 15;
+  const std::uint64_t usual = kDesignsPerAxis * sweep_.axes().size() + kDesignsWithAllSeeds * definition.repetitions;
+  PlanProgress progress{options_, journal.records().size(), static_cast<double>(usual)};
   study::StudyOptions trials;
   trials.threads = how_.threads;
   trials.stop = stop;
@@ -157,8 +126,10 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
     result.figures = goal_figures_of(designs.goal, designs.chosen_design());
   }
   result.runs = designs.run_count();
-  result.answer = findings_of(designs).answer();
-  result.table = design_table(designs);
+  const Findings findings = findings_of(designs);
+  result.answer = findings.answer();
+  result.table = first_table_text(findings);
+  result.text = result_text(findings, how_.verbosity);
   session.end_work();
   write_sizing_files(session.directory(), designs, session.manifest());
   session.hand_over(result);

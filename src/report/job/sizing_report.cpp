@@ -50,6 +50,8 @@ void write_designs_csv(std::ostream& out, const DesignStudy& designs) {
   csv.end_row();
   for (const study::Design& design : designs.result.designs) write_design_rows(csv, designs, design, "search");
   for (const study::DesignCheck& check : designs.result.checks) write_design_rows(csv, designs, check.design, "check");
+  for (const study::DesignCheck& check : designs.result.safer_checks)
+    write_design_rows(csv, designs, check.design, "check");
 }
 
 // Numbers the runs as write_designs_csv() lists them.

@@ -5,8 +5,8 @@
 #include "stakemine/core/error.hpp"
 
 #include "report/answer/designs.hpp"
-#include "report/answer/sweep_caveats.hpp"
 #include "report/answer/sweep_ranking.hpp"
+#include "report/answer/verdicts.hpp"
 
 #include <cmath>
 #include <set>
@@ -45,20 +45,19 @@ std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, st
 
 // Returns the first pair in which the chosen value does better. A pair with finite numbers is preferred, and then one
 // that starts from the value of the baseline, and then one that has its other values too.
-std::optional<RunPair> telling_pair(const JudgedSweep& judged, const AxisRanking& ranking) {
+std::optional<RunPair> telling_pair(const JudgedSweep& judged, const Ranking& ranking) {
   const study::Sweep& sweep = judged.sweep();
-  const std::vector<std::uint64_t> cells = first_cells_of(sweep, ranking.axes);
+  const std::vector<std::uint64_t>& cells = ranking.settings;
   std::vector<std::uint64_t> rejected;
-  for (const Candidate& one : ranking.set_aside) rejected.push_back(one.cell);
   for (const Candidate& one : ranking.ranked)
-    if (one.is_clearly_worse) rejected.push_back(one.cell);
+    if (one.place >= Place::worse) rejected.push_back(one.cell);
   const std::uint64_t own = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
   std::optional<RunPair> best;
   std::tuple<bool, bool, bool, bool> best_merit;
   for (const std::uint64_t cell : rejected) {
     for (std::uint64_t trial = 0; trial < cells.size() * judged.repetitions(); ++trial) {
       const std::uint64_t first = cells[trial / judged.repetitions()], repetition = trial % judged.repetitions();
-      auto pair = pair_of(judged, first + cell, first + ranking.chosen().cell, repetition);
+      auto pair = pair_of(judged, first + cell, first + ranking.best().cell, repetition);
       if (!pair) continue;
       const JudgedSweep::Trial &worse = judged.trial(pair->from, repetition),
                                &better = judged.trial(pair->to, repetition);
@@ -138,12 +137,11 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
                                                       {"mean", best.mean(objective.metric).value_or(0)},
                                                       {"seeds", std::uint64_t{best.runs.size()}}})
                               .object();
-  if (!designs.caveat.empty()) result.advice.details.push_back({"caveat", designs.caveat.text});
+  std::string caveat = designs.caveat;
+  for (const study::DesignRun& run : best.runs)
+    if (caveat.empty()) caveat = shut_out_note(run.notes);
+  if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat});
   return result;
-}
-
-std::optional<AxisRanking> recommending_ranking(const SweepReport& report, const JudgedSweep& judged) {
-  return unfit_metric_sentence(report, judged).empty() ? rank_choices(judged) : std::nullopt;
 }
 
 }  // namespace
@@ -151,20 +149,16 @@ std::optional<AxisRanking> recommending_ranking(const SweepReport& report, const
 std::optional<SweepAdvice> advise(const SweepReport& report) {
   if (report.sweep->sweep_config().has_goal()) return advise_by_goal(designs_of_sweep(report));
   const JudgedSweep judged{report};
-  const std::optional<AxisRanking> ranking = recommending_ranking(report, judged);
-  if (!ranking) return std::nullopt;
+  const std::optional<Ranking> ranking = rank_choices(report, judged);
+  if (!ranking || !ranking->unfit.empty()) return std::nullopt;
   const std::optional<RunPair> pair = telling_pair(judged, *ranking);
   if (!pair) return std::nullopt;
   const study::Sweep& sweep = *report.sweep;
   const auto text_of_cell = [&](std::uint64_t cell) { return text_of_run(sweep, cell, pair->repetition); };
   SweepAdvice result{.advice = {}, .base_text = text_of_cell(pair->from)};
-  const Candidate& chosen = ranking->chosen();
+  const Candidate& chosen = ranking->best();
   result.advice.base = advice_base_name(1);
-  std::vector<config::Override> of_axes;
-  for (const std::size_t axis : ranking->axes)
-    for (const config::Override& change : sweep.axes()[axis].points[sweep.points(chosen.cell)[axis]].changes)
-      of_axes.push_back(change);
-  result.advice.set = changes_between(result.base_text, text_of_cell(pair->to), of_axes);
+  result.advice.set = changes_between(result.base_text, text_of_cell(pair->to), ranking->changes);
   result.advice.metric = pair->metric;
   result.advice.before = pair->before;
   result.advice.after = pair->after;
@@ -173,8 +167,12 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                                                       {"mean", chosen.mean},
                                                       {"seeds", std::uint64_t{chosen.means.size()}}})
                               .object();
-  if (const Clause caveat = shut_out_sentence(report, *ranking); !caveat.empty())
-    result.advice.details.push_back({"caveat", caveat.text});
+  const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Evidence::refuted;
+  const Clause caveat =
+      join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
+                    chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : ""},
+                   "; ");
+  if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat.text});
   return result;
 }
 
@@ -184,9 +182,9 @@ std::vector<std::uint64_t> unchecked_trials(const SweepReport& report) {
     if (const DesignStudy designs = designs_of_sweep(report); designs.is_met())
       for (const study::DesignRun& run : designs.chosen_design().runs)
         trials.insert(report.result.records[run.row].trial);
-  } else if (const std::optional<AxisRanking> ranking = recommending_ranking(report, JudgedSweep{report})) {
-    for (const std::size_t place : ranking->in_recommendation())
-      for (const std::uint64_t row : ranking->ranked[place].rows) trials.insert(report.result.records[row].trial);
+  } else if (const std::optional<Ranking> ranking = rank_choices(report, JudgedSweep{report})) {
+    for (const Candidate* one : ranking->to_confirm())
+      for (const std::uint64_t row : one->rows) trials.insert(report.result.records[row].trial);
   }
   if (report.check)
     for (const study::TrialRecord& record : report.check->result.records)

@@ -7,21 +7,6 @@ const searched = data.figures[data.figure];
 const writeFigure = writerOf(searched);
 const attemptAt = (value) => attempts.find((one) => one.value === value);
 const meanOf = (attempt) => finite(attempt.mean ?? null);
-const meanText = (attempt) => (meanOf(attempt) !== null ? withLoss(attempt.mean_text, attempt.loss) :
-  attempt.mean ?? (attempt.failure ? 'a run failed' : 'no such number'));
-const further = data.also_require;
-const missesOf = (attempt) => attempt.missed.map((i) => `; misses ${further[i]}`).join('') +
-  (attempt.implied ? `; ${attempt.implied}` : '');
-
-function addCards() {
-  const [meets, fails] = [data.meets, data.fails].map(attemptAt);
-  const noteOf = (attempt) => `${searched.label}: ${meanText(attempt)}${missesOf(attempt)}`;
-  const verdict = data.check?.meets === false ? 'Meets it only in the search' : 'Meets it';
-  if (meets) addCard(verdict, meets.label, data.check ? `under new seeds, ${noteOf(data.check)}` : noteOf(meets));
-  if (fails) addCard(meets ? 'Does not' : 'Closest', fails.label, noteOf(fails));
-  addCard('Limit', writeFigure(data.limit), [data.require, ...further].join(' and '));
-  addCard('Values tried', count(attempts.length), `with ${plural(data.seeds, 'seed')} each`);
-}
 
 function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
@@ -53,19 +38,17 @@ function addCurve(id) {
   });
 }
 
-function addAttempts() {
-  addCurve(addPart('attempts', 'The values that were tried'));
-  byId('attempts-tables').append(table({caption: 'Attempts (plan.csv has each run)', rows: attempts, columns: [
-    {head: data.pointer, number: true, cell: (one) => one.label},
-    {head: capitalised(searched.label), number: true, cell: meanText},
-    {head: 'Meets the condition', cell: (one) => (one.meets ? 'yes' : one.failure || `no${missesOf(one)}`)}]}));
-}
+// The stored conclusions of releases before 0.8.0 have no table.
+const olderTable = () => table({caption: 'Attempts (plan.csv has each run)', rows: attempts, columns: [
+  {head: data.pointer, number: true, cell: (one) => one.label},
+  {head: capitalised(searched.label), number: true, cell: (one) => withLoss(one.mean_text ?? '–', one.loss)},
+  {head: 'Meets the conditions', cell: (one) => (one.meets ? 'yes' : one.failure || one.implied || 'no')}]});
 
 const unfinished = data.outcome === 'unfinished';
 fillHead({title: '', kicker: ['plan'],
   story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
-addCards();
-addAttempts();
+addCurve(addPart('attempts', 'The values that were tried'));
+if (!data.result) byId('attempts-tables').append(olderTable());
 showBelowAnswer();
 fillStudyConfig('The complete configuration, with the preferred end of the range');
 fillOrigin();

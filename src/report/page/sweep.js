@@ -10,7 +10,9 @@ const shownCells = axes.reduce((product, one) => product * one.labels.length, 1)
 // The distance between neighbours of each axis in the list of cells, in which the last axis changes fastest.
 const strides = axes.map((_, i) => axes.slice(i + 1).reduce((product, one) => product * one.labels.length, 1));
 const pointOf = (cell, i) => Math.floor(cell / strides[i]) % axes[i].labels.length;
-const at = (measure, column, cell) => measure[column] ? finite(measure[column][cell]) : null;
+// A mean of the runs that did not fail would be too good.
+const lacksRuns = (measure, cell) => data.failures[cell] && measure.count[cell] < data.repetitions;
+const at = (measure, column, cell) => measure[column] && (column === 'count' || !lacksRuns(measure, cell)) ? finite(measure[column][cell]) : null;
 const lossOf = (measure, cell) => (measure.gains_from_loss ? data.losses[cell] : '');
 const figureOf = (measure) => data.figures[measure.figure];
 const labelOf = (measure) => (measure.has_own_name ? word(measure.name) : figureOf(measure).label);

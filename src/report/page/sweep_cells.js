@@ -9,7 +9,7 @@ const varyingAxes = () => axes.map((_, i) => i).filter((i) => axes[i].labels.len
 function meanWithMargin(measure, cell) {
   const write = writerOf(figureOf(measure));
   const [mean, low, high] = ['mean', 'student_low', 'student_high'].map((column) => at(measure, column, cell));
-  if (mean === null) return data.failures[cell] ? 'failed' : '–';
+  if (mean === null) return data.failures[cell] || '–';
   const margin = low === null ? 0 : Math.max(high - mean, mean - low);
   const text = `${write(mean)}${margin > 0 ? ` ± ${write(margin)}` : ''}`;
   if (data.trade_off && data.failures[cell]) return `${text} (${data.failures[cell]})`;

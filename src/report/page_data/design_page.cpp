@@ -79,15 +79,12 @@ void write_trade_off(config::JsonWriter& json, const DesignStudy& designs) {
   std::vector<std::string> axes;
   for (const config::Axis& axis : designs.sweep->axes()) axes.push_back(axis.name);
   members.texts("axes", axes);
-  std::vector<std::pair<study::Standing, std::size_t>> ranked;
-  for (const study::Design& design : designs.result.designs)
-    ranked.emplace_back(study::standing_of(designs.goal, design), ranked.size());
-  std::ranges::sort(ranked);
+  std::vector<const study::Design*> ranked = designs.ranked();
   members.count("total", ranked.size());
   ranked.resize(std::min(ranked.size(), kMostDesigns));
   json.key("designs");
   json.begin_array();
-  for (const auto& one : ranked) write_design_of_page(json, designs, designs.result.designs[one.second]);
+  for (const study::Design* one : ranked) write_design_of_page(json, designs, *one);
   json.end_array();
   json.end_object();
 }

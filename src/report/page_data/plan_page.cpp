@@ -6,35 +6,22 @@
 
 #include "config/value_like.hpp"
 #include "core/text_stream.hpp"
-#include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
 
-#include <cmath>
-
 namespace stakemine::report {
 namespace {
 
-void write_plan_attempt(config::JsonWriter& json, const PlanReport& report, const study::PlanAttempt& attempt) {
+void write_plan_attempt(config::JsonWriter& json, const study::PlanAttempt& attempt) {
   JsonMembers members{json};
   json.begin_object();
   members.text("label", config::label_of(config::in_large_unit(attempt.value)));
   members.number("value", attempt.number);
   members.number("mean", attempt.mean);
-  if (attempt.mean)
-    members.text("mean_text",
-                 with_currency(format_beside_limit(report.condition.figure, *attempt.mean, report.condition.limit),
-                               report.condition.figure, report.currency));
   members.flag("meets", attempt.meets);
-  members.text("implied", implied_miss_of(attempt));
-  members.text("failure", attempt.failure());
-  members.text("loss", largest_loss_of(attempt));
-  std::vector<std::size_t> missed;  // among the further conditions
-  for (std::size_t i = 0; i < attempt.further_means.size(); ++i)
-    if (!report.plan.further_conditions[i].holds(attempt.further_means[i].value_or(NAN))) missed.push_back(i);
-  members.counts("missed", missed);
+  members.text("loss", loss_words(attempt.lost_share()));
   std::vector<double> figures;
   for (const study::PlanRun& run : attempt.runs)
     if (run.figure) figures.push_back(*run.figure);
@@ -54,20 +41,12 @@ void render_plan_page(std::ostream& out, const PlanReport& report, std::string_v
   write_page_findings(json, findings_of(report));
   members.text("outcome", study::name_of(result.outcome));
   members.text("pointer", report.plan.pointer);
-  members.text("require", report.plan.require);
-  members.texts("also_require", report.plan.also_require.value_or(std::vector<std::string>{}));
   members.text("figure", report.condition.figure);
   members.number("limit", report.condition.limit);
   members.count("seeds", report.plan.seeds);
-  if (result.meets) members.number("meets", result.meets->number);
-  if (result.fails) members.number("fails", result.fails->number);
-  if (result.check) {
-    json.key("check");
-    write_plan_attempt(json, report, *result.check);
-  }
   json.key("attempts");
   json.begin_array();
-  for (const study::PlanAttempt& attempt : result.attempts) write_plan_attempt(json, report, attempt);
+  for (const study::PlanAttempt& attempt : result.attempts) write_plan_attempt(json, attempt);
   json.end_array();
   write_page_figures(json, {report.condition.figure}, report.currency);
   write_page_config(json, resolved_config);

@@ -148,12 +148,7 @@ bool uses_wall_clock(const study::Sweep& sweep) {
 
 std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
   const StudyResult& result = report.result;
-  std::vector<std::string> sentences{fmt::format("{} with {} each: {}.", plural(result.cells.size(), "cell"),
-                                                 plural(report.sweep->sweep_config().repetitions, "seed"),
-                                                 plural(result.trials.size(), "run"))};
-  if (result.cells.size() > 1)
-    sentences.push_back(fmt::format("Differences compare runs with the same seed with the cell {}.",
-                                    report.sweep->name(*result.baseline)));
+  std::vector<std::string> sentences;
   if (shown.cells.size() < result.cells.size())
     sentences.push_back(fmt::format(
         "This page shows {} of the cells, evenly spaced along the longest axes; summary.csv has all of them.",

@@ -43,10 +43,6 @@ std::string loss_words(double lost_share) {
   return is_loss_shown(lost_share) ? format_loss(lost_share) + " of the shards lost" : "";
 }
 
-std::string loss_beside(double lost_share) {
-  return is_loss_shown(lost_share) ? fmt::format(" ({})", loss_words(lost_share)) : "";
-}
-
 std::string with_currency(std::string text, std::string_view path, std::string_view currency) {
   if (path.starts_with("cost/") && !currency.empty()) text.append(" ").append(currency);
   return text;
@@ -54,11 +50,6 @@ std::string with_currency(std::string text, std::string_view path, std::string_v
 
 std::string measure_label(const Judgement& judgement) {
   return figure_of(path_of(judgement.measure)).label;
-}
-
-std::string measure_text(const Judgement& judgement) {
-  if (!judgement.value) return "not finite";
-  return format_estimate(path_of(judgement.measure), *judgement.value, judgement.interval);
 }
 
 std::string_view outcome_words(Outcome outcome) {
@@ -116,11 +107,6 @@ bool success_decides(const std::vector<Judgement>& runs) {
 bool resists_before(const Judgement& first, const Judgement& second) {
   if (!first.is_usable() || !second.is_usable()) return ranks_before(first, second);
   return first.attack_success < second.attack_success;
-}
-
-const char* tie_rule(const Judgement& judgement) {
-  return judgement.interval ? "Options tie if the number of test rows can explain their difference."
-                            : "Options tie if they differ by at most a tenth.";
 }
 
 bool ranks_before(const Judgement& first, const Judgement& second) {

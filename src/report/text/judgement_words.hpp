@@ -16,26 +16,12 @@ namespace stakemine::report {
 [[nodiscard]] std::string format_loss(double lost_share);
 /// Such as "9.7 % of the shards lost"; empty if the loss is negligible.
 [[nodiscard]] std::string loss_words(double lost_share);
-/// The same in brackets after a space, to follow a figure.
-[[nodiscard]] std::string loss_beside(double lost_share);
-/// Names the implied condition on useful work (study/useful_work.hpp), and the way to lift it.
-inline constexpr const char* kWorkRule =
-    "It is implied that the answer does at most a tenth less useful work than any other design; the condition "
-    "`useful_shards >= 0` lifts this.";
-inline constexpr const char* kStartWarning = "But the start of the run decides its time and cost; set more `/rounds`.";
-inline constexpr const char* kOwnSeeds =
-    "These figures are from the seeds that made the choice, so they may be too good.";
-/// Names the implied condition against a run that ends without reaching its aim.
-inline constexpr const char* kStopRule =
-    "`stop_when/reached >= 1` is implied; the condition `stop_when/reached >= 0` lifts it.";
 
 /// Appends the currency to the text of a figure, if that is a cost.
 [[nodiscard]] std::string with_currency(std::string text, std::string_view path, std::string_view currency);
 
 /// The label of the measure, such as "accuracy".
 [[nodiscard]] std::string measure_label(const experiment::Judgement& judgement);
-/// Its value with the interval, such as "96 % ± 2".
-[[nodiscard]] std::string measure_text(const experiment::Judgement& judgement);
 /// A predicate for a run, such as "diverged".
 [[nodiscard]] std::string_view outcome_words(experiment::Outcome outcome);
 /// The predicate of its outcome. It does not say "learned nothing" if the run lacks test rows.
@@ -44,8 +30,6 @@ inline constexpr const char* kStopRule =
 [[nodiscard]] std::string problem_sentence(const experiment::Summary& summary, const experiment::Judgement& judgement);
 /// Whether the first is better than the second, by more than the test rows can explain. Both have the same measure.
 [[nodiscard]] bool is_clearly_better(const experiment::Judgement& first, const experiment::Judgement& second);
-/// A sentence that says when is_clearly_better() sees no difference between runs with this measure.
-[[nodiscard]] const char* tie_rule(const experiment::Judgement& judgement);
 /// Orders the judgements of one task: usable ones first, then those with the better value.
 [[nodiscard]] bool ranks_before(const experiment::Judgement& first, const experiment::Judgement& second);
 
@@ -55,7 +39,6 @@ inline constexpr const char* kStopRule =
 [[nodiscard]] bool success_decides(const std::vector<experiment::Judgement>& runs);
 [[nodiscard]] bool resists_clearly_better(const experiment::Judgement& first, const experiment::Judgement& second);
 [[nodiscard]] bool resists_before(const experiment::Judgement& first, const experiment::Judgement& second);
-inline constexpr const char* kSuccessTieRule = "Options tie if the attack's success differs by at most 10 points.";
 
 [[nodiscard]] std::string capitalised(std::string text);
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 
 namespace stakemine::report {
@@ -99,6 +100,18 @@ std::string lines_of_columns(const std::vector<TextColumn>& columns) {
   return text;
 }
 
+// The number of leading columns that tell the rows apart, as far as they leave room for others.
+std::size_t naming_columns(const std::vector<TextColumn>& columns) {
+  std::vector<std::string> names = columns.front().cells;
+  std::size_t count = 1, width = columns.front().width();
+  for (; count < columns.size() && std::set(names.begin() + 2, names.end()).size() + 2 < names.size(); ++count) {
+    width += kColumnGap + columns[count].width();
+    if (2 * width > kTerminalWidth) break;
+    for (std::size_t row = 0; row < names.size(); ++row) names[row] += '\n' + columns[count].cells[row];
+  }
+  return count;
+}
+
 }  // namespace
 
 std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent) {
@@ -140,13 +153,15 @@ std::string aligned_table(const std::vector<std::string>& heads, const TextRows&
   }
   if (width_of_columns(columns) > kTerminalWidth) std::ranges::for_each(columns, &TextColumn::fold_head);
   std::string text;
+  const std::size_t repeated = naming_columns(columns);
   std::vector<TextColumn> shown;
   for (const TextColumn& column : columns) {
     shown.push_back(column);
-    if (heads.empty() || shown.size() <= 2 || width_of_columns(shown) <= kTerminalWidth) continue;
+    if (heads.empty() || shown.size() <= repeated + 1 || width_of_columns(shown) <= kTerminalWidth) continue;
     shown.pop_back();
     text += lines_of_columns(shown) + '\n';
-    shown = {columns.front(), column};
+    shown.resize(repeated);
+    shown.push_back(column);
   }
   return text + lines_of_columns(shown);
 }

@@ -15,8 +15,8 @@ using TextRows = std::vector<std::vector<std::string>>;
 [[nodiscard]] std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent);
 
 /// Aligns the columns: numbers to the right, and texts to the left. A table that is too wide gets heads of two lines,
-/// and then continues below with its first column. A long text in the last column stands below its row.
-/// \param heads may be empty. \param rows have equal lengths.
+/// and then continues below with the columns that name its rows. A long text in the last column stands
+/// below its row. \param heads may be empty. \param rows have equal lengths.
 [[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows);
 
 /// Whether at least half of the filled cells of a column begin with a number.

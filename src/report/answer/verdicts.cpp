@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/verdicts.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/choice.hpp"
+#include "report/text/judgement_words.hpp"
+#include "report/text/table.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+// Whether some values of an axis choose this model, and others do not.
+bool varies_use_of_model(std::span<const config::Axis> axes, std::string_view model) {
+  const auto names_model = [&](const config::Override& change) {
+    return change.path.front() == "task" &&
+           config::to_json(change.value).find('"' + std::string{model} + '"') != std::string::npos;
+  };
+  const auto uses_model = [&](const config::AxisPoint& point) {
+    return std::ranges::any_of(point.changes, names_model);
+  };
+  return std::ranges::any_of(axes, [&](const config::Axis& axis) {
+    return std::ranges::any_of(axis.points, uses_model) && !std::ranges::all_of(axis.points, uses_model);
+  });
+}
+
+}  // namespace
+
+std::string SearchRows::harms_of_first(std::span<const std::string> goal) && {
+  const auto is_weighed = [&](const experiment::KeyFigure& key) {
+    return std::ranges::any_of(goal, [&](const std::string& path) {
+      return path == key.path || (path.ends_with("_s") && key.path == "round_s") ||
+             (path.starts_with("cost/") && key.path.starts_with("cost/"));
+    });
+  };
+  for (study::TrialRecord& record : records_) std::erase_if(record.key_figures, is_weighed);
+  return harms_of(rows_.front(), rows_, "");
+}
+
+std::string head_of_figure(const std::string& path) {
+  const ResultFigure figure = figure_of(path);
+  return figure.path.find('*') == std::string::npos ? figure.label : path;
+}
+
+std::string head_of_metric(const study::MetricConfig& metric) {
+  if (!metric.name.empty()) return metric.name;
+  return head_of_figure(figure_path_of(metric)) + (metric.round ? fmt::format(" in round {}", *metric.round) : "");
+}
+
+Clause MeanColumn::cell(std::span<const double> values, std::size_t runs, config::Value where,
+                        std::span<const std::uint64_t> rows) const {
+  std::string text = mean_text(path, values, runs);
+  if (text.empty()) return "–";
+  if (values.size() < runs || !std::isfinite(statistics::mean(values))) return text;
+  const double mean = statistics::mean(values);
+  if (limit && text == format_result(path, mean)) text = format_beside_limit(path, mean, *limit);
+  text = with_currency(std::move(text), path, currency);
+  if (file.empty()) return text;
+  ShownFigure shown = figure_in_table(file, column, std::move(where), mean, std::move(text));
+  if (!rows.empty()) shown.place.set("rows", config::Value::Array(rows.begin(), rows.end()));
+  return shown;
+}
+
+std::string names_or_count(const std::vector<std::string>& names, std::string_view noun) {
+  constexpr std::size_t kLongestList = 70;
+  std::vector<Clause> quoted;
+  quoted.reserve(names.size());
+  for (const std::string& name : names) quoted.push_back(say("`{}`", name));
+  const std::string list = list_clauses(quoted, "and").text;
+  return list.size() <= kLongestList ? list : plural(names.size(), noun);
+}
+
+std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided) {
+  std::string text = tied.empty() ? "" : "; tied within 1 % with " + names_or_count(tied, "other");
+  if (!undecided.empty())
+    text += fmt::format("; undecided against {}: use more seeds (`repetitions`)", names_or_count(undecided, "other"));
+  return text + '.';
+}
+
+std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes) {
+  try {
+    const std::string base = experiment::resolved_text(sweep.config_with({}));
+    return base == experiment::resolved_text(sweep.config_with(changes)) ? " (as in the config)" : "";
+  } catch (const UserError&) {  // The base may be valid only together with the axes.
+    return {};
+  }
+}
+
+void add_evidence(Findings& findings, study::Evidence evidence, std::size_t seeds, const Clause& what) {
+  using enum study::Evidence;
+  const Clause sample = join_clauses({plural(seeds, "new seed"), what}, ": ");
+  if (evidence == missing)
+    return findings.add("check", FindingRank::basis, "Not tested on new seeds, so its figures may be too good.");
+  if (evidence == refuted) return findings.add("check", FindingRank::warning, say("refuted on {}", sample));
+  findings.add("check", FindingRank::basis, say("{} on {}.", evidence == held ? "Confirmed" : "Not confirmed", sample));
+}
+
+std::string sample_of_seeds(std::uint64_t seeds) {
+  return plural(seeds, "seed") + (seeds > 1 ? " (mean ± 95 % CI)" : " (differences may be chance)");
+}
+
+std::string first_table_text(const Findings& findings) {
+  const auto table = std::ranges::find_if(findings.parts(), &ResultPart::is_table);
+  return table == findings.parts().end() ? "" : aligned_table(table->heads, table->rows);
+}
+
+std::string why_unfit(const std::string& path, const std::function<experiment::ExperimentConfig()>& chosen,
+                      std::span<const config::Axis> axes) {
+  const bool is_loss = path.ends_with("train_loss") || path.ends_with("test_loss");
+  const bool is_quality = is_loss || path.ends_with("test_rmse") || path.ends_with("test_accuracy");
+  if (is_quality && varies_use_of_model(axes, "linear_regression"))
+    return "these models cannot be compared: `linear_regression` predicts a number, and the others take each value of "
+           "the label for a class; keep only the kind that fits your label";
+  if (is_loss && varies_use_of_model(axes, "linear_svm"))
+    return "these losses cannot be compared: `linear_svm` has another loss function than the other models; judge them "
+           "by `test_accuracy`";
+  // Measures of inequality count identities, so they improve under a rule that favours an owner with many.
+  constexpr std::array<std::string_view, 6> kInequalities{"gini", "/hhi", "nakamoto", "/entropy", "/theil", "/jain"};
+  if (std::ranges::none_of(kInequalities, [&](std::string_view name) { return path.ends_with(name); })) return {};
+  const experiment::ExperimentConfig config = chosen();
+  for (const auto& group : config.miners)
+    if (group.identities > 1)
+      return fmt::format(
+          "`{}` counts an owner in `{}` as {}; judge by `/splitting/0/pay/gain`, or give each owner one identity", path,
+          group.name, plural(group.identities, "separate miner"));
+  return {};
+}
+
+std::string shut_out_note(std::span<const experiment::RunNote> notes) {
+  for (const experiment::RunNote& note : notes)
+    if (note.text.find(" shuts out ") != std::string::npos) return note.text;
+  return {};
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the results of sweeps and of both kinds of plan share.
+#pragma once
+
+#include "stakemine/study/sweep.hpp"
+
+#include "report/answer/key_columns.hpp"
+#include "study/confirmation.hpp"
+
+#include <list>
+
+namespace stakemine::report {
+
+// These name the implied conditions (study/useful_work.hpp, study/plan_endings.hpp), and how to lift them.
+inline constexpr const char* kWorkRule =
+    "at most a tenth less useful work than any other (`useful_shards >= 0` lifts it)";
+inline constexpr const char* kStopRule = "`stop_when/reached >= 1` (`stop_when/reached >= 0` lifts it)";
+inline constexpr const char* kStartWarning = "the start of the run decides its time and cost; set more `/rounds`";
+inline constexpr const char* kEarlyEndWarning =
+    "runs of the answer end before their last round; to compare only whole runs, add the condition `rounds >= {}`";
+
+/// Holds the runs of a search as the rows of a table.
+class SearchRows {
+ public:
+  template <class Runs>
+  void add(std::string name, const Runs& runs) {
+    rows_.push_back({std::move(name)});
+    for (const auto& run : runs) {
+      study::TrialRecord& record = records_.emplace_back();
+      record.key_figures = run.key_figures;
+      record.notes = run.notes;
+      rows_.back().runs.push_back(&record);
+    }
+  }
+  [[nodiscard]] const std::vector<RowRuns>& rows() const { return rows_; }
+  /// As harms_of() for the first row. The figures of the goal are no harms, because the user has weighed them.
+  [[nodiscard]] std::string harms_of_first(std::span<const std::string> goal) &&;
+
+ private:
+  std::list<study::TrialRecord> records_;
+  std::vector<RowRuns> rows_;
+};
+
+/// The label of a figure. All elements of a list have the same label, so a figure in a list is named by its path.
+[[nodiscard]] std::string head_of_figure(const std::string& path);
+/// The same, or the name that the sweep file gives the metric.
+[[nodiscard]] std::string head_of_metric(const study::MetricConfig& metric);
+
+/// A figure of which a table shows means.
+struct MeanColumn {
+  std::string path, currency;
+  std::string file{}, column{};   ///< where its values are stored; empty if only the journal has them
+  std::optional<double> limit{};  ///< an exact mean gets the digits that tell it from this
+
+  /// As mean_text(), with the place of the mean (ShownFigure).
+  [[nodiscard]] Clause cell(std::span<const double> values, std::size_t runs, config::Value where,
+                            std::span<const std::uint64_t> rows = {}) const;
+};
+
+/// Lists the names, or counts them if the list would be long.
+[[nodiscard]] std::string names_or_count(const std::vector<std::string>& names, std::string_view noun);
+/// Ends a verdict with the rivals that are not clearly worse, and with its full stop.
+[[nodiscard]] std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided);
+/// " (as in the config)" if these changes leave the base config as it is; else empty.
+[[nodiscard]] std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes);
+/// Adds what new seeds say about the verdict: a footnote, or a warning if they refute it. \param what may be empty.
+void add_evidence(Findings& findings, study::Evidence evidence, std::size_t seeds, const Clause& what);
+
+/// "5 seeds (mean ± 95 % CI)"
+[[nodiscard]] std::string sample_of_seeds(std::uint64_t seeds);
+/// The first table of a result, for a terminal.
+[[nodiscard]] std::string first_table_text(const Findings& findings);
+
+/// Says why a better value of this figure may not mean a better design; empty if nothing speaks against it.
+[[nodiscard]] std::string why_unfit(const std::string& path,
+                                    const std::function<experiment::ExperimentConfig()>& chosen,
+                                    std::span<const config::Axis> axes = {});
+/// The warning of a run that honest miners were not admitted; empty if it has none. Many figures improve by that.
+[[nodiscard]] std::string shut_out_note(std::span<const experiment::RunNote> notes);
+
+}  // namespace stakemine::report
