@@ -256,6 +256,15 @@ void doubt_follow_up(CsvProposal& proposal) {
           columns[i].name, columns[proposal.label].name));
 }
 
+bool has_one_value(config::TableReader table, const std::string& name) {
+  const std::optional<std::size_t> column = table.find_column(name);
+  std::set<std::string> values;
+  while (column && values.size() <= 1 && table.next())
+    if (const std::string_view text = table.text(*column); !text.empty() && !config::is_usual_missing_text(text))
+      values.insert(config::spelling_key(text));
+  return values.size() <= 1;
+}
+
 // Each file is a miner. A column that would name the miners then only repeats the file.
 void place_by_files(std::span<const std::string> files, CsvProposal& proposal) {
   proposal.file_miners = names_of_files(files);
@@ -330,6 +339,10 @@ CsvProposal propose_learning(const ProposalRequest& request) {
                                 request.file, CsvProposal::kMostClasses));
   proposal.label = *label;
   proposal.holder = request.holder.empty() ? guess_holder(profile, *label) : named(request.holder, "--miners");
+  if (files.size() > 1 && request.holder.empty())
+    for (const std::string& file : files)
+      if (proposal.holder && !has_one_value(open_again(request, file), profile.columns[*proposal.holder].name))
+        proposal.holder.reset();
   const ColumnProfile& predicted = profile.columns[*label];
   proposal.is_label_by_place = request.label.empty() && !has_name_of_label(predicted);
   proposal.predicts_number = holds_quantity(predicted);
