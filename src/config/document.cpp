@@ -114,6 +114,10 @@ class WithoutLines final : public ElementSink {
 void read_rest(Value document, const ListReader& lists, const std::vector<Override>& overrides,
                const ObjectDescription& description, void* object, Reader& reader) {
   if (description.find("load") == nullptr && !reader.was_read("miners")) refuse_stress_file(document, reader.file());
+  if (description.find("miners") != nullptr && document.find("base") != nullptr && !reader.was_read("miners"))
+    throw UserError(reader.file() +
+                    ": has a \"base\", which only a file for the command `sweep` has; for one variant, name the base "
+                    "config and change it with --set");
   lists.finish(document);
   for (const Override& change : overrides)
     if (!reader.was_read(change.path.front())) apply_override(document, change);
