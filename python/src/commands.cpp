@@ -40,13 +40,14 @@ report::ConfigInput input_of(const py::object& request) {
 }
 
 py::dict inspect_tables(const Texts& files, const std::string& label, const std::string& miners, const Texts& format,
-                        const std::string& kind) {
+                        const std::string& kind, const std::string& column) {
   const report::InspectOptions options{.file = files.at(0),
                                        .label = label,
                                        .miners = miners,
                                        .format = config::parse_table_format(format),
                                        .more_files = {files.begin() + 1, files.end()},
-                                       .kind = report::parse_file_kind(kind)};
+                                       .kind = report::parse_file_kind(kind),
+                                       .column = column};
   LibraryCall call;
   report::Inspection inspection;
   call.run([&] { inspection = report::inspect(options); });

@@ -32,17 +32,20 @@ def inspect(
     format: Mapping[str, Any] | None = None,
     describe: bool = False,
     kind: Literal["nodes", "links", "pings", "trace", "tasks", "data"] | None = None,
+    column: str | None = None,
 ) -> dict[str, Any]:
     """A config that uses a file, as `stakemine inspect` proposes it. Its doubts are warnings.
 
-    path      a CSV or xlsx file, or a list with one file for each miner
+    path      a CSV or xlsx file, or a list: logs of tasks, or one file for each miner
     label     the column to predict; default: guessed
     miners    the column that says who holds a row; default: guessed
     format    any of separator, decimal_comma, encoding, header_line and sheet; default: as the file shows
     describe  also print what each column holds, and what was guessed
     kind      what the rows are, as `--as` says it; default: guessed
+    column    the column with the durations of tasks, the stakes or the pings; default: found by its name
     """
-    made = _core.inspect(path_texts("path", path), label or "", miners or "", _settings(format), kind or "")
+    files = path_texts("path", path)
+    made = _core.inspect(files, label or "", miners or "", _settings(format), kind or "", column or "")
     warn_of(made["notes"] + made["doubts"])
     if describe:
         print(made["description"].rstrip())

@@ -12,7 +12,7 @@ stakemine_module(NAME config
     schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_header.cpp
     table/table_layout.cpp table/table_units.cpp synonyms.cpp unit_hints.cpp units.cpp
     graph/gml.cpp graph/graph_file.cpp graph/graph_nodes.cpp table/json_columns.cpp table/json_table.cpp table/row_filter.cpp
-    graph/dictionary_edges.cpp table/column_roles.cpp table/task_times.cpp
+    graph/dictionary_edges.cpp table/column_roles.cpp table/task_times.cpp table/log_formats.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 

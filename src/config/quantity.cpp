@@ -33,7 +33,11 @@ class InheritedOptions {
 template <class Options>
 std::shared_ptr<const Options> load_column(const void* options, const FieldOptions& cell, const Reader& reader) {
   auto loaded = std::make_shared<Options>(*static_cast<const Options*>(options));
-  loaded->values = read_quantity_column(*loaded, cell, reader.pointer().substr(reader.pointer().rfind('/') + 1));
+  const auto field = reader.pointer().substr(reader.pointer().rfind('/') + 1);
+  CsvColumn::Options column = static_cast<const CsvColumn::Options&>(*loaded);
+  // Random draws need no warning about the order of a log.
+  if (std::is_same_v<Options, Empirical::Options> && field == "shard_time" && !column.order_by) column.order_by = "";
+  loaded->values = read_quantity_column(column, cell, field);
   return loaded;
 }
 

@@ -78,12 +78,21 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
   const std::size_t from = table.column_index(columns[0]), to = table.column_index(columns[1]);
   const std::size_t column = table.column_index(columns[2]);
   config::QuantityCells cells{table, column, values_.dimension, unit};
-  config::LineList gaps;
+  config::LineList gaps, unnamed;
+  // "NA" may be North America.
+  const auto lacks_name = [&](std::size_t end) {
+    return table.text(end).size() > 2 && config::is_gap(table.text(end));
+  };
   while (table.next()) {
+    if (lacks_name(from) || lacks_name(to)) {
+      unnamed.add(table.line());
+      continue;
+    }
     const Ends ends{add_name(table.text(from), &NameUse::is_source),
                     add_name(table.text(to), &NameUse::is_destination)};
     if (!add_cell(table, cells, ends) && ends.first != ends.second) gaps.add(table.line());
   }
+  if (unnamed.size() > 0) note_input(path_, fmt::format("rows that lack a place are left out: {}", unnamed.text()));
   if (gaps.size() > 0)
     note_input(path_, fmt::format(R"(column "{}" has no value in {}; other rows of the same pair stand in, or else )"
                                   R"("missing" does)",
@@ -233,7 +242,8 @@ std::string PairTable::advice_for_gap(const Region& from, const Region& to) cons
 RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, double neutral) const {
   const std::vector<Region> all = find_regions(regions);
   RegionMatrix::Rows rows;
-  bool has_told_zero = false;
+  constexpr double kLongestLatency_s = 5;
+  bool has_told_zero = false, has_told_length = false;
   const double stand_in = fills_gaps_ && !stand_in_ ? median() : stand_in_.value_or(0);
   std::size_t gaps = 0;
   std::string first_gap, advice;
@@ -252,6 +262,11 @@ RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, dou
       if (found == 0.0 && !std::exchange(has_told_zero, true))
         warn_of_input(path_, fmt::format(R"(the only latency between "{}" and "{}" is 0, and is used; if such zeros )"
                                          "stand for pairs that were not measured, replace them by estimates",
+                                         config::shown_text(from.text), config::shown_text(to.text)));
+      if (values_.dimension == config::Dimension::duration && found > kLongestLatency_s &&
+          !std::exchange(has_told_length, true))
+        warn_of_input(path_, fmt::format(R"(a latency of {} between "{}" and "{}" is unlikely; check "unit")",
+                                         config::format_rounded_quantity(*found, values_.dimension),
                                          config::shown_text(from.text), config::shown_text(to.text)));
       row.push_back(found.value_or(&from == &to ? neutral : stand_in));
     }
@@ -280,6 +295,12 @@ double PairTable::median() const {
     if (ends.first != ends.second && count > 0) means.push_back(sum / count);
   }
   return config::median_of(std::move(means)) / (is_round_trip_ ? 2 : 1);
+}
+
+double PairTable::largest() const {
+  double most = 0;
+  for (const Entry& entry : entries_) most = std::fmax(most, entry.value);
+  return most;
 }
 
 std::vector<std::string> PairTable::region_names() const {

@@ -72,7 +72,7 @@ TEST_F(Tables, OrdinaryFormsGiveTheSameRowsAndSayWhatWasAssumed) {
       {"name,stake\nKöln,1712.5 %\nBonn,3%\nUlm,-4.25 %\n", R"(without the "%")"},
       {"Stakes of March,\n\n# exported\n" + kClean, "begins on line 4"},
       {"name,stake\n,TAO\nKöln,1712.5\nBonn,3\nUlm,-4.25\n", "line 2 is skipped"},
-      {"name,stake\nKöln,1712.5\n\uFEFF\"name\",stake\nBonn,3\nUlm,-4.25\n", "line 3 repeats the header"},
+      {"name,stake\nKöln,1712.5\n\uFEFF\"name\",stake\nBonn,3\nUlm,-4.25\n", "lines that repeat the header"},
       {"```csv\n" + kClean + "```\n", "are skipped"},
       {test::in_latin_1(kClean), "Windows-1252"},
       {test::in_utf_16(kClean), "UTF-16LE"},

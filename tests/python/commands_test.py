@@ -79,6 +79,12 @@ class Tables(InFolder):
         self.assert_refused("path: is empty", sm.inspect, [])
         self.assertRaisesRegex(TypeError, "expected a path, got DataFrame", sm.inspect, patients())
 
+    def test_inspect_takes_the_column_of_durations(self):
+        pathlib.Path("log.csv").write_text("name,load_ms,fit_ms\na,1,5\nb,2,7\n")
+        self.assert_refused("--column", sm.inspect, "log.csv", kind="tasks")
+        times = sm.inspect("log.csv", kind="tasks", column="load_ms")["task"]["shard_time"]
+        self.assertEqual((times["column"], times["unit"]), ("load_ms", "ms"))
+
     def test_inspect_takes_a_file_for_each_miner(self):
         for name, rows in patients().groupby("hospital"):
             rows.drop(columns="hospital").to_csv(f"{name}.csv", index=False)

@@ -7,7 +7,7 @@ import random
 import unittest
 from pathlib import Path
 
-from table_files import TIMING, InFolder, column_of, patients, write_csv
+from table_files import HEADER, TIMING, InFolder, column_of, patients, write_csv
 
 PLACES = ("alder", "birch", "cedar", "elm", "fir")
 RTT = dict(zip(itertools.combinations(PLACES, 2), (20, 120, 150, 180, 95, 125, 150, 60, 90, 70), strict=True))
@@ -62,12 +62,46 @@ class Kinds(Files):
         for words, cause in (
             (["--as=nodes"], "no column of numbers that is called stake"),
             (["--as=trace"], "is no trace"),
-            (["--as=tasks"], "no column of durations"),
+            (["--as=tasks"], "--as tasks --column NAME"),
             (["--as=node"], "expected nodes|links"),
             (["--as=nodes", "--label=shape"], "only for data"),
         ):
             (line,) = self.command("inspect", "a.csv", *words, status=2).stderr.splitlines()
             self.assertIn(cause, line)
+
+
+class Guesses(Files):
+    def test_a_column_with_an_unknown_name_must_be_chosen(self):
+        for text, kind, column in (
+            ("name,country,age\na,NO,3\nb,PE,5\n", "nodes", "age"),
+            ("from,to,hops,lag\na,b,3,20\nb,c,4,30\na,c,5,40\n", "pings", "lag"),
+        ):
+            config, _ = self.run_file(text, f"--as={kind}", f"--column={column}")
+            self.assertIn(f"'{column}'", str(config))
+            self.assertIn("--column NAME", self.command("inspect", "file.txt", f"--as={kind}", status=2).stderr)
+        self.assertIn("is only for", self.command("inspect", "file.txt", "--as=links", "--column=lag", status=2).stderr)
+
+    def test_no_ping_takes_minutes(self):
+        rows = "a,b,0.4\na,c,0.4\nb,c,0.4\na,d,0.4\na,far,180\n" + "".join(f"None,{one},0.5\n" for one in "abcdefg")
+        config, said = self.run_file(f"source,dest,time\n{rows}", "--as=pings")
+        self.assertAlmostEqual(self.summary()["round_s"], 1.342, 3)
+        self.assertEqual(config["network"]["hub"]["region"], "a")
+        self.assertNotIn("is unlikely", said)
+        self.assertIn("is unlikely", self.run_config(config, "--set=/network/latency/unit=s").stderr)
+
+    def test_a_site_is_dropped_only_if_each_file_has_one(self):
+        rows = patients()
+        for parts, ignored in (((rows[:20], rows[20:40]), ["hospital"]), ((rows[::2], rows[1::2]), None)):
+            files = [write_csv(f"{index}.csv", [HEADER, *part]) for index, part in enumerate(parts)]
+            self.assertEqual(self.inspect(*files)[0]["task"]["data"].get("ignore"), ignored)
+
+    def test_a_failed_guess_of_data_names_the_option(self):
+        Path("a.csv").write_text("a,b\nx,y\n")
+        self.assertIn(KINDS, self.command("inspect", "a.csv", status=2).stderr)
+
+    def test_a_variant_of_a_config_gets_one_line(self):
+        (line,) = self.run_config({"base": "a.json", "set": {"/rounds": 2}}, status=2).stderr.splitlines()
+        self.assertRegex(line, "`sweep`.*--set")
 
 
 class Nodes(Files):
@@ -233,7 +267,9 @@ class Traces(Files):
     def digest_with(self, text, **options):
         Path("trace.csv").write_text(text)
         faults = {"churn": [{"type": "trace", "path": "trace.csv", "effect": "leave", **options}]}
-        self.run_config({**TIMING, "rounds": 6, "protocol": {"deadline": "5 s"}, "miners": [{"count": 2}], "faults": faults})
+        self.run_config(
+            {**TIMING, "rounds": 6, "protocol": {"deadline": "5 s"}, "miners": [{"count": 2}], "faults": faults}
+        )
         return self.summary()["digest"]
 
     def test_names_and_units_of_the_header_count(self):

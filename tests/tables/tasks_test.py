@@ -2,6 +2,7 @@
 """Logs of tasks, from their files to a scaling curve."""
 
 import json
+import shlex
 import unittest
 from pathlib import Path
 
@@ -31,14 +32,16 @@ class Logs(InFolder):
 
     def test_the_job_log_of_parallel(self):
         times, said = self.propose(JOBLOG)
-        self.assertEqual(times, {"type": "csv", "path": "log", "column": "JobRuntime"})
-        self.assertRegex(said, "5 tasks.*\nThey take 8 s together. The median is 1 s, and the longest 4 s")
+        self.assertEqual(
+            times, {"type": "csv", "path": "log", "column": "JobRuntime", "unit": "s", "order_by": "Starttime"}
+        )
+        self.assertRegex(said, "(?s)5 tasks.*They take 8 s together. The median is 1 s, and the longest 4 s")
         self.assertIn("tasks that failed count with the time that they took: line 4", said)
 
     def test_steps_and_waiting_jobs_of_slurm_are_no_tasks(self):
         times, said = self.propose(SACCT)
         self.assertEqual(times["column"], "Elapsed")
-        self.assertRegex(said, "3 tasks.*\nThey take 1 d 4 h together")
+        self.assertRegex(said, "(?s)3 tasks.*They take 1 d 4 h together")
         self.assertIn("job steps are no tasks, and are left out: lines 3 and 4", said)
         self.assertIn("have not ended are left out: lines 6, 7 and 8", said)
 
@@ -51,7 +54,6 @@ class Logs(InFolder):
             ("took", "1m30.0s"),
             ("elapsed", "01:30.00"),
             ("runtime", "0 days 00:01:30"),
-            ("cost", "90 s"),
         ):
             times, said = self.propose(f"id,size,{header}\n1,7,{cell}\n2,9,{cell}\n", "--as=tasks")
             self.assertEqual(times["column"], header)
@@ -59,19 +61,136 @@ class Logs(InFolder):
             self.assertNotIn("guess", said)
 
     def test_doubts_are_named(self):
-        self.assertIn('The unit "s" is a guess', self.propose("task,duration\na,5\nb,7\n")[1])
+        self.assertIn('"s" is a guess', self.propose("task,duration\na,5\nb,7\n")[1])
         self.assertIn("read as minutes and seconds", self.propose("task,duration\na,1:30\nb,2:00\n")[1])
         self.assertIn("rows without a time are left out: line 3", self.propose("task,seconds\na,5\nb,NA\nc,7\n")[1])
 
     def test_a_time_limit_is_no_duration(self):
         Path("log").write_text("CPUTimeRAW|Timelimit|State\n90|1-00:00:00|COMPLETED\n70|02:00:00|COMPLETED\n")
-        self.assertIn("has no column of durations", self.command("inspect", "log", "--as=tasks", status=2).stderr)
+        self.assertIn("sacct -X -P -o JobID,Elapsed", self.command("inspect", "log", "--as=tasks", status=2).stderr)
 
     def test_a_bad_cell_gets_one_line(self):
-        for cell in ("soon", "-3", "1:75:00", "5 kg"):
+        for cell in ("soon", "-3", "1:75:00", "5 kg", "1.7e9"):
             Path("log").write_text(f"task,seconds\na,5\nb,{cell}\nc,7\n")
             (line,) = self.command("inspect", "log", "--as=tasks", status=2).stderr.splitlines()
             self.assertIn(f'log:3: column "seconds": "{cell}" is not legal; expected a duration', line)
+
+
+class Replayed(InFolder):
+    def replay(self, *words):
+        """Returns the times of up to eight tasks, in the order in which the proposal starts them."""
+        self.config, self.said = self.inspect(*words)
+        self.said_by_run = self.run_config(self.config).stderr
+        return [round(seconds, 6) for seconds in column_of("run/miners.csv", "compute_s", float)]
+
+    def assert_times(self, text, expected, *words):
+        with self.subTest(text):
+            Path("log").write_text(text)
+            self.assertEqual(self.replay("log", *words), expected)
+
+    def refusal(self, text, *words):
+        Path("log").write_text(text)
+        return self.command("inspect", "log", "--as=tasks", *words, status=2).stderr.splitlines()[-1]
+
+
+def joblog(command="sleep"):
+    rows = (f"{seq}\t:\t1700000000.00{seq}\t{s:10.3f}\t0\t0\t0\t0\t{command}\n" for seq, s in ((3, 1), (2, 2), (1, 9)))
+    return JOBLOG.splitlines(keepends=True)[0] + "".join(rows)
+
+
+class KnownFormats(Replayed):
+    def test_parallel_escapes_nothing(self):
+        for command in ('"./my tool" 1', "echo 'a\t1'", 'echo "', "a\0b", "a\nb", "a," * 20):
+            self.assert_times(joblog(command), [9, 2, 1])
+        self.assertIn("log:5: 3 fields", self.refusal(joblog() + "4\t:\t17"))
+
+    def test_a_config_without_an_order_keeps_that_of_the_rows(self):
+        self.assert_times(joblog(), [9, 2, 1])
+        del self.config["task"]["shard_time"]["order_by"]
+        self.assertIn('add "order_by": "Starttime"', self.run_config(self.config).stderr)
+        self.assertEqual(column_of("run/miners.csv", "compute_s", float), [1, 2, 9])
+
+    def test_all_forms_of_sacct_agree(self):
+        jobs = [
+            ("JobID", "JobName", "Partition", "Elapsed", "State"),
+            ("12345678_100", '"a b', "cpu", "00:10:00", "COMPLETED"),
+            ("12345678_100.batch", "batch", "", "00:10:00", "COMPLETED"),
+            ("12345678_100.0", "bwa", "", "00:09:00", "COMPLETED"),
+            ("9", "batch", "cpu", "00:20:00", "FAILED"),
+            ("10", "c", "cpu", "00:01:00", "RUNNING"),
+        ]
+        self.assert_times("".join("|".join(row) + "\n" for row in jobs), [600, 1200])
+        self.assert_times("".join("|".join(row[1:]) + "|\r\n" for row in jobs), [600, 1200])
+        headless = "".join("|".join(row) + "\n" for row in jobs[1:]).replace('"', "")
+        self.assert_times(headless, [600, 1200], "--column=column_4")
+        jobs.insert(1, ["-" * 12] * 5)
+        lines = ("".join(f"{cell if len(cell) <= 12 else cell[:11] + '+':>12} " for cell in row) for row in jobs)
+        self.assert_times("$ sacct\n" + "\n".join(lines), [600, 1200])
+
+    def test_steps_without_an_id_show_in_their_names(self):
+        self.assert_times("JobName|Elapsed\nfit|00:01:00\nbatch|00:01:00\nextern|00:01:00\n", [60])
+        self.assertIn("steps of srun look like jobs", self.said_by_run)
+
+    def test_sacct_with_start_and_end(self):
+        text = (
+            "JobID|Start|End\n1|2025-02-28T23:30:00|2025-03-01T00:30:00\n2|2025-02-28T10:00:00|2025-02-28T12:00:00\n"
+            "3|2025-02-28T10:00:00|Unknown\n4|None|2025-02-28T10:00:00\n"
+        )
+        self.assert_times(text, [7200, 3600])
+        self.assertIn("ends before it starts", self.refusal(text.replace("03-01", "02-01")))
+
+    def test_nextflow_writes_units_or_milliseconds(self):
+        header = "task_id\thash\tscript\tsubmit\tduration\trealtime\n"
+        for rows in (
+            "2\ta/1\t-\t2025-01-01 10:00:00.200\t5s\t250ms\n1\tb/2\t-\t2025-01-01 10:00:00.100\t2m\t1m 30s\n",
+            '2\ta/1\t\n\t"a" b\n\t1735725600200\t5000\t250\n1\tb/2\tc\t1735725600100\t120000\t90000\n',
+        ):
+            self.assert_times(header + rows, [90, 0.25])
+
+    def test_snakemake_has_a_file_for_each_task(self):
+        texts = {f"{s}.txt": f"s\th:m:s\tmax_rss\n{s}.25\t0:00:0{s}\tNA\n" for s in (1, 2, 3)}
+        for name, text in texts.items():
+            Path(name).write_text(text)
+        self.assertEqual(self.replay(*texts), [1.25, 2.25, 3.25])
+        self.assert_times("".join(texts.values()), [1.25, 2.25, 3.25])
+        self.assertEqual(self.said_by_run.count("the header"), 1)
+
+
+class OtherTables(Replayed):
+    def test_a_column_counts_by_its_name(self):
+        for text in (
+            "5\n7\n",
+            "file,cost\na,5\nb,7\n",
+            "Owner JobStartDate RequestWalltime RemoteWallClockTime\nu 1700000009 900 7\nu 1700000000 900 5\n",
+            "task,start_ms,end_ms\na,2000,9000\nb,0,5000\n",
+            "task,start,end,duration\na,1700000000,1700000005,5000\nb,1700000001,1700000008,7000\n",
+            "task,start,seconds\na,3,7\nb,2,NA\nc,1,5\nTotal,,12\n",
+        ):
+            self.assert_times(text, [5, 7], "--as=tasks")
+
+    def test_a_refusal_names_its_cause(self):
+        for text, cause in (
+            ("task,state,try_number\na,done,1\nb,done,2\n", '"task", "state" or "try_number"'),
+            ("name,ID\na,1\nb,2\n", "--column NAME"),
+            ("JobID|State|ExitCode\n1|FAILED|1:0\n", "sacct -X -P -o JobID,Elapsed"),
+            ("task,seconds\n", "has no rows"),
+            ('task,seconds\n"a,5\n', "never closed"),
+            ("task,duration\na,PT5S\n", 'such as "PT5S"'),
+            ('```json\n[{"seconds": 5}]\n```\n', "code fence"),
+        ):
+            self.assertIn(cause, self.refusal(text))
+
+    def test_the_printed_command_runs(self):
+        line = self.refusal("name;size;fit time\na;1;5\nb;2;7\n", "--format=separator=;")
+        self.assertEqual(self.replay(*shlex.split(line.partition("stakemine inspect")[2])), [5, 7])
+        self.assertIn("Not used: name, size.", self.said)
+        self.assertIn("The median is 6 s", self.said)
+
+    def test_cores_and_dependencies_get_a_warning(self):
+        for name, harmless, other in (("AllocCPUS", 1, 16), ("%cpu", "104.5%", "390%"), ("parents", "[]", "a")):
+            for cell in (harmless, other):
+                self.assert_times(f"task,seconds,{name}\na,5,{harmless}\nb,7,{cell}\n", [5, 7], "--as=tasks")
+                self.assertEqual(f'column "{name}": tasks' in self.said_by_run, cell == other)
 
 
 class FromLogToCurve(InFolder):
@@ -79,8 +198,10 @@ class FromLogToCurve(InFolder):
         Path("log").write_text(JOBLOG)
         Path("job.json").write_text(json.dumps(self.inspect("log", "--as=tasks")[0]))
         self.command("scale", "job.json", "--nodes=1,2,4", "--repetitions=1", "--out=scale")
-        # Each shard adds two latencies of 20 ms to the miner that computes it.
-        for found, expected in zip(column_of("scale/scale.csv", "round_time_s", float), (8.2, 4.16, 4.04), strict=True):
+        # Each shard adds two latencies of 1 ms to the miner that computes it.
+        for found, expected in zip(
+            column_of("scale/scale.csv", "round_time_s", float), (8.01, 4.008, 4.002), strict=True
+        ):
             self.assertAlmostEqual(found, expected, delta=0.01)
 
 

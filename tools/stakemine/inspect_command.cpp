@@ -17,7 +17,8 @@ int inspect_command(const InspectArguments& arguments) {
                                   .miners = arguments.miners,
                                   .format = config::parse_table_format(arguments.format),
                                   .more_files = {arguments.files.begin() + 1, arguments.files.end()},
-                                  .kind = report::parse_file_kind(arguments.kind)});
+                                  .kind = report::parse_file_kind(arguments.kind),
+                                  .column = arguments.column});
     std::cerr << inspection.guess;
   }
   std::cerr << inspection.description

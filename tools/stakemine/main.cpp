@@ -276,11 +276,13 @@ void add_table_format(CLI::App& command, std::vector<std::string>& settings) {
 void add_inspect(CLI::App& app, InspectArguments& arguments) {
   CLI::App& inspect = *app.add_subcommand(
       "inspect", "Show what a file holds, and print a config that uses it.");
-  inspect.add_option("file", arguments.files, "A table, LIBSVM file or topology. Of several tables, each is a miner")
+  inspect.add_option("file", arguments.files, "A table, LIBSVM file or topology. Several are logs, or one for each miner")
       ->required()
       ->type_name("FILE");
   inspect.add_option("--as", arguments.kind, "What the rows of the file are (default: guessed)")
       ->type_name("nodes|links|pings|trace|tasks|data");
+  inspect.add_option("--column", arguments.column, "The column of durations, stakes or pings (default: by its name)")
+      ->type_name("NAME");
   inspect.add_option("--label", arguments.label, "The column to predict (default: guessed from names and values)")
       ->type_name("COLUMN");
   inspect

@@ -161,6 +161,10 @@ class CsvColumn final : public Distribution {
     std::optional<bool> round_trip{};  ///< true: the cells are times there and back, and are halved
     std::optional<Value> where{};      ///< an object with the text, or the texts, that a row must have in a column
     std::optional<Value> missing{};    ///< "median", or the value for a row without one; absent: it is refused
+    // These three are only for the times of tasks.
+    std::optional<std::string> start_column{};  ///< if given, `column` has the ends of the tasks
+    std::optional<std::string> order_by{};      ///< a column of dates or numbers; absent or empty: as the rows stand
+    std::optional<std::vector<InputFile>> more_paths{};
     static const ObjectDescription& description();
   };
   explicit CsvColumn(const Options& options) : values_(options.values) {}

@@ -31,8 +31,9 @@ struct InspectOptions {
   std::string label{};                    ///< the column to predict; empty: guessed
   std::string miners{};                   ///< the column that says who holds a row; empty: guessed
   config::TableFormat format{};           ///< what is absent is found out from the file
-  std::vector<std::string> more_files{};  ///< with the same columns; each file is a miner, unless `miners` is given
-  std::optional<FileKind> kind{};         ///< absent: guessed, unless `label`, `miners` or `more_files` imply data
+  std::vector<std::string> more_files{};  ///< with the same columns; more tasks, or else the data of one miner each
+  std::optional<FileKind> kind{};         ///< absent: guessed, unless `label` or `miners` imply data
+  std::string column{};                   ///< has the durations of tasks, the stakes or the pings; empty: by its name
 };
 
 struct Inspection {

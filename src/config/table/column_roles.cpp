@@ -90,26 +90,36 @@ constexpr std::array kRoleRules{
              .usual = "upat upfrom downuntil downend outageend downtimeend failureend recoveredat repairedat"},
     RoleRule{.role = ColumnRole::task_time,
              .dimension = Dimension::duration,
-             .usual = "jobruntime elapsedraw elapsed realtime runtime duration walltime wallclock elapsedtime "
-                      "executiontime exectime tasktime seconds secs sec s minutes hours ms hms time dur took wall",
+             .usual = "jobruntime elapsedraw elapsed realtime runtime duration taskduration jobduration taskruntime "
+                      "elapsedtime executiontime exectime remotewallclocktime ruwallclock walltime wallclock "
+                      "wallclocktime tasktime seconds secs sec s minutes hours ms hms time dur took wall",
              .parts = "duration runtime elapsed walltime wallclock time latency",
              .excluded = "start end submit submission begin finish launch arrival created wait waiting queue queued "
-                         "stamp timestamp date limit requested req deadline gc cpu user sys system std stddev"},
+                         "stamp timestamp date limit requested req deadline gc cpu user sys system std stddev "
+                         "request estimate estimated timeout timelimit cputime stop id exit code"},
+    RoleRule{.role = ColumnRole::task_start,
+             .dimension = Dimension::duration,
+             .usual = "start starttime startdate started startedat starttimestamp timestart begin begintime launchtime "
+                      "jobstartdate"},
+    RoleRule{.role = ColumnRole::task_end,
+             .dimension = Dimension::duration,
+             .usual = "end endtime enddate ended endedat endtimestamp timeend stop stoptime finish finishtime finished "
+                      "finishedat complete completedat"},
+    RoleRule{.role = ColumnRole::task_submission,
+             .dimension = Dimension::duration,
+             .usual = "submit submittime submitted submittedat submissiontime timesubmit arrival arrivaltime"},
+    RoleRule{
+        .role = ColumnRole::task_cores,
+        .usual = "alloccpus ncpus reqcpus nnodes allocnodes alloctres ncores nthreads nprocs meanload cpu",
+        .parts = "cpus cores threads procs processors slots nodes gpus corecount cpucount cpunum gpunum numcpu numgpu"},
+    RoleRule{.role = ColumnRole::task_dependencies,
+             .parts = "parents parent dependencies dependency depends deps predecessors upstream children successors"},
     RoleRule{.role = ColumnRole::task, .usual = "task job shard seq", .parts = "task job shard taskid jobid jobname"},
     RoleRule{.role = ColumnRole::task_state, .usual = "state status"},
     RoleRule{.role = ColumnRole::label, .usual = "label class target outcome"}};
 
 const RoleRule& rule_of(ColumnRole role) {
   return *std::ranges::find(kRoleRules, role, &RoleRule::role);
-}
-
-std::vector<std::string_view> listed_keys(std::string_view list) {
-  std::vector<std::string_view> keys;
-  while (!list.empty()) {
-    keys.push_back(list.substr(0, list.find(' ')));
-    list.remove_prefix(std::min(keys.back().size() + 1, list.size()));
-  }
-  return keys;
 }
 
 std::optional<std::size_t> place_in_list(std::string_view list, std::string_view key) {
@@ -174,9 +184,7 @@ std::optional<Likelihood> likelihood_of(std::string_view name, const RoleRule& r
     if (const auto place = place_in_list(rule.usual, key);
         place && (key.size() > 1 || has_unit || rule.role == ColumnRole::event_time))
       return Likelihood{Fit::usual, *place, words_of_name(name).size()};
-  if (std::ranges::any_of(words,
-                          [&](const std::string& word) { return place_in_list(rule.excluded, word).has_value(); }))
-    return std::nullopt;
+  if (speaks_against(name, rule.role)) return std::nullopt;
   const std::vector<std::string_view> parts = listed_keys(rule.parts);
   for (std::size_t place = 0; place < parts.size(); ++place)
     if (has_part(words, parts[place])) return Likelihood{Fit::part, place, words.size()};
@@ -229,6 +237,21 @@ std::optional<std::size_t> column_for(std::span<const std::string> names, Column
 std::optional<std::size_t> usual_column_for(std::span<const std::string> names, ColumnRole role) {
   const std::vector<ColumnMatch> matches = columns_for(names, role);
   return matches.empty() || !matches.front().is_usual ? std::nullopt : std::optional{matches.front().column};
+}
+
+std::vector<std::string_view> listed_keys(std::string_view list) {
+  std::vector<std::string_view> keys;
+  while (!list.empty()) {
+    keys.push_back(list.substr(0, list.find(' ')));
+    list.remove_prefix(std::min(keys.back().size() + 1, list.size()));
+  }
+  return keys;
+}
+
+bool speaks_against(std::string_view name, ColumnRole role) {
+  return std::ranges::any_of(meaningful_words(name), [&](const std::string& word) {
+    return place_in_list(rule_of(role).excluded, word).has_value();
+  });
 }
 
 Dimension dimension_of(ColumnRole role) {

@@ -42,6 +42,11 @@ enum class ColumnRole : std::uint8_t {
   task,
   task_time,
   task_state,
+  task_start,
+  task_end,
+  task_submission,
+  task_cores,
+  task_dependencies,
   // These columns describe rows to learn from.
   label,
 };
@@ -58,6 +63,12 @@ struct ColumnMatch {
 [[nodiscard]] std::optional<std::size_t> column_for(std::span<const std::string> names, ColumnRole role);
 /// The first of these, if its name is a usual one.
 [[nodiscard]] std::optional<std::size_t> usual_column_for(std::span<const std::string> names, ColumnRole role);
+
+/// Whether a word of the name, such as "limit" for a duration, says that the column has another role.
+[[nodiscard]] bool speaks_against(std::string_view name, ColumnRole role);
+
+/// Divides a list at its spaces.
+[[nodiscard]] std::vector<std::string_view> listed_keys(std::string_view list);
 
 /// Dimension::none for texts, stakes and lengths.
 [[nodiscard]] Dimension dimension_of(ColumnRole role);

@@ -141,6 +141,8 @@ void refuse_other_text(const std::string& path, std::string_view head) {
     refuse_file_kind(path, "JSON, not a table",
                      R"(make CSV of it in Python: pandas.read_json(FILE).to_csv("rows.csv", index=False), )"
                      "with lines=True if each line is an object");
+  if (text.starts_with("```") && begins_like_json(after_white_space(text.substr(text.find('\n') + 1))))
+    refuse_file_kind(path, "JSON in a code fence of Markdown", "remove the lines with ```");
   const std::string begin = spelling_key(text.substr(0, 16));
   for (const std::string_view markup : {"<?xml", "<!doctype", "<html", "<table"})
     if (begin.starts_with(markup))

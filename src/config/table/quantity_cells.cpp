@@ -83,6 +83,34 @@ std::string unit_of_column(const TableReader& table, std::size_t column, Dimensi
   return key.ends_with("min") && std::ranges::any_of(table.header(), is_maximum) ? "" : unit_in_name(name, dimension);
 }
 
+// "2024-03-31T14:05:00Z", also with a space, a fraction or a zone, as seconds since 1970.
+std::optional<double> seconds_of_full_date(std::string_view text) {
+  const auto number = [&](std::size_t begin, std::size_t digits) {
+    double value = -1;
+    return begin + digits <= text.size() && parse_number(text.substr(begin, digits), value) && value >= 0 && value < 1e4
+               ? value
+               : -1;
+  };
+  constexpr std::size_t kSecondsAt = 17;
+  if (text.size() < kSecondsAt + 2 || text[4] != '-' || text[7] != '-' || text[13] != ':' || text[16] != ':') return {};
+  const std::size_t zone = std::min(text.find_first_not_of("0123456789.", kSecondsAt), text.size());
+  const double year = number(0, 4), month = number(5, 2), day = number(8, 2);
+  const double hour = number(11, 2), minute = number(14, 2), second = number(kSecondsAt, zone - kSecondsAt);
+  if (std::min({year, month, day, hour, minute, second}) < 0 || month > 12 || day > 31) return {};
+  double ahead_s = 0;
+  if (const std::string_view rest = trimmed(text.substr(zone)); !rest.empty() && rest != "Z" && rest != "UTC") {
+    const double hours = number(zone + 1, 2), minutes = rest.size() > 3 ? number(text.size() - 2, 2) : 0;
+    if ((text[zone] != '+' && text[zone] != '-') || hours < 0 || minutes < 0) return {};
+    ahead_s = (text[zone] == '+' ? 60 : -60) * (60 * hours + minutes);
+  }
+  // Years that begin in March have their leap day at the end, and months of 30.6 days on average.
+  const double years = month <= 2 ? year - 1 : year, months = month <= 2 ? month + 9 : month - 3;
+  constexpr double kDaysUntil1970 = 719'469;
+  const double days = 365 * years + std::floor(years / 4) - std::floor(years / 100) + std::floor(years / 400) +
+                      std::floor((153 * months + 2) / 5) + day - kDaysUntil1970;
+  return ((days * 24 + hour) * 60 + minute) * 60 + second - ahead_s;
+}
+
 }  // namespace
 
 bool is_gap(std::string_view text) {
@@ -122,6 +150,21 @@ std::optional<double> measured_number(std::string_view text) {
   const WrittenNumber number = read_written_number(text);
   if (!number.unit.empty() && !is_measurement(text)) return std::nullopt;
   return number.with_point ? number.with_point : number.with_comma;
+}
+
+std::optional<double> seconds_of_date(std::string_view text) {
+  constexpr std::size_t kDayEnds = 10, kMinuteEnds = 16;
+  if (text.size() < kDayEnds || text[4] != '-') return {};
+  std::string full{text};
+  if (full.size() == kDayEnds) full += "T00:00";
+  if (full.size() == kMinuteEnds || (full.size() > kMinuteEnds && full[kMinuteEnds] != ':'))
+    full.insert(kMinuteEnds, ":00");
+  return seconds_of_full_date(full);
+}
+
+std::optional<double> sampled_time(const std::string& text) {
+  const std::optional<double> date_s = seconds_of_date(text);
+  return date_s ? date_s : measured_number(text);
 }
 
 std::optional<double> stand_in_of(const Value& missing, const FieldOptions& cell) {
@@ -193,6 +236,15 @@ std::optional<double> QuantityCells::value() {
                                              R"(hours and minutes, set "unit": "h")",
                                              shown_text(table_.header()[column_]), shown_text(text)));
   return seconds;
+}
+
+double QuantityCells::instant() {
+  const std::string_view text = table_.text(column_);
+  if (const std::optional<double> date_s = seconds_of_date(text)) return *date_s;
+  if (const std::optional<double> number = value()) return *number;
+  throw table_.error(
+      column_,
+      fmt::format(R"("{}" is not legal; expected a number, or a date such as 2024-03-31 14:05:00)", shown_text(text)));
 }
 
 bool QuantityCells::is_missing(const Range& legal) {

@@ -25,6 +25,10 @@ namespace stakemine::config {
 [[nodiscard]] bool is_measurement(std::string_view text);
 /// The number of a text that has only this, or that is a measurement. The unit is dropped.
 [[nodiscard]] std::optional<double> measured_number(std::string_view text);
+/// Seconds since 1970 for a date of ISO 8601, which may lack its seconds, its time of day or its zone.
+[[nodiscard]] std::optional<double> seconds_of_date(std::string_view text);
+/// seconds_of_date(), or else measured_number().
+[[nodiscard]] std::optional<double> sampled_time(const std::string& text);
 
 inline constexpr std::string_view kMissingText =
     R"(What stands in for an empty cell or a failed measurement: a value, or "median". Default: they are refused.)";
@@ -65,6 +69,8 @@ class QuantityCells {
   [[nodiscard]] bool is_missing(const Range& legal);
   /// The cell of the current row in the base unit; nothing if it is no such quantity.
   [[nodiscard]] std::optional<double> value();
+  /// The cell as a point in time, in seconds. \throws UserError unless it is a date or has a value().
+  [[nodiscard]] double instant();
   /// Whether the last value was a number for which nothing states a unit.
   [[nodiscard]] bool lacks_unit() const { return is_bare_ && unit_.empty(); }
 

@@ -28,7 +28,10 @@ class QuantityReader {
         table_(table),
         column_(column),
         name_(shown_text(table.header()[column])),
-        cells_(table, column, cell.dimension, options.unit) {}
+        cells_(table, column, cell.dimension, options.unit) {
+    if (options.start_column)
+      starts_.emplace(table, table.column_index(*options.start_column), cell.dimension, options.unit);
+  }
 
   std::vector<double> read(const std::function<bool()>& is_left_out) {
     check_round_trip();
@@ -78,7 +81,9 @@ class QuantityReader {
       gaps_.add(table_.line());
       return std::nan("");
     }
-    const double value = cells_.value().value_or(std::nan("")) / options_.divide_by.value_or(1);
+    const double cell = starts_ ? cells_.instant() - starts_->instant() : cells_.value().value_or(std::nan(""));
+    if (starts_ && cell < 0) throw table_.error(column_, "the task ends before it starts; correct or remove the row");
+    const double value = cell / options_.divide_by.value_or(1);
     lacks_unit_ = lacks_unit_ || cells_.lacks_unit();
     if (!std::isfinite(value) || !cell_.range.contains(value))
       throw table_.error(column_,
@@ -153,6 +158,7 @@ class QuantityReader {
   std::size_t column_;
   std::string name_;
   QuantityCells cells_;
+  std::optional<QuantityCells> starts_;
   LineList gaps_;
   std::vector<double> values_;
   std::string last_name_;  // the first text before the last value
@@ -172,6 +178,8 @@ std::vector<double> read_quantity_rows(TableReader& table, std::size_t column, c
 std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                 const FieldOptions& cell, std::string_view field) {
   if (field == "shard_time") return std::make_shared<const std::vector<double>>(read_task_times(options));
+  if (options.start_column || options.order_by || options.more_paths)
+    throw UserError(R"("start_column", "order_by" and "more_paths" are only for "shard_time"; remove them)");
   TableReader table{options.path.path,
                     {.text = {.format = options.format.value_or(TableFormat{}), .column = options.column}}};
   return std::make_shared<const std::vector<double>>(

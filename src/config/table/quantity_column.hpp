@@ -52,6 +52,14 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
                                            "Whether the cells are times there and back, which are halved.")
       .template field<std::optional<Value>>("where", &T::where, kWhereText)
       .template field<std::optional<Value>>("missing", &T::missing, kMissingText)
+      .template field<std::optional<std::string>>(
+          "start_column", &T::start_column,
+          R"(For shard_time: the column with the starts of the tasks. Then "column" has their ends.)")
+      .template field<std::optional<std::string>>(
+          "order_by", &T::order_by,
+          R"(For shard_time: a column of dates or numbers that orders the tasks. Default, or "": as the rows stand.)")
+      .template field<std::optional<std::vector<InputFile>>>("more_paths", &T::more_paths,
+                                                             "For shard_time: further tables with the same columns.")
       .template field<std::optional<TableFormat>>("format", &T::format,
                                                   "How the table is written. Default: as the file shows.");
 }

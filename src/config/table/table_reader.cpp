@@ -7,6 +7,7 @@
 #include "config/graph/graph_file.hpp"
 #include "config/quoted.hpp"
 #include "config/table/json_table.hpp"
+#include "config/table/log_formats.hpp"
 #include "config/table/sheet.hpp"
 #include "config/table/table_file.hpp"
 #include "config/table/table_layout.hpp"
@@ -63,6 +64,13 @@ TableReader::Opened TableReader::open(const std::string& path, const TableReques
                            : csv_of_json(*file.bytes, request.text.format.list);
     whole.text.format = {.separator = TableSeparator::comma, .decimal_comma = false, .header_line = 1};
     return {file, find_layout(*file.bytes, whole)};
+  }
+  if (std::optional<std::string> csv =
+          request.text.format.separator ? std::nullopt : csv_of_log(*file.bytes, request.text)) {
+    TableRequest converted = request;
+    converted.text.format.separator = TableSeparator::comma;
+    file.bytes = std::make_shared<const ByteSource>(path, std::move(*csv));
+    return {file, find_layout(*file.bytes, converted)};
   }
   TableLayout layout = find_layout(*file.bytes, request);
   if (layout.separator == TableSeparator::spaces)
@@ -153,7 +161,7 @@ bool TableReader::is_skipped() const {
   }
   for (std::size_t column = 0; column < row.size(); ++column)
     if (!is_empty_column(column) && text(column) != header()[column]) return false;
-  note_input(path(), fmt::format("line {} repeats the header, and is skipped", line()));
+  note_input(path(), "lines that repeat the header are skipped");
   return true;
 }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Reads how long tasks took: from any table with a column of durations, also from the `--joblog` of GNU parallel and
-/// from `sacct -P` of Slurm.
+/// Reads how long tasks took, from a known log (log_formats.hpp) or from any other table.
 #pragma once
 
 #include "stakemine/config/distributions.hpp"
@@ -8,20 +7,26 @@
 
 #include <cstddef>
 #include <optional>
-#include <string>
 #include <vector>
 
 namespace stakemine::config {
 
-/// The columns that may hold the durations of tasks, the most likely one first.
-[[nodiscard]] std::vector<std::size_t> task_time_columns(const TableReader& table);
+inline constexpr double kLongestTask_s = 1e9;
 
 /// A column such as "status" or "job_state" in which most rows have a word such as "completed" or "failed".
 [[nodiscard]] std::optional<std::size_t> task_state_column(const TableReader& table);
 
-/// Returns seconds, ≥ 0, in the order of the file; at least one. An empty `column` is found. Job steps, tasks that have
-/// not ended, and rows without a time are left out with a note. \throws UserError `file:line: …` for a bad cell.
+/// The columns that tell whether a row is a task, and whether it has ended.
+struct TaskRowColumns {
+  explicit TaskRowColumns(const TableReader& table);
+  std::optional<std::size_t> job, state, exit_code;
+  bool is_of_slurm = false;
+  /// Without a whole job ID, a step of Slurm shows in its name, or in an empty cell that only jobs fill.
+  std::optional<std::size_t> job_name, only_of_jobs;
+};
+
+/// Returns at least one time, in [0, kLongestTask_s]. Job steps, tasks that have not ended, and rows without a time are
+/// left out with a note. \throws UserError `file:line: …` for a bad cell.
 [[nodiscard]] std::vector<double> read_task_times(const CsvColumn::Options& options);
-[[nodiscard]] std::vector<double> read_task_times(const std::string& path, const std::string& column);
 
 }  // namespace stakemine::config

@@ -78,51 +78,6 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
                       .start_is_up = std::ranges::any_of(table.sample(), stops_machine)};
 }
 
-// "2024-03-31T14:05:00Z", also with a space, a fraction or a zone, as seconds since 1970.
-std::optional<double> seconds_of_full_date(std::string_view text) {
-  const auto number = [&](std::size_t begin, std::size_t digits) {
-    double value = -1;
-    return begin + digits <= text.size() && config::parse_number(text.substr(begin, digits), value) && value >= 0 &&
-                   value < 1e4
-               ? value
-               : -1;
-  };
-  constexpr std::size_t kSecondsAt = 17;
-  if (text.size() < kSecondsAt + 2 || text[4] != '-' || text[7] != '-' || text[13] != ':' || text[16] != ':') return {};
-  const std::size_t zone = std::min(text.find_first_not_of("0123456789.", kSecondsAt), text.size());
-  const double year = number(0, 4), month = number(5, 2), day = number(8, 2);
-  const double hour = number(11, 2), minute = number(14, 2), second = number(kSecondsAt, zone - kSecondsAt);
-  if (std::min({year, month, day, hour, minute, second}) < 0 || month > 12 || day > 31) return {};
-  double ahead_s = 0;
-  if (const std::string_view rest = config::trimmed(text.substr(zone)); !rest.empty() && rest != "Z" && rest != "UTC") {
-    const double hours = number(zone + 1, 2), minutes = rest.size() > 3 ? number(text.size() - 2, 2) : 0;
-    if ((text[zone] != '+' && text[zone] != '-') || hours < 0 || minutes < 0) return {};
-    ahead_s = (text[zone] == '+' ? 60 : -60) * (60 * hours + minutes);
-  }
-  // Years that begin in March have their leap day at the end, and months of 30.6 days on average.
-  const double years = month <= 2 ? year - 1 : year, months = month <= 2 ? month + 9 : month - 3;
-  constexpr double kDaysUntil1970 = 719'469;
-  const double days = 365 * years + std::floor(years / 4) - std::floor(years / 100) + std::floor(years / 400) +
-                      std::floor((153 * months + 2) / 5) + day - kDaysUntil1970;
-  return ((days * 24 + hour) * 60 + minute) * 60 + second - ahead_s;
-}
-
-// The same, also without the seconds or without the time of day.
-std::optional<double> seconds_of_date(std::string_view text) {
-  constexpr std::size_t kDayEnds = 10, kMinuteEnds = 16;
-  if (text.size() < kDayEnds || text[4] != '-') return {};
-  std::string full{text};
-  if (full.size() == kDayEnds) full += "T00:00";
-  if (full.size() == kMinuteEnds || (full.size() > kMinuteEnds && full[kMinuteEnds] != ':'))
-    full.insert(kMinuteEnds, ":00");
-  return seconds_of_full_date(full);
-}
-
-std::optional<double> sampled_time(const std::string& text) {
-  const std::optional<double> date_s = seconds_of_date(text);
-  return date_s ? date_s : config::measured_number(text);
-}
-
 // Whether a column such as "state" has codes, which may tell periods of work from outages.
 bool has_coded_states(const config::TableReader& table) {
   const std::optional<std::size_t> column = config::column_for(table.header(), ColumnRole::event);
@@ -173,7 +128,7 @@ std::optional<TraceColumns> columns_of_periods(const config::TableReader& table,
   // a length, and "up" a bandwidth.
   std::size_t sessions = 0, outages = 0;
   for (const auto& row : table.sample())
-    if (const auto from = sampled_time(row[columns.time]), until = sampled_time(row[columns.up_at]);
+    if (const auto from = config::sampled_time(row[columns.time]), until = config::sampled_time(row[columns.up_at]);
         from && until && from != until)
       ++(from < until ? outages : sessions);
   if (sessions == 0) return columns;
@@ -237,7 +192,7 @@ struct TraceRow {
 double read_trace_time(const config::TableReader& table, config::QuantityCells& cells,
                        const TraceOutages::Options& options) {
   const std::string_view text = table.text(cells.column());
-  const std::optional<double> date_s = seconds_of_date(text), time_s = date_s ? date_s : cells.value();
+  const std::optional<double> date_s = config::seconds_of_date(text), time_s = date_s ? date_s : cells.value();
   if (time_s && (options.shift_times == true || (!date_s && *time_s >= 0))) return *time_s;
   throw table.error(
       cells.column(),

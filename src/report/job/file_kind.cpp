@@ -4,6 +4,7 @@
 
 #include "config/graph/graph_file.hpp"
 #include "config/table/column_roles.hpp"
+#include "config/table/log_formats.hpp"
 #include "config/table/task_times.hpp"
 #include "network/outage/trace_table.hpp"
 #include "network/outage/trace_words.hpp"
@@ -78,9 +79,12 @@ bool looks_like_trace(const config::TableReader& table) {
 bool looks_like_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
-  const std::vector<std::size_t> times = config::task_time_columns(table);
-  if (times.empty() || !config::column_for(header, task_time) || config::column_for(header, label)) return false;
-  const std::string time = config::name_key(header[times.front()]);
+  const std::optional<std::size_t> times = config::column_for(header, task_time);
+  if (config::column_for(header, label)) return false;
+  if (!times || config::QuantityCells{table, *times, config::Dimension::duration}.sample().empty())
+    return config::column_for(header, task) && config::column_for(header, task_start) &&
+           config::column_for(header, task_end);
+  const std::string time = config::name_key(header[*times]);
   if ((time.starts_with("exec") || time.starts_with("run") || time.starts_with("wall")) &&
       config::task_state_column(table))
     return true;
@@ -104,8 +108,12 @@ std::string guess_in_words(FileKind kind) {
 }
 
 FileKind guess_file_kind(const InspectOptions& options) {
-  if (config::is_graph_document(options.file, options.format)) return FileKind::links;
+  if (options.more_files.empty() && config::is_graph_document(options.file, options.format)) return FileKind::links;
   const config::TableReader table = open_head(options.file, options.format);
+  if (config::log_format_of(table.header()) != nullptr &&
+      !config::column_for(table.header(), config::ColumnRole::label))
+    return FileKind::tasks;
+  if (!options.more_files.empty()) return options.column.empty() ? FileKind::data : FileKind::tasks;
   if (looks_like_trace(table)) return FileKind::trace;
   if (config::looks_like_edge_list(table)) {
     // A small matrix below a row of IP addresses looks like links without a header.
@@ -115,7 +123,7 @@ FileKind guess_file_kind(const InspectOptions& options) {
   }
   if (looks_like_matrix(table, options.format)) return FileKind::pings;
   if (looks_like_nodes(table)) return FileKind::nodes;
-  return looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
+  return !options.column.empty() || looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
 }
 
 }  // namespace stakemine::report

@@ -269,10 +269,6 @@ Inspection inspect_libsvm(const learning::LibsvmProposal& found) {
   return {proposal, text + describe_trial(proposal), proposed_config(proposal, section)};
 }
 
-bool implies_data(const InspectOptions& options) {
-  return !options.label.empty() || !options.miners.empty() || !options.more_files.empty();
-}
-
 Inspection inspect_table_to_learn(const InspectOptions& options) {
   CsvProposal proposal = learning::propose_learning({.file = options.file,
                                                      .label = options.label,
@@ -290,6 +286,10 @@ Inspection inspect_table_to_learn(const InspectOptions& options) {
 }
 
 Inspection inspect_as(FileKind kind, const InspectOptions& options) {
+  if (!options.column.empty() && kind != FileKind::tasks && kind != FileKind::nodes && kind != FileKind::pings)
+    throw UserError("--column: is only for tasks, nodes and pings; remove it, or state one of these with --as");
+  if (!options.more_files.empty() && kind != FileKind::tasks && kind != FileKind::data)
+    throw UserError("--as: several files are only for tasks and data; name one file");
   switch (kind) {
     case FileKind::nodes:
       return propose_nodes(options);
@@ -311,7 +311,7 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
 Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try {
   return inspect_as(kind, options);
 } catch (const UserError& error) {
-  if (kind == FileKind::data || error.lines().size() != 1) throw;
+  if (options.kind || error.lines().size() != 1 || error.lines().front().find(" --as") != std::string::npos) throw;
   throw UserError(fmt::format("{} ({})", error.lines().front(), guess_in_words(kind)));
 }
 
@@ -319,17 +319,20 @@ Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try 
 
 Inspection inspect(const InspectOptions& options) {
   const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data;
-  if (!may_be_data && implies_data(options))
-    throw UserError("--as: --label, --miners and several files are only for data; remove them, or write --as data");
-  if (implies_data(options)) return inspect_table_to_learn(options);
+  if (!options.label.empty() || !options.miners.empty()) {
+    if (!may_be_data) throw UserError("--as: --label and --miners are only for data; remove them, or write --as data");
+    return inspect_as(FileKind::data, options);
+  }
   const bool can_be_read_again = config::FileStamp::of(options.file).is_regular;
   if (!may_be_data) {
     if (!can_be_read_again && std::filesystem::exists(options.file))
       throw UserError(fmt::format("{}: is no regular file, so a config cannot name it; save it as one", options.file));
     return inspect_as(*options.kind, options);
   }
-  const auto libsvm = can_be_read_again ? learning::propose_for_libsvm(options.file, options.format) : std::nullopt;
+  const bool may_be_libsvm = can_be_read_again && options.more_files.empty() && options.column.empty();
+  const auto libsvm = may_be_libsvm ? learning::propose_for_libsvm(options.file, options.format) : std::nullopt;
   const FileKind kind = libsvm || options.kind || !can_be_read_again ? FileKind::data : guess_file_kind(options);
+  if (kind == FileKind::data && (!can_be_read_again || !options.more_files.empty())) return inspect_as(kind, options);
   Inspection inspection = libsvm ? inspect_libsvm(*libsvm) : inspect_as_guessed(kind, options);
   if (!options.kind) inspection.guess = fmt::format("{}: {}.\n", printable(options.file), guess_in_words(kind));
   return inspection;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Proposes a group of miners for a list of nodes.
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/nearest_name.hpp"
 
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_column.hpp"
@@ -40,11 +39,12 @@ bool has_word_of(const std::string& name, std::initializer_list<std::string_view
 // The columns of a list of nodes.
 class NodeColumns {
  public:
-  explicit NodeColumns(const config::TableReader& table) : table_(table) {
+  explicit NodeColumns(const config::TableReader& table, const std::string& stakes = {}) : table_(table) {
+    if (!stakes.empty()) stake = table.column_index(stakes);
     for (const NodeQuantity& quantity : kNodeQuantities) find_quantity(quantity.role);
     find_by_units();
     judge_bare_speed();
-    find_stake();
+    if (!stake) find_stake();
     find_name();
     if (!stake && quantities.empty()) find_processors();
     if (!stake && quantities.empty() && table.header().size() <= kMostGuessedColumns) guess_stake();
@@ -167,7 +167,7 @@ class NodeColumns {
     }
   }
 
-  // No column is called stake, so the largest amount is taken, or else the only column of numbers.
+  // No column is called stake, so the largest amount is taken, or else the one number beside a name.
   void guess_stake() {
     const std::vector<std::string>& header = table_.header();
     std::vector<std::size_t> numbers;
@@ -183,7 +183,8 @@ class NodeColumns {
     }
     is_stake_plausible_ = stake ? has_addresses_ || has_usual_name_ || (lacks_header() && largest_in(*stake) > 1)
                                 : has_addresses_ && header.size() == 2;
-    if (!stake && numbers.size() == 1) stake = numbers.front();
+    if (!stake && numbers.size() == 1 && header.size() <= 2) stake = numbers.front();
+    if (lacks_header() && !has_addresses_ && header.size() > 2) stake.reset();
     is_stake_guessed = stake.has_value();
   }
 
@@ -231,8 +232,7 @@ class MinerProposal {
   MinerProposal(const config::TableReader& table, const config::TableFormat& format, config::Value section)
       : table_(table), format_(format), made_{.table = std::move(section)} {}
 
-  ListedMiners propose() {
-    const NodeColumns columns{table_};
+  ListedMiners propose(const NodeColumns& columns) {
     if (columns.name) add("name", *columns.name, table_.header()[*columns.name], "");
     if (const config::Value* const place = made_.table.find("place"))
       add("place", table_.column_index(place->string()), config::Value{*place}, "");
@@ -321,7 +321,9 @@ class MinerProposal {
     if (cells.sample_lacks_unit()) {
       const bool is_of_shadow =
           format_.list == "nodes" && options.column.starts_with("bandwidth") && quantity.role != ColumnRole::bandwidth;
-      options.unit = is_of_shadow ? "KiB/s" : guessed_unit(config::median_of(cells.sample()), dimension);
+      options.unit = is_of_shadow
+                         ? "KiB/s"
+                         : guessed_unit(config::median_of(cells.sample()), std::ranges::max(cells.sample()), dimension);
       if (config::name_key(options.column) == "cpumilli") options.unit = "Mflop/s";
       remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
     }
@@ -367,22 +369,21 @@ bool looks_like_nodes(const config::TableReader& table) {
 
 ListedMiners propose_miners(const config::TableReader& table, const config::TableFormat& format,
                             config::Value section) {
-  return MinerProposal{table, format, std::move(section)}.propose();
+  return MinerProposal{table, format, std::move(section)}.propose(NodeColumns{table});
 }
 
 Inspection propose_nodes(const InspectOptions& options) {
-  const config::TableReader table = open_head(options.file, options.format);
-  if (table.sample().empty()) throw UserError(fmt::format("{}: has no rows; expected one for each node", options.file));
-  if (const NodeColumns columns{table}; !columns.stake && columns.quantities.empty())
-    throw UserError(fmt::format(
-        R"({}: has no column of numbers that is called stake, speed, latency, bandwidth, upload or download; rename )"
-        "one of {}",
-        options.file, quoted_list(std::vector<std::string_view>(table.header().begin(), table.header().end()))));
+  const config::TableReader table = open_rows(options, "node");
+  const NodeColumns columns{table, options.column};
+  if (!columns.stake && columns.quantities.empty())
+    ask_for_column(table, options, "nodes",
+                   "has no column of numbers that is called stake, speed, cores, latency, bandwidth, upload or "
+                   "download, so it needs one for the stakes");
   config::Value section = section_of_file(options.file, options.format);
   const auto place = config::column_for(table.header(), ColumnRole::place);
   const config::Value::Array regions = place ? regions_in_column(options, *place) : config::Value::Array{};
   if (!regions.empty()) section.set("place", table.header()[*place]);
-  const ListedMiners miners = propose_miners(table, options.format, std::move(section));
+  const ListedMiners miners = MinerProposal{table, options.format, std::move(section)}.propose(columns);
   const std::string text = fmt::format("{}: a list of nodes\n{}", printable(options.file), miners.description);
   if (regions.empty()) return example_round(text, R"("star")", miners);
   return example_round(

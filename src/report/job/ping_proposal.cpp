@@ -77,7 +77,8 @@ class MeasuredValues {
       network::MatrixFile bare = file_;
       bare.unit = config::base_unit(dimension);
       bare.round_trip = false;
-      file_.unit = guessed_unit(network::PairTable{bare, cell}.median(), dimension);
+      const network::PairTable numbers{bare, cell};
+      file_.unit = guessed_unit(numbers.median(), numbers.largest(), dimension);
       is_unit_guessed_ = true;
     }
     file_.table = std::make_shared<const network::PairTable>(file_, cell);
@@ -142,8 +143,17 @@ MeasuredValues values_of_matrix(const config::TableReader& table, const config::
 
 // The latencies come first.
 std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, const config::TableFormat& format,
-                                            std::string& remarks) {
+                                            const InspectOptions& options, std::string& remarks) {
   PairColumns columns{table};
+  if (!options.column.empty()) {
+    const std::size_t chosen = table.column_index(options.column);
+    if (chosen == columns.rates || speaks_of_bandwidth(options.column)) {
+      columns.rates = chosen;
+    } else {
+      columns.times = chosen;
+      columns.is_round_trip = columns.is_round_trip || config::is_name_of_round_trip(options.column);
+    }
+  }
   std::set<std::size_t> used{columns.ends.from, columns.ends.to};
   for (std::size_t column = 0; table.header().size() == 3 && !columns.rates && !columns.times; ++column)
     if (!used.contains(column)) columns.times = column;
@@ -158,9 +168,7 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
     all.emplace_back(file, dimension);
     used.insert(*column);
   }
-  if (all.empty())
-    throw UserError(fmt::format(
-        R"({}: has no column of latencies or bandwidths; call one "rtt_ms" or "bandwidth_mbps")", table.path()));
+  if (all.empty()) ask_for_column(table, options, "pings", "no column's name says that it has latencies or bandwidths");
   remarks = unused_columns(table, used);
   const auto has_numbers = [&](std::size_t column) {
     return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
@@ -243,14 +251,17 @@ bool looks_like_pings(const InspectOptions& options) {
 Inspection propose_pings(const InspectOptions& options) {
   if (config::is_graph_document(options.file, options.format)) return propose_topology(options, LinksAre::paths);
   const config::TableReader head = open_head(options.file, options.format);
-  const bool has_pairs = has_pairs_in_rows(head, options.format);
+  const bool has_pairs =
+      has_pairs_in_rows(head, options.format) ||
+      (!options.column.empty() && head.header().size() > 2 && !looks_like_matrix(head, options.format));
+  if (!has_pairs && !options.column.empty()) throw UserError("--column: all columns of a matrix are used; remove it");
   const config::TableFormat format =
       has_pairs ? config::format_of_pairs(options.file, options.format)
                 : network::corrected_matrix_format(head, options.format).value_or(options.format);
   const config::TableReader table = open_head(options.file, format);
   std::string remarks;
   const std::vector<MeasuredValues> all =
-      has_pairs ? values_of_pairs(table, format, remarks) : std::vector{values_of_matrix(table, format)};
+      has_pairs ? values_of_pairs(table, format, options, remarks) : std::vector{values_of_matrix(table, format)};
   ChosenRegions regions{all.front().table(), options.file};
   for (std::size_t column = 0; column < head.header().size(); ++column)
     if (head.is_empty_column(column)) std::erase(regions.omitted, head.header()[column]);

@@ -3,8 +3,11 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/nearest_name.hpp"
 
+#include "config/table/json_table.hpp"
 #include "core/printable.hpp"
+#include "core/shell_words.hpp"
 #include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
@@ -49,10 +52,46 @@ config::Value section_of_file(const std::string& path, const config::TableFormat
   return section;
 }
 
-std::string guessed_unit(double number, config::Dimension dimension) {
+config::TableReader open_rows(const InspectOptions& options, std::string_view row) {
+  config::TableReader table{
+      options.file,
+      {.text = {.format = options.format, .column = options.column, .extent = config::TextRequest::Extent::head}}};
+  if (table.next() && !table.sample().empty()) return table;
+  throw UserError(fmt::format("{}: has no rows; expected one for each {}", options.file, row));
+}
+
+void ask_for_column(const config::TableReader& table, const InspectOptions& options, const std::string& kind,
+                    std::string_view cause, std::optional<std::size_t> likely) {
+  constexpr std::size_t kShownColumns = 60;
+  const std::vector<std::string_view> names(table.header().begin(), table.header().end());
+  std::vector<std::string> words{"stakemine", "inspect", options.file};
+  words.insert(words.end(), options.more_files.begin(), options.more_files.end());
+  const config::Value section = section_of_file(options.file, options.format);
+  if (const config::Value* const format = section.find("format"))
+    for (const config::Entry& entry : format->object())
+      words.insert(words.end(), {"--format", entry.key + "=" + config::text_of_value(entry.value)});
+  words.insert(words.end(), {"--as", kind, "--column", likely ? table.header()[*likely] : "NAME"});
+  throw UserError(fmt::format("{}: {}; choose one of {}, as in: {}", options.file, cause,
+                              printable(quoted_list(names, kShownColumns)), shell_words(words)));
+}
+
+// Times since 1970 tell their unit by their size. Other traces hardly last longer than a month.
+std::string_view guessed_unit_of_times(double first, double last) {
+  constexpr double kMonth_s = 3e6;
+  const bool are_dates = first >= kLeastDate_s;
+  double size = are_dates ? first / 1e11 : last / kMonth_s;
+  for (const std::string_view unit : {"s", "ms", "us"}) {
+    if (size < 1) return unit;
+    size /= 1000;
+  }
+  return "ns";
+}
+
+std::string guessed_unit(double number, double largest, config::Dimension dimension) {
+  constexpr double kLongestPing_s = 3;
   if (dimension == config::Dimension::bandwidth) return number < 1e5 ? "Mbit/s" : "bit/s";
   if (dimension == config::Dimension::speed) return number < 1e6 ? "Gflop/s" : "flop/s";
-  if (number > 0 && number < 1) return "s";
+  if (number > 0 && number < 1 && largest < kLongestPing_s) return "s";
   return number < 5000 ? "ms" : "us";
 }
 

@@ -52,10 +52,19 @@ struct ListedMiners {
 
 /// Opens the table for its header and its sample.
 [[nodiscard]] config::TableReader open_head(const std::string& path, const config::TableFormat& format);
+/// As open_head(), but refuses a table without readable rows. \param row what a row stands for.
+[[nodiscard]] config::TableReader open_rows(const InspectOptions& options, std::string_view row);
+/// Refuses the file with the cause, its columns, and the command that chooses one.
+[[noreturn]] void ask_for_column(const config::TableReader& table, const InspectOptions& options,
+                                 const std::string& kind, std::string_view cause,
+                                 std::optional<std::size_t> likely = {});
 /// An object with "path" and "format".
 [[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format);
-/// The likely unit of a latency, a bandwidth or a speed whose typical number is this.
-[[nodiscard]] std::string guessed_unit(double number, config::Dimension dimension);
+/// The likely unit of latencies, bandwidths or speeds with this median and this maximum.
+[[nodiscard]] std::string guessed_unit(double number, double largest, config::Dimension dimension);
+inline constexpr double kLeastDate_s = 3.15e8;  ///< ten years
+/// The likely unit of points in time.
+[[nodiscard]] std::string_view guessed_unit_of_times(double first, double last);
 /// The only column whose cells have units of this dimension, such as "100 mbps".
 [[nodiscard]] std::optional<std::size_t> column_with_units(const config::TableReader& table,
                                                            config::Dimension dimension);

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Proposes a job whose shards take as long as the tasks of a log.
 #include "stakemine/config/json.hpp"
+#include "stakemine/config/table_units.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/table/column_roles.hpp"
+#include "config/table/log_formats.hpp"
 #include "config/table/task_times.hpp"
 #include "core/printable.hpp"
 #include "report/job/proposal.hpp"
@@ -13,42 +17,203 @@
 #include <fmt/core.h>
 
 namespace stakemine::report {
+namespace {
+
+using config::ColumnRole;
+
+// Chooses the columns of a table of tasks by their names.
+class TaskColumns {
+ public:
+  using Column = std::optional<std::size_t>;
+
+  TaskColumns(const config::TableReader& table, const InspectOptions& options)
+      : table_(table),
+        log_(config::log_format_of(table.header())),
+        began_(instants_for(ColumnRole::task_start)),
+        ended_(began_ ? instants_for(ColumnRole::task_end) : Column{}) {
+    for (const config::ColumnMatch& match : config::columns_for(table.header(), ColumnRole::task_time))
+      if (has_durations(match.column)) candidates_.push_back(match);
+    // Nextflow's "time" is a limit.
+    if (log_ != nullptr && log_->writer == config::LogWriter::nextflow) candidates_.clear();
+    const Column found = options.column.empty() ? find_time() : table.column_index(options.column);
+    if (!found) refuse(options);
+    time = *found;
+    if (found == ended_) start = began_;
+    order = began_ ? began_ : instants_for(ColumnRole::task_submission);
+    for (const std::size_t column : columns_of_log(&config::LogFormat::order))
+      if (!order && first_instant(column)) order = column;
+  }
+
+  // Warns if nothing states it.
+  [[nodiscard]] std::string unit() const {
+    if (const auto known = config::unit_in_log(table_, time)) return *known;
+    if (!cells(time).unit().empty()) return cells(time).unit();
+    if (!cells(time).sample_lacks_unit()) return "s";
+    std::string guess{start ? guessed_unit_of_times(first_instant(time).value_or(0), 0) : "s"};
+    warn_of_input(table_.path(),
+                  fmt::format(R"(column "{}" states no unit, so "{}" is a guess; check "unit" in the config)",
+                              config::shown_text(table_.header()[time]), guess));
+    return guess;
+  }
+
+  std::size_t time = 0;  // It has the durations, or the ends if there is a `start`.
+  Column start, order;
+
+ private:
+  [[nodiscard]] config::QuantityCells cells(std::size_t column) const {
+    return {table_, column, config::Dimension::duration};
+  }
+
+  [[nodiscard]] bool has_durations(std::size_t column) const {
+    const std::vector<double> sample = cells(column).sample();
+    return !sample.empty() && std::ranges::min(sample) < kLeastDate_s;
+  }
+
+  [[nodiscard]] std::optional<double> first_instant(std::size_t column) const {
+    for (const auto& row : table_.sample())
+      if (const auto instant = config::sampled_time(row[column])) return instant;
+    return std::nullopt;
+  }
+
+  [[nodiscard]] Column instants_for(ColumnRole role) const {
+    const Column column = config::column_for(table_.header(), role);
+    return column && first_instant(*column) ? column : std::nullopt;
+  }
+
+  [[nodiscard]] std::vector<std::size_t> columns_of_log(std::string_view config::LogFormat::*list) const {
+    std::vector<std::size_t> columns;
+    for (const std::string_view name : config::listed_keys(log_ != nullptr ? log_->*list : ""))
+      if (const Column column = table_.find_column(name)) columns.push_back(*column);
+    return columns;
+  }
+
+  // Whether the dates of start and end show that the bare numbers of a column are no seconds.
+  [[nodiscard]] bool dates_contradict(std::size_t column) const {
+    constexpr double kMostRatio = 30;
+    if (!ended_ || !began_ || !cells(column).sample_lacks_unit()) return false;
+    double stated = 0, measured_s = 0;
+    for (const auto& row : table_.sample()) {
+      const auto from = config::sampled_time(row[*began_]), to = config::sampled_time(row[*ended_]);
+      if (!from || !to || *from < kLeastDate_s || *to < *from) continue;
+      stated += table_.parse(column, row[column]).value_or(0);
+      measured_s +=
+          config::in_base_unit(*to - *from, guessed_unit_of_times(*from, *to), config::Dimension::duration).value_or(0);
+    }
+    return measured_s > 0 && (stated > kMostRatio * measured_s || measured_s > kMostRatio * stated);
+  }
+
+  // Beside other times, "time" and nested keys such as "limits.walltime" may mean anything.
+  [[nodiscard]] bool is_vague(std::size_t column) const {
+    const std::string& name = table_.header()[column];
+    return candidates_.size() > 1 &&
+           (config::name_key(name).starts_with("time") || name.find('.') != std::string::npos);
+  }
+
+  // Nextflow's "duration" counts from the submission.
+  [[nodiscard]] Column find_time() const {
+    if (const auto known = columns_of_log(&config::LogFormat::durations); !known.empty())
+      return ended_ && table_.header()[known.front()] == "duration" ? ended_ : known.front();
+    for (const auto& [column, is_usual] : candidates_)
+      if (is_usual && !is_vague(column)) return dates_contradict(column) ? ended_ : column;
+    // Small numbers in "start" and "end" may be a range of rows.
+    if (ended_ && (candidates_.empty() || first_instant(*ended_) >= kLeastDate_s)) return ended_;
+    const std::size_t columns = table_.header().size();
+    for (std::size_t column = 0; column < columns && columns <= 2 && log_ == nullptr; ++column)
+      if (has_durations(column) && !config::speaks_against(table_.header()[column], ColumnRole::task_time) &&
+          (columns == 1 || cells(1 - column).sample().empty() || table_.header()[1 - column] == "key"))
+        return column;
+    return std::nullopt;
+  }
+
+  [[noreturn]] void refuse(const InspectOptions& options) const {
+    if (log_ != nullptr && candidates_.empty())
+      throw UserError(
+          fmt::format("{}: is {} without the durations of its tasks; {}", options.file, log_->name, log_->remedy));
+    const auto clear = std::ranges::find_if(candidates_, [&](const auto& one) { return !is_vague(one.column); });
+    Column likely;
+    if (!candidates_.empty()) likely = (clear != candidates_.end() ? *clear : candidates_.front()).column;
+    std::string cause = "no column's name says clearly that it has the durations of the tasks";
+    if (const Column named = config::usual_column_for(table_.header(), ColumnRole::task_time); named && !likely)
+      cause = fmt::format(R"(column "{}" has cells such as "{}", which are not read as durations)",
+                          config::shown_text(table_.header()[*named]), config::shown_text(table_.sample()[0][*named]));
+    ask_for_column(table_, options, "tasks", cause, likely);
+  }
+
+  const config::TableReader& table_;
+  const config::LogFormat* log_;
+  Column began_, ended_;
+  std::vector<config::ColumnMatch> candidates_;
+};
+
+void warn_of_workflow(const config::LogFormat& log, const InspectOptions& options, const std::string& column,
+                      std::size_t tasks) {
+  using enum config::LogWriter;
+  if (log.writer != nextflow && log.writer != snakemake) return;
+  if (tasks > 1)
+    warn_of_input(options.file,
+                  "the dependencies of a workflow are not in its log, so it may take longer than simulated");
+  if (column == "duration")
+    warn_of_input(options.file, fmt::format(R"(column "duration" includes the wait in the queue; {})", log.remedy));
+  if (log.writer == snakemake && tasks > 1 + options.more_files.size())
+    warn_of_input(options.file, "each row counts as a task; if repeat() measured a task several times, keep one row");
+}
+
+}  // namespace
 
 Inspection propose_tasks(const InspectOptions& options) {
   constexpr std::size_t kMiners = 8;
-  const config::TableReader table = open_head(options.file, options.format);
-  const std::vector<std::size_t> columns = config::task_time_columns(table);
-  // Without a column, the reader says what it expects.
-  const std::string name = columns.empty() ? "" : table.header()[columns.front()];
-  const std::vector<double> seconds = config::read_task_times({.path = config::InputFile{options.file, options.file},
-                                                               .column = name,
-                                                               .values = nullptr,
-                                                               .format = options.format});
-  std::string text = fmt::format(
-      "{}: {}, with their times in the column \"{}\"\nThey take {} together. The median is {}, and the longest {}.\n",
-      printable(options.file), plural(seconds.size(), "task"), printable(name),
-      format_duration(std::accumulate(seconds.begin(), seconds.end(), 0.0)),
-      format_duration(config::median_of(seconds)), format_duration(std::ranges::max(seconds)));
+  const config::TableReader table = open_rows(options, "task");
+  const std::vector<std::string>& names = table.header();
+  const TaskColumns columns{table, options};
+  config::CsvColumn::Options file{.path = config::InputFile{options.file, options.file},
+                                  .column = names[columns.time],
+                                  .values = nullptr,
+                                  .format = options.format,
+                                  .order_by = columns.order ? names[*columns.order] : ""};
+  const std::string unit = columns.unit();
+  if (unit != "s") file.unit = unit;  // Without a unit, the reader warns of times such as 1:30.
   config::Value times = config::Value::make_object({{"type", "csv"}});
   const config::Value place = section_of_file(options.file, options.format);
   for (const config::Entry& entry : place.object()) times.set(entry.key, entry.value);
-  times.set("column", name);
-  const bool is_in_seconds = name == "JobRuntime" || name == "ElapsedRaw";  // of GNU parallel and of Slurm
-  if (!is_in_seconds && config::QuantityCells{table, columns.at(0), config::Dimension::duration}.sample_lacks_unit()) {
-    times.set("unit", "s");
-    text += "The unit \"s\" is a guess.\n";
+  times.set("column", file.column);
+  if (columns.start) times.set("start_column", file.start_column.emplace(names[*columns.start]));
+  times.set("unit", unit);
+  times.set("order_by", *file.order_by);
+  if (!options.more_files.empty()) {
+    times.set("more_paths", config::Value::Array(options.more_files.begin(), options.more_files.end()));
+    file.more_paths.emplace();
+    for (const std::string& path : options.more_files) file.more_paths->push_back({path, path});
   }
-  if (columns.size() > 1)
-    text += fmt::format("\"{}\" may be a duration too; \"column\" in the config chooses.\n",
-                        printable(table.header()[columns[1]]));
-  text += "Each task is a shard for one core, and free miners take the next one. Their bytes are an example.\n";
+  std::vector<double> seconds = config::read_task_times(file);
+  std::ranges::sort(seconds);
+  const std::size_t tasks = seconds.size();
+  const config::LogFormat* const log = config::log_format_of(names);
+  if (log != nullptr) warn_of_workflow(*log, options, file.column, tasks);
+
+  const config::TaskRowColumns rows{table};
+  std::set<std::size_t> used{columns.time};
+  for (const auto& column : {columns.start, columns.order, rows.job, rows.state, rows.exit_code})
+    if (column) used.insert(*column);
+  const auto name_of = [&](std::size_t column) { return fmt::format("\"{}\"", printable(names[column])); };
+  const std::string text = fmt::format(
+      "{}{}: {}, with {}\n  duration   {}{}\n  order      {}\n{}"
+      "They take {} together. The median is {}, and the longest {}.\n"
+      "The tasks are independent, need one core each, and wait in one queue. Their bytes and the latency are "
+      "examples.\n",
+      printable(options.file), file.more_paths ? fmt::format(" and {} more", options.more_files.size()) : "",
+      log != nullptr ? log->name : "a table", plural(tasks, "task"), name_of(columns.time),
+      columns.start ? " minus " + name_of(*columns.start) : "",
+      columns.order ? name_of(*columns.order) : "as the rows stand", unused_columns(table, used),
+      format_duration(std::accumulate(seconds.begin(), seconds.end(), 0.0)),
+      format_duration((seconds[(tasks - 1) / 2] + seconds[tasks / 2]) / 2), format_duration(seconds.back()));
   return proposal_of(
       text,
       {{"rounds", "1"},
        {"task", fmt::format(R"({{"type": "synthetic", "shard_time": {}, "shard_size": "1 kB", "result_size": "1 kB"}})",
                             config::to_json(times))},
+       {"network", R"({"link": {"latency": "1 ms"}})"},
        {"protocol", R"({"dispatch": {"chunk": 1, "per_core": true, "queue": "shared"}})"},
-       {"miners", fmt::format(R"([{{"count": {}}}])", std::min(kMiners, seconds.size()))}});
+       {"miners", fmt::format(R"([{{"count": {}}}])", std::min(kMiners, tasks))}});
 }
 
 }  // namespace stakemine::report

@@ -15,20 +15,6 @@
 namespace stakemine::report {
 namespace {
 
-constexpr double kLeastDate_s = 3.15e8;  // ten years
-
-// Times since 1970 tell their unit by their size. Other traces hardly last longer than a month.
-std::string_view guessed_unit_of_times(double first, double last) {
-  constexpr double kMonth_s = 3e6;
-  const bool are_dates = first >= kLeastDate_s;
-  double size = are_dates ? first / 1e11 : last / kMonth_s;
-  for (const std::string_view unit : {"s", "ms", "us"}) {
-    if (size < 1) return unit;
-    size /= 1000;
-  }
-  return "ns";
-}
-
 // Machines do not come back within a second, so a short trace of many such outages counts in days.
 bool seems_to_count_days(const network::Trace& trace) {
   constexpr std::size_t kManyOutages = 20;
