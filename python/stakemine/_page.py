@@ -31,3 +31,9 @@ def frame(page: str | None) -> str | None:
         'style="width: 100%; height: 720px; border: 0; resize: vertical" '
         f'srcdoc="{html.escape(_RULES + page)}"></iframe>'
     )
+
+
+def represent(result: object, data: dict[str, Any]) -> str:
+    """The tables of a result as a terminal shows them. The pages of earlier releases have only an answer."""
+    text = data["result"]["text"].rstrip() if "result" in data else data.get("answer")
+    return f"<stakemine.{type(result).__name__}{f': {text}' if text else ''}>"

@@ -88,7 +88,7 @@ class Study:
         return _page.frame(self.page)
 
     def __repr__(self) -> str:
-        return f"<stakemine.{type(self).__name__}{f': {self.answer}' if self.answer else ''}>"
+        return _page.represent(self, _page.data_of(self.page))
 
 
 class Sweep(Study):
@@ -155,10 +155,6 @@ class Sweep(Study):
             numbers = {name: _number(by_name[name]) for name in order if are_chosen or by_name[name]}
             found.append((cell, {"repetition": int(repetition), "seed": int(seed), "digest": digest}, numbers))
         return found
-
-    def __repr__(self) -> str:
-        cells = self.summary["measure"].value_counts().max() if len(self.summary) else 0
-        return f"<stakemine.Sweep: {len(self.runs)} runs in {cells} cells>"
 
 
 class Scale(Study):

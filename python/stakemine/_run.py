@@ -121,7 +121,7 @@ class Run:
         from ._page import data_of
 
         data = data_of(self._page and self._page())
-        return {key: data[key] for key in ("answer", "findings") if key in data}
+        return {key: data[key] for key in ("answer", "findings", "result") if key in data}
 
     @property
     def answer(self) -> "str | None":
@@ -141,6 +141,8 @@ class Run:
         return {key: value for key, value in self.__dict__.items() if key not in left_out}
 
     def __repr__(self):
+        if result := self._page_data.get("result"):
+            return f"<stakemine.Run: {result['text']}  digest       {self.digest}>"
         summary = self.summary
         accuracy = ""
         if "test_accuracy" in summary:

@@ -49,8 +49,7 @@ class Stress:
         return _page.frame(self._page)
 
     def __repr__(self) -> str:
-        verdict = "failed" if not self.passed else "partly checked" if self.unchecked else "passed"
-        return f"<stakemine.Stress: {self.summary['load']}, {verdict}>"
+        return _page.represent(self, self.summary)
 
 
 def stress(

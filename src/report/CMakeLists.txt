@@ -135,7 +135,6 @@ stakemine_module(NAME report
     text/incentives_words.cpp
     text/journal_damage.cpp
     text/judgement_words.cpp
-    text/labelled_lines.cpp
     text/progress.cpp
     text/result_text.cpp
     text/scale_terminal.cpp

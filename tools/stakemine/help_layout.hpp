@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <string>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 
@@ -21,13 +22,28 @@ class HelpLayout final : public CLI::Formatter {
       (is_positional ? positionals : options) +=
           row(option->get_name(is_positional, !is_positional) + value_of(option), option->get_description());
     }
-    for (const CLI::App* command : app->get_subcommands([](const CLI::App* one) { return !one->get_group().empty(); }))
-      commands += row(command->get_name(), command->get_description());
-    return app->get_description() + "\n" + usage + (commands.empty() ? "\n" : " SUBCOMMAND\n") +
-           section("Positionals", positionals) + section("Options", options) + section("Subcommands", commands) + "\n";
+    std::string group;
+    for (const CLI::App* command :
+         app->get_subcommands([](const CLI::App* one) { return !one->get_group().empty(); })) {
+      if (std::exchange(group, command->get_group()) != command->get_group()) commands += "\n" + group + ":\n";
+      const std::string description = command->get_description();
+      commands += row(command->get_name(), description.substr(0, description.find('\n')), kCommandColumn);
+    }
+    return app->get_description() + "\n" + (commands.empty() ? usage : examples(name) + usage + " SUBCOMMAND") + "\n" +
+           section("Positionals", positionals) + commands + section("Options", options) + "\n";
   }
 
  private:
+  static constexpr std::size_t kOptionColumn = 30, kCommandColumn = 14;
+
+  static std::string examples(const std::string& name) {
+    std::string rows;
+    for (const char* arguments :
+         {"run quickstart", "scale stake-mine --nodes 10,100,1000", "stress many-to-one --duration 2"})
+      rows += "  " + name + " " + arguments + "\n";
+    return section("Examples", rows) + "\n";
+  }
+
   std::string value_of(const CLI::Option* option) const {
     std::string text = make_option_opts(option);
     const std::string in_brackets = " [" + option->get_default_str() + "] ";
@@ -40,11 +56,10 @@ class HelpLayout final : public CLI::Formatter {
     return rows.empty() ? "" : "\n" + title + ":\n" + rows;
   }
 
-  static std::string row(const std::string& name, const std::string& description) {
-    constexpr std::size_t kColumn = 30;
-    const std::string next_line = "\n" + std::string(kColumn, ' ');
+  static std::string row(const std::string& name, const std::string& description, std::size_t column = kOptionColumn) {
+    const std::string next_line = "\n" + std::string(column, ' ');
     std::string text = "  " + name;
-    text += text.size() < kColumn ? std::string(kColumn - text.size(), ' ') : next_line;
+    text += text.size() < column ? std::string(column - text.size(), ' ') : next_line;
     for (const char letter : description) text += letter == '\n' ? next_line : std::string(1, letter);
     return text + "\n";
   }

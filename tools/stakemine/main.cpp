@@ -6,6 +6,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/help_layout.hpp"
+#include "stakemine/option_kinds.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/ranks/launched_ranks.hpp"
 #include "stakemine/ranks/launched_study.hpp"
@@ -35,32 +36,6 @@
 
 namespace stakemine::tools {
 namespace {
-
-// A file, or the name of a config that comes with the program.
-template <class Names>
-CLI::Option& add_config(CLI::App& command, const std::string& name, Names& names, const std::string& text) {
-  return *command.add_option(name, names, text)
-              ->required()
-              ->type_name("CONFIG")
-              ->transform([](const std::string& given) { return config::find_config(given, shipped_folder()); });
-}
-
-// CLI11's own options for numbers read 010 as 8 and -1 as 2^64 - 1. \param number may be optional.
-template <class Target>
-CLI::Option* add_number(CLI::App& app, const std::string& name, Target& number, const std::string& help) {
-  using Number = typename decltype(std::optional{number})::value_type;
-  const auto read = [&number, name](const CLI::results_t& words) {
-    number = static_cast<Number>(parse_count(words.front(), name, std::numeric_limits<Number>::max()));
-    return true;
-  };
-  return app.add_option(name, read, help)->type_name("UINT");
-}
-
-template <class Target>
-CLI::Option* add_target(CLI::App& app, Target& accuracy, const std::string& help) {
-  const auto read = [&accuracy](const std::string& text) { accuracy = parse_target(text); };
-  return app.add_option_function<std::string>("--target", read, help)->type_name("FLOAT");
-}
 
 void add_run(CLI::App& app, RunArguments& arguments) {
   CLI::App& run =
@@ -416,11 +391,12 @@ int dispatch(int argc, char** argv) {
   app.require_subcommand(1);
 
   std::map<const CLI::App*, std::function<int()>> commands;
+  std::string group = "Simulate and test";
   // Adds a subcommand. Its arguments live as long as `commands`.
   const auto add = [&]<class Arguments>(void (*declare)(CLI::App&, Arguments&), auto command) -> Arguments& {
     const auto arguments = std::make_shared<Arguments>();
     declare(app, *arguments);
-    commands[app.get_subcommands({}).back()] = [arguments, command] { return command(*arguments); };
+    commands[app.get_subcommands({}).back()->group(group)] = [arguments, command] { return command(*arguments); };
     return *arguments;
   };
   const std::vector<std::string> command_line(argv, argv + argc);
@@ -430,19 +406,22 @@ int dispatch(int argc, char** argv) {
   add(add_plan, on_launched_ranks(plan_command)).study.command_line = command_line;
   add(add_incentives, on_launched_ranks(incentives_command)).study.command_line = command_line;
   add(add_whatif, whatif_command).command_line = command_line;
-  add(add_hub, hub_command);
   add(add_stress, stress_command).command_line = command_line;
   add(add_profile, profile_command);
+  group = "Look at results";
+  add(add_hub, hub_command);
   add(add_report, report_command).command_line = command_line;
   add(add_show, show_command);
   add(add_diff, diff_command);
+  add(add_predict, predict_command);
+  group = "Write configs";
   add(add_new, new_command);
   add(add_validate, validate_command);
   add(add_inspect, inspect_command);
-  add(add_predict, predict_command);
   add(add_explain, explain_command);
   add(add_schema, print_schema);
   add(add_list, list_command);
+  group = "Other commands";
   add(add_calc, [&](const CalcArguments& calc) -> int {
     if (!calc.help || !calc.topic.empty()) return calc_command(calc);
     std::fputs(app.get_subcommand("calc")->help(app.get_name()).c_str(), stdout);
@@ -454,6 +433,10 @@ int dispatch(int argc, char** argv) {
   // The scripts of `completion` call this. Its words are no arguments, so they are not parsed.
   if (argc > 2 && std::string_view{argv[1]} == "complete") return complete_command(app, {argv + 3, argv + argc});
 
+  if (argc == 1) {
+    std::fputs(app.help().c_str(), stderr);
+    return kBadInput;
+  }
   if (argc > 1 && argv[1][0] != '-') check_command(app, argv[1]);
   try {
     app.parse(argc, argv);

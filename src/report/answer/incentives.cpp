@@ -6,6 +6,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/key_columns.hpp"
 #include "report/text/incentives_words.hpp"
 
 #include <algorithm>
@@ -108,6 +109,16 @@ std::string remedy_text(const game::Report& report) {
   return text + ".";
 }
 
+// The study keeps only the summary of that run. Its failure is the first verdict.
+void add_warnings_of_honest_run(const experiment::Summary& summary, Findings& findings) {
+  experiment::RunResult result;
+  result.summary = summary;
+  study::TrialRecord record = record_of(result);
+  std::erase_if(record.notes, [](const experiment::RunNote& note) { return note.topic == "outcome"; });
+  const RowRuns row{"", {&record}};
+  add_notes(findings, {&row, 1});
+}
+
 }  // namespace
 
 Findings findings_of(const game::Report& report) {
@@ -115,7 +126,7 @@ Findings findings_of(const game::Report& report) {
   findings.add("outcome", FindingRank::answer, describe_failure(report));
   findings.add("pay", FindingRank::answer, pay_without_work_clause(report));
   findings.add("honesty", FindingRank::answer, honesty_clause(report));
-  findings.add("honesty", FindingRank::answer, huge_gain_text(report));
+  findings.add("honesty", FindingRank::basis, huge_gain_text(report));
   const std::size_t tried = report.deviations.size();
   findings.add(
       "honesty", FindingRank::basis,
@@ -127,8 +138,9 @@ Findings findings_of(const game::Report& report) {
   if (report.dynamics && report.dynamics->path.size() > 1)
     findings.add("in the end", FindingRank::answer, fmt::format("In the end, {}.", describe_end(report)));
   findings.add("repair", FindingRank::answer, remedy_text(report));
-  findings.add("deviations", FindingRank::answer, other_deviations_text(report));
+  findings.add("deviations", FindingRank::basis, other_deviations_text(report));
   add_repair_findings(report, findings);
+  if (report.honest_run) add_warnings_of_honest_run(*report.honest_run, findings);
   return findings;
 }
 

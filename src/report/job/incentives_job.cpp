@@ -4,13 +4,14 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/game/play.hpp"
 #include "stakemine/report/advice.hpp"
+#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
 #include "report/job/study_session.hpp"
 #include "report/text/incentives_words.hpp"
-#include "report/text/labelled_lines.hpp"
+#include "report/text/table.hpp"
 #include "study/batch/batch.hpp"
 
 #include <algorithm>
@@ -35,8 +36,8 @@ class IncentivesFindings {
   // Passes on what is certain before the table of deviations is.
   void found_so_far(const game::Report& report) {
     if (const std::string failure = describe_failure(report); !failure.empty() && !has_failure_) {
-      pass_on(indented_lines(
-          0, failure + " The gains below are those in this network, which fails even if all are honest."));
+      pass_on(
+          wrapped_text(failure + " The gains below are those in this network, which fails even if all are honest."));
       has_failure_ = true;
     }
     if (!report.honesty || has_verdict_) return;
@@ -68,26 +69,14 @@ class IncentivesFindings {
     pass_on(failed_rules_text(report));
     const auto advised = advised_repairs(report);
     if (advised.empty()) return;
-    pass_on(advice_text(advised.front()->changes()));
+    pass_on(labelled_lines("advice", set_arguments(advised.front()->changes())));
     pass_on(labelled_lines("", describe_limits(*advised.front(), report)));
   }
 
  private:
-  // Long arguments go on in the next line after a backslash, so that they can still be pasted.
-  static std::string advice_text(const std::vector<config::Override>& changes) {
-    constexpr std::size_t kWidest = 100;
-    std::string arguments = printable(set_arguments(changes));
-    if (arguments.size() > kWidest) {
-      arguments.clear();
-      for (const config::Override& change : changes)
-        arguments += fmt::format("{}{}", arguments.empty() ? "" : " \\\n               ",
-                                 printable(set_arguments({&change, 1})));
-    }
-    return fmt::format("  advice       {}\n", arguments);
-  }
   std::string pay_text(const game::Report& report) {
     const std::string sentences = describe_pay_without_work(report);
-    return sentences.empty() || std::exchange(has_pay_, true) ? "" : indented_lines(0, sentences) + "\n";
+    return sentences.empty() || std::exchange(has_pay_, true) ? "" : wrapped_text(sentences) + "\n";
   }
   std::string failed_rules_text(const game::Report& report) {
     const std::string phrase = describe_failed_rules(report);

@@ -4,6 +4,7 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
+#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/wording.hpp"
@@ -12,8 +13,7 @@
 #include "report/answer/wait_words.hpp"
 #include "report/job/stored_history.hpp"
 #include "report/store/waits_file.hpp"
-#include "report/text/labelled_lines.hpp"
-#include "report/text/text_width.hpp"
+#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -27,22 +27,8 @@
 namespace stakemine::report {
 namespace {
 
-using ShownRows = std::vector<std::vector<std::string>>;
-
-// The last column has words, and the others have numbers.
-void write_shown_rows(std::ostream& out, const ShownRows& rows) {
-  std::vector<std::size_t> widths(rows.front().size() - 1);
-  for (const auto& row : rows)
-    for (std::size_t i = 0; i < widths.size(); ++i) widths[i] = std::max(widths[i], width_of_text(row[i]));
-  for (const auto& row : rows) {
-    for (std::size_t i = 0; i < widths.size(); ++i)
-      out << std::string(widths[i] - width_of_text(row[i]), ' ') << row[i] << "  ";
-    out << row.back() << '\n';
-  }
-}
-
 void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, double whole_s) {
-  ShownRows rows{{"time", "share", "waited for"}};
+  TextRows rows;
   for (const auto& [kind, label] : kLabelledWaits) {
     const double time_s = waits.times_s.at(static_cast<std::size_t>(kind));
     if (time_s <= 0) continue;
@@ -53,7 +39,7 @@ void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, d
       words += ": up to " + plural(waits.deepest_queue, "message");
     rows.push_back({format_duration(time_s), format_percent(time_s / whole_s), words});
   }
-  if (rows.size() > 1) write_shown_rows(out << '\n', rows);
+  if (!rows.empty()) out << '\n' << aligned_table({"time", "share", "waited for"}, rows);
 }
 
 // Writes the waits of the round, or of the rounds that the miner has ended. Returns the miner that ended them.
@@ -70,7 +56,7 @@ std::optional<MinerIndex> show_waits(const StoredRun& run, const ShowOptions& op
   if (!has_table || (options.round && waits.rounds == 0)) {
     out << "The folder does not record what was waited for.\n";
   } else if (options.round) {
-    out << narrow_lines(fmt::format("Round {} took {}{}.", format_count(*options.round), format_duration(whole_s),
+    out << wrapped_text(fmt::format("Round {} took {}{}.", format_count(*options.round), format_duration(whole_s),
                                     last ? ", and ended with " + miner_words(run.result.miners, *last) : ""));
     // The table would suggest that this miner has paused or failed.
     const experiment::SlowestRound& slowest = run.result.summary.waits->slowest;
@@ -78,10 +64,10 @@ std::optional<MinerIndex> show_waits(const StoredRun& run, const ShowOptions& op
         waits.slowest[protocol::WaitKind::paused].time_s + waits.slowest[protocol::WaitKind::timeout].time_s > 0;
     if (has_fault && slowest.round == options.round && slowest.cause &&
         !(slowest.cause->has_miner && slowest.cause->miner == last))
-      out << narrow_lines(fmt::format("It waited {} for {}.", format_duration(slowest.cause->time_s),
+      out << wrapped_text(fmt::format("It waited {} for {}.", format_duration(slowest.cause->time_s),
                                       cause_words(*slowest.cause, run.result.miners)));
   } else {
-    out << narrow_lines(fmt::format("{} of {} ended with {}.", format_count(waits.rounds),
+    out << wrapped_text(fmt::format("{} of {} ended with {}.", format_count(waits.rounds),
                                     plural(run.result.summary.rounds, "round"),
                                     miner_words(run.result.miners, static_cast<MinerIndex>(*options.miner))));
   }
@@ -115,7 +101,7 @@ class ShownAssignments final : public protocol::HistoryObserver {
     const auto between = [](VirtualTime from, VirtualTime until) -> std::string {
       return until == kNever || until < from ? "–" : format_duration(seconds(until - from));
     };
-    ShownRows table{{"round", "miner", "shards", "sent at", "receiving", "working", "sending", "in all", "outcome"}};
+    TextRows table;
     for (const auto& [round, record] : shown)
       table.push_back({std::to_string(round), std::to_string(record.miner), format_count(record.shards.count),
                        between({}, record.sent), between(record.sent, record.began), between(record.began, record.done),
@@ -126,7 +112,8 @@ class ShownAssignments final : public protocol::HistoryObserver {
       out << "No assignment has ended.\n";
       return;
     }
-    write_shown_rows(out, table);
+    out << aligned_table(
+        {"round", "miner", "shards", "sent at", "receiving", "working", "sending", "in all", "outcome"}, table);
     if (count_ > shown.size())
       out << fmt::format("These are {} of {}; failed and long ones are preferred.\n", shown.size(),
                          plural(count_, "assignment"));

@@ -30,6 +30,6 @@ function resultNodes(parts) {
 function drawResult(box, {title, parts}) {
   const nodesOf = (...ranks) => resultNodes(parts.filter(({rank}) => ranks.includes(rank)));
   const details = nodesOf('detail');
-  box.replaceChildren(...nodesOf('warning'), element('h2', {}, capitalised(title)), ...nodesOf('line', 'basis'));
+  box.replaceChildren(...nodesOf('warning'), title && element('h2', {}, capitalised(title)), ...nodesOf('line', 'basis'));
   if (details.length) box.append(element('details', {}, element('summary', {}, 'More figures'), ...details));
 }

@@ -8,9 +8,9 @@
 
 #include "core/printable.hpp"
 #include "game/range_ends.hpp"
-#include "report/answer/finding.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
-#include "report/text/labelled_lines.hpp"
+#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -28,7 +28,6 @@ using game::GainRow;
 using game::StrategyReport;
 using statistics::Verdict;
 
-constexpr std::size_t kLeastNameWidth = 20, kMostNameWidth = 64;
 
 // Collects words under their keys, in the order in which the keys first appear.
 using WordsByKey = std::vector<std::pair<std::string, std::vector<std::string>>>;
@@ -395,22 +394,18 @@ std::string describe_honesty(const game::Report& report) {
 std::string deviations_text(const game::Report& report) {
   const bool has_groups = std::ranges::any_of(
       report.deviations, [&](const GainRow& row) { return row.group != report.deviations.front().group; });
-  std::size_t width = kLeastNameWidth;
+  TextRows rows;
   for (const GainRow& row : report.deviations)
-    if (const std::size_t own = row_text(row, has_groups).size(); own <= kMostNameWidth) width = std::max(width, own);
-  std::string text = indented_lines(0, report.description);
+    rows.push_back(
+        {row_text(row, has_groups), gain_text(row.gain.gain), interval_text(row.gain), row_verdict_text(row)});
+  std::string text = report.description.empty() ? "" : wrapped_lines("", report.description, 0);
   text += labelled_lines("honesty", describe_honesty(report)) + "\n";
-  text += fmt::format("  {:<{}}  {:<23}  {}\n", "deviation", width, "gain, % of honest pay", "verdict");
-  for (const GainRow& row : report.deviations) {
-    std::string name = printable(row_text(row, has_groups));
-    if (name.size() > width) text += indented_lines(2, std::exchange(name, {}));
-    text += fmt::format("  {:<{}}  {:<5} {:<17}  {}\n", name, width, gain_text(row.gain.gain), interval_text(row.gain),
-                        row_verdict_text(row));
-  }
+  text += aligned_table({"deviation", "gain, % of honest pay", "95 % CI", "verdict"}, rows);
   for (const GainRow& row : report.deviations)
     if (row.member != "random" && row.gaining_members.size() > 1 && row.gaining_members.size() < row.members_tried)
-      text += indented_lines(2, fmt::format("Among {}, {} pays for {}.", row.group, row.strategy.text(),
-                                            listed_words(row.gaining_members)));
+      text += wrapped_lines(
+          "  ",
+          fmt::format("Among {}, {} pays for {}.", row.group, row.strategy.text(), listed_words(row.gaining_members)), 2);
   if (std::ranges::any_of(report.deviations, &GainRow::is_of_mean_pay))
     text += "  If a member earns almost nothing by honest work, its gain is a share of its group's mean pay.\n";
   if (std::ranges::any_of(report.deviations, &GainRow::is_best_attack))
@@ -419,6 +414,8 @@ std::string deviations_text(const game::Report& report) {
   if (!report.are_gains_final) text += "  The study was interrupted, so some intervals are wider than planned.\n";
   text += "\n";
   for (const std::string& phrase : describe_untried(report)) text += labelled_lines("not tried", phrase);
+  for (const std::string& warning : findings_of(report).texts({FindingRank::warning}))
+    text += wrapped_lines("warning: ", warning, 2);
   return text;
 }
 

@@ -134,6 +134,11 @@ std::string wrapped_lines(const std::string& start, const std::string& text, std
   return lines + line + '\n';
 }
 
+std::string labelled_lines(const std::string& label, const std::string& text) {
+  constexpr std::size_t kIndent = 15;
+  return wrapped_lines(("  " + label).append(kIndent - 2 - label.size(), ' '), text, kIndent);
+}
+
 bool is_number_column(const TextRows& rows, std::size_t column) {
   std::size_t numbers = 0, texts = 0;
   for (const std::vector<std::string>& row : rows) {

@@ -13,6 +13,8 @@ using TextRows = std::vector<std::vector<std::string>>;
 /// Wraps a text between words, into lines of at most 100 characters. \param start begins the first line. \param indent
 /// the number of spaces before each further line.
 [[nodiscard]] std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent);
+/// The same after a label of at most twelve characters.
+[[nodiscard]] std::string labelled_lines(const std::string& label, const std::string& text);
 
 /// Aligns the columns: numbers to the right, and texts to the left. A table that is too wide gets heads of two lines,
 /// and then continues below with the columns that name its rows. A long text in the last column stands
