@@ -33,6 +33,8 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   add_test(NAME Findings.OfHundreds COMMAND ${findings_test} --cases 300 CONFIGURATIONS long)
   set_tests_properties(Findings PROPERTIES TIMEOUT 300)
   set_tests_properties(Findings.OfHundreds PROPERTIES LABELS long TIMEOUT 1800)
+  add_test(NAME ResultTables COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/result_tables_test.py $<TARGET_FILE:stakemine>)
+  set_tests_properties(ResultTables PROPERTIES TIMEOUT 600)
   add_test(NAME Waits COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/waits_test.py $<TARGET_FILE:stakemine>)
   set_tests_properties(Waits PROPERTIES TIMEOUT 300)
   add_test(NAME Sizing COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/sizing_test.py $<TARGET_FILE:stakemine>)

@@ -8,6 +8,7 @@
 
 #include "core/printable.hpp"
 #include "game/range_ends.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
@@ -23,6 +24,10 @@
 
 namespace stakemine::report {
 namespace {
+
+std::string plain_measure_text(const experiment::Judgement& run) {
+  return run.value ? format_result(path_of(run.measure), *run.value) : "not finite";
+}
 
 using game::GainRow;
 using game::StrategyReport;

@@ -1,0 +1,218 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Checks that all commands show the same harms and warnings, and that they name only causes that a run confirms."""
+
+import csv
+import json
+import os
+import pty
+import random
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
+
+from few_cases import few_or_all  # noqa: E402
+
+PLAIN = {"seed": 1, "rounds": 4, "task": {"type": "synthetic", "shards": 24}, "miners": [{"count": 6}]}
+DATA = {"type": "make_blobs", "n_samples": 200, "n_features": 4, "centers": 3, "standardize": True}
+LEARNING = PLAIN | {"task": {"type": "learning", "data": DATA, "placement": "iid"}}
+FAR = {"name": "far", "count": 3, "latency": "5 s"}
+FORGERS = {
+    "validators": [{"count": 1}, {"count": 3, "as_leader": {"forges": "sign_flip"}}],
+    "consensus": {"type": "quorum", "timeout": "1 s", "leader": {"term": 1, "timeout": "5 s", "check": 0}},
+}
+
+
+def with_cheats(config, behavior, count=2):
+    return config | {"miners": [{"count": 6 - count}, {"name": "bad", "count": count, "behavior": behavior}]}
+
+
+# Each network has one planted harm or mistake, and the text that must show it.
+PLANTED = {
+    "lost work": PLAIN | {"miners": [{"count": 3}, FAR], "protocol": {"deadline": "4 s"}},
+    "success of the attack": with_cheats(LEARNING, {"type": "backdoor", "features": [0], "value": 4}),
+    "committed forgeries": LEARNING | FORGERS,
+    "committed a forged aggregate": LEARNING | FORGERS,
+    "attackers' pay": with_cheats(PLAIN, "free_rider"),
+    "no rule is safe": with_cheats(LEARNING, "sign_flip", 4),
+    "miners delivered no work": PLAIN | {"protocol": {"deadline": "0.1 s"}},
+    "/network/tcp": PLAIN
+    | {
+        "task": {"type": "timing", "parameters": 25e6, "step_time": "0.1 s"},
+        "network": {"link": {"bandwidth": "1 Gbit/s", "latency": "40 ms"}},
+    },
+    "cores (under": PLAIN
+    | {"task": {"type": "timing", "parameters": 10, "step_time": "1 s"}, "miners": [{"count": 6, "cores": 8}]},
+}
+
+
+def random_network(draw):
+    group = {"count": draw.randint(4, 12), "speed": {"type": "lognormal", "median": 1e9, "sigma": draw.random()}}
+    group["stake"] = draw.choice([1, {"type": "pareto", "minimum": 1, "alpha": 1.5}])
+    link = {"latency": 10 ** draw.uniform(-3, 0), "bandwidth": 10 ** draw.uniform(6.5, 9)}
+    config = {"seed": draw.randrange(1000), "rounds": 3, "miners": [group]}
+    config["network"] = {"link": link, "hub": {"bandwidth": 10 ** draw.uniform(7, 10)}}
+    timing = {"type": "timing", "parameters": 200000, "step_time": 0.3}
+    return config | draw.choice(
+        [
+            {"task": PLAIN["task"]},
+            {"task": PLAIN["task"], "protocol": {"dispatch": {}}},
+            {"task": timing},
+            {"task": timing, "exchange": "all_reduce"},
+            {"task": timing, "exchange": {"type": "tree", "aggregators": 2}},
+            {"task": timing, "protocol": {"mode": "asynchronous"}, "rounds": 40},
+        ]
+    )
+
+
+class Results(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = Path(scratch.name)
+
+    def write(self, config, name="net.json"):
+        (self.folder / name).write_text(json.dumps(config))
+
+    def call(self, line):
+        done = subprocess.run(
+            [PROGRAM, *shlex.split(line)], cwd=self.folder, capture_output=True, encoding="utf-8", check=False
+        )
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        return done.stdout + done.stderr
+
+    def parts(self, line, out="out"):
+        """The parts of the result on the command's page. The terminal must have drawn the same ones."""
+        is_page = line.startswith(("report", "whatif"))
+        shutil.rmtree(self.folder / out, ignore_errors=True)
+        printed = self.call(f"{line} --out {out}{'.html' if is_page else ''}")
+        page = (self.folder / (f"{out}.html" if is_page else f"{out}/report.html")).read_text(encoding="utf-8")
+        result = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])["result"]
+        for shown in result["text"].splitlines()[1:]:
+            self.assertIn(" ".join(shown.split()), " ".join(printed.split()))
+        return result["parts"]
+
+    def test_every_command_shows_each_planted_harm(self):
+        field = "/network/hub/bandwidth"
+        axis = {"pointer": field, "values": ["9 Gbit/s", "10 Gbit/s"]}
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 1, "metrics": ["messages"]}, "sweep.json")
+        commands = [
+            ("run net.json", "a"),
+            ("run net.json --seed 2", "b"),
+            ("report a b", "out"),
+            ("scale net.json --nodes 6 --repetitions 1 --no-advice", "out"),
+            ("sweep sweep.json", "out"),
+            (f"plan net.json --least {field}=9Gbit/s,10Gbit/s --require 'rounds >= 1' --seeds 1", "out"),
+            (f"whatif net.json --vary {field}=9Gbit/s,10Gbit/s --seeds 1", "out"),
+        ]
+        for planted, config in [*PLANTED.items(), (None, PLAIN | {"network": {"tcp": {}}})]:
+            self.write(config)
+            for line, out in commands:
+                with self.subTest(planted=planted, command=line):
+                    shown = json.dumps([part for part in self.parts(line, out) if part["rank"] != "detail"])
+                    if planted:
+                        self.assertIn(planted, shown)
+                    else:
+                        self.assertEqual([text for text in PLANTED if text in shown], [])
+
+    def test_a_study_prints_a_warning_once_with_its_cells(self):
+        self.write(LEARNING | FORGERS | {"validators": [{"count": 3}, FORGERS["validators"][1] | {"count": 1}]})
+        parts = self.parts("whatif net.json --vary /consensus/leader/check=0,1 --seeds 3")
+        (warning,) = (part["text"] for part in parts if "forged aggregate" in part["text"])
+        self.assertRegex(warning, r"\[[^1]*check[^1]*0")
+
+    def test_a_written_value_is_no_default(self):
+        def defaults(line):
+            return next(part["text"] for part in self.parts(line) if part["topic"] == "defaults")
+
+        self.write(PLAIN)
+        for command in ("run net.json", "scale net.json --nodes 2,4 --no-advice"):
+            self.assertIn("latency 20 ms", defaults(command))
+            self.assertNotIn("latency", defaults(command + " --set /network/link/latency=20ms"))
+
+    def test_a_group_that_loses_everything_has_a_row(self):
+        self.write(PLANTED["lost work"])
+        table = next(part for part in self.parts("run net.json") if part["topic"] == "pay")
+        far = dict(zip(table["heads"], table["rows"][1]))
+        self.assertEqual((far["group"], far["stake"], far["pay"]), ("far", "50.0 %", "0 %"))
+
+    def test_probes_are_not_advised_if_no_update_arrives(self):
+        self.write(PLAIN | {"protocol": {"deadline": "0.1 s", "dispatch": {}, "reassign": 3}})
+        self.assertNotIn("probe", self.call("run net.json"))
+
+    def test_stress_names_the_sizes_that_it_ignores(self):
+        self.write(PLAIN)
+        self.assertRegex(self.call("stress net.json --set /task/result_size=1GB --duration 0.2"), "no effect +result_size")
+
+    def test_scale_has_the_cost_of_each_size(self):
+        self.write(PLAIN | {"prices": {"miner_per_hour": 3600}})
+        self.parts("scale net.json --nodes 6 --repetitions 1 --no-advice")
+        (row,) = csv.DictReader((self.folder / "out/scale.csv").read_text().splitlines())
+        self.assertAlmostEqual(float(row["cost/total"]), 6 * float(row["virtual_time_s"]))
+
+    def test_only_a_terminal_gets_colour(self):
+        def on_terminal(**variables):
+            reader, writer = pty.openpty()
+            command = [PROGRAM, "run", "net.json"]
+            subprocess.run(command, cwd=self.folder, stdout=writer, env={"TERM": "xterm", **variables}, check=True)
+            os.close(writer)
+            with open(reader, "rb", buffering=0) as terminal:
+                return terminal.read(4096)
+
+        self.write(PLAIN)
+        self.assertIn(b"\x1b[1m", on_terminal())
+        self.assertNotIn(b"\x1b", on_terminal(NO_COLOR="1"))
+        self.assertNotIn("\x1b", self.call("run net.json"))
+
+    def test_a_named_bottleneck_gains_what_was_said(self):
+        def rate(change=""):
+            return json.loads(self.call(f"run net.json --json --quiet {change}"))["useful_flop_rate"]
+
+        named = 0
+        for case in range(few_or_all(12, 100)):
+            with self.subTest(config=(config := random_network(random.Random(case)))):
+                self.write(config)
+                parts = self.parts(f"scale net.json --nodes {config['miners'][0]['count']} --repetitions 1")
+                verdicts = " ".join(part["text"] for part in parts if part["rank"] == "answer")
+                if said := re.search(r"Bottleneck at .*?: (.*) \(([\d.,]+)× ", verdicts):
+                    limits = next(part for part in parts if part.get("heads", [""])[0] == "without")
+                    change = next(row[-1] for row in limits["rows"] if row[0] == said[1])
+                    self.assertAlmostEqual(rate(change) / rate() / float(said[2].replace(",", "")), 1, delta=0.05)
+                    named += 1
+        self.assertGreater(named, few_or_all(6, 50))
+
+    def test_a_named_miner_was_clearly_the_last(self):
+        named = 0
+        for case in range(few_or_all(30, 100)):
+            with self.subTest(config=(config := random_network(random.Random(case)))):
+                self.write(config)
+                waits = " ".join(part["text"] for part in self.parts("run net.json --history") if part["topic"] == "waits")
+                history = list(csv.DictReader((self.folder / "out/history.csv").read_text().splitlines()))
+                for miner in re.findall(r"miner (\d+)", waits):
+                    leads = [lead_of(miner, [row for row in history if row["round"] == n]) for n in "123"]
+                    self.assertGreater(max(leads), 0.2 - 1e-6, waits)
+                    named += 1
+        self.assertGreater(named, 0)
+
+
+def lead_of(miner, assignments):
+    """The share of a round by which the miner finished or delivered after all others."""
+
+    def lead(column):
+        own, others = ([float(row[column]) for row in assignments if (row["miner"] == miner) == is_own] for is_own in (1, 0))
+        return max(own) - max(others)
+
+    duration = max(float(row["ended_s"]) for row in assignments) - min(float(row["sent_s"]) for row in assignments)
+    return max(lead("done_s"), lead("ended_s")) / duration
+
+
+if __name__ == "__main__":
+    PROGRAM = str(Path(sys.argv.pop(1)).resolve())
+    unittest.main()
