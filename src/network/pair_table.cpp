@@ -242,7 +242,7 @@ std::string PairTable::advice_for_gap(const Region& from, const Region& to) cons
 RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, double neutral) const {
   const std::vector<Region> all = find_regions(regions);
   RegionMatrix::Rows rows;
-  constexpr double kLongestLatency_s = 5;
+  constexpr double kUnlikelyDelay_s = 5;
   bool has_told_zero = false, has_told_length = false;
   const double stand_in = fills_gaps_ && !stand_in_ ? median() : stand_in_.value_or(0);
   std::size_t gaps = 0;
@@ -263,7 +263,7 @@ RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, dou
         warn_of_input(path_, fmt::format(R"(the only latency between "{}" and "{}" is 0, and is used; if such zeros )"
                                          "stand for pairs that were not measured, replace them by estimates",
                                          config::shown_text(from.text), config::shown_text(to.text)));
-      if (values_.dimension == config::Dimension::duration && found > kLongestLatency_s &&
+      if (values_.dimension == config::Dimension::duration && found > kUnlikelyDelay_s &&
           !std::exchange(has_told_length, true))
         warn_of_input(path_, fmt::format(R"(a latency of {} between "{}" and "{}" is unlikely; check "unit")",
                                          config::format_rounded_quantity(*found, values_.dimension),

@@ -99,6 +99,10 @@ class Guesses(Files):
         Path("a.csv").write_text("a,b\nx,y\n")
         self.assertIn(KINDS, self.command("inspect", "a.csv", status=2).stderr)
 
+    def test_a_header_alone_has_no_rows(self):
+        Path("a.csv").write_text("from,Oslo,Lima,Pune\n")
+        self.assertIn("has no rows", self.command("inspect", "a.csv", "--as=pings", status=2).stderr)
+
     def test_a_variant_of_a_config_gets_one_line(self):
         (line,) = self.run_config({"base": "a.json", "set": {"/rounds": 2}}, status=2).stderr.splitlines()
         self.assertRegex(line, "`sweep`.*--set")

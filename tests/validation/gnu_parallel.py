@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 TASKS, MEDIAN_S, SIGMA = 32, 2.5, 0.9
+STRAGGLER_S = 30  # It begins first and ends late, so that the order of the log matters.
 SLOTS, RECORDING_SLOTS = (2, 4, 8), 4
 MOST_ERROR = 0.05
 
@@ -36,7 +37,7 @@ def predicted_s(program: Path, slots: int, *words: str) -> float:
 def compare(program: Path) -> float:
     """Prints the table, and returns the largest error."""
     draw = random.Random(1)
-    task_s = [MEDIAN_S * draw.lognormvariate(0, SIGMA) for _ in range(TASKS)]
+    task_s = [STRAGGLER_S] + [MEDIAN_S * draw.lognormvariate(0, SIGMA) for _ in range(TASKS)]
     measured_s = {slots: real_s(task_s, slots) for slots in SLOTS}
     Path("job.json").write_bytes(subprocess.check_output([program, "inspect", f"{RECORDING_SLOTS}.log"]))
     print("| slots | GNU parallel | stakemine | error | in the order of the rows |")

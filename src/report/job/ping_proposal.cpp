@@ -250,7 +250,7 @@ bool looks_like_pings(const InspectOptions& options) {
 
 Inspection propose_pings(const InspectOptions& options) {
   if (config::is_graph_document(options.file, options.format)) return propose_topology(options, LinksAre::paths);
-  const config::TableReader head = open_head(options.file, options.format);
+  const config::TableReader head = open_rows(options, "place or pair");
   const bool has_pairs =
       has_pairs_in_rows(head, options.format) ||
       (!options.column.empty() && head.header().size() > 2 && !looks_like_matrix(head, options.format));
