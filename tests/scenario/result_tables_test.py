@@ -152,7 +152,7 @@ class Results(unittest.TestCase):
         self.assertRegex(self.call("stress net.json --set /task/result_size=1GB --duration 0.2"), "no effect +result_size")
 
     def test_scale_has_the_cost_of_each_size(self):
-        self.write(PLAIN | {"prices": {"miner_per_hour": 3600}})
+        self.write(PLAIN | {"prices": {"miner_hour": 3600}})
         self.parts("scale net.json --nodes 6 --repetitions 1 --no-advice")
         (row,) = csv.DictReader((self.folder / "out/scale.csv").read_text().splitlines())
         self.assertAlmostEqual(float(row["cost/total"]), 6 * float(row["virtual_time_s"]))

@@ -23,7 +23,7 @@ class ResultWarnings {
   std::vector<RunNote> all() && {
     if (const auto step_s = summary_.step_time_s)
       add("step time",
-          fmt::format("{} on the median miner, because `speed` scales the `step_time` of a miner of 1 Gflop/s",
+          fmt::format("{} at the median `speed` (`step_time` is that at 1 Gflop/s)",
                       config::format_quantity(std::stod(fmt::format("{:.3g}", *step_s)), config::Dimension::duration)));
     add("outcome", problem_of(summary_, judgement_));
     if (summary_.rounds == 0) return std::move(notes_);

@@ -74,8 +74,8 @@ std::string format_result(std::string_view path, double value, std::optional<dou
   const FigureUnit unit = unit_to_write(path, value);
   if (is_percentage(unit) && std::isfinite(value)) return percent_with_margin(value, margin);
   const std::string text = with_unit(unit, value);
-  // A margin that rounding errors caused is left out.
-  if (!margin || !std::isfinite(*margin) || *margin <= 1e-9 * std::abs(value)) return text;
+  // A margin is left out if it cannot change the three digits of the value.
+  if (!margin || !std::isfinite(*margin) || *margin <= 5e-4 * std::abs(value)) return text;
   const double digit = digit_of_margin(unit, std::min(*margin, std::abs(value) / 10));
   return fmt::format("{} ± {}", value == 0 ? text : with_unit(unit, std::round(value / digit) * digit),
                      with_unit(unit, rounded_margin(unit, *margin)));

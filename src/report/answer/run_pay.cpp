@@ -9,7 +9,6 @@
 
 #include <algorithm>
 #include <array>
-#include <numeric>
 
 #include <fmt/core.h>
 
@@ -31,15 +30,17 @@ struct ShareHolder {
   }
 };
 
-// Returns the groups or miners that get a row: all of a few, and else those with the most stake.
-std::vector<std::size_t> listed_holders(const std::vector<double>& stakes, std::size_t most) {
-  std::vector<std::size_t> listed(stakes.size());
-  std::iota(listed.begin(), listed.end(), std::size_t{0});
-  if (listed.size() <= most + 1) return listed;
-  std::ranges::partial_sort(listed, listed.begin() + static_cast<std::ptrdiff_t>(most), {}, [&](std::size_t index) {
-    return std::pair{-stakes[index], index};
-  });
-  listed.resize(most);
+// Returns the groups or miners that get a row: all of a few, and else those with the most stake, and then pay.
+std::vector<std::size_t> listed_holders(const std::vector<double>& stakes, std::span<const std::uint64_t> pay,
+                                        std::size_t most) {
+  std::vector<std::size_t> listed;
+  const auto size_of = [&](std::size_t index) { return std::pair{stakes[index], index < pay.size() ? pay[index] : 0}; };
+  const bool are_few = stakes.size() <= kMostListed;
+  for (std::size_t index = 0; index < stakes.size(); ++index) {
+    listed.insert(are_few ? listed.end() : std::ranges::upper_bound(listed, size_of(index), std::greater{}, size_of),
+                  index);
+    if (!are_few && listed.size() > most) listed.pop_back();
+  }
   return listed;
 }
 
@@ -56,8 +57,8 @@ ResultTable shares_table(const JudgedRun& run) {
   for (std::size_t miner = 0; miner < miners.stake.size(); ++miner)
     group_stakes[miners.group[miner]] += miners.stake[miner];
   std::vector<ShareHolder> rows;
-  for (const std::size_t index :
-       by_group ? listed_holders(group_stakes, kMostListed) : listed_holders(miners.stake, kLargestMiners))
+  for (const std::size_t index : by_group ? listed_holders(group_stakes, {}, kMostListed)
+                                          : listed_holders(miners.stake, miners.reward, kLargestMiners))
     rows.push_back({index});
   constexpr std::size_t kOthers = SIZE_MAX;
   rows.push_back({kOthers});
@@ -70,11 +71,14 @@ ResultTable shares_table(const JudgedRun& run) {
   std::erase_if(rows, [](const ShareHolder& row) { return row.miners == 0; });
 
   ResultTable table{.topic = "pay"};
-  table.add_column(by_group ? "group" : "largest miners", rows, [&](const ShareHolder& row) {
-    if (row.index == kOthers) return by_group ? "others" : plural(row.miners, "other");
-    return by_group ? config::shown_text(miners.group_names[row.index])
-                    : miner_words(miners, static_cast<MinerIndex>(row.index));
-  });
+  table.add_column(by_group                      ? "group"
+                   : miners.size() > kMostListed ? "largest miners"
+                                                 : "miner",
+                   rows, [&](const ShareHolder& row) {
+                     if (row.index == kOthers) return by_group ? "others" : plural(row.miners, "other");
+                     return by_group ? config::shown_text(miners.group_names[row.index])
+                                     : miner_words(miners, static_cast<MinerIndex>(row.index));
+                   });
   if (by_group) table.add_column("miners", rows, [](const ShareHolder& row) { return format_count(row.miners); });
   if (by_group && run.summary.attack)
     table.add_column("behaviour", rows, [&](const ShareHolder& row) {

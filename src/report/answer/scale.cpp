@@ -99,7 +99,7 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
   };
   if (const study::LimitGain* const most = study::bottleneck_of(report.limits)) {
     findings.add("limit", FindingRank::answer,
-                 say("Bottleneck at {}: {} ({} as fast without it).", nodes, limit_name(*most),
+                 say("Bottleneck at {}: {} ({} as fast without this limit).", nodes, limit_name(*most),
                      gain_of(*most, factor_text(most->factor.value))));
   } else if (report.is_complete && !report.limits.empty()) {
     findings.add("limit", FindingRank::answer, say("No bottleneck was found at {}: removing no single limit clearly gains a tenth.", nodes));

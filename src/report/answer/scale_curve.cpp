@@ -131,7 +131,7 @@ class CurveVerdict {
     if (working_.empty()) return "No size has a usable result.";
     const ScaleSize& last = working_.back();
     if (working_.size() > 1 && report_.fits.kind == study::ScalingKind::strong) return shortest_round();
-    if (working_.size() > 1 && last.mean("speed_up")) return best_of(working_, "speed_up", "Highest speed-up");
+    if (working_.size() > 1 && last.mean("speed_up")) return best_of(working_, "speed_up", "Highest throughput");
     return say("Round time at {}: {}.", nodes_of({last}), mean_of_size(last, kRoundColumn));
   }
 
@@ -193,8 +193,8 @@ class CurveVerdict {
         few_rounds.push_back(size);
       }
     }
-    Clause verdict = say("{}: {}, {}{}", measure, nodes_of({best}), mean_of_size(best, column),
-                         harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
+    Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time ? "" : "speed-up ",
+                         mean_of_size(best, column), harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
     if (!few_seeds.empty()) verdict += say("; undecided against {} (use more `--repetitions`)", nodes_of(few_seeds));
     if (!few_rounds.empty()) verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));

@@ -149,7 +149,7 @@ void add_stress_warnings(const StressReport& report, Findings& findings) {
     warn("unchecked", say("not checked: {}{}", join_clauses({parts.begin(), parts.end()}, "; "),
                           first(&StressCell::is_out_of_time) != nullptr ? "; a longer `--duration` checks more" : ""));
   if (const StressCell* const cell = first([](const StressCell& one) { return one.low_cpu_share().has_value(); }))
-    warn("cpu", say("the rate is too low, because the threads got only {} of the CPU time that they asked for",
+    warn("cpu", say("the rate is too low: the threads got only {} of the CPU time that they asked for",
                     format_percent(cell->low_cpu_share().value_or(0))));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.rounding.empty(); }))
     warn("rounding", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));

@@ -25,10 +25,6 @@
 namespace stakemine::report {
 namespace {
 
-std::string plain_measure_text(const experiment::Judgement& run) {
-  return run.value ? format_result(path_of(run.measure), *run.value) : "not finite";
-}
-
 using game::GainRow;
 using game::StrategyReport;
 using statistics::Verdict;
@@ -129,13 +125,11 @@ std::string costs_text(const game::RepairReport& repair) {
 // "; accuracy goes from 98.0 % to 63.3 %"
 std::string learning_text(const game::Report& report) {
   if (report.dynamics->path.size() < 2 || !report.honest_run || !report.score || !report.dynamics->score) return "";
-  experiment::Judgement before = experiment::judge(*report.honest_run), after = before;
-  before.value = report.score;
-  after.value = report.dynamics->score;
-  const std::string from = plain_measure_text(before), to = plain_measure_text(after);
-  if (from == to) return fmt::format("; {} stays at {}", measure_label(before), from);
-  return fmt::format("; {} {} from {} to {}", measure_label(before), after.value < before.value ? "falls" : "rises",
-                     from, to);
+  const experiment::Judgement run = experiment::judge(*report.honest_run);
+  const double before = *report.score, after = *report.dynamics->score;
+  const std::string from = format_result(path_of(run.measure), before), to = format_result(path_of(run.measure), after);
+  if (from == to) return fmt::format("; {} stays at {}", measure_label(run), from);
+  return fmt::format("; {} {} from {} to {}", measure_label(run), after < before ? "falls" : "rises", from, to);
 }
 
 // "the run got no updates (no miner is present)"
