@@ -9,6 +9,8 @@ const runs = join(folder, 'runs');
 for (const [name, rate] of [['slow', 0.05], ['usual', 0.5], ['fast', 2]])
   stakemine('run', config, '--rounds', '20', '--set', `/task/training/learning_rate=${rate}`, '--out', join(runs, name), '--quiet');
 const link = await startHub(runs);
+// The cells of a row of the answer's table: the first seed and all seeds, with the chosen values and then unchanged.
+const keyFigure = (page, label) => page.evaluate(`[...[...document.querySelectorAll("#range tr")].find((row) => row.cells[0].textContent === "${label}").cells].slice(1).map((cell) => cell.textContent)`);
 
 await runTests({
   async 'a what-if page answers each position of its sliders'() {
@@ -22,7 +24,8 @@ await runTests({
     assert.equal(await page.evaluate('document.activeElement.getAttribute("aria-valuetext")'), '10 Mbit/s');
     await page.keyboard.press('Home');
     assert.deepEqual(await shown(), expected(cells[0], '2'));
-    assert.match(await page.evaluate('document.getElementById("time-to-target").textContent'), /^95 % accuracy after .* times as long as before$/);
+    assert.match(await page.evaluate('document.getElementById("time-to-target").textContent'), /^95 % accuracy after /);
+    assert.deepEqual(await keyFigure(page, 'round time'), [cells[0], cells[2]].flatMap((cell) => cell.key_figures['round time']));
     await page.goto(`file://${folder}/page.html#1`);
     await page.reload();
     await page.waitForFunction(`document.getElementById("result")?.dataset.digest === "${cells[1].digest}"`);
@@ -52,6 +55,13 @@ await runTests({
     await page.reload();
     await page.waitForFunction('document.getElementById("runs-chart")?.dataset.curves === "2"');
     assert.deepEqual(await ids(), ['fast', 'usual'], 'the address restores the view');
+    await page.focus('#filter');
+    await page.keyboard.press('End');
+    await page.keyboard.type(' accuracy>0.5 round_time<9');
+    assert.deepEqual(await ids(), ['fast', 'usual'], 'the filter knows the heads of the table');
+    await page.keyboard.type(' acuracy>0.5');
+    assert.match(await page.evaluate('document.getElementById("count").textContent'), /no column is called “acuracy”/);
+    assert.ok(heads.includes('attack/reward_share'), heads);
   },
 
   async 'a network is simulated after every change'() {
@@ -71,6 +81,7 @@ await runTests({
     await edit('"1 Mbit/s"', '"fast"');
     await page.waitForFunction('document.querySelector("#errors li[data-pointer=\\"/network/hub/bandwidth\\"]")');
     assert.equal(await page.evaluate(digest), changed, 'the last valid answer stays');
+    assert.ok(await page.evaluate('getComputedStyle(document.getElementById("time-to-target")).opacity < 1'), 'but is dimmed');
     await edit('"fast"', '"7 Mbit/s"');
     await page.waitForSelector('#controls input[aria-valuetext="7 Mbit/s"]');
     await edit('"7 Mbit/s"', '"1 Gbit/s"');
@@ -86,12 +97,14 @@ await runTests({
     const own = await startHub(join(folder, 'timing-runs')), page = await open(own);
     await page.goto(`${new URL(own).origin}/network?from=timing`);
     const headline = 'document.getElementById("time-to-target").textContent';
-    await page.waitForFunction(`${headline}.startsWith("A round takes 2")`);
+    await page.waitForFunction(`${headline}.startsWith("Round time 2")`);
     assert.deepEqual(await page.evaluate('[...document.querySelectorAll("#controls input")].map((input) => input.dataset.pointer)'),
         ['/network/hub/bandwidth', '/miners/0/latency/maximum', '/miners/0/count', '/protocol/deadline']);
     await press(page, '#controls input[data-pointer="/protocol/deadline"]', 'ArrowLeft');
-    await page.waitForFunction(`${headline} === "A round takes 1.5 s, with 33.3 % of the shards lost"`);
-    assert.match(await page.evaluate('document.getElementById("range").textContent'), /per round: 10 instead of 15/);
+    await page.waitForFunction(`${headline}.startsWith("Round time 1.5 s, lost work 33.3 %")`);
+    await page.waitForSelector('#time-to-target[data-seeds="5"]');
+    assert.deepEqual(await keyFigure(page, 'lost work'), ['33.3 %', '33.3 %', '–', '–']);
+    assert.equal((await keyFigure(page, 'useful shards per second'))[0], '6.67');
   },
 
   async 'a run can be kept, and stopped'() {

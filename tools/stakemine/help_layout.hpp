@@ -40,7 +40,7 @@ class HelpLayout final : public CLI::Formatter {
     std::string rows;
     for (const char* arguments :
          {"run quickstart", "scale stake-mine --nodes 10,100,1000", "stress many-to-one --duration 2"})
-      rows += "  " + name + " " + arguments + "\n";
+      rows.append("  $ ").append(name).append(" ").append(arguments).append("\n");
     return section("Examples", rows) + "\n";
   }
 

@@ -90,7 +90,9 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
   findings.add("work", detail, run.labelled("", {"work/total", "compute_utilisation"}, {"work/largest_deviation"}));
   if (const auto idle = static_cast<std::uint64_t>(std::ranges::count(run.result.miners.shards, 0U)); idle > 0)
     findings.add("work", of_time, plural(idle, "miner"), "without work");
-  findings.add("mismatch", detail, run.labelled("", {}, {"metrics/mismatch_s"}));
+  // The estimate assumes that every miner computes its share, and that a round waits for the slowest.
+  if (run.number("metrics/mismatch_s") < summary.virtual_time_s && run.number("lost_share") == 0.0)
+    findings.add("mismatch", detail, run.labelled("", {}, {"metrics/mismatch_s"}));
   findings.add("cost", detail, run.labelled("cost/", {}, {"servers", "aggregators", "miners", "bandwidth", "traffic"}),
                "cost by part");
 }

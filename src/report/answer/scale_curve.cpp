@@ -286,6 +286,12 @@ Findings curve_findings(const ScaleReport& report) {
                  "longest shard");
   add_notes(findings, runs_of_sizes(sizes));
   if (!sizes.empty()) findings.add("start", warning, start_warning(report, sizes.back()));
+  const ScaleSize largest{report.network, report.network.cells.size() - 1};
+  if (const auto shards = largest.mean("shards"); shards && *shards < report.cores && !report.is_asynchronous)
+    findings.add(
+        "efficiency", warning,
+        fmt::format("a round has only {} for {}", plural(static_cast<std::uint64_t>(std::llround(*shards)), "shard"),
+                    plural(report.cores, report.cores == largest.nodes() ? "node" : "core")));
   if (sizes.size() < report.network.cells.size())
     findings.add("outcome", warning,
                  fmt::format("only {} of {} sizes have a result", sizes.size(), report.network.cells.size()));
