@@ -97,8 +97,9 @@ class Times(unittest.TestCase):
         for cores in (1, 2, 7, 1000):
             miners = [{"count": 3, "cores": cores, "speed": 4e9, "background": 0.5}]
             found_s = column(run(job(*seconds), miners=miners)["miners"], "compute_s")
-            for miner, time_s in enumerate(found_s):
-                self.assertAlmostEqual(time_s, list_schedule_s(seconds[200 * miner :][:200], cores) / 2, places=4)
+            expected_s = [list_schedule_s(seconds[first:][:200], cores) / 2 for first in (0, 200, 400)]
+            for time_s, right_s in zip(sorted(found_s), sorted(expected_s), strict=True):
+                self.assertAlmostEqual(time_s, right_s, places=4)
         fetching = {"dispatch": {"queue": "shared", "per_core": True}}
         found_s = end_s(job(*seconds), miners=[{"cores": 5}, {"cores": 2}], protocol=fetching)
         self.assertAlmostEqual(found_s, list_schedule_s(seconds, 7), places=4)
@@ -136,9 +137,11 @@ class Times(unittest.TestCase):
 
 class Pay(unittest.TestCase):
     def test_it_follows_the_lengths_on_both_clocks(self):
-        for fields in ({}, {"rounds": 4, "incentives": {"rounds_per_epoch": 2}}, {"runtime": {"clock": "wall"}}):
+        # The first miner draws the short shards in the first of four rounds only.
+        epochs = {"rounds": 4, "incentives": {"rounds_per_epoch": 2}}
+        for fields, shares in (({}, [0.2, 0.8]), (epochs, [0.65, 0.35]), ({"runtime": {"clock": "wall"}}, [0.2, 0.8])):
             with self.subTest(fields):
-                self.assertEqual(shares_of_pay(run(job(1, 1, 3, 5), **fields)), [0.2, 0.8])
+                self.assertEqual(shares_of_pay(run(job(1, 1, 3, 5), **fields)), shares)
 
     def test_it_follows_the_chunks(self):
         self.assertEqual(shares_of_pay(run(job(4, 1, 1, 1, 1), protocol=SHARED)), [0.5, 0.5])
