@@ -117,7 +117,8 @@ class Times(unittest.TestCase):
 
     def test_asynchronous_miners_follow_the_lengths(self):
         protocol = {"mode": "asynchronous", "asynchronous": {"buffer": 1}}
-        tables = run(job(2, 1, 1, 5, 1, 1), rounds=3, miners=[{"count": 2, "cores": 2}], protocol=protocol)
+        fixed = {"miners": [{"count": 2, "cores": 2}], "allocation": {"type": "largest_remainder"}}
+        tables = run(job(2, 1, 1, 5, 1, 1), rounds=3, protocol=protocol, **fixed)
         self.assertEqual(column(tables["rounds"], "virtual_time_s"), [2, 4, 5])
 
     def test_an_audit_takes_the_time_of_its_shards(self):
@@ -166,7 +167,10 @@ class Pay(unittest.TestCase):
 class Values(unittest.TestCase):
     def times_s(self, shards: int, **fields) -> list[float]:
         task = NO_SIZES | {"shards": shards, "shard_time": LOGNORMAL}
-        return column(run(task, miners=[{"count": shards}], **fields)["miners"], "compute_s")
+        times_s = [0.0] * shards
+        for row in run(task, miners=[{"count": shards}], **fields)["history"]:
+            times_s[int(row["first_shard"])] += round(float(row["done_s"]) - float(row["began_s"]), 5)
+        return times_s
 
     def test_a_shard_keeps_its_value(self):
         first_s = self.times_s(5)

@@ -22,14 +22,11 @@ bool is_over(const Call& call) {
 // left by the end of its call is dropped.
 void send_in_order(const Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
   const Connection own = sg::Semaphore::create(0), before = std::exchange(connection, own);
+  sg::this_actor::sleep_for(call.node->latency_s);
+  const bool waits = before != nullptr && before->would_block();
+  if (waits) before->acquire();
   try {
-    const sg::CommPtr message = sg::Comm::sendto_async(from, to, bytes);
-    sg::this_actor::sleep_for(call.node->latency_s + 1e-11);
-    const bool waits = before != nullptr && before->would_block();
-    if (waits && bytes > 0) message->suspend();
-    if (waits) before->acquire();
-    if (waits && bytes > 0) message->resume();
-    waits&& call.ended_s < now_s() - call.node->latency_s ? message->cancel() : message->wait();
+    if (!waits || call.ended_s >= now_s() - call.node->latency_s) sg::Comm::sendto(from, to, bytes);
   } catch (const simgrid::NetworkFailureException&) {
     own->release();
     throw;

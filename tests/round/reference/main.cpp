@@ -53,6 +53,8 @@ Network read_network() {
   zone->seal();
   std::cin >> network.message_s >> network.chunk >> network.backups >> network.steals >> network.probes;
   std::cin >> network.prefetch >> network.per_core >> network.shares_queue >> network.notices_leave;
+  // Ordered messages spend their latency before SimGrid gets them. It must still weigh their shares of a link.
+  if (network.prefetch > 0) sg::Engine::set_config("network/latency-factor:1e-8");
   network.shard_flops.resize(read_count());
   std::ranges::generate(network.shard_flops, read_number);
   network.shard_bytes.resize(network.shard_flops.size());
