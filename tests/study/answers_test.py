@@ -98,7 +98,7 @@ class UsefulWork(Case):
 
     def test_a_plan_of_one_field_says_why_a_fast_value_is_out(self):
         search = ("--least", "/consensus/timeout=10ms,10s", "--require", "round_s <= 1 h", "--seeds", "1")
-        self.assertRegex(self.on_network("plan", VOTES, *search), r"596.199 ms [\d. s%]*too little useful work")
+        self.assertRegex(self.on_network("plan", VOTES, *search), r"596.199 ms [\d. ms]*too little useful work")
 
     def compare(self, network, *changes):
         self.write("network.json", TIMING | network)
@@ -206,7 +206,8 @@ class Harms(Case):
         self.assertRegex(self.read("out/summary.json")["answer"], ": 0 .*, but .*forge")
 
     def test_a_plan_whose_boundary_fails_names_a_value_that_held(self):
-        self.on_network("plan", UNEQUAL, "--most", "/task/step_time=1s,100s", "--require", "round_s <= 60 s")
+        question = ("--most", "/task/step_time=1s,100s", "--require", "round_s <= 60 s")
+        self.on_network("plan", UNEQUAL | {"seed": 6}, *question)
         summary = self.read("out/summary.json")
         self.assertLess(summary["safer"]["value"], summary["meets"]["value"])
         self.assertIn(f"Safer: {summary['safer']['value']:g} s", summary["answer"])

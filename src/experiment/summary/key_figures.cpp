@@ -18,7 +18,7 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
     add(path_of(judgement.measure), judgement.value.value_or(std::numeric_limits<double>::quiet_NaN()));
   add("round_s", round_s(summary));
   add("lost_share", lost_share(summary));
-  add("destroyed_work", summary.destroyed_work);
+  add("destroyed_work", summary.destroyed_work.value_or(0));
   if (summary.attack) add("attack/targeted_success_rate", summary.attack->targeted_success_rate);
   if (summary.quorum) add("quorum/forged", static_cast<double>(summary.quorum->forged));
   if (summary.quorum && summary.quorum->has_leaders)

@@ -108,7 +108,7 @@ class DesignFindings {
       // A sweep adds these two for itself. The first is a key figure, and the second is in the row of the machines.
       const std::string path = figure_path_of(metrics[metric]);
       if ((path == "lost_share" || path == "tree/aggregators") && std::ranges::count(asked_, path) == 0) continue;
-      shown.push_back(path);
+      shown.push_back(path == "cost/per_round" ? "cost/total" : path);  // One cost is enough.
       table.add_column(head_of_metric(metrics[metric]), designs, [&](const auto* one) { return mean(*one, metric); });
     }
     add_key_columns(table, rows_of(designs).rows(), shown, study_->currency);

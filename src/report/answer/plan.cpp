@@ -6,6 +6,7 @@
 
 #include "config/value_like.hpp"
 #include "experiment/summary/equal_miners.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
@@ -153,10 +154,16 @@ class PlanFindings {
   void add_check() {
     using enum study::Evidence;
     const auto &check = result_->check, &safer = result_->safer;
+    if (result_->is_confirmed)
+      return findings_.add("check", FindingRank::basis, check ? "Confirmed on new seeds." : "All seeds agree.");
     if (!check) return add_evidence(findings_, missing, 0, "");
-    if (result_->is_confirmed) return findings_.add("check", FindingRank::basis, "Confirmed on new seeds.");
-    add_evidence(findings_, check->meets ? undecided : refuted, check->runs.size(),
-                 figures_of(*check).text + (safer ? "" : "; no safer value was found in the range"));
+    std::vector<Clause> doubts{check->meets ? "it may hold only by chance" : other_miss_of(*check)};
+    for (std::size_t i = 0; i <= check->further_means.size(); ++i)
+      if (const auto value = i == 0 ? check->mean : check->further_means[i - 1]; value && !conditions_[i].holds(*value))
+        doubts.push_back(
+            say("{} {}", head_of_figure(paths_[i]), format_beside_limit(paths_[i], *value, conditions_[i].limit)));
+    if (!safer && !check->meets) doubts.emplace_back("no safer value was found in the range");
+    add_evidence(findings_, check->meets ? undecided : refuted, check->runs.size(), join_clauses(doubts, "; "));
     if (safer)
       findings_.add("check", FindingRank::answer,
                     say("Safer: {}, which held on {} with {}.", value_of_attempt(safer->value),

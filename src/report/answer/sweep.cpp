@@ -154,7 +154,8 @@ class SweepFindings {
     const char* among = "";
     for (const Candidate& one : ranking.ranked) {
       names[one.place].push_back(one.name);
-      if (one.place != Place::set_aside) continue;
+      const bool looks_better = !one.means.empty() && (is_higher ? one.mean > best.mean : one.mean < best.mean);
+      if (!looks_better) continue;
       if (one.failures.lossy > 0) among = " with enough useful work";
       if (one.failures.lossy == 0 && *among == 0) among = " of those that fail least";
     }
