@@ -146,14 +146,16 @@ def measure_sizes(program: Program, cases: int) -> bool:
             network["stop_when"] = f"test_accuracy >= {draw.choice([0.7, 0.8, 0.9])}"
         seeds, nodes = draw.choice([1, 3]), ",".join(map(str, sizes))
         program.write(network)
-        answer = program.call("scale", "network.json", "--nodes", nodes, "--repetitions", seeds, "--no-advice")
-        named = [int(number) for number in re.findall(r"\d+", re.split(r" nodes | size ", answer)[0])]
+        program.call("scale", "network.json", "--nodes", nodes, "--repetitions", seeds, "--no-advice")
+        answer = next(one["clause"] for one in program.read("findings.json") if one["rank"] == "answer")
+        lists = re.findall(r"(?:: |tied with |undecided against )([\d, and]+) nodes", answer)
+        named = [int(number) for number in re.findall(r"\d+", " ".join(lists))]
         times = {size: plain_time_s(program.in_folder("runs"), network, size, seeds) for size in sizes}
         best = min(times, key=times.__getitem__)
         if best in named or (not named and times[best] == float("inf")):
             right, ties = right + 1, ties + (len(named) > 1)
         else:
-            print(f"case {case}: the plain runs take {times}, but scale says: {answer.splitlines()[0]}")
+            print(f"case {case}: the plain runs take {times}, but scale says: {answer}")
     print(f"sizes: {right} of {cases} answers name the best size; {ties} of them call it a tie")
     return right == cases
 

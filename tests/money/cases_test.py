@@ -142,7 +142,7 @@ class Offences(unittest.TestCase):
         run = Run(rounds=1, miners=[group("a"), cheat()], protocol=AUDIT_ALL, incentives=incentives)
         self.assertEqual((run.ledger["slashed"], run.ledger["fees"]), (30 * TOKEN, 300_000_000))
         self.assertEqual(run.summary["delegation"]["commission"], 105_000_000)
-        self.assertRegex(run.answer, r"wrong_result: 30\S* tokens for 1 offence")
+        self.assertIn("offence count slashed wrong_result 1 30 tokens", run.answer)
 
     def test_withdrawn_stake_answers_only_for_earlier_downtime(self) -> None:
         incentives = {"rounds_per_epoch": 10, "unbonding_rounds": 20, "slashing": {"downtime": 0.1}}
@@ -187,7 +187,7 @@ class Offences(unittest.TestCase):
     def test_paid_rounds_without_a_commit_are_named(self) -> None:
         validators = [group("v"), group("off", behavior="silent")]
         run = Run(miners=[group("a")], validators=validators, consensus={"type": "quorum", "timeout": "1 s"})
-        self.assertIn("10 rounds that committed nothing", run.answer)
+        self.assertIn("in 10 of 10 rounds, validators committed nothing, and pay does not wait", run.answer)
 
     def test_rounds_pass_while_all_are_in_jail(self) -> None:
         incentives = {"slashing": {"jail_rounds": 3}}
@@ -230,7 +230,8 @@ class Identities(unittest.TestCase):
         self.assertAlmostEqual(gains["pay"]["gain"], 4 / 13 * 10 - 1, delta=0.2)
         self.assertAlmostEqual(rest, 0, delta=0.05)
         self.assertAlmostEqual(gains["pay_from_machines"]["gain"], gains["pay"]["gain"] - rest)
-        self.assertIn("further machines alone", separate.answer)
+        shown = f"{100 * gains['pay_from_machines']['gain']:.1f} %"
+        self.assertRegex(separate.answer, f"more machines b 4 .*{shown} Gains")
 
     def test_first_registrations_are_in_the_ledger(self) -> None:
         miners = [group("a", 4, work_cost=1), group("poor", 1, 31)]

@@ -132,7 +132,7 @@ class Laws(unittest.TestCase):
         config |= {"rounds": 40, "faults": {"churn": [{"type": "window", "until": "30 s"}]}}
         config["incentives"]["slashing"] = {"downtime": 0.01, "jail_rounds": draw.randint(1, 5)}
         run = Run(**config)
-        self.assertIn("All miners were in jail", run.answer)
+        self.assertIn("all miners were in jail", run.answer)
         self.assertGreater(min(run.pay), 0)
 
     @on_networks(WITH_HUB)

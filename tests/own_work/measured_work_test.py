@@ -78,7 +78,7 @@ class Options(WithOptions):
 
     def test_a_metric_stops_the_run(self):
         self.network(rounds=100, stop_when="value < 0.01")
-        self.assertIn("met `value < 0.01` in round 7", self.run_it())
+        self.assertIn("rounds 7 of 100; stopped at value < 0.01", self.run_it())
         self.assertEqual(self.stored("summary")["stop_when"]["value"], 2**-7)
         self.assertIn('expected "value"', self.run_it("--set", "/stop_when=valeu < 1", status=2))
         self.assertIn("on_work_round", self.simulate(status=2))
@@ -158,8 +158,8 @@ class Costs(WithOptions):
             with self.subTest(words):
                 printed = self.call(OPTIONS, *words, "--out", words[0], "--force")
                 self.assertRegex(printed, r"option_work profile \S*network.json --out costs.json")
-                first = json.loads((self.folder / words[0] / "findings.json").read_text(encoding="utf-8"))[0]
-                self.assertIn("is assumed", first["clause"])
+                findings = json.loads((self.folder / words[0] / "findings.json").read_text(encoding="utf-8"))
+                self.assertEqual([one["rank"] for one in findings if "is assumed" in one["clause"]], ["warning"])
 
     def test_profile_finds_the_slow_shards_and_the_sizes(self):
         self.network(task={"options": {"slow_ms": 10}, "costs": "costs.json"})
@@ -169,7 +169,7 @@ class Costs(WithOptions):
         self.assertEqual((costs["options"], costs["state_bytes"]), (USUAL | {"slow_ms": 10}, 4 * [16]))
         self.assertEqual({size["bytes"] - size["shards"] for size in costs["result_sizes"]}, {8})
         self.assertEqual(set(sorted(range(64), key=costs["segments_s"].__getitem__)[-8:]), set(range(8)))
-        self.assertIn("those of its profile", self.run_it())
+        self.assertIn("shard_work from the profile", self.run_it())
 
     def test_profile_leaves_out_the_serialising(self):
         self.network(rounds=1, task={"options": {"shards": 1, "slow": True}})
@@ -189,7 +189,7 @@ class Costs(WithOptions):
 
     def test_the_wall_clock_names_profile_for_unequal_shards(self):
         self.network(rounds=1, miners=[{"count": 8}], task={"options": {"slow_ms": 100}})
-        self.assertIn("`profile`: the shards differ much", self.run_it("--clock", "wall", "--threads", 8))
+        self.assertRegex(self.run_it("--clock", "wall", "--threads", 8), "the shards differ much.*`profile`")
 
 
 class Threads(WithOptions):
@@ -224,7 +224,7 @@ class Threads(WithOptions):
             self.assertGreaterEqual(int(dropped[0]), 150 - held - 1)
 
     def test_each_of_65_miners_gets_its_thread(self):
-        self.assertRegex(self.on_threads("meeting", 65, 65, rounds=1), "^The result is complete")
+        self.assertIn("missing shards 0", self.on_threads("meeting", 65, 65, rounds=1))
 
     def test_waiting_for_a_thread_is_named_and_meets_other_miners_each_time(self):
         printed = self.on_threads("waiting", 16, 2, rounds=10, protocol={"deadline": 0.25})
@@ -239,13 +239,13 @@ class Verdicts(InFolder):
     def test_lazy_caches_are_found(self):
         for work in ("static", "member", "pointer"):
             with self.subTest(work):
-                self.assertRegex(self.stress(work, status=1), "^The fault is in your code. In round 1.*data race")
+                self.assertRegex(self.stress(work, status=1), "The fault is in your code. In round 1.*data race")
 
     def test_correct_code_with_threads_passes(self):
         self.network(miners=THREE[::-1], rounds=2)
         for work in ("once", "tbb", "openmp", "pool"):
             with self.subTest(work):
-                self.assertRegex(self.stress(work), "^The engine passed")
+                self.assertRegex(self.stress(work), "The engine passed")
 
     def test_the_signals_of_the_test_cause_no_verdict(self):
         self.network(miners=THREE, rounds=2)
@@ -256,12 +256,12 @@ class Verdicts(InFolder):
 
     def test_rounding_is_named(self):
         printed = self.call(TRIAL, "stress", "network.json", "--messages", 1, mistake="last bit")
-        self.assertRegex(printed, "^The engine passed.*differ by rounding.* at /wave")
+        self.assertRegex(printed, "differ by rounding.* at /wave.*The engine passed")
 
     def test_a_duration_that_runs_out_leaves_only_later_checks_undone(self):
         self.network(miners=[{"count": 4}], rounds=50, task={"options": {"shards": 4}})
-        printed = self.stress("waiting", "--duration", 0.01)
-        self.assertRegex(printed, "^The time ran out.*Not checked: your .* to 50.*your compute repeats: held")
+        printed = self.stress("waiting", "--duration", 0.01, "--verbose")
+        self.assertRegex(printed, "your compute repeats: held.*not checked: your .* to 50.*The time ran out")
         self.assertNotIn("passed", printed)
 
 
@@ -273,7 +273,7 @@ class Failures(InFolder):
             flags = ("--duration", 0.01 if where == "first" else 100)
         program = BUILD / "tests/own_work/failing_works"
         printed = self.call(program, "stress", "network.json", "--out", out, *flags, status=1, mistake=how, work=where)
-        self.assertRegex(printed, f"^The fault is (most likely )?in your code.*{words}")
+        self.assertRegex(printed, f"The fault is (most likely )?in your code.*{words}")
         self.assertFalse(json.loads((out / "summary.json").read_text())["clean"])
 
     def test_a_crash_gets_a_verdict(self):
@@ -290,7 +290,7 @@ class Failures(InFolder):
     def expect_to_pass(self, work):
         program = BUILD / "tests/own_work/failing_works"
         printed = self.call(program, "stress", "network.json", "--messages", 1, work=work)
-        self.assertRegex(printed, "^The engine passed")
+        self.assertRegex(printed, "The engine passed")
 
     @slow
     def test_a_long_first_call_is_named_but_is_no_hang(self):

@@ -101,7 +101,7 @@ class Results(InFolder):
         for sections in COMPLETE:
             with self.subTest(sections):
                 self.network(**sections)
-                self.assertRegex(self.simulate(), "^The result is complete")
+                self.assertIn("missing shards 0", self.simulate())
                 self.assertEqual([(got["shards"], missing) for got, missing in self.stored("state")], 3 * [(ALL, [])])
 
     def test_missing_shards_are_told(self) -> None:
@@ -113,11 +113,11 @@ class Results(InFolder):
                 for got, missing in self.stored("state"):
                     self.assertEqual(got["shards"], [shard for shard in ALL if shard not in missing])
                 lost = sum(len(missing) for _, missing in self.stored("state"))
-                self.assertRegex(answer, f"^The result is incomplete: {lost} shards")
+                self.assertRegex(answer, f"missing shards {lost},.*the result is incomplete")
 
     def test_only_empty_results_leave_the_state(self) -> None:
         self.network(miners=RIDER[1:])
-        self.assertRegex(self.simulate(), "^The result is incomplete: 300 shards")
+        self.assertRegex(self.simulate(), "missing shards 300,.*the result is incomplete")
         self.assertEqual(self.stored("state"), [])
 
     def test_sizes_are_serialised_ones_unless_given(self) -> None:
@@ -215,7 +215,7 @@ class Mistakes(InFolder):
             with self.subTest(mistake):
                 self.network(miners=miners, rounds=2)
                 printed = self.call(TRIAL, "stress", "network.json", "--messages", 1, mistake=mistake, status=1)
-                self.assertRegex(printed, f"^The fault is in your code.*{cause}")
+                self.assertRegex(printed, f"The fault is in your code.*{cause}")
 
 
 def on_ranks(count: int) -> list[str]:
@@ -258,7 +258,8 @@ class Installed(InFolder):
                 for shown in block.split("…"):
                     self.assertIn(" ".join(shown.split()), printed)
         if (BUILD / "tools/stakemine/stakemine_mpi.so").exists():
-            self.assertIn("is complete", self.call(*on_ranks(2), "build/words", "run", "network.json", "--threads", 1))
+            printed = self.call(*on_ranks(2), "build/words", "run", "network.json", "--threads", 1)
+            self.assertIn("missing shards 0", printed)
 
     def test_the_programs_of_the_manual(self) -> None:
         def blocks(page: str, language: str) -> list[str]:

@@ -266,7 +266,7 @@ class Strategies(unittest.TestCase):
         with self.assertWarnsRegex(RuntimeWarning, "epsilon is infinite"):
             run = sm.run(network(strategy=keeping(lambda one: one["flags"]["low"])), set=PRIVATE)
         self.assertEqual({*run.miners.epsilon, float(run.summary["privacy"]["epsilon"])}, {math.inf})
-        self.assertIn("figures without noise", run.answer)
+        self.assertIn("figures without noise", str(run.findings))
         self.assertLess(sm.run(network(strategy=strategies.FedAvg()), set=PRIVATE).summary["privacy"]["epsilon"], 10)
 
     def test_save_the_private_model_last(self):

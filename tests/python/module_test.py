@@ -66,7 +66,8 @@ class Runs(unittest.TestCase):
     def test_survive_pickling_and_forks(self):
         run = sm.run("quickstart", rounds=5, threads=2)
         copy = pickle.loads(pickle.dumps(run))
-        self.assertEqual(repr(copy), repr(run))
+        self.assertEqual((copy.digest, copy.summary), (run.digest, run.summary))
+        self.assertIn(run.digest[:8], repr(copy))
         pd.testing.assert_frame_equal(copy.miners, run.miners)
         child = os.fork()
         if child == 0:

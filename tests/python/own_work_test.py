@@ -86,7 +86,7 @@ class OwnWork(unittest.TestCase):
         )
         run = sm.run(network(work, **LOSS, miners=[{"count": 10}]))
         self.assertEqual(run.state, 3 * [list(range(100))])
-        self.assertRegex(str(run.answer), "^The result is incomplete")
+        self.assertIn("the result is incomplete", str(run.findings))
 
     def test_a_merge_does_not_change_the_data(self) -> None:
         rows = numpy.ones((100, 2))

@@ -254,7 +254,7 @@ class TaskObjects(unittest.TestCase):
         task = Steps()
         task.evaluate = lambda p: {"train_loss": np.nan if p[0] > 4 else 0.25}
         run = sm.run(network(task=task))
-        self.assertEqual(run.findings[0]["clause"], "The training diverged: its loss is no longer a finite number.")
+        self.assertEqual(run.findings[0]["clause"], "The training diverged.")
 
     def test_give_a_sweep_their_test_loss_and_auc(self):
         task = Steps()
@@ -271,8 +271,8 @@ class TaskObjects(unittest.TestCase):
 
     def test_state_their_epsilon(self):
         run = sm.run(network(privacy={"unit": "miner", "clip": 1, "budget": 3}))
-        self.assertIn("Protection gives epsilon 3 for a miner", run.answer)
-        self.assertIn("Nothing is guaranteed", sm.run(network(privacy={**PRIVATE, "noise_multiplier": 0})).answer)
+        self.assertRegex(repr(run), r"epsilon +3 +\(for a miner")
+        self.assertIn("no privacy is guaranteed", repr(sm.run(network(privacy={**PRIVATE, "noise_multiplier": 0}))))
 
     def test_warn_of_an_accuracy_in_per_cent_also_in_a_sweep(self):
         task = Steps()

@@ -138,7 +138,7 @@ class Dispatch(unittest.TestCase):
         self.assertEqual((end_s(tables), column(tables["miners"], "shards")), (10, [10, 10, 10]))
         of_last = [row for row in tables["history"] if row["miner"] == "2"]
         self.assertEqual(column(of_last, "first_shard")[:9], [24, 25, 26, 27, 28, 29, 14, 13, 12])
-        self.assertIn("16.7 % of the work and 16.7 % of the pay", said("run", protocol=STEALING))
+        self.assertIn("work moved from stake 16.7 %, pay moved from stake 16.7 %", said("run", protocol=STEALING))
 
     def test_a_chunk_has_shards_for_each_core(self) -> None:
         tables = run(miners=[{"cores": 4}], protocol={"dispatch": {"chunk": 2}})
@@ -240,18 +240,18 @@ class Studies(unittest.TestCase):
     def test_scale_finds_the_fastest_size_and_advises_a_tree(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 1000, "shard_work": 1e7}}
         text = said("scale", "--nodes", "25,100,500", "--repetitions", "1", protocol={"message_time": 0.001}, **fields)
-        for words in ("coordinator's time per message holds", "/exchange/type=tree", "100 nodes are fastest"):
+        for words in ("nodes: the coordinator's time per message", "/exchange/type=tree", "Fastest: 100 nodes"):
             self.assertIn(words, text)
 
     def test_scale_advises_larger_chunks(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 640}, "protocol": STEALING | {"message_time": 1}}
         text = said("scale", "--nodes", "10", "--repetitions", "1", **fields)
-        self.assertRegex(text, r"time per message holds this network back.[^-]*--set /protocol/dispatch/chunk=")
+        self.assertRegex(text, "Bottleneck.*time per message[^-]*--set /protocol/dispatch/chunk=")
 
     def test_scale_advises_stealing_with_its_price(self) -> None:
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
         text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
-        self.assertRegex(text, "holds? this network back.[^-]*--set /protocol/dispatch/chunk=")
+        self.assertRegex(text, "Bottleneck.*pay moved[^-]*--set /protocol/dispatch/chunk=")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}

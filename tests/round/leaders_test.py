@@ -186,9 +186,9 @@ class VoidRounds(unittest.TestCase):
             result = run({}, rounds=rounds, task=task, validators=[FORGER, {"count": 3}])
             self.assertEqual(len(result.tables["results"]), rows)
 
-    def test_failed_votes_come_first_with_their_cause(self) -> None:
+    def test_failed_votes_get_a_warning_and_their_cause(self) -> None:
         result = run(None, consensus={"type": "quorum", "timeout": "20 ms"})
-        self.assertRegex(result.findings, "(?s)Validators commit 0 of 8.*before the timeout.*A round takes")
+        self.assertRegex(result.findings, "(?s)timeouts of votes [1-9].*in 8 of 8 rounds, validators committed nothing")
 
 
 class Pauses(unittest.TestCase):

@@ -233,14 +233,14 @@ class Answers(unittest.TestCase):
     def test_a_shard_beyond_the_deadline_is_named(self):
         for protocol in ({}, {"dispatch": {}, "reassign": 1}):
             said = Command("run", job(1, 1, 30, 1), protocol=protocol | {"deadline": 10}).said
-            self.assertIn("No miner can finish shard 2 within the deadline of 10 s: the fastest needs 30 s or", said)
+            self.assertIn("no miner can finish shard 2 within the deadline of 10 s: the fastest needs 30 s or", said)
         said = Command("run", job(20, 1, 30, 1), protocol={"deadline": 10}).said
         self.assertIn("needs 30 s or more, and 1 other shard is too long as well; raise /protocol/deadline", said)
 
     def test_a_shard_that_a_fast_miner_could_finish_is_not_named(self):
         ended = Command("run", job(1, 1, 30, 1), miners=[{"speed": 4e9}, {}], protocol={"deadline": 10})
         self.assertEqual(ended.summary["faults"]["lost_shards"], 2)
-        self.assertNotIn("No miner can finish", ended.said)
+        self.assertNotIn("no miner can finish", ended.said)
 
     def test_a_sweep_does_not_advise_to_choose_an_easier_job(self):
         task = NO_SIZES | {"shards": 20, "shard_work": LOGNORMAL | {"median": 1e9}}
@@ -260,14 +260,13 @@ class Answers(unittest.TestCase):
 
     def test_scale_names_the_size_at_which_a_long_shard_limits(self):
         task = job(10, *[1] * 30)
-        limit = "One long shard limits this job: it alone takes 10 s. From 4 nodes on, more nodes gain nothing."
         said = self.scale(task, "1,2,3,4,8,64")
-        self.assertIn(limit, said)
-        self.assertNotRegex(said, "No single limit|limit of this network is unknown")
-        self.assertNotIn("long shard", self.scale(task, "1,2"))
+        self.assertIn("longest shard 10 s on the fastest core", said)
+        self.assertRegex(said, "Fastest: (4|8|64) nodes, 10 s; tied with [48] and (8|64) nodes")
+        self.assertNotIn("No bottleneck", said)
 
     def test_scale_bounds_the_gain_of_sizes_that_it_has_not_tried(self):
-        self.assertIn("More than 2 nodes can save at most 20.0 %", self.scale(job(1, 1, 1, 1, 8), "1,2"))
+        self.assertRegex(self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest: 2 nodes, 10 s")
 
 
 class EndOfTime(unittest.TestCase):

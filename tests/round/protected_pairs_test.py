@@ -65,8 +65,7 @@ class Budget(unittest.TestCase):
             plain = run(rounds=rounds, protocol=protocol).summary
             for figure in ("rounds", "bytes", "train_loss"):
                 self.assertEqual(result.summary["privacy"]["unprotected"][figure], plain[figure])
-            self.assertIn(f"The budget lasts for {rounds} of 200 rounds", result.findings)
-            self.assertNotIn("times the bytes", result.findings)
+            self.assertIn(f"{rounds} of 200; the privacy budget is spent", result.findings)
 
     def test_the_advised_noise_uses_the_budget_and_lasts_for_all_rounds(self) -> None:
         privacy = {"unit": "miner", "clip": 1, "budget": 3}

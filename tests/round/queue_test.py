@@ -359,9 +359,9 @@ class UnequalShards(unittest.TestCase):
         result = run(rounds=100, task=shards(2, 1), miners=miners, protocol={"dispatch": {"queue": "shared"}})
         self.assertAlmostEqual(len(rows_of(result, 0)), 50, delta=15)
 
-    def test_a_shared_queue_is_named_as_the_cause_of_moved_work(self):
+    def test_a_shared_queue_shows_the_moved_work(self):
         result = run(task=shards(40, 1), miners=[{}, {"speed": 3e9}], protocol={"dispatch": {"queue": "shared"}})
-        self.assertIn("With `dispatch`, 25.0 % of the work", result.findings)
+        self.assertIn("work moved from stake 25.0 %", result.findings)
 
     def test_cores_wait_for_the_slowest_shard_of_a_chunk(self):
         for protocol, expected_s in (({}, 3), ({"dispatch": {}}, 4), ({"dispatch": {"per_core": True}}, 3)):

@@ -37,7 +37,7 @@ class StressVerdicts(unittest.TestCase):
 
     def test_repetitions_give_the_median_and_the_spread(self):
         text = self.said("stress", *LOAD, "--repetitions", "3", "--threads", "1,2", "--out", "out")
-        self.assertRegex(text, "the median of repetitions from .* clearly faster than .* least of 3 .* most of 3")
+        self.assertRegex(text, r"range of the repetitions.* 10 1 [\d,]+ to [\d,]+ .* 10 2 [\d,]+ to [\d,]+ ")
         with (self.folder / "out/stress.csv").open() as table:
             for cell, row in zip(self.summary("out")["cells"], csv.DictReader(table), strict=True):
                 rates = [one["messages_a_second"] for one in cell["repetitions"]]
@@ -49,7 +49,7 @@ class StressVerdicts(unittest.TestCase):
 
     def test_each_limit_is_printed_with_its_value(self):
         text = self.said("stress", *LOAD, "--fail-if", "p99 > 1 h", "--fail-if", "rate > 0", status=1)
-        self.assertRegex(text, r"Did not fail on p99 > 1 h: p99 is \d.*Failed on rate > 0: rate is \d")
+        self.assertRegex(text, r"did not fail on p99 > 1 h: p99 is \d.*failed on rate > 0: rate is \d")
 
     def test_a_lower_bound_does_not_keep_an_upper_limit(self):
         load = ("stress/slow-consumer", "--set", "/load/work=0.1", "--duration", "0.01")
@@ -58,7 +58,7 @@ class StressVerdicts(unittest.TestCase):
 
     def test_a_limit_on_rounds_names_its_clock(self):
         words = ("stress", self.network(protocol={"deadline": 100}), "--messages", "1", "--fail-if")
-        self.assertRegex(self.said(*words, "p99 > 1 h"), "real rounds on this machine.*to compare speeds")
+        self.assertRegex(self.said(*words, "p99 > 1 h"), "to compare speeds.*real rounds on this machine")
         self.assertNotIn("real rounds", self.said(*words, "memory > 1 TB"))
 
     def test_a_test_that_checked_nothing_fails_only_on_its_rate(self):
@@ -77,11 +77,14 @@ class StressVerdicts(unittest.TestCase):
 
     def test_refused_messages_are_not_lost(self):
         load = ("stress/drop-oldest", *LOAD[1:], "--threads", "1", "--set", "/runtime/mailbox/when_full=refuse")
-        self.assertRegex(self.said("stress", *load), "refused .* tried again.*no message lost: held")
+        text = self.said("stress", *load, "--verbose", "--out", "out")
+        refused = self.summary("out")["cells"][0]["mailboxes"]["refused"]
+        self.assertGreater(refused, 0)
+        self.assertRegex(text, f"sent again .* 0 {refused:,} .*no message lost: held")
 
     def test_a_rate_may_have_its_unit(self):
         for rate in ("1e15/s", "1,000,000,000,000 messages per second"):
-            self.assertIn("Failed on", self.said("stress", *LOAD, "--fail-if", f"rate < {rate}", status=1))
+            self.assertIn("The test failed on", self.said("stress", *LOAD, "--fail-if", f"rate < {rate}", status=1))
         for condition in ("rate < 1,5/s", "rate < 5/h", "deepest > 5/s"):
             self.said("stress", *LOAD, "--fail-if", condition, status=2)
 
@@ -94,7 +97,7 @@ class StressVerdicts(unittest.TestCase):
         self.said("stress", *load, "--set", "/runtime/mailbox/when_full=block", "--out", "a")
         self.said("stress", *load, "--out", "b")
         dropped = f"{self.summary('b')['cells'][0]['mailboxes']['dropped']:,}"
-        self.assertRegex(self.said("diff", "a", "b", status=1), f"`b` dropped {dropped} mess.* dropped 0 {dropped} ")
+        self.assertIn(f" dropped 0 {dropped} ", self.said("diff", "a", "b", status=1))
 
     def test_the_deepest_queue_is_that_of_the_config(self):
         busy = {"protocol": {"message_time": "1 s"}}
@@ -141,7 +144,7 @@ class StressVerdicts(unittest.TestCase):
     def test_two_tests_are_compared_by_their_spread(self):
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "a")
         self.said("stress", *LOAD, "--repetitions", "3", "--out", "b")
-        for rates, status, words in (([90, 100, 110], 0, "not clearly faster"), ([990, 1000, 1010], 1, "10 times")):
+        for rates, status, words in (([90, 100, 110], 0, "within the spread"), ([990, 1000, 1010], 1, "+900.0 %")):
             for name, own in (("a", [99, 100, 101]), ("b", rates)):
                 summary = self.summary(name)
                 summary["cells"][0] |= {"messages_a_second": own[1]}
@@ -157,18 +160,18 @@ class StressVerdicts(unittest.TestCase):
     def test_an_interrupted_test_says_what_it_has_checked(self):
         words = [PROGRAM, "stress", "stress/many-to-one", "--nodes", "10", "--duration", "10 min", "--out", "out"]
         pipe = subprocess.PIPE
-        with subprocess.Popen(words, cwd=self.folder, stdout=pipe, stderr=pipe, text=True) as test:
+        with subprocess.Popen([*words, "--verbose"], cwd=self.folder, stdout=pipe, stderr=pipe, text=True) as test:
             self.assertIn("messages", test.stderr.readline())  # This is its progress.
             test.send_signal(signal.SIGINT)
             text = " ".join(test.communicate()[0].split())
         self.assertEqual(test.returncode, 130)
-        self.assertRegex(text, "^The test was interrupted after .* of 10 min.*Not checked: lost messages.*order: held")
+        self.assertRegex(text, "order: held.*not checked: lost messages.*The test was interrupted after .* of 10 min")
         self.assertNotIn("passed", text)
 
     def test_the_duration_interrupts_a_round(self):
         network = self.network(runtime={"delay_scale": 1}, network={"link": {"latency": "1 h"}})
         text = self.said("stress", network, "--duration", "0.1", "--out", "out")
-        self.assertRegex(text, "^The time ran out.*Nothing was checked")
+        self.assertRegex(text, "The time ran out.*Nothing was checked")
         self.assertEqual(self.summary("out")["unchecked"], ["the network on real threads"])
 
     def test_an_unscaled_rating_deadline_gets_a_warning(self):

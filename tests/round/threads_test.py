@@ -165,13 +165,11 @@ class RealThreads(unittest.TestCase):
         self.assertIn("full mailboxes have dropped", said("run", "star-scaling", *flags, status=1))
 
     def test_stress_says_what_it_has_checked(self):
-        text = said("stress", "faulty-star", "--messages", "1")
-        self.assertRegex(
-            text, r"on real threads, with .*\d duplicates.*real time of a round.*no message duplicated: held"
-        )
+        text = said("stress", "faulty-star", "--messages", "1", "--verbose")
+        self.assertRegex(text, r"real time of a round.* exercised .*\d duplicates.*no message duplicated: held")
         self.assertNotIn("left out", text)
-        text = said("stress", "stake-mine-demo", "--messages", "1")
-        self.assertRegex(text, "Not exercised: [^.]*duplicates")
+        text = said("stress", "stake-mine-demo", "--messages", "1", "--verbose")
+        self.assertRegex(text, "not exercised [a-z, ]*duplicates")
         self.assertNotIn("no message duplicated", text)
         self.assertIn("whole rounds", said("stress", "stress/all-to-all", "--nodes", "64", "--messages", "1000"))
 

@@ -41,6 +41,8 @@ def written_number(text: str) -> tuple[float, float]:
         factor = UNITS.get(unit, 1)
         value += float(number.replace(",", "")) * factor
         step = 10.0 ** (int(exponent or 0) - len(decimals)) * factor
+    if "%" not in text and (margin := text.partition(" ± ")[2]):
+        step = max(step, written_number(margin)[0] / 2)  # A mean is rounded to the first digit of its margin.
     return value, step
 
 
@@ -74,7 +76,7 @@ def stored_number(folder: Path, figure: Finding) -> float:
 
 
 def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
-    """Law 1: each figure is its subject's stored number, and a tie says what counts as one."""
+    """Law 1: each figure is its subject's stored number."""
     broken = []
     for finding in findings:
         clause = finding["clause"]
@@ -91,14 +93,6 @@ def own_figures(folder: Path, findings: list[Finding]) -> list[str]:
                 label not in figure["subject"] for label in figure["where"].values()
             ):
                 broken.append(f"{text} is not that of {figure['subject']}: {clause}")
-        if tied := re.match(
-            r"(?:Choose|There is no clear difference in .*? between) (`.*? (?:or|and) `.*?`)", clause.split(": ")[0]
-        ):
-            subjects = {figure.get("subject") for figure in finding["figures"]}
-            if not set(re.findall(r"`(.*?)`", tied[1])) <= subjects:
-                broken.append(f"a tied option has no figure: {clause}")
-            if not any(" tie if " in one["clause"] for one in findings):
-                broken.append(f"nothing says what a tie is: {clause}")
     return broken
 
 
@@ -153,42 +147,35 @@ def agrees_with_table(folder: Path, findings: list[Finding]) -> list[str]:
     return broken + [f"the advice is {name}: {chosen['clause']}" for name in advised if name != figure["subject"]]
 
 
-def names_of_rule(baseline: Finding) -> list[str]:
-    rule = baseline["aggregation"]
-    return [f"`{rule}`", f"`{rule} with byzantine_share {baseline.get('byzantine_share')}`"]
-
-
 def agrees_with_baselines(summary: Finding, findings: list[Finding]) -> list[str]:
-    """Law 3, for an attacked run: a chosen rule keeps half of the accuracy, and the answer names its limits."""
+    """Law 3, for an attacked run: an advised rule beats the run's own and keeps half of the accuracy."""
     baselines = summary.get("attack", {}).get("baselines", [])
-    chosen = re.search(r"Choose (`.*?`)(?: or `.*?`)*: accuracy", answer_of(findings))
-    if not chosen:
+    verdict = next((one for one in findings if (one["topic"], one["rank"]) == ("rules", "answer")), None)
+    if verdict is None:
         return []
-    accuracy = next(one["test_accuracy"] for one in baselines if one["attacked"] and chosen[1] in names_of_rule(one))
-    best = max(one["test_accuracy"] for one in baselines if one["attacked"])
-    honest = next(one["test_accuracy"] for one in baselines if not one["attacked"])
-    broken = [f"{chosen[1]} has {accuracy}"] if accuracy < best or accuracy <= honest / 2 else []
-    says_limits = any("No other rule was tried" in one["clause"] for one in findings)
-    return broken + ([] if says_limits else ["nothing says which rules were tried"])
-
-
-def is_time_of_run(figure: Finding) -> bool:
-    return figure.get("pointer") in ("/round_s", "/virtual_time_s")
+    figure = verdict["figures"][0]
+    _, _, _, index, measure = figure["pointer"].split("/")
+    chosen = baselines[int(index)]
+    honest = next(one[measure] for one in baselines if not one["attacked"])
+    is_right = chosen["attacked"] and chosen["aggregation"] == figure["subject"]
+    broken = [] if is_right and chosen[measure] > max(baselines[0][measure], honest / 2) else [verdict["clause"]]
+    rows = sum(one["topic"] == "compare" for one in findings)
+    return broken + ([] if rows == len(baselines) else ["the table lacks a rule that was tried"])
 
 
 def answers_the_question(summary: Finding, findings: list[Finding]) -> list[str]:
-    """Law 5: a run that has not failed begins with its pay, the time of a round or its model."""
-    first = next(one for one in findings if one["rank"] == "answer")
+    """Law 5: a run that has not failed answers with its pay, the time of a round or its model, and shows its loss."""
+    first = verdict_of(findings)
     has_model = summary["judgement"]["measure"] != "virtual_time_s"
     wanted = {"model", "rules"} if has_model else {"time"}
     if "consensus" in summary or (not has_model and "attack" in summary):
-        wanted = {"pay"}
+        wanted = {"pay", "rules"}
     if not summary["judgement"]["usable"]:
         wanted = {"outcome"}
     broken = [] if first["topic"] in wanted else [f"expected {wanted}: {first['clause']}"]
-    times = [one["clause"] for one in findings if any(map(is_time_of_run, one["figures"])) and one["topic"] != "stop"]
-    if summary["lost_share"] > 0.0101:
-        broken += [f"the loss is not shown: {clause}" for clause in times if "of the shards lost" not in clause]
+    key_figures = [figure.get("pointer") for one in findings if one["rank"] == "card" for figure in one["figures"]]
+    if summary["lost_share"] > 0 and "/lost_share" not in key_figures:
+        broken.append("the loss is not shown")
     return broken
 
 

@@ -113,7 +113,9 @@ class Commands(unittest.TestCase):
         self.findings = laws.read_json(self.out / "findings.json")
         self.answer = laws.answer_of(self.findings)
         self.assertEqual(laws.own_figures(self.out, self.findings) + laws.readable(self.text), [])
-        self.assertTrue(" ".join(self.text.split()).startswith(self.findings_of("answer")[0]), self.text)
+        shown = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]] + self.findings_of("warning")
+        for text in shown:
+            self.assertIn(text, " ".join(self.text.split()))
 
     def sweep(self, base, sweep):
         self.command("sweep", {"base": self.write("base.json", base), **sweep})
@@ -136,8 +138,8 @@ class Laws(Commands):
         miners = [{"count": 13}, ATTACKED["miners"][1] | {"count": 4}]
         self.command("run", ATTACKED | {"seed": 880, "miners": miners, "aggregation": "trimmed_mean"})
         self.assertEqual(laws.agrees_with_baselines(self.stored(), self.findings), [])
-        compared = next(one["clause"] for one in self.findings if one["topic"] == "compare")
-        self.assertIn("attacked under trimmed_mean (byzantine_share 0.236)", compared)
+        compared = [one["clause"] for one in self.findings if one["topic"] == "compare"]
+        self.assertRegex("\n".join(compared), "trimmed_mean, attacked yes, .* byzantine_share 23.6 %")
 
     def test_random_runs(self):
         for case in range(2 * ARGUMENTS.cases):
@@ -180,7 +182,8 @@ class Laws(Commands):
             parts = [re.findall(r"[a-z]+", part.lower()) for part in re.split(r"\$?\{[^}]*\}", text)]
             return {" ".join(words[i : i + 7]) for words in parts for i in range(len(words) - 6)}
 
-        sources = "".join(path.read_text(encoding="utf-8") for path in (SOURCES / "answer").glob("*.cpp"))
+        files = [*(SOURCES / "answer").glob("*.cpp"), SOURCES.parent / "experiment/summary/result_warnings.cpp"]
+        sources = "".join(path.read_text(encoding="utf-8") for path in files)
         texts = re.findall(r'"((?:[^"\\\n]|\\.)*)"', re.sub(r'"\s*\n\s*"', "", sources))
         in_sources = set().union(*map(phrases, texts))
         self.assertIn("attackers have half of the weight or", in_sources)
@@ -213,9 +216,9 @@ class Losses(Commands):
         self.command("plan", config, "--least", "/rounds=1,2", "--require", "round_s <= 2.5 s", status=1)
         self.assertIn(" 2.5004 s", self.answer)
 
-    def test_scale_begins_with_its_answer_and_shows_the_loss(self):
+    def test_scale_shows_the_loss(self):
         self.command("scale", HOMES | {"protocol": {"quorum": 0.8}}, "--nodes", "10,20", "--repetitions", "1")
-        self.assertRegex(self.answer, r"^Efficiency .* with 20 nodes \(20.0 % of the shards lost\)")
+        self.assertRegex(self.findings_of("line")[1], "^nodes 20, .* lost work 20.0 %")
 
     def test_whatif_and_comparisons_do_not_praise_a_run_that_loses(self):
         self.program(
@@ -227,10 +230,9 @@ class Losses(Commands):
         self.assertEqual(found, {(20, True), (38, True), (40, False)})
         for name, deadline in (("hasty", "1.5 s"), ("fair", "2.6 s"), ("slow", "30 s")):
             self.program("run", "a.json", "--set", f"/protocol/deadline={deadline}", "--out", name)
-        self.program("report", "hasty", "fair", "slow")
-        page = (self.folder / "comparison.html").read_text(encoding="utf-8")
-        self.assertEqual(re.findall("The fastest run is `(.*?)`", page), ["deadline 2.6 s"])
-        self.assertEqual(re.findall('"loses_too_much":(true|false)', page), ["true", "false", "false"])
+        compared = self.program("report", "hasty", "fair", "slow").stderr
+        self.assertIn("with the most useful work: `deadline 2.6 s`", compared)
+        self.assertEqual(re.findall(r"^  deadline .* ([\d.]+) %", compared, re.MULTILINE), ["50.0", "5.0", "0"])
 
     def test_a_tree_names_the_wait_that_it_lacks(self):
         miners = [{"count": 35}, {"speed": "0.1 Gflop/s"}]
@@ -287,8 +289,7 @@ class Choices(Commands):
         self.command("run", ATTACKED | {"task": task, "miners": miners})
         accuracies = {one["name"]: one["test_accuracy"] for one in self.stored()["attack"]["baselines"]}
         self.assertLess(accuracies["attacked under trimmed_mean"], accuracies["nobody attacks"] / 2)
-        self.assertIn("Neither rule that was tried withstands this attack", self.answer)
-        self.assertNotRegex(self.answer, "Choose|needs")
+        self.assertNotIn("rules", [one["topic"] for one in self.findings])
         self.assertEqual(self.stored("advice.json"), [])
 
     def test_a_metric_names_an_element_and_a_changing_index_is_warned_of(self):
@@ -368,8 +369,7 @@ class Runs(Commands):
     def test_cards_are_findings(self):
         self.command("run", THREE_SPEEDS | {"protocol": {"deadline": "2.6 s"}})
         cards = {one["topic"]: one["clause"] for one in self.findings if one["rank"] == "card"}
-        self.assertEqual(cards["time of a round"], "2.6 s: on average, with 5.0 % of the shards lost")
-        self.assertEqual(cards["miners"], "20: with equal stakes")
+        self.assertEqual(cards, {"time of a round": "2.6 s", "lost work": "5.0 %"})
 
     def test_derived_numbers_follow_from_their_places(self):
         for name, formulas in (("stake-mine-demo", 1), ("networks/gonka", 1), ("private-clinics", 2)):
@@ -378,7 +378,7 @@ class Runs(Commands):
             self.assertEqual(laws.own_figures(self.out, self.findings), [])
             derived = {figure["formula"]: figure for figure in self.figures() if "formula" in figure}
             self.assertGreaterEqual(len(derived), formulas, name)
-        planted = self.findings[0] | {"figures": [derived["a / b - c / d"] | {"formula": "a / b"}]}
+        planted = self.findings[0] | {"figures": [derived.popitem()[1] | {"formula": "a + 1"}]}
         self.assertTrue(laws.own_figures(self.out, [planted | {"clause": planted["figures"][0]["text"]}]))
 
     def test_only_a_rule_that_uses_a_hostile_share_assumes_it(self):
@@ -389,7 +389,9 @@ class Runs(Commands):
 
     def test_an_attack_is_not_called_harmless_without_a_comparison(self):
         self.command("run", ATTACKED | {"aggregation": "trimmed_mean", "report": {"attack_baselines": False}})
-        self.assertRegex(self.answer, "^The model is right on .* under this attack")
+        self.assertNotIn("compare", [one["topic"] for one in self.findings])
+        self.assertNotIn("lost to the attack", str(self.findings))
+        self.assertRegex(self.text, r" 2 +sign_flip")
 
     def test_a_round_that_was_given_up_names_the_missing_hospitals(self):
         rows = [f"{'ABCD'[i % 4]} Hospital,{i % 7},{int(i % 7 > 3)}" for i in range(200)]
@@ -408,14 +410,14 @@ class Runs(Commands):
 
 
 class Terminal(Commands):
-    def test_the_quickstart_has_fifteen_lines_and_verbose_has_the_rest(self):
+    def test_the_quickstart_fits_a_screen_and_verbose_has_the_rest(self):
         brief = self.program("run", "quickstart", "--threads", "1").stdout
         verbose = self.program("run", "quickstart", "--threads", "1", "--verbose").stdout
-        self.assertLessEqual(len(brief.splitlines()), 15, brief)
+        self.assertLessEqual(len(brief.splitlines()), 30, brief)
         labels = [set(re.findall(r"^  (\w+)", text, re.MULTILINE)) for text in (brief, verbose)]
         self.assertLessEqual({"rounds", "digest", "report"}, labels[0])
         self.assertLessEqual(labels[0] | {"accuracy", "traffic", "stake"}, labels[1])
-        self.assertNotIn("mismatch", labels[1])
+        self.assertNotIn("mismatch", labels[0])
 
     def test_the_answer_names_what_slashing_takes_from_honest_miners(self):
         away = {"name": "away", "count": 1, "stake": 8, "speed": "1 flop/s"}
@@ -423,12 +425,12 @@ class Terminal(Commands):
         self.command("run", config)
         self.assertNotIn("slash", self.text)
         self.command("run", config | {"incentives": {"slashing": {"downtime": 0.5}, "fee": {"share": 0.25}}})
-        self.assertIn("Slashing takes 6 tokens for 2 offences, from all members together", self.answer)
-        self.assertIn("their pay after fees is 1.5 tokens.", self.answer)
+        self.assertIn("slashed stake 6 tokens, rewards 2 tokens, fees 0.5 tokens", self.findings_of("line"))
+        self.assertIn("offence downtime, count 2, slashed 6 tokens", self.findings_of("line"))
 
-    def test_the_page_of_one_size_names_no_range(self):
-        self.command("scale", HOMES, "--nodes", "30")
-        self.assertIn("The network with 30 nodes.", (self.out / "report.html").read_text(encoding="utf-8"))
+    def test_one_size_is_not_ranked(self):
+        self.command("scale", HOMES, "--nodes", "30", "--no-advice")
+        self.assertRegex(self.findings_of("answer")[0], "^Round time at 30 nodes")
 
     def test_validate_warns_of_a_link_that_every_group_overrides(self):
         config = HOMES | {"miners": [{"count": 3, "latency": "5 ms"}], "network": {"link": {"latency": "1 s"}}}

@@ -236,7 +236,7 @@ class Compare(Runs):
         self.assertEqual([miner["gain"] == "" for miner in run.miners], [True, False, False])
         self.assertEqual((run.summary["compare"]["diverged"], run.summary["compare"]["compared"]), (1, 2))
         self.assertLess(abs(run.summary["compare"]["all"]["joining"]["value"]), 1)
-        self.assertIn("Training alone diverged for 1 site", run.text)
+        self.assertIn("training alone diverged for 1 of the miners", run.text)
         task["training"]["learning_rate"] = 5
         self.assertEqual(self.by_site(rows, 3, 20, **task).summary["compare"]["compared"], 0)
 

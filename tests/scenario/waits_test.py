@@ -37,9 +37,9 @@ CAUSES = {
     "slow_link": "the slow link of {}",
     "pause": "a pause of {}",
     "crash": "{} while it is down",
-    "shared_link": "the coordinator's link",
-    "queue": "the busy coordinator",
-    "votes": "the validators",
+    "shared_link": "critical path coordinator's link",
+    "queue": "critical path queues",
+    "votes": "critical path validators",
 }
 
 
@@ -134,17 +134,15 @@ class Answers(InFolder):
                 printed = self.start(config)
                 findings = self.stored("findings.json")
                 self.assertEqual(laws.own_figures(self.out, findings), [])
-                answer = laws.answer_of(findings)
                 for other, words in CAUSES.items():
-                    named = "for " + words.format(f"miner {miner} (odd)")
-                    self.assertEqual((named in answer, named in printed), (other == cause,) * 2, answer)
-                self.assertLessEqual(set(re.findall(r"miner (\d+)", answer)), {str(miner)}, answer)
+                    self.assertEqual(words.format(f"miner {miner} (odd)") in printed, other == cause, printed)
+                self.assertLessEqual(set(re.findall(r"miner (\d+)", printed)), {str(miner)}, printed)
 
     def test_none_of_similar_miners_is_blamed(self):
         for case in range(few_or_all(2, 30)):
             printed = self.start(planted(None, random.Random(case))[0])
-            self.assertIn("of the time for computing.", printed)
-            self.assertNotRegex(printed, r"miner \d|Round \d")
+            self.assertIn("critical path computing", printed)
+            self.assertNotRegex(printed, r"miner \d|slow round")
 
     def test_a_server_that_fails_is_no_miner(self):
         fault = {"type": "window", "from": 1.5, "until": 9.5}
@@ -167,13 +165,15 @@ class Answers(InFolder):
     def test_much_work_is_no_slow_machine(self):
         miners = [{"count": 4, "stake": 1}, {"name": "rich", "stake": 6}]
         printed = self.start({"seed": 1, "rounds": 2, "task": {"type": "synthetic", "shards": 10}, "miners": miners})
-        self.assertIn("the large assignment of miner 4 (rich), with 3 times the mean work.", printed)
+        self.assertRegex(printed, r"the large assignment of miner 4 \(rich\).* rich 1 60.0 % 60.0 %")
 
     def test_scale_names_the_wait_of_its_largest_size(self):
         # Each way takes 3.2 s through the hub, of which a transfer alone needs 0.08 s.
         printed = self.start(CROWD, "--nodes=2,40", "--repetitions=1", "--no-advice", command="scale")
-        self.assertIn("With 40 nodes, a round waits mostly for the coordinator's link (83.9 %).", printed)
-        for row in laws.read_rows(self.out / "scale.csv"):
+        self.assertRegex(printed, r" computing 40 7.44 s [\d. %]+ coordinator's link")
+        rows = laws.read_rows(self.out / "scale.csv")
+        self.assertAlmostEqual(float(rows[1]["wait_shared_link_s"]), 2 * (3.2 - 0.08), 3)
+        for row in rows:
             self.assertAlmostEqual(sum(float(row[f"wait_{name}"]) for name in TIMES), float(row["round_time_s"]))
 
     def test_stress_limits_the_queue_of_a_network(self):
@@ -188,7 +188,7 @@ class Answers(InFolder):
 class Files(InFolder):
     def test_a_long_run_has_every_round_also_after_a_kill(self):
         printed = self.start(paused(rounds=4200, slow=2))  # Only its odd rounds stay in memory.
-        self.assertIn("Round 2 takes 5.06 s, the others 1.06 s on average: it waits 4 s for a pause of miner 1", printed)
+        self.assertIn("round 2: 5.06 s (others 1.06 s); waited 4 s for a pause of miner 1", printed)
         rows, waits, page = laws.read_rows(self.out / "waits.csv"), self.stored()["waits"], self.page()["waits"]
         self.assertEqual((",".join(rows[0]), len(rows)), (HEADER, 4200))
         for name in TIMES:

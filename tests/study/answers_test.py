@@ -109,10 +109,12 @@ class UsefulWork(Case):
 
     def test_a_comparison_of_runs_follows_the_same_rule(self):
         answer = self.compare(VOTES, "/consensus/timeout=400ms", "/consensus/timeout=5s")
-        self.assertRegex(answer, "^Only `timeout 5 s` counts.*does no useful work")
-        self.assertRegex(self.compare({}, *(f"{MODES[0]}={mode}" for mode in MODES[1])), "^Only `.*less useful work")
+        self.assertIn(": `timeout 5 s`", answer)
+        self.assertEqual([row["useful work"] for row in self.table("runs", ".")], ["0", "80"])
+        answer = self.compare({}, *(f"{MODES[0]}={mode}" for mode in MODES[1]))
+        self.assertRegex(answer, "with the most useful work: `[^`]*(?<!a)synchronous")
         answer = self.compare({"protocol": {"quorum": 0.5}}, "/task/step_time=1s", "/task/step_time=9s")
-        self.assertIn("The fastest run is `step_time 1 s`", answer)
+        self.assertIn("Lowest simulated time: `step_time 1 s`", answer)
 
     def test_a_cost_until_the_stop_includes_the_lost_work(self):
         learning = {"task": {"type": "learning", "data": "make_classification"}, "stop_when": "test_accuracy >= 0.1"}
@@ -269,7 +271,7 @@ class Scale(Case):
 
     def test_a_short_asynchronous_run_is_named(self):
         text = self.on_network("scale", {"protocol": {"mode": "asynchronous"}}, "--nodes", "20", "--repetitions", "1")
-        self.assertRegex(text, r"^A round of 20 nodes takes [\d.]+ m?s\. [^.]*the start of the run")
+        self.assertIn("warm-up distorts the round time of 20 nodes", text)
 
     def test_votes_that_commit_nothing_get_a_longer_timeout(self):
         self.on_network("scale", VOTES, "--nodes", "20", "--repetitions", "1")

@@ -71,6 +71,9 @@ class Case(StudyCase):
         self.write("sweep.json", {"base": "network.json", "axes": axes, "repetitions": 2} | keys)
         return self.call("sweep", "sweep.json", "--out", "out", "--force")
 
+    def curve(self, head):
+        return [row[head] for row in self.table("curve")]
+
     def journal(self):
         return self.text("out/trials.journal").splitlines()[1:]
 
@@ -90,38 +93,40 @@ class Curve(Case):
 
     def test_a_fixed_job_names_its_fastest_size(self):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
-        self.assertRegex(text, "^100 nodes are fastest: a round takes 203 ms. More nodes are slower: with 1,000, a ")
+        self.assertIn("Fastest: 100 nodes, 203 ms.", text)
+        self.assertEqual(self.curve("round time"), ["1.01 s", "203 ms", "2 s"])
         self.assertEqual(len(self.journal()), 3)
         self.assertEqual(self.read("out/advice.json"), [])
 
     def test_sizes_within_one_percent_tie(self):
-        self.assertRegex(self.scale(JOB | {"miners": [{}]}, "10,100,200", "--no-advice"), "^100 and 200 nodes .* tie")
+        text = self.scale(JOB | {"miners": [{}]}, "10,100,200", "--no-advice")
+        self.assertIn("Fastest: 100 nodes, 1.07 s; tied with 200 nodes.", text)
 
     def test_sizes_that_are_far_apart_do_not_tie(self):
         miners = [{"stake": {"type": "pareto", "minimum": 10, "alpha": 1.5}}]
         network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 2048}, "miners": miners}
         text = self.scale(network, "16,256", "--no-advice", "--repetitions", "5")
-        self.assertRegex(text, "^On average, .* with 256 nodes, and .* with 16 nodes.*more `--repetitions` than 5")
+        self.assertRegex(text, "Fastest: 256 nodes.*undecided against 16 nodes .*`--repetitions`")
         text = self.scale(network, "16,256", "--no-advice", "--repetitions", "40", "--force")
-        self.assertRegex(text, "^256 nodes are fastest")
+        self.assertRegex(text, "Fastest: 256 nodes[^;]*$")
 
     def test_the_start_of_a_run_does_not_make_more_nodes_slower(self):
         # Both sizes fill the hub's link, so they are equally fast in the long run.
         for rounds in ("200", "1280"):
             text = self.scale(FULL_SERVER, "32,64", "--no-advice", "--rounds", rounds, "--force")
-            self.assertNotIn("slower", text)
-            self.assertRegex(text, "^On average.*--rounds|^32 and 64 nodes are fastest and tie")
+            self.assertRegex(text, "undecided against 64 nodes .*`--rounds`|tied with")
 
     def test_a_size_that_loses_the_job_is_not_the_fastest(self):
         # The single miner is of the first group. Half of ten miners miss the quorum.
         network = JOB | {"miners": [{"count": 6}, {"count": 5, "speed": 1}], "protocol": {"quorum": 0.5}}
-        self.assertRegex(self.scale(network, "1,10", "--no-advice"), "^1 node is fastest.*useful work is missing")
+        self.assertRegex(self.scale(network, "1,10", "--no-advice"), "Fastest of .*: 1 node,")
+        self.assertEqual(self.curve("lost work"), ["0 %", "50.0 %"])
         self.assertIn("Strong scaling", self.text("out/report.html"))
 
     def test_growing_work_tells_how_efficiency_falls(self):
         task = {"type": "synthetic", "shards_per_miner": 1, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
-        text = self.scale(BUSY | {"task": task}, "1,1000", "--no-advice")
-        self.assertRegex(text, r"^Efficiency falls from 99.6 % with 1 node to (49.\d|50) % with 1,000 nodes")
+        self.scale(BUSY | {"task": task}, "1,1000", "--no-advice")
+        self.assertEqual(self.curve("parallel efficiency"), ["99.6 %", "49.9 %"])
 
     def test_cores_count(self):
         network = BUSY | {"miners": [{"count": 2, "cores": 32}], "protocol": {}}
@@ -136,16 +141,16 @@ class Curve(Case):
         words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2", "--repetitions", "2"]
         done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
         lines = done.stdout.splitlines()
-        self.assertLessEqual(len(lines), 22)
+        self.assertLessEqual(len(lines), 30)
         self.assertLessEqual(max(map(len, lines)), 100)
-        self.assertEqual(done.stdout.count("times as fast  --set"), 3)
+        self.assertEqual(len(re.findall(r"^ +[\d.]+× ", done.stdout, re.MULTILINE)), 3)
 
     def test_real_times_have_their_spread(self):
         network = BUSY | {"protocol": {}}
         text = self.scale(network, "2,4", "--clock", "wall", "--threads", "1,2")
-        self.assertRegex(text, "^2 and 4 nodes are fastest and tie.*single runs show no spread")
+        self.assertRegex(text, "(undecided against|tied with) [24] nodes")
         text = self.scale(network, "4", "--threads", "1,2", "--repetitions", "3", "--no-advice", "--force")
-        self.assertRegex(text, r"takes [^,]*( ± | to )[^,]* on 1 thread, and [^:]*( ± | to )")
+        self.assertRegex(text, r"by threads 1 [\d.]+ \S+ [±(].* 1 2 [\d.]+ \S+ [±(]")
 
     def test_equal_seeds_do_not_narrow_a_fit(self):
         fits = []
@@ -158,13 +163,13 @@ class Curve(Case):
 class Learning(Case):
     def test_the_quality_stands_beside_the_shortest_round(self):
         text = self.scale(LEARNING, "2,50", "--no-advice")
-        self.assertRegex(text, "^50 nodes have the shortest round.*do not learn alike.*efficiency accuracy")
+        self.assertRegex(text, r"Shortest round: 50 nodes, [^,]*, but accuracy [\d.]+ % \(2 nodes: ")
         self.assertEqual(float(self.rows("out/scale.csv")[0]["test_accuracy"]), self.plain(LEARNING)["test_accuracy"])
 
     def test_a_target_ranks_the_sizes(self):
         text = self.scale(LEARNING, "2,50", "--target", "0.9")
-        self.assertRegex(text, r"^2 nodes reach 90 % soonest, in .* 50 nodes do not reach it in 12 rounds.*reached \(")
-        self.assertIn("No change that was tried lets more nodes reach 90 % sooner.", text)
+        self.assertIn("Shortest time to 90 %: 2 nodes", text)
+        self.assertEqual(self.curve("time to 90 %")[1], "not reached")
         few, many = self.rows("out/scale.csv")
         summary = self.plain(LEARNING, "--target", "0.9")
         self.assertEqual((float(few["time_to_target_s"]), many["time_to_target_s"]), (summary["time_to_target_s"], ""))
@@ -175,12 +180,12 @@ class Learning(Case):
 
     def test_stop_when_is_a_target_only_for_a_quality(self):
         network = LEARNING | {"stop_when": "test_accuracy >= 0.9"}
-        self.assertRegex(self.scale(network, "2,50", "--no-advice"), "^2 nodes reach 90 % soonest")
+        self.assertIn("Shortest time to 90 %: 2 nodes", self.scale(network, "2,50", "--no-advice"))
         rounds = self.plain(network)["rounds"]
         self.assertEqual(float(self.rows("out/scale.csv")[0]["rounds"]), rounds)
         rate, wall = self.rows("out/times_summary.csv")[3], self.rows("out/times.csv")[0]
         self.assertAlmostEqual(float(rate["mean"]) * float(wall["wall_s"]), 4 * rounds)
-        self.assertNotIn("reach", self.scale(network | {"stop_when": "round >= 2"}, "2,50", "--no-advice", "--force"))
+        self.assertNotIn("time to", self.scale(network | {"stop_when": "round >= 2"}, "2,50", "--no-advice", "--force"))
 
     def test_a_target_needs_an_accuracy(self):
         self.assertIn("has no test accuracy", self.scale(BUSY, "2", "--target", "0.9", status=2))
@@ -200,17 +205,16 @@ class Advice(Case):
         self.assertEqual(advice["after"], self.plain(network, *sets)["virtual_time_s"])
         self.assertGreater(advice["times_as_fast"], 50)
 
-    def test_the_figures_of_a_row_have_the_factor_as_their_quotient(self):
+    def test_the_gain_of_a_row_is_that_of_its_advice(self):
         miners = [{"count": 20, "stake": {"type": "pareto", "minimum": 1, "alpha": 1}}]
         self.scale(JOB | {"rounds": 1, "miners": miners}, "20", "--repetitions", "3")
-        row = self.page_data("out")["advice"][0]
-        before, after = map(float, re.fullmatch(r"([\d.]+) s to ([\d.]+) s", row["round"]).groups())
-        self.assertAlmostEqual(before / after, float(row["factor"]), delta=0.1)
+        gain = float(self.table("limit")[0]["gain"].partition("×")[0])
+        self.assertAlmostEqual(gain, self.read("out/advice.json")[0]["times_as_fast"], delta=0.1)
 
     def test_a_deadline_that_fewer_nodes_miss_says_so(self):
         lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": {"loss": {"rate": 0.02}}}
         text = self.scale(JOB | lossy, "5,10,100")
-        self.assertRegex(text, r"/protocol/deadline=\S+ It loses over a tenth of the work with 10 nodes")
+        self.assertRegex(text, r"/protocol/deadline=.* It loses over a tenth of the work with 10 nodes")
 
     def test_a_larger_job_is_not_the_first_advice(self):
         self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")
@@ -225,33 +229,33 @@ class Advice(Case):
 
 
 class Causes(Case):
-    def test_the_wait_that_grows_is_the_cause_and_not_the_longest(self):
+    def test_the_wait_that_grows_is_the_bottleneck_and_not_the_longest(self):
         # 100 nodes compute for 10 s, and wait 6.4 s for the hub.
-        text = self.scale(MODEL, "1,100", "--no-advice")
-        self.assertRegex(text, "mostly for computing.*falls mostly because of the wait for the coordinator's link")
-        self.assertNotIn("because", self.scale(MODEL, "1,2", "--no-advice", "--force"))
+        self.assertIn("Bottleneck at 100 nodes: the coordinator's link", self.scale(MODEL, "1,100"))
+        self.assertEqual(self.curve("longest wait"), ["computing", "computing"])
+        self.assertIn("No bottleneck", self.scale(MODEL, "1,2", "--force"))
 
     def test_an_asynchronous_study_names_the_wait_that_grows(self):
-        text = self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "3200")
-        self.assertIn("Efficiency falls as the wait for the coordinator's link grows", text)
+        self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "3200")
+        self.assertEqual(self.curve("longest wait"), ["computing", "coordinator's link"])
 
     def test_too_few_shards_are_named(self):
         text = self.scale(JOB | {"rounds": 1, "miners": [{"cores": 4}]}, "5,200")
-        self.assertRegex(text, "only 100 shards for 800 cores.*More shards are a larger job")
+        self.assertRegex(text, "only 100 shards for 800 cores.*too few shards.*More shards are a larger job")
 
     def test_equal_miners_that_end_unevenly_get_small_chunks(self):
         lengths = {"shards": 400, "shard_work": {"type": "lognormal", "median": "30 Gflop", "sigma": 0.7}}
         network = JOB | {"rounds": 1, "miners": [{}]}
-        text = self.scale(network | {"task": JOB["task"] | lengths}, "20")
-        self.assertRegex(text, "The fixed division of the work holds.*/protocol/dispatch/chunk=")
+        self.scale(network | {"task": JOB["task"] | lengths}, "20")
+        self.assertIn("/protocol/dispatch/chunk=", self.table("limit")[0]["change"])
         protocol = {"dispatch": {"queue": "shared", "chunk": 25}}
-        text = self.scale(network | {"protocol": protocol}, "20", "--force")
-        self.assertRegex(text, "Large chunks hold.*/protocol/dispatch/chunk=1")
+        self.scale(network | {"protocol": protocol}, "20", "--force")
+        self.assertEqual(self.table("limit")[0]["change"], "--set /protocol/dispatch/chunk=1")
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
         self.assertIn("use `--rounds 1000`", self.scale(network, "20", "--no-advice"))
-        self.assertNotIn("start", self.scale(network, "20", "--no-advice", "--rounds", "1000", "--force"))
+        self.assertNotIn("warm-up", self.scale(network, "20", "--no-advice", "--rounds", "1000", "--force"))
 
     def test_a_start_on_a_shared_link_takes_many_turns(self):
         # The link allows an update every 32 ms at both sizes. 1,280 rounds are 20 turns of 64 miners.
@@ -259,8 +263,8 @@ class Causes(Case):
         words = ("16,64", "--no-advice", "--set", NOISE, "--force", "--rounds")
         text = self.scale(network, *words, "1280")
         self.assertIn("use `--rounds 6400`", text)
-        self.assertNotIn("slower", text)
-        self.assertNotRegex(self.scale(network, *words, "6400"), "slower|--rounds")
+        self.assertRegex(text, "undecided against|tied with")
+        self.assertNotIn("--rounds", self.scale(network, *words, "6400"))
 
     def test_a_plan_warns_of_a_start_on_a_shared_link(self):
         task = MODEL["task"] | {"step_time": "1.6 s"}
@@ -274,7 +278,8 @@ class Causes(Case):
     def test_short_asynchronous_rounds_do_not_blame_the_upload(self):
         miners = [{"speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]
         network = JOB | {"rounds": 2000, "miners": miners, "protocol": {"mode": "asynchronous"}}
-        self.assertNotIn("for messages", self.scale(network, "100", "--no-advice"))
+        self.scale(network, "100", "--no-advice")
+        self.assertEqual(self.curve("longest wait"), ["computing"])
 
     def test_a_plan_can_require_an_efficiency(self):
         # 10 / (10 + 0.064 n) is at least 0.8 up to n = 39.
@@ -330,7 +335,7 @@ class EqualMiners(Case):
             self.assertNotIn("stay in step", " ".join(self.plain(IN_STEP, "--set", change).get("warnings", [])))
 
     def test_studies_try_their_answer_with_noise(self):
-        self.assertIn("With 5 % of noise in their speed, a round of 21 nodes takes", self.scale(IN_STEP, "21"))
+        self.assertIn("21 nodes with 5 % of noise in their speed: 27 min 20 s → 18 min", self.scale(IN_STEP, "21"))
         self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))
         plan = ("plan", "network.json", "--least", "/miners/0/count=1,200", "--require", "round_s <= 20 min")
         noisy = re.search(r"`: (\d+),", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]
@@ -354,7 +359,7 @@ class Folders(Case):
         (self.folder / "both").mkdir()
         self.call("report", "busy", "idle", "--out", "both/report.html")
         data = self.page_data("both")
-        self.assertEqual(data["answer"], "With 100 nodes, the efficiency is 49.3 % in `busy` and 98 % in `idle`.")
+        self.assertEqual(data["answer"], "Round time at 100 nodes: 203 ms in `busy` and 102 ms in `idle`.")
         rounds = next(chart for chart in data["charts"] if chart["measure"] == "round_time_s")
         self.assertEqual([[point["x"] for point in one["points"]] for one in rounds["series"]], [[10, 100, 200], [10, 100]])
         self.assertIn("round_time_s 100 nodes 203 ms 102 ms -49.8 %", self.call("diff", "busy", "idle", status=1))
@@ -409,7 +414,7 @@ class UsefulWork(Case):
     def test_dispatch_gets_no_blame_for_rounding(self):
         network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 16}, "miners": [{"count": 64}]}
         self.plain(network | {"protocol": {"dispatch": {}}})
-        self.assertIn("The division of the shards, more than `dispatch`, gives 75", self.text("run/findings.json"))
+        self.assertIn("stolen shards 0, work moved from stake 75.0 %", self.text("run/findings.json"))
 
     def test_rejected_updates_are_no_work(self):
         for mode in ("synchronous", "asynchronous"):

@@ -38,3 +38,9 @@ class StudyCase(unittest.TestCase):
 
     def page_data(self, out):
         return json.loads(self.text(f"{out}/report.html").partition('id="data">')[2].partition("<")[0])
+
+    def table(self, topic, out="out"):
+        """The rows of the printed table with this topic, each as its cells by their heads."""
+        parts = self.page_data(out)["result"]["parts"]
+        part = next(one for one in parts if (one["topic"], one["rank"]) == (topic, "line") and "rows" in one)
+        return [dict(zip(part["heads"], row, strict=True)) for row in part["rows"]]

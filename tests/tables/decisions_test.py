@@ -53,9 +53,8 @@ class Decisions(InFolder):
         task = {"type": "learning", "data": CLASSES | {"class_sep": 2}, "placement": placement}
         miners = [{"count": 15}, {"count": 5, "behavior": {"type": "inner_product", "scale": 4}}]
         found = self.findings({"seed": 3, "rounds": 30, "task": task, "miners": miners, "aggregation": "krum"})
-        self.assertIn("Choose `trimmed_mean` or `mean`", found)
-        self.assertIn("`mean` has no defence", found)
-        self.assertIn("25.0 % of the stake, but only", found)
+        self.assertRegex(found, "(?s)aggregation mean, attacked yes.*Better [a-z ]*: `trimmed_mean`")
+        self.assertRegex(found, r"(?s)for 25.0 % of the stake.*attackers' share of the weight 1?\d\.\d %")
         (advice,) = advice_in("run")
         self.assertIn("trimmed_mean", str(advice["set"]))
 
@@ -82,7 +81,7 @@ class Decisions(InFolder):
     def test_the_hub_is_not_blamed_for_the_link_of_a_leader(self):
         votes = {"type": "quorum", "timeout": "1 s", "leader": {"timeout": "100 s", "link": "own"}}
         found = self.findings(TIMING | {"miners": [{"count": 20}], "validators": [{"count": 2}], "consensus": votes})
-        self.assertIn("the validator that leads", found)
+        self.assertIn("leader's link", found)
         self.assertNotIn("10 Gbit/s", found)
 
     def test_a_plan_does_not_show_the_largest_loss_as_a_mean(self):
@@ -137,13 +136,13 @@ class Decisions(InFolder):
             results.append(column_of("run/miners.csv", "reward"))
         self.assertEqual(*results)
 
-    def test_a_comparison_of_subnets_begins_with_pay(self):
+    def test_a_comparison_of_subnets_shows_the_pay(self):
         miners = [{"count": 8}, {"count": 2, "behavior": "free_rider"}]
         for behavior in ("honest", "lazy"):
             self.run_config(SUBNET | {"miners": miners, "validators": [{"count": 3, "behavior": behavior}]})
             Path("run").rename(behavior)
         said = " ".join(self.command("report", "lazy", "honest").stderr.split())
-        self.assertRegex(said, r"^Dishonest miners' share .* is 0 % for `[^`]*honest[^`]*`, and 20.0 % for `[^`]*lazy")
+        self.assertRegex(said, "attackers' .* lazy [^%]* 20.0 % .* honest [^%]* 0 % ")
 
     def test_equal_pay_of_identities_is_not_equal_pay_of_owners(self):
         miners = [{"count": 4, "stake": 100}, {"name": "sybil", "stake": 100, "identities": 6}]
@@ -155,9 +154,9 @@ class Decisions(InFolder):
         for weighting in axis[1]:
             found = self.findings(base | {"allocation": {"weighting": weighting}})
             Path("run").rename(weighting)
-        self.assertIn("All 10 identities are paid alike", found)
+        self.assertIn("group sybil, miners 6, stake 20.0 %, work 60.0 %, pay 60.0 %", found)
         said = " ".join(self.command("report", "stake", "equal").stderr.split())
-        self.assertRegex(said, r"^The gain in pay from several identities is 0 %.* and 200(\.0)? %")  # 6/10 for 1/5
+        self.assertRegex(said, r"gain.* stake [^%]* 0 % .* equal [^%]* 200(\.0)? %")  # 6/10 for 1/5
 
     def test_a_wide_tie_asks_for_more_seeds(self):
         miners = [{"count": 10, "stake": {"type": "pareto", "minimum": 10, "alpha": 1}}]

@@ -8,44 +8,42 @@ from pathlib import Path
 from table_files import TIMING, InFolder
 
 SYNTHETIC = {"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 2}]}
+SCALE = ("scale", "--nodes=4", "--repetitions=1")
 
 
 class Answers(InFolder):
-    def answer(self, config):
-        self.run_config(config)
-        return Path("run/findings.json").read_text()
-
-    def limit(self, config):
+    def defaults(self, config, *words):
+        """The row of defaults of a run, or of another command. Afterwards, `said` is all that it printed."""
         Path("c.json").write_text(json.dumps(config))
-        done = self.command("scale", "c.json", "--nodes=4", "--repetitions=1", "--out=scale", "--force")
-        return " ".join(done.stdout.split("\n\n")[2].split()).split(". With")[0]
+        self.said = self.command(*(words or ["run"]), "c.json", "--out=out", "--force").stdout
+        findings = json.loads(Path("out/findings.json").read_text())
+        return " ".join(one["clause"] for one in findings if one["topic"] == "defaults")
 
     def test_a_link_without_a_bandwidth_is_not_blamed_as_a_fact(self):
         config = {**TIMING, "miners": [{"count": 40}], "network": {"type": "graph", "topology": {"path": "net"}}}
-        Path("net").write_text("from,to,latency,bandwidth_mbps\na,b,5,\n")
-        self.assertIn('a–b\\", at the default of 1 Gbit/s for links whose bandwidth', self.answer(config))
-        Path("net").write_text("from,to,latency,bandwidth_mbps\na,b,5,1000\n")
-        self.assertRegex(self.answer(config), r'for the link ."a–b."(?!, at)')
+        for bandwidth in ("", "1000"):
+            Path("net").write_text(f"from,to,latency,bandwidth_mbps\na,b,5,{bandwidth}\n")
+            self.assertEqual("links without a bandwidth 1 Gbit/s" in self.defaults(config), not bandwidth)
+            self.assertRegex(self.said, 'waited for +the link "a–b"')
 
     def test_the_hub_and_messages_name_their_defaults(self):
-        crowd, few = {**TIMING, "miners": [{"count": 500}]}, {**TIMING, "miners": [{"count": 2}]}
-        self.assertRegex(self.answer(crowd), "for the coordinator's link, at the default of 10 Gbit/s")
-        self.assertNotIn("link, at", self.answer({**crowd, "network": {"type": "star", "hub": {"bandwidth": "5 Gbit/s"}}}))
-        self.assertIn("for messages, at the default of 100 Mbit/s", self.answer(few))
-        self.assertIn("for messages, and", self.answer({**few, "miners": [{"count": 2, "bandwidth": "90 Mbit/s"}]}))
+        config = {**TIMING, "miners": [{"count": 2}]}
+        self.assertIn("bandwidth 100 Mbit/s, coordinator's link 10 Gbit/s", self.defaults(config))
+        self.assertNotIn("coordinator", self.defaults(config | {"network": {"hub": {"bandwidth": "5 Gbit/s"}}}))
+        self.assertNotIn("bandwidth", self.defaults(config | {"miners": [{"count": 2, "bandwidth": "90 Mbit/s"}]}))
 
     def test_scale_names_a_default_beside_its_limit(self):
         task = {"type": "timing", "parameters": 10, "step_time": "1 ms"}
-        config = {**SYNTHETIC, "task": task}
-        self.assertEqual(self.limit(config), "Latency holds this network back, at the default of 20 ms")
-        config["miners"] = [{"count": 2, "latency": "30 ms"}]
-        self.assertEqual(self.limit(config), "Latency holds this network back")
+        for given in ({}, {"latency": "30 ms"}):
+            config = SYNTHETIC | {"task": task, "miners": [{"count": 2} | given]}
+            self.assertEqual("latency 20 ms" in self.defaults(config, *SCALE), not given)
+            self.assertIn("Bottleneck at 4 nodes: latency", self.said)
 
     def test_the_link_that_inspect_adds_is_no_fact_either(self):
         Path("a.csv").write_text("rtt_ms,a,b\na,0,2\nb,2,0\n")
         config, _ = self.inspect("a.csv")
         config["task"]["step_time"] = "1 ms"
-        self.assertIn("at the 1 Gbit/s that `inspect` assumes", self.limit(config))
+        self.assertIn(" 1 Gbit/s", self.defaults(config, *SCALE))
 
 
 class TypedConfigs(InFolder):

@@ -96,7 +96,7 @@ class Configs(InFolder):
         self.assertNotIn("no work", self.findings(SUBNET | {"identity": {"minimum_stake": 10}}))
         found = self.findings(SUBNET | {"identity": {"minimum_stake": 11}})
         self.assertIn("minimum_stake shuts out 6 honest miners", found)
-        self.assertIn("Most of the honest miners got no work and no pay", found)
+        self.assertIn("6 of 10 honest miners got no work and no pay", found)
 
     def sweep(self, axes, **keys):
         Path("base.json").write_text(json.dumps(SUBNET))
@@ -123,8 +123,8 @@ class Configs(InFolder):
             Path("run").rename(f"run{latency}")
         done = self.command("report", "run1", "run2")
         self.assertEqual(done.stdout, "comparison.html\n")
-        self.assertIn("The fastest run is `far latency 1 s`", done.stderr)
-        self.assertIn("`far latency 2 s` is the run in run2", done.stderr)
+        self.assertIn("Lowest simulated time: `far latency 1 s`", done.stderr)
+        self.assertRegex(done.stderr, "far latency 2 s .* run2\n")
 
     def test_unequal_lengths_are_not_blamed_on_the_division(self):
         task = {"type": "synthetic", "shards": 8, "shard_time": {"type": "lognormal", "median": "1 s", "sigma": 2}}

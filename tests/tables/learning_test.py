@@ -126,7 +126,7 @@ class SeveralFiles(InFolder):
         config, _ = self.inspect(write_csv("a.csv", [HEADER, *rows]))
         Path("a.json").write_text(json.dumps(config))
         said = self.command("run", "a.json", "--rounds=2", "--threads=1").stdout
-        self.assertIn('events are the test rows with "well"', said)
+        self.assertRegex(said, 'test rows +with "well"')
 
     def test_every_file_that_differs_is_named(self):
         for name, sexes, scale in (("a.csv", "MF", 1), ("b.csv", "mf", 100), ("c.csv", "12", 100), ("d.csv", "MF", 1)):
@@ -310,8 +310,8 @@ class Proposals(InFolder):
     def test_pooling_adds_nothing_if_the_models_differ_only_by_rounding(self):
         config, _ = self.inspect(write_csv("a.csv", [HEADER, *patients(400)]), "--label=age")
         Path("a.json").write_text(json.dumps(config))
-        said = self.command("run", "a.json", "--rounds=20", "--threads=1").stdout
-        self.assertIn("pooling the data would add nothing.", " ".join(said.split()))
+        said = self.command("run", "a.json", "--rounds=20", "--threads=1", "--verbose").stdout
+        self.assertRegex(said, r"gain from pooling +0\s")
 
     def test_blood_pressures_and_towns_are_not_called_names_of_rows(self):
         said = self.inspect(write_csv("a.csv", with_column("bp", lambda i, _: f"{120 + i}/80", ROWS[::4])))[1]
@@ -335,15 +335,15 @@ class Joining(InFolder):
         said = self.command("run", "a.json", "--rounds=5", "--out=run", "--force", "--threads=1").stdout
         return " ".join(said.split()), self.summary()["compare"]
 
-    def test_no_hospital_is_named_for_an_unclear_gain(self):
+    def test_an_unclear_gain_is_not_called_clear(self):
         said, compare = self.compare([[f"H{i % 10}", *row[1:]] for i, row in enumerate(patients(120))])
         self.assertEqual((compare["better"] > 0, compare["clearly_better"]), (True, 0))
-        self.assertIn("together than alone, but no gain is clear. ", said)
+        self.assertRegex(said, rf"together than alone: {compare['better']} of \d+ \(clearly better 0,")
 
-    def test_clear_losses_come_before_fewer_clear_gains(self):
+    def test_a_clear_loss_is_shown_among_many_hospitals(self):
         opposite = [["H0", *row[1:3], "well" if row[3] == "ill" else "ill"] for row in patients(100, seed=2)]
         said, _ = self.compare([*opposite, *([f"H{1 + i % 20}", *row[1:]] for i, row in enumerate(patients(400)))])
-        self.assertRegex(said, "H0 does clearly better alone.* together than alone.*chance can give about 1 clear gain")
+        self.assertRegex(said, r" H0 [^(]* \(-[\d. %]+ to -.*clearly worse [1-9].*By chance, one miner in 40")
 
     def test_models_with_thresholds_are_compared_by_auc(self):
         self.assertEqual(self.compare(patients(200))[1]["measure"], "accuracy")

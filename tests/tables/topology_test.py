@@ -32,7 +32,7 @@ class Topologies(InFolder):
                     self.assertAlmostEqual(self.summary()["round_s"], 5.018, 3)
         self.assertEqual([round(n / 1e7) for n in column_of("run/links.csv", "bytes_back", int)], [2, 1])
         self.assertAlmostEqual(column_of("run/links.csv", "busy_share", float)[1], 2 / 5.018, 3)
-        self.assertIn('island\\" limits the round', Path("run/findings.json").read_text())
+        self.assertIn('island\\", full for 39.9 % of the time', Path("run/findings.json").read_text())
 
     def test_one_note_has_the_defaults_and_what_cannot_be_reached(self):
         Path("net").write_text("a b 2\nb a 2\nb c 3\nx y 1\n")
@@ -112,8 +112,9 @@ class Topologies(InFolder):
         for network in ({"topology": {"path": "net"}}, {"links": links(*rows)}):
             Path("c.json").write_text(json.dumps(graph(40, nodes=nodes, **network)))
             said = self.command("scale", "c.json", "--nodes=40", "--repetitions=1", "--verbose").stdout
-            self.assertIn(" 10.30 times as fast without the graph's links", said)
-            self.assertIn("No clear gain: latency, the coordinator's link and the nodes' links.", said)
+            self.assertIn("Bottleneck at 40 nodes: the graph's links (10× ", said)
+            for limit in ("latency", "the coordinator's link", "the nodes' links"):
+                self.assertRegex(said, f"\n  {limit} +1.00×")
         self.assertIn('the link "cable"', said)
 
 
