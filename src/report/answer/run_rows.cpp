@@ -21,11 +21,12 @@ FindingRank line_if(bool matters) {
 Clause critical_path_row(const JudgedRun& run) {
   constexpr double kLeastShare = 0.01;
   std::vector<Clause> parts;
+  const bool has_leaders = run.summary.quorum && run.summary.quorum->has_leaders;
   const auto waited_s = [&](const std::string& column) { return run.number("waits/" + column).value_or(0); };
   for (const Activity& activity : critical_path(waited_s)) {
     if (activity.share < kLeastShare) continue;
     const std::string formula = fmt::format("a / {}", waited_s(activity.column) / activity.share);
-    parts.push_back(say("{} {}", activity.name,
+    parts.push_back(say("{} {}", has_leaders && activity.column == "hub_s" ? "leader's link" : activity.name,
                         derived_figure(fmt::format("{:.0f} %", 100 * activity.share), activity.share, formula,
                                        {run.at("waits/" + activity.column)})));
   }

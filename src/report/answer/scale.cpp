@@ -55,6 +55,7 @@ std::string lost_work_of_change(const study::Remedy& remedy) {
 ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows, FindingRank rank) {
   using study::AdviceCheck;
   ResultTable table{.topic = rank == FindingRank::line ? "limit" : "sizes"};
+  if (rank == FindingRank::detail) table.caption = "all changes, for each size";
   const auto add = [&](std::string head, const auto& cell_of) {
     table.add_column(std::move(head), rows, [&](const SizedRemedy& row) { return cell_of(*row.remedy); });
   };
@@ -87,6 +88,7 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   add_checked("new seeds", [](const AdviceCheck& check) {
     return format_count(check.new_seeds) + (check.is_confirmed ? "" : ", not confirmed");
   });
+  if (rank == FindingRank::detail) add("relieves", [](const study::Remedy& one) { return listed_words(one.limits); });
   add("change", [](const study::Remedy& one) { return change_text(one.set, kAdviceName); });
   return table;
 }
@@ -101,8 +103,6 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
     findings.add("limit", FindingRank::answer,
                  say("Bottleneck at {}: {} ({} as fast without this limit).", nodes, limit_name(*most),
                      gain_of(*most, factor_text(most->factor.value))));
-  } else if (report.is_complete && !report.limits.empty()) {
-    findings.add("limit", FindingRank::answer, say("No bottleneck was found at {}: removing no single limit clearly gains a tenth.", nodes));
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed, under the seeds of the curve"};
   table.add_column("without", report.limits, limit_name);
@@ -114,13 +114,14 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
 void add_changes(const ScaleReport& report, Findings& findings) {
   constexpr std::size_t kMostChanges = 3;
   const SizeLimits& largest = report.search.sizes.front();
-  std::vector<SizedRemedy> first, others;
-  for (const SizedRemedy& one : study::ranked_remedies(report.search))
-    (first.size() < kMostChanges && (report.target || one.nodes == largest.nodes) ? first : others).push_back(one);
+  const std::vector<SizedRemedy> all = study::ranked_remedies(report.search);
+  std::vector<SizedRemedy> first;
+  for (const SizedRemedy& one : all)
+    if (first.size() < kMostChanges && (report.target || one.nodes == largest.nodes)) first.push_back(one);
   findings.add(advice_table(report, first, FindingRank::line));
-  std::set<std::string> cautions;
-  for (const SizedRemedy& one : first)
-    if (cautions.insert(one.remedy->caution).second) findings.add("limit", FindingRank::basis, one.remedy->caution);
+  for (std::size_t row = 0; row < first.size(); ++row)
+    if (const std::string& caution = first[row].remedy->caution; !caution.empty())
+      findings.add("limit", FindingRank::basis, fmt::format("Change {}: {}", row + 1, caution));
   if (!report.search.is_complete()) {
     findings.add("outcome", FindingRank::warning, "the search was interrupted, so there may be a better change");
   } else if (first.empty()) {
@@ -128,7 +129,7 @@ void add_changes(const ScaleReport& report, Findings& findings) {
   }
   for (const std::vector<config::Override>& set : largest.skipped)
     findings.add("limit", FindingRank::line, set_arguments(set), "too slow to simulate");
-  findings.add(advice_table(report, others, FindingRank::detail), FindingRank::detail);
+  findings.add(advice_table(report, all, FindingRank::detail), FindingRank::detail);
 }
 
 // Names the size that the noise changes most.
@@ -138,7 +139,7 @@ std::string noise_warning(const std::vector<SizeLimits>& sizes) {
   };
   const SizeLimits& size = *std::ranges::max_element(sizes, {}, effect);
   if (!size.round_s_with_noise) return {};
-  return fmt::format("{} Round time of {} with 5 % of noise in their speed: {}. {}", experiment::kEqualMinersInStep,
+  return fmt::format("exactly equal miners stay in step; 5 % of noise in their speed changes the round time of {}: {}. {}",
                      plural(size.nodes, "node"), before_and_after("round_s", size.round_s_with_noise), experiment::kHowToAddNoise);
 }
 

@@ -195,6 +195,7 @@ class CurveVerdict {
     }
     Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time ? "" : "speed-up ",
                          mean_of_size(best, column), harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
+    if (report_.network_by_threads.size() > 1) verdict += say(" (threads: {})", report_.simulator.cells.front()[1]);
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
     if (!few_seeds.empty()) verdict += say("; undecided against {} (use more `--repetitions`)", nodes_of(few_seeds));
     if (!few_rounds.empty()) verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));
