@@ -2,6 +2,7 @@
 #include "network/node_shares.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <functional>
 #include <tuple>
 
@@ -28,38 +29,32 @@ NodeShares NodeShares::make_idle_copy() const {
 }
 
 // Slots are created when they are first needed. This depends only on the transfers, not on when they are submitted.
+// The solver then sorts all slots again. So a block of neighbouring nodes gets the slots for k in (w, 2w] at once, and
+// the number of such blocks does not grow with the nodes. A single busy node adds only one block for each w.
 std::uint32_t NodeShares::slot(std::uint32_t node, std::uint32_t active) {
   if (active == 1) return node;
-  if (!has_second_slots_) add_second_slots();
-  if (active == 2) return node_count_ + node;
-  Overlap& overlap = overlaps_[node];
-  if (active - 3 >= overlap.slots.size()) add_slots(node, overlap);
-  return overlap.slots[active - 3];
+  constexpr std::uint32_t kLeastBlockSlots = 1U << 16U;
+  const std::uint32_t width = std::bit_floor(active - 1);
+  const std::uint32_t block_nodes = 1 + std::max(kLeastBlockSlots, 2 * node_count_) / width;
+  const std::uint32_t first = node - node % block_nodes;
+  const auto [block, is_new] =
+      first_slots_.try_emplace(std::uint64_t{width} << 32U | first, static_cast<std::uint32_t>(filling_.slots()));
+  if (is_new) add_slots(first, std::min(node_count_, first + block_nodes), width);
+  return block->second + (node - first) * width + (active - 1 - width);
 }
 
-void NodeShares::add_second_slots() {
-  has_second_slots_ = true;
+void NodeShares::add_slots(std::uint32_t first_node, std::uint32_t end_node, std::uint32_t width) {
   std::vector<WaterFilling::Variant> slots;
-  for (std::uint32_t node = 0; node < node_count_; ++node) slots.push_back({node, 2});
-  filling_.grow(slots);
-}
-
-void NodeShares::add_slots(std::uint32_t node, Overlap& overlap) {
-  const std::size_t last = 2 * (overlap.slots.size() + 2);
-  std::vector<WaterFilling::Variant> slots;
-  for (std::size_t k = overlap.slots.size() + 3; k <= last; ++k) {
-    overlap.slots.push_back(static_cast<std::uint32_t>(filling_.slots() + slots.size()));
-    node_of_.push_back(node);
-    slots.push_back({node, static_cast<double>(k)});
+  for (std::uint32_t node = first_node; node < end_node; ++node) {
+    node_of_.insert(node_of_.end(), width, node);
+    for (std::uint32_t k = width + 1; k <= 2 * width; ++k) slots.push_back({node, static_cast<double>(k)});
   }
   filling_.grow(slots);
 }
 
 NodeShares::Finish NodeShares::next() {
   const auto [time, slot] = filling_.next();
-  if (slot < node_count_) return {time, slot};
-  if (slot < 2 * node_count_) return {time, slot - node_count_};
-  return {time, node_of_[slot - 2 * node_count_]};
+  return {time, slot < node_count_ ? slot : node_of_[slot - node_count_]};
 }
 
 void NodeShares::join(std::uint32_t index, double bytes, std::uint32_t transfer) {

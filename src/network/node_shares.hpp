@@ -46,7 +46,7 @@ class NodeShares {
   [[nodiscard]] bool is_idle() const { return filling_.active() == 0; }
   void reset() { filling_.reset(); }
 
-  void serialize(Archive& archive) { archive(filling_, nodes_, node_of_, has_second_slots_, overlaps_); }
+  void serialize(Archive& archive) { archive(filling_, nodes_, node_of_, first_slots_, overlaps_); }
 
  private:
   explicit NodeShares(WaterFilling filling)
@@ -61,11 +61,10 @@ class NodeShares {
   /// Data of a node that has had two or more transfers at once; kept for reuse.
   struct Overlap {
     std::vector<std::pair<double, std::uint32_t>> others;  ///< a heap of (mark, transfer)
-    std::vector<std::uint32_t> slots;                      ///< for k = 3, 4, …
     void serialize(Archive& archive) {
       std::vector<double> marks;
       for (const auto& other : others) marks.push_back(other.first);
-      archive(slots, marks);
+      archive(marks);
       others.resize(marks.size());
       for (std::size_t i = 0; i < marks.size(); ++i) {
         others[i].first = marks[i];
@@ -74,14 +73,14 @@ class NodeShares {
     }
   };
   [[nodiscard]] std::uint32_t slot(std::uint32_t node, std::uint32_t active);
-  void add_second_slots();
-  void add_slots(std::uint32_t node, Overlap& overlap);
+  void add_slots(std::uint32_t first_node, std::uint32_t end_node, std::uint32_t width);
 
   WaterFilling filling_;
   std::uint32_t node_count_;
   std::vector<Node> nodes_;             ///< empty until a transfer joins
-  std::vector<std::uint32_t> node_of_;  ///< for slots after the first two of each node
-  bool has_second_slots_ = false;
+  std::vector<std::uint32_t> node_of_;  ///< for slots after the first of each node
+  /// The first slot of each block, by its width and its first node.
+  std::map<std::uint64_t, std::uint32_t> first_slots_;
   std::map<std::uint32_t, Overlap> overlaps_;
 };
 

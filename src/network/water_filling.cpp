@@ -96,7 +96,6 @@ void WaterFilling::grow(std::span<const Variant> variants) {
     for (const Slot& slot : slots_) needs.push_back(std::isnan(slot.key) ? kNever : tree_->need(slot.rank));
   const bool all_bounded = boundary_ == slots_.size();
   const std::uint32_t first_sharing = all_bounded ? 0 : by_rank_[boundary_];
-  own_slots_.reserve(slots_.size() + variants.size());
   for (const auto& [slot, divisor] : variants)
     own_slots_.push_back({own_slots_[slot].mark / divisor, own_slots_[slot].bound, kIdle, 0, 0});
   rank();

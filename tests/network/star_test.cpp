@@ -90,6 +90,23 @@ TEST(Star, MessagesOfANodeShareItsLink) {
               ElementsAre(Arrival{at(110ms), 1}, Arrival{at(110ms), 2}));
 }
 
+TEST(Star, ManyMessagesShareTheLinksOfScatteredNodes) {
+  // Node n carries n + 1 bytes per ms. Its message i would need i ms alone, and ends after 100 + 99 + … (i terms) ms.
+  std::vector<double> bandwidth_bps;
+  std::vector<Transfer> transfers;
+  std::vector<Duration> ends;
+  for (std::uint32_t node = 0; node <= 2050; ++node) {
+    bandwidth_bps.push_back(8e3 * (node + 1));
+    for (std::uint32_t i = 1; node % 205 == 0 && i <= 100; ++i) {
+      transfers.push_back(down(transfers.size(), node, i * (node + 1), 0ms));
+      ends.emplace_back(10ms + i * (201 - i) / 2 * 1ms);
+    }
+  }
+  const auto arrivals = run_whole(*star(1e9, std::vector(bandwidth_bps.size(), 0.010), bandwidth_bps), transfers);
+  ASSERT_EQ(arrivals.size(), ends.size());
+  for (const auto& [time, id] : arrivals) EXPECT_LE(std::chrono::abs(time - at(ends[id])), 1ns) << id;
+}
+
 TEST(Star, TheTwoDirectionsAreIndependent) {
   EXPECT_THAT(run_whole(*two_nodes(), {down(1, 1, 800, 0ms), up(2, 1, 800, 0ms)}),
               ElementsAre(Arrival{at(50ms), 2}, Arrival{at(50ms), 1}));
