@@ -61,6 +61,20 @@ def graph(sharing: str) -> Config:
     return {"network": {"type": "graph", "nodes": nodes, "links": links}}
 
 
+def shared_sites(miners: int) -> Config:
+    """A tree of sites with 500 miners each."""
+    nodes = [{"name": f"s{site}"} for site in range(miners // 500)]
+    links = [
+        {"name": f"l{site}", "from": f"s{site // 4}", "to": f"s{site}", "latency": "3 ms", "sharing": "shared"}
+        for site in range(1, len(nodes))
+    ]
+    return {"network": {"type": "graph", "nodes": nodes, "links": links}}
+
+
+def four_cores(miners: int) -> Config:
+    return {"miners": [group("miners", miners, cores=4)]}
+
+
 def churn(effect: str) -> Config:
     outages = {"type": "exponential", "up": "30 min", "down": "1 min", "effect": effect}
     return {"faults": {"churn": [outages]}} | protocol(deadline="60 s")
@@ -143,6 +157,9 @@ LINEAR: dict[str, list[Change]] = {
     "async-learn": [learning, BUFFER_100, CENTRAL_DATA, {"task": RARE_SCORES}],
     "dispatch": [shards, DISPATCH],
     "dispatch-backups": [shards, protocol(dispatch={"backups": 1})],
+    "dispatch-per-core": [shards, four_cores, protocol(dispatch={"per_core": True})],
+    "dispatch-prefetch": [shards, protocol(dispatch={"prefetch": 2})],
+    "dispatch-majority": [shards, DISPATCH, protocol(verification="majority")],
     "dispatch-churn": [shards, DISPATCH, churn("crash")],
     "dispatch-uplinks": [shards, DISPATCH, UPLINKS],
     "message-time": [shards, protocol(message_time="0.1 ms")],
@@ -184,6 +201,7 @@ LINEAR: dict[str, list[Change]] = {
 
 # docs/limits.md says why these grow faster.
 QUADRATIC: dict[str, list[Change]] = {
+    "graph-shared-sites": [shards, shared_sites],
     "ring-churn": [timing, RING, churn("leave")],
     "ring-loss": [timing, RING, LOSS],
     "learn-krum": [learning, attackers("sign_flip"), {"aggregation": "krum"}],

@@ -151,6 +151,24 @@ class Memory(unittest.TestCase):
             cost = measure(PROGRAM, config, *flags)
             self.assertEqual((cost.status, "keeps a timer" in cost.text), (status, status == 2), cost.text)
 
+    def test_many_transfers_to_each_miner_keep_the_limit(self):
+        for name in ("dispatch-per-core", "dispatch-prefetch"):
+            cost = measure(PROGRAM, design(name, 3000) | {"rounds": 1, "runtime": {"memory_limit": "100 MB"}})
+            self.assertEqual(cost.status, 0, cost.text)
+            self.assertLess(cost.peak_bytes, 100e6, name)
+
+    def test_the_copies_of_chunks_count(self):
+        change = {"rounds": 1, "task": {"shards_per_miner": 100}, "runtime": {"memory_limit": "6 MB"}}
+        for name, status in (("dispatch", 0), ("dispatch-majority", 2)):
+            cost = measure(PROGRAM, merged(design(name, 100), change))
+            self.assertEqual((cost.status, "fewer copies" in cost.text), (status, status == 2), cost.text)
+
+    def test_chunks_share_the_limit_with_the_rest_of_the_run(self):
+        chunks, rest = {"task": {"shards_per_miner": 100}}, {"rounds": 2000, "stop_when": "participants > 0"}
+        config = design("dispatch", 100) | {"rounds": 1, "runtime": {"memory_limit": "6 MB"}}
+        statuses = [measure(PROGRAM, merged(config, change)).status for change in (chunks, rest, chunks | rest)]
+        self.assertEqual(statuses, [0, 0, 2])
+
     def test_the_bound_grows_at_least_as_fast_as_the_peak(self):
         names = "uplinks graph-shared ring-regions async-churn async-uplinks dispatch-uplinks reassign-uplinks"
         for name in names.split():
@@ -203,6 +221,7 @@ class SlowRuns(unittest.TestCase):
         for name, miners, words in (
             ("learn-dense-clients", 100_000, 'add "client_draw": "sparse"'),
             ("ring-churn", 10_000, "/faults/churn: the ring starts again"),
+            ("graph-shared-sites", 50_000, 'use "split_duplex"'),
             ("learn-krum", 7000, "/aggregation: it compares all pairs"),
             ("async-scores", 10_000, "/task/evaluation/every: few miners work"),
             ("async-reputation", 100_000, "/protocol/reputation: it changes the allocation"),

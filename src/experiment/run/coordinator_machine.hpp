@@ -35,8 +35,4 @@ class CoordinatorMachine {
   std::optional<protocol::QueuedTransport> transport_;
 };
 
-/// \throws UserError if the chunks of a round need too much memory. Their number is known only with the data.
-void check_chunks(const ExperimentConfig& config, const protocol::Population& population,
-                  const protocol::Workload& workload);
-
 }  // namespace stakemine::experiment

@@ -8,8 +8,10 @@
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
+#include "protocol/work/chunk_queues.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include <fmt/core.h>
 
@@ -17,6 +19,7 @@ namespace stakemine::experiment {
 namespace {
 
 constexpr double kTimerBytes = 250;
+constexpr double kDispatchedMinerBytes = 2600;  // with a few chunks; check_chunks() counts more
 
 struct RouteShape {
   double links = 0;  // that the longest route shares; 0 in a star
@@ -55,6 +58,12 @@ double timers_per_miner(const ExperimentConfig& config) {
   return 1 + std::min(updates, kUpdatesWithinDeadline);
 }
 
+double estimated_run_bytes(const Network& network, std::size_t ranks) {
+  double bytes = 0;
+  for (const tasks::MemoryNeed& need : memory_needs_of_rank(network.config, *network.task, ranks)) bytes += need.bytes;
+  return bytes;
+}
+
 }  // namespace
 
 double feature_bytes_per_miner(const ExperimentConfig& config) {
@@ -66,7 +75,7 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
     if (has_single_transfers) bytes += 1000;
   }
   if (protocol.is_asynchronous()) bytes += 1200;
-  if (protocol.dispatch) bytes += 2600;  // with a few chunks; check_chunks() counts more
+  if (protocol.dispatch) bytes += kDispatchedMinerBytes;
   if (config.faults.any()) bytes += 400;
   if (config.exchange.has_own_clocks() || config.exchange.is_direct() || config.exchange.is_tree()) bytes += 400;
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
@@ -81,7 +90,39 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   return bytes + 500;
 }
 
-void check_timers(const Network& network) {
+void check_chunks(const Network& network, const protocol::Workload& workload, std::size_t ranks) {
+  const ExperimentConfig& config = network.config;
+  if (!config.protocol.dispatch) return;
+  // An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that
+  // attackers may need twice.
+  constexpr double kOpenChunkBytes = 1500, kChunkBytes = 400, kNumberBytes = 16, kUsableShare = 0.8;
+  const protocol::DispatchConfig& rules = *config.protocol.dispatch;
+  const double copies = config.protocol.verification ? config.protocol.verification.make()->most_updates() : 1;
+  const double chunks =
+      copies * static_cast<double>(protocol::most_chunks(config.protocol, workload.shards(), config.miner_count()));
+  double open_chunks = 0;
+  for (const protocol::PopulationGroup& group : network.population.groups)
+    open_chunks += static_cast<double>(protocol::workers_of(rules, group.host.cores, workload.shards())) * group.count *
+                   (1 + rules.prefetch);
+  double bytes = kOpenChunkBytes * open_chunks +
+                 chunks * (kChunkBytes + kNumberBytes * static_cast<double>(workload.update_size()));
+  // A given limit is for the whole run, whereas the free memory is what the data and the population have left.
+  if (config.runtime.memory_limit_bytes)
+    bytes += estimated_run_bytes(network, ranks) - kDispatchedMinerBytes * network.population.size();
+  const double limit = config.runtime.memory_limit_bytes.value_or(
+      kUsableShare * free_memory_bytes().value_or(std::numeric_limits<double>::infinity()));
+  if (bytes <= limit && open_chunks < 0x1p32) return;
+  const auto in_gigabytes = [](double size) {
+    return size < 1e11 ? fmt::format("{:.3g} GB", size / 1e9) : fmt::format("{:.0f} GB", size / 1e9);
+  };
+  throw UserError(fmt::format(
+      "{}: /protocol/dispatch/chunk: with up to {:.0f} chunks in a round, the run would need about {} of memory, and "
+      "{} may be used; choose larger chunks, or fewer copies, backups or miners{}",
+      config.file, chunks, in_gigabytes(bytes), in_gigabytes(limit),
+      rules.per_core || rules.prefetch > 0 ? ", or remove per_core and prefetch" : ""));
+}
+
+void check_timers(const Network& network, std::size_t ranks) {
   const ExperimentConfig& config = network.config;
   const double miners = network.population.size(), counted = miners * timers_per_miner(config);
   if (counted == 0 || !config.runtime.memory_limit_bytes) return;
@@ -90,8 +131,7 @@ void check_timers(const Network& network) {
     round_trips += *config.protocol.deadline_s / std::max(1e-9, 2 * network.population.latency_s[miner]);
   const double timers = std::min(round_trips, asynchronous_updates(config));
   if (timers <= counted) return;
-  double bytes = kTimerBytes * (miners + timers - counted);
-  for (const tasks::MemoryNeed& need : memory_needs(config, network.task->needs())) bytes += need.bytes;
+  const double bytes = kTimerBytes * (miners + timers - counted) + estimated_run_bytes(network, ranks);
   if (bytes <= *config.runtime.memory_limit_bytes) return;
   throw UserError(fmt::format(
       "{}: /protocol/deadline: each assignment keeps a timer for so long, so the run may need {:.3g} GB of memory, and "

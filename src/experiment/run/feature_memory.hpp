@@ -12,6 +12,13 @@ namespace stakemine::experiment {
 struct Network;
 /// That sum allows for a usual number of timers. This counts as many as the latencies allow, if there is a
 /// `memory_limit`. \throws UserError if they may not fit.
-void check_timers(const Network& network);
+void check_timers(const Network& network, std::size_t ranks);
+
+/// \throws UserError if the chunks of a round need too much memory. Their number is known only with the data.
+void check_chunks(const Network& network, const protocol::Workload& workload, std::size_t ranks);
+
+/// As memory_needs(), for one of so many ranks.
+[[nodiscard]] std::vector<tasks::MemoryNeed> memory_needs_of_rank(const ExperimentConfig& config,
+                                                                  const tasks::Task& task, std::size_t ranks);
 
 }  // namespace stakemine::experiment

@@ -172,10 +172,7 @@ void check_memory_of_rank(const ExperimentConfig& config, const tasks::Task& tas
   if (!config.runtime.memory_limit_bytes && !free) return;
   const double limit =
       config.runtime.memory_limit_bytes.value_or(kDefaultShare * free.value_or(0) / static_cast<double>(on_machine));
-  tasks::TaskNeeds of_task = task.needs();
-  if (ranks > 1 && of_task.divides_data && !every_rank_needs_all_rows(config))
-    for (tasks::MemoryNeed& need : of_task.data) need.bytes /= static_cast<double>(ranks);
-  const auto needs = memory_needs(config, of_task);
+  const auto needs = memory_needs_of_rank(config, task, ranks);
   double total = 0;
   for (const tasks::MemoryNeed& need : needs) total += need.bytes;
   if (total <= limit) return;
@@ -190,6 +187,14 @@ void check_memory_of_rank(const ExperimentConfig& config, const tasks::Task& tas
 }
 
 }  // namespace
+
+std::vector<tasks::MemoryNeed> memory_needs_of_rank(const ExperimentConfig& config, const tasks::Task& task,
+                                                    std::size_t ranks) {
+  tasks::TaskNeeds of_task = task.needs();
+  if (ranks > 1 && of_task.divides_data && !every_rank_needs_all_rows(config))
+    for (tasks::MemoryNeed& need : of_task.data) need.bytes /= static_cast<double>(ranks);
+  return memory_needs(config, of_task);
+}
 
 void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
   check_memory_of_rank(config, task, ranks, 1);

@@ -4,6 +4,7 @@
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/config/check_tree.hpp"
+#include "network/whole_graph.hpp"
 #include "protocol/exchange/ring_pattern.hpp"
 
 #include <algorithm>
@@ -45,6 +46,7 @@ class SlowParts {
   std::vector<std::string> find() && {
     check_validators();
     check_pairs();
+    check_shared_links();
     if (config_.exchange.is_direct()) check_ring();
     if (kMinersPerWorker * updates_ > miners_) return std::move(lines_);
     check_client_draw();
@@ -80,6 +82,22 @@ class SlowParts {
     if (at_once() >= kFewestNodes && pairs >= kManyCheapSteps && config_.aggregation.pair_bytes(at_once()) > 0)
       add("/aggregation", "it compares all pairs of updates", pairs, "distances",
           R"(draw clients, or use a rule such as "trimmed_mean")");
+  }
+
+  // Routes form a tree, whose solver is fast, unless a link joins both directions.
+  void check_shared_links() {
+    constexpr double kFewestRoutes = 20;
+    const auto* const typed = config_.network.options_as<network::Graph::Options>();
+    if (typed == nullptr) return;
+    const network::WholeGraph graph{*typed};
+    const double routes = std::min(miners_, static_cast<double>(graph.routes.size()));
+    const double steps = 2 * rounds_ * updates_ * routes;
+    if (routes < kFewestRoutes || steps < kManyCostlySteps / 2) return;
+    const std::vector<bool> is_used = graph.used_links();
+    for (std::size_t link = 0; link < is_used.size(); ++link)
+      if (is_used[link] && graph.options.links[link].sharing == network::GraphSharing::shared)
+        return add("/network/links", R"(with "sharing": "shared", each transfer can change the rate of every route)",
+                   steps, "rates", R"(use "split_duplex", or fewer nodes in the graph)");
   }
 
   void check_ring() {
