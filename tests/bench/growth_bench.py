@@ -11,14 +11,17 @@ import resource
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 from growth_designs import LINEAR, QUADRATIC, Config, design
+from growth_drawn import draw, grown
 
 # From one size to ten times as many miners:
 MOST_GROWTH = 20
-MOST_BYTES_PER_MINER = 6000
+MOST_BYTES_PER_MINER = 6000  # of the fixed designs
 
 
 class Cost(NamedTuple):
@@ -42,56 +45,78 @@ def measure(program: str, config: Config, *flags: str, limit_s: int = 600) -> Co
 
 
 def memory_bound(program: str, config: Config) -> float:
-    """The bytes that the program expects to need, from its refusal under a tiny limit."""
-    text = measure(program, config, "--set", "/runtime/memory_limit=1 kB").text
-    found = re.search(r"would need about (\S+) GB", text)
-    if found is None:
-        raise RuntimeError(text)
-    return 1e9 * float(found[1])
+    """The bytes that the program expects to need, from its refusals. It counts chunks only once the rest fits."""
+    bound = 1000.0
+    for _ in range(2 if "dispatch" in config.get("protocol", {}) else 1):
+        text = measure(program, config, "--set", f"/runtime/memory_limit={round(1.01 * bound)}").text
+        if found := re.search(r"would need about (\S+) GB", text):
+            bound = 1e9 * float(found[1])
+        elif bound == 1000:
+            raise RuntimeError(text)
+    return bound
 
 
-def print_row(program: str, name: str, sizes: list[int], limit_s: int, repetitions: int) -> bool:
-    """Returns whether the design has met the goals. Those of time and bytes per miner hold only for linear designs."""
+def print_row(name: str, of_size: Callable[[int], Config], options: argparse.Namespace) -> bool:
+    """Returns whether the design has met the goals. A run that says beforehand that it is slow may take any time."""
+    program, sizes = options.program, options.sizes
     costs: list[Cost] = []
     for size in sizes:
-        runs = [measure(program, design(name, size), limit_s=limit_s) for _ in range(repetitions)]
+        runs = [measure(program, of_size(size), limit_s=options.limit) for _ in range(options.repetitions)]
         costs.append(min(runs, key=lambda cost: (cost.status == 0, cost.cpu_s)))
+        is_announced = "this run is slow" in costs[-1].text
         if costs[-1].status != 0:
-            print(f"| {name} | status {costs[-1].status} with {size:,} miners {costs[-1].text.strip()} | | | | |")
-            return False
-    times = " / ".join(f"{cost.cpu_s:.2f}" for cost in costs)
+            said = " ".join(costs[-1].text.split())
+            print(f"| {name} | status {costs[-1].status} with {size:,} miners {said} | | | | |", flush=True)
+            is_out_of_time = costs[-1].status < 0 and costs[-1].cpu_s > 0.9 * options.limit
+            return name not in LINEAR and (is_announced if is_out_of_time else "would need about" in said)
+    times = " / ".join(f"{cost.cpu_s:.2f}" for cost in costs) + (", announced" if is_announced else "")
     growth = costs[-1].cpu_s / costs[-2].cpu_s
     added = sizes[-1] - sizes[-2]
     used = (costs[-1].peak_bytes - costs[-2].peak_bytes) / added
-    bounds = [memory_bound(program, design(name, size)) for size in sizes[-2:]]
+    bounds = [memory_bound(program, of_size(size)) for size in sizes[-2:]]
     allowed = (bounds[1] - bounds[0]) / added
     of_bound = costs[-1].peak_bytes / bounds[-1]
     print(f"| {name} | {times} | {growth:.0f} | {used:,.0f} | {allowed:,.0f} | {of_bound:.2f} |", flush=True)
-    is_linear = growth <= MOST_GROWTH / 10 * sizes[-1] / sizes[-2] and used <= MOST_BYTES_PER_MINER
-    return used <= allowed and (is_linear or name in QUADRATIC)
+    is_linear = growth <= MOST_GROWTH / 10 * sizes[-1] / sizes[-2]
+    if name in LINEAR:
+        return is_linear and used <= min(allowed, MOST_BYTES_PER_MINER)
+    return used <= allowed and (is_linear or is_announced or name in QUADRATIC)
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, epilog="The status is 1 if a design misses a goal.")
     parser.add_argument("program")
     parser.add_argument("patterns", nargs="*", help="names of designs, such as 'async*'; default: all linear ones")
-    parser.add_argument("--sizes", default="10000,100000", help="two or more numbers of miners")
+    parser.add_argument("--draw", type=int, metavar="N", help="grow N random designs instead of the fixed ones")
+    parser.add_argument("--seed", type=int, default=1, help="of the random designs")
+    parser.add_argument("--generator", type=Path, help="the program random_runs; default: that of the same build")
+    parser.add_argument("--keep", type=Path, help="a folder for the configs that miss a goal, and their inputs")
+    parser.add_argument("--sizes", help="numbers of miners; default: 10000,100000, or 2000,20000 with --draw")
     parser.add_argument("--limit", type=int, default=600, help="seconds of CPU time for one run")
     parser.add_argument("--repetitions", type=int, default=1, help="of each run; the fastest counts")
     options = parser.parse_args()
-    sizes = [int(size) for size in options.sizes.split(",")]
-    if len(sizes) < 2:
+    sizes = options.sizes or ("2000,20000" if options.draw else "10000,100000")
+    options.sizes = [int(size) for size in sizes.split(",")]
+    if len(options.sizes) < 2:
         parser.error("--sizes: expected two or more")
-    names = [name for pattern in options.patterns for name in fnmatch.filter(LINEAR | QUADRATIC, pattern)]
-    if options.patterns and not names:
-        parser.error(f"no design has such a name; expected one of {', '.join(LINEAR | QUADRATIC)}")
-    print("| design | CPU s | growth of the last step | bytes per miner | their bound | peak / bound |")
-    print("| --- | --- | ---: | ---: | ---: | ---: |")
-    missed = [
-        name
-        for name in names or LINEAR
-        if not print_row(options.program, name, sizes, options.limit, options.repetitions)
-    ]
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = options.keep or Path(scratch)
+        folder.mkdir(parents=True, exist_ok=True)
+        designs = {name: partial(design, name) for name in (LINEAR | QUADRATIC if options.patterns else LINEAR)}
+        if options.draw:
+            generator = options.generator or Path(options.program).parent / "../../tests/random/random_runs"
+            if not generator.exists():
+                parser.error(f"{generator} is missing; build the target random_runs, or give --generator")
+            drawn = draw(generator, options.program, options.draw, options.seed, folder)
+            designs = {name: partial(grown, config) for name, config in drawn.items()}
+        names = [name for pattern in options.patterns or ["*"] for name in fnmatch.filter(designs, pattern)]
+        if not names:
+            parser.error(f"no design has such a name; expected one of {', '.join(designs)}")
+        print("| design | CPU s | growth of the last step | bytes per miner | their bound | peak / bound |")
+        print("| --- | --- | ---: | ---: | ---: | ---: |")
+        missed = [name for name in names if not print_row(name, designs[name], options)]
+        for name in missed:
+            (folder / f"{name}.json").write_text(json.dumps(designs[name](options.sizes[-1])))
     if missed:
         print("\nThese miss a goal:", ", ".join(missed))
     return 1 if missed else 0

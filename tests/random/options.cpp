@@ -39,6 +39,7 @@ Options parse_run_options(int argc, char** argv) {
       ->delimiter(',');
   app.add_option("--lifted", options.lifted, "With --against: words of a refusal that only the other build gives");
   app.add_option("--keep", options.keep, "Where failures are kept (default: random_runs.failures)");
+  app.add_option("--write", options.write, "Compares nothing, and writes FOLDER/case-N/config.json with its inputs");
   parse(app, argc, argv);
   return options;
 }

@@ -15,7 +15,7 @@ struct Options {
   std::optional<std::uint64_t> runs, only_case;
   std::uint64_t times = 1;
   std::optional<std::uint64_t> smaller;
-  std::string program = STAKEMINE_PROGRAM, against, keep = "random_runs.failures";
+  std::string program = STAKEMINE_PROGRAM, against, write, keep = "random_runs.failures";
   std::vector<std::string> ignored, lifted;
   bool digests = false;
 };

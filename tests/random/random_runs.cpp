@@ -119,6 +119,7 @@ class RandomRuns {
     auto& [trial, config] = *drawn;
     ++cases_;
     schema_.count(config, usage_);
+    if (!options_.write.empty()) return write_case(number, config);
     for (const Variation variation : variations(number)) {
       const KeyedRandom random{options_.seed, Purpose::test, number, time};
       ++comparisons_;
@@ -127,6 +128,13 @@ class RandomRuns {
     }
     signals_ += trial.signals_sent();
     fs::remove_all(folder_of(number));
+  }
+
+  void write_case(std::uint64_t number, const Json& config) const {
+    const fs::path all = options_.write, folder = all / folder_of(number).filename();
+    if (!fs::exists(all / "inputs")) write_input_files(all / "inputs");
+    fs::create_directories(folder);
+    std::ofstream{folder / "config.json"} << config.dump(2) << '\n';
   }
 
   // Other threads always, and the others in turn.
