@@ -74,6 +74,8 @@ class Lint(unittest.TestCase):
             "src/a/format.cpp": ("int  one();\n", r"format.cpp:1:.*clang-format"),
             "src/a/name.hpp": ("#pragma once\nint WrongName();\n", r"name.hpp:2:.*identifier-naming"),
             "src/a/using.cpp": ("namespace a {\nint b();\n}\nusing a::b;\n", r"using.cpp:4:.*unused-using"),
+            "src/a/throws.cpp": ("int main() {\n  throw 1;\n}\n", r"throws.cpp:1:.*exception-escape"),
+            "src/a/program.cpp": ("int main() {}\nint WrongName();\n", r"program.cpp:2:.*identifier-naming"),
             "src/report/page/new.js": ("function f() { return kShared == 1; }\n", r"eqeqeq"),
             "src/report/page/long.js": (f"// {'long ' * 24}\n", r"max-len"),
             "tests/new_test.py": ("import os\n", r"F401"),
@@ -83,6 +85,7 @@ class Lint(unittest.TestCase):
         output = self.lint({name: text for name, (text, _) in faults.items()}, 1)
         for _, remark in faults.values():
             self.assertRegex(output, remark)
+        self.assertNotIn("checked twice", output)
         self.assertIn("failed: shellcheck, ruff, mypy, ESLint, clang-format, clang-tidy", output)
 
     def test_finds_names_that_a_page_lacks_or_declares_twice(self):

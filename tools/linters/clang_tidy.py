@@ -25,6 +25,7 @@ COMMON_FLAGS = ["-std=gnu++20", "-Iinclude", "-Iinclude/compat", "-Isrc", "-Ites
 KEPT_FLAGS = ("-I", "-D", "-isystem", "-march")
 DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning): ", re.MULTILINE)
 PLACE = re.compile(r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning|note): ", re.MULTILINE)
+MAIN = re.compile(r"^int main\(", re.MULTILINE)
 COMPILER_ERROR = "[clang-diagnostic-error]"
 
 Flags = dict[Path, list[str]]
@@ -68,19 +69,28 @@ def flags_of(files: list[Path], known: Flags) -> list[str]:
 
 def repeats_names(file: Path) -> bool:
     """Each program defines `main`, and a source no_NAME.cpp replaces NAME.cpp where a library is missing."""
-    return file.name.startswith("no_") or bool(re.search(r"^int main\(", file.read_text(), re.MULTILINE))
+    return file.name.startswith("no_") or bool(MAIN.search(file.read_text()))
 
 
 def make_units(files: list[Path]) -> list[list[Path]]:
-    """Puts the files of a module side by side. Tests are apart from the rest. A file that repeats names is alone."""
-    alone = [file for file in files if repeats_names(file)]
-    rest = sorted(set(files) - set(alone), key=lambda file: re.sub(r"^include/stakemine", "src", str(file)))
+    """Puts the files of a module side by side. Tests are apart from the rest, and so are files that repeat names."""
+    apart = [file for file in files if repeats_names(file)]
+    rest = sorted(set(files) - set(apart), key=lambda file: re.sub(r"^include/stakemine", "src", str(file)))
     units = []
     for is_test in (True, False):
         kind = [file for file in rest if (file.parts[0] == "tests") == is_test]
         count = math.ceil(len(kind) / MOST_FILES_PER_UNIT)
         units += [kind[len(kind) * part // count : len(kind) * (part + 1) // count] for part in range(count)]
-    return units + [[file] for file in alone]
+    return [*units, apart] if apart else units
+
+
+def lines_of(source: Path, namespace: str) -> list[tuple[int, str]]:
+    """The numbered lines. A program's global names go into the namespace, so that programs can share a unit."""
+    lines = list(enumerate(source.read_text().split("\n"), start=1))
+    if not any(MAIN.match(text) for _, text in lines):
+        return lines
+    before = max((n for n, text in lines if text.startswith(("#include", "}  // namespace "))), default=0)
+    return [*lines[:before], (before, f"namespace {namespace} {{"), *lines[before:], (len(lines), "}")]
 
 
 def join(files: list[Path]) -> list[tuple[str, str]]:
@@ -92,7 +102,7 @@ def join(files: list[Path]) -> list[tuple[str, str]]:
         if file.suffix == ".hpp":
             lines.append((f'#include "{file.resolve()}"', f"{file}:1"))
             continue
-        for number, text in enumerate(file.read_text().split("\n"), start=1):
+        for number, text in lines_of(file, f"program_{len(lines)}"):
             include = re.match(r'#include "(.+?)"', text)
             if include and (neighbour := file.parent / include[1]).is_file():
                 text = text.replace(include[1], str(neighbour.resolve()), 1)
@@ -150,6 +160,7 @@ def check_unit(files: list[Path], known: Flags, passed: Path) -> Outcome:
     broken = {place for text in outcome.remarks if COMPILER_ERROR in text for place in places_in(text)} & set(files)
     if broken and len(files) > 1:
         # Files that are never compiled together may use the same names, so an error counts only in a file alone.
+        print(f"lint: these do not compile in their unit, which is checked twice: {' '.join(map(str, sorted(broken)))}")
         units = [[file for file in files if file not in broken], *([file] for file in sorted(broken))]
         parts = [check_unit(part, known, passed) for part in units if part]
         outcome = Outcome(
