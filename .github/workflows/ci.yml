@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs what every change must pass.
+# Runs the stages side by side, which leaves time for all their cases.
 name: ci
 on:
   push:
@@ -12,6 +12,10 @@ concurrency:
   cancel-in-progress: true
 jobs:
   ci:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, asan, tsan, test]
     runs-on: ubuntu-latest
     container:
       image: debian:bookworm
@@ -27,4 +31,4 @@ jobs:
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
-      - run: .ci/run
+      - run: .ci/run all ${{ matrix.stage }}

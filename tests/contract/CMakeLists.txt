@@ -10,11 +10,12 @@ function(stakemine_collect_tests name)
     add_dependencies(${name} ${targets})
   endforeach()
 endfunction()
-# The address sanitizer checks `module_tests` for every change, and `all_module_tests` before a release.
-stakemine_collect_tests(module_tests core config engine network learning stake aggregation adversary consensus incentive
-  privacy protocol statistics tasks experiment stress)
-stakemine_collect_tests(all_module_tests study game report)
-add_dependencies(all_module_tests module_tests)
+# The address sanitizer checks the first target for every change, and the second one before a release. Beside config,
+# network parses topologies and traces, and learning parses data sets.
+stakemine_collect_tests(engine_and_parser_tests core config engine network learning)
+stakemine_collect_tests(all_module_tests stake aggregation adversary consensus incentive privacy protocol statistics
+  tasks experiment stress study game report)
+add_dependencies(all_module_tests engine_and_parser_tests)
 
 include(${CMAKE_CURRENT_SOURCE_DIR}/link_tests.cmake)
 stakemine_test(NAME source_rules_test

@@ -53,10 +53,11 @@ class Bootstrap(unittest.TestCase):
         self.assertEqual(set(re.findall(r"--[\w-]+", usage)), {*EXPECTED, "--check", "--best-effort"} - {""})
         self.assertEqual(self.expect(2, machine, "--unknown"), usage)
 
-    def test_the_first_step_of_ci_works(self):
+    def test_ci_installs_all_its_tools(self):
         machine = NewMachine(self)
-        options = ("--tsan", "--torch", "--reference", "--site")
-        self.expect(0, machine, re.search(r"^\./tools/bootstrap (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)[1])
+        options = ("--tsan", "--lint", "--torch", "--reference", "--site")
+        for given in re.findall(r"\./tools/bootstrap((?: --\w+)+)", (ROOT / ".ci/run").read_text()):
+            self.expect(0, machine, given.strip())
         self.assertEqual(installed(machine), set().union(*map(EXPECTED.get, options)))
 
     def test_without_micromamba_the_rest_is_installed(self):
