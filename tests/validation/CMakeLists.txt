@@ -14,5 +14,7 @@ stakemine_test(NAME measured_transfers_test
 if(STAKEMINE_SANITIZE)
   return()
 endif()
+add_test(NAME MeasuredCurves COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/measured_curves.py $<TARGET_FILE:stakemine>)
+set_tests_properties(MeasuredCurves PROPERTIES TIMEOUT 300)
 add_test(NAME RealTransfers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real_transfers.py $<TARGET_FILE:stakemine> CONFIGURATIONS long)
 set_tests_properties(RealTransfers PROPERTIES LABELS long SKIP_RETURN_CODE 77 RUN_SERIAL TRUE TIMEOUT 600)

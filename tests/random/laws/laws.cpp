@@ -110,12 +110,13 @@ void absent_miner_may_be_anybody(const LawCase& law_case) {
 
 // Exceptions: one more miner changes how data and shards are divided, the random order of an allocation, the places in
 // regions, grids and trees, and the numbers of the validators, by which their random values are drawn.
+// Under strong scaling, it keeps its part of the global batch.
 void absent_miner_changes_nothing(const LawCase& law_case) {
   Json config = ready_for_absence(law_case.base.resolved);
   const Json network = at(config, "/network/type");
   require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
           network != "graph" && at(config, "/exchange/formation") != "grid" && !speed_of_absent_counts(config) &&
-          !has_tree(config));
+          !has_tree(config) && at(config, "/task/scaling") != "strong");
   if (at(config, "/task/type") != "timing") {
     Json& task = config["task"];
     require(task["type"] == "synthetic" || at(config, "/task/placement/type") == "coordinator");
