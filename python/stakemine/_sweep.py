@@ -65,7 +65,7 @@ def sweep(
     require  conditions, such as ["round_s <= 60 s"]; the answer is the best cell whose means meet them
     least    the number of summary.json by which a cell is best, such as "cost/per_round"; or else `most`
     workers  as for run(), but only for your own work
-    new_seeds  False saves the runs that measure a recommendation again under new seeds
+    new_seeds  False saves the runs that confirm the best cell under new seeds
 
     The other arguments are those of run(). Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
