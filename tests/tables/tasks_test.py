@@ -128,8 +128,9 @@ class KnownFormats(Replayed):
         self.assert_times("$ sacct\n" + "\n".join(lines), [600, 1200])
 
     def test_steps_without_an_id_show_in_their_names(self):
-        self.assert_times("JobName|Elapsed\nfit|00:01:00\nbatch|00:01:00\nextern|00:01:00\n", [60])
-        self.assertIn("steps of srun look like jobs", self.said_by_run)
+        for header in ("JobName|Elapsed", "job name|elapsed"):
+            self.assert_times(header + "\nfit|00:01:00\nbatch|00:01:00\nextern|00:01:00\n", [60])
+            self.assertIn("steps of srun look like jobs", self.said_by_run)
 
     def test_sacct_with_start_and_end(self):
         text = (
@@ -173,6 +174,8 @@ class OtherTables(Replayed):
             ("task,state,try_number\na,done,1\nb,done,2\n", '"task", "state" or "try_number"'),
             ("name,ID\na,1\nb,2\n", "--column NAME"),
             ("JobID|State|ExitCode\n1|FAILED|1:0\n", "sacct -X -P -o JobID,Elapsed"),
+            ("task,start,end\na,0,500\nb,500,900\n", "--column end"),
+            ("task,start,end\na,01/02/2025 10:00,01/02/2025 11:00\n", "write them like 2024-03-31"),
             ("task,seconds\n", "has no rows"),
             ('task,seconds\n"a,5\n', "never closed"),
             ("task,duration\na,PT5S\n", 'such as "PT5S"'),

@@ -270,7 +270,9 @@ TaskRowColumns::TaskRowColumns(const TableReader& table)
     job = column_with_cell(
         table, [](std::string_view id) { return is_job_step(id) && is_name_of_step(id.substr(id.find('.') + 1)); });
   const LogFormat* const log = log_format_of(table.header());
-  is_of_slurm = log != nullptr && log->writer == LogWriter::slurm;
+  is_of_slurm = (log != nullptr && log->writer == LogWriter::slurm) ||
+                (job_name && column_with_key(table, {"elapsed", "elapsedraw"}) &&
+                 job_name == column_with_cell(table, is_name_of_step));
   // With -n, sacct writes no header.
   if (table.header().front() != "column_1" || (!job && table.separator() != TableSeparator::bar)) return;
   job_name = column_with_cell(table, is_name_of_step);

@@ -115,8 +115,8 @@ class TaskColumns {
       return ended_ && table_.header()[known.front()] == "duration" ? ended_ : known.front();
     for (const auto& [column, is_usual] : candidates_)
       if (is_usual && !is_vague(column)) return dates_contradict(column) ? ended_ : column;
-    // Small numbers in "start" and "end" may be a range of rows.
-    if (ended_ && (candidates_.empty() || first_instant(*ended_) >= kLeastDate_s)) return ended_;
+    // Small numbers in "start" and "end" may be a range of rows, or the days of a spreadsheet.
+    if (ended_ && (!cells(*ended_).sample_lacks_unit() || first_instant(*ended_) >= kLeastDate_s)) return ended_;
     const std::size_t columns = table_.header().size();
     for (std::size_t column = 0; column < columns && columns <= 2 && log_ == nullptr; ++column)
       if (has_durations(column) && !config::speaks_against(table_.header()[column], ColumnRole::task_time) &&
@@ -126,11 +126,16 @@ class TaskColumns {
   }
 
   [[noreturn]] void refuse(const InspectOptions& options) const {
-    if (log_ != nullptr && candidates_.empty())
+    if (const Column end = config::column_for(table_.header(), ColumnRole::task_end);
+        end && !ended_ && candidates_.empty() && config::column_for(table_.header(), ColumnRole::task_start))
+      throw UserError(fmt::format(
+          R"({}: has starts and ends such as "{}", which are not read; write them like 2024-03-31 14:05:00, or name the durations with --column)",
+          options.file, config::shown_text(table_.sample()[0][*end])));
+    if (log_ != nullptr && candidates_.empty() && !ended_)
       throw UserError(
           fmt::format("{}: is {} without the durations of its tasks; {}", options.file, log_->name, log_->remedy));
     const auto clear = std::ranges::find_if(candidates_, [&](const auto& one) { return !is_vague(one.column); });
-    Column likely;
+    Column likely = ended_;
     if (!candidates_.empty()) likely = (clear != candidates_.end() ? *clear : candidates_.front()).column;
     std::string cause = "no column's name says clearly that it has the durations of the tasks";
     if (const Column named = config::usual_column_for(table_.header(), ColumnRole::task_time); named && !likely)
