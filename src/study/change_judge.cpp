@@ -169,18 +169,25 @@ std::optional<Remedy> ChangeJudge::confirmed(Candidates& change) {
   const bool is_dear = static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
   const std::uint64_t most_seeds = is_dear ? seeds_ : kMostNewSeeds;
   std::vector<ProbePair> tested = pairs(change, {});
+  constexpr int kMostDoublings = 3;
+  int doublings = 0;
+  bool is_tight = false;
   const auto test = [&](SeedRange seeds) {
     const std::uint64_t missing = probes_.missing();
     tested = pairs(change, seeds);
     if (probes_.missing() > missing || tested.empty()) return Evidence::missing;
-    if (changes_design(change) && (loses_work(tested) || learns_less(tested))) return Evidence::refuted;
-    // Only a rare seed may miss a time limit.
-    const bool needs_more = has_time_limit && seeds.count < kMostNewSeeds;
+    // A time limit or a quorum may cut off much work only under a rare seed.
+    const auto added_loss = [](const ProbePair& pair) { return pair.second.lost_share - pair.first.lost_share; };
+    const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
+    // A tuned limit has no room to spare, so a smaller loss is enough to double it once.
+    is_tight = loses_work(tested) || (has_time_limit && doublings == 0 && added_loss(most) > kNotableLoss);
+    if (changes_design(change) && (is_tight || learns_less(tested))) return Evidence::refuted;
+    const bool loss_varies = added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2;
+    const bool needs_more = (has_time_limit || loss_varies) && seeds.count < kMostNewSeeds;
     return std::min(best_aim(tested).second, needs_more ? Evidence::undecided : Evidence::held);
   };
-  int doublings_left = 3;
   const auto loosen = [&] {
-    if (!has_time_limit || !loses_work(tested) || doublings_left-- == 0) return false;
+    if (!has_time_limit || !is_tight || ++doublings > kMostDoublings) return false;
     for (Candidate& one : change)
       if (is_time_limit(one)) one.target = round_number(step_at_most(2 * one.target));
     return aim(change).has_value();

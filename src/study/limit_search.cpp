@@ -252,7 +252,15 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
   if (std::optional<ChangeJudge> quick = judge.screening(config))
     advice = in_whole_runs(judge, SizeSearch{config, *quick}.run(role, found), role);
   if (!advice) advice = SizeSearch{config, judge}.run(role, found);
-  for (Change& change : search_lost_work(config, judge)) advice->push_back(std::move(change));
+  for (Change& change : search_lost_work(config, judge)) {
+    // A time limit that is too short is a limit of the network too.
+    const Candidate& field = change.moderate.front();
+    if (role == SizeRole::largest && field.kind() == config::Relief::Kind::shortens)
+      if (const auto factor = judge.factor(change.moderate);
+          factor && std::ranges::count(found.gains, field.limit(), &LimitGain::limit) == 0)
+        found.gains.push_back({std::string{field.limit()}, *factor, overrides_of(change.moderate)});
+    advice->push_back(std::move(change));
+  }
   for (const Change& change : confirmed_advice(judge, std::move(*advice), role))
     found.remedies.push_back(remedy_of(config, judge, change));
   found.only_faster_miners_help = found.remedies.empty() && judge.gain(faster_miners(config)) >= kLeastGain;
@@ -325,6 +333,9 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     const bool is_main = *nodes == main_nodes;
     if (is_main) main_size = search.sizes.size() - 1;
     search_size(study, probes, is_largest ? SizeRole::largest : is_main ? SizeRole::main : SizeRole::other, found);
+    // If another size reaches the target, it is no use to miss it sooner.
+    if (probes.of_curve(main_nodes).value_or(Probe{}).time_to_target_s)
+      std::erase_if(found.remedies, [](const Remedy& one) { return one.check->reached == 0; });
     if (main_size && !is_main) check_time_limits(search.sizes[*main_size].remedies, *nodes, *base, probes);
     if (main_size && !search.sizes[*main_size].remedies.empty())
       measure_advice(search.sizes[*main_size].remedies.front().set, study.repetitions(*nodes), probes, found);

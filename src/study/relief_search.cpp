@@ -123,7 +123,10 @@ void ReliefSearch::relieve_single_limits(double least_share) {
   judge_.prepare(limits_);
   for (const Candidates& limit : limits_) tried.push_back(best_part(limit, 2));
   std::ranges::stable_sort(tried, std::greater<>{}, &Change::gain);
-  if (!tried.empty()) best_gain_ = tried.front().gain;
+  // More shards are another job, so their gain must not hide the limits of this one.
+  for (const Change& change : tried)
+    if (change.complete[0].kind() != config::Relief::Kind::one_per_miner)
+      best_gain_ = std::max(best_gain_, change.gain);
   for (const Change& change : tried)
     if (changes_.size() < kMostLimits && change.gain >= std::max(kLeastGain, part_of_gain(best_gain_, least_share)))
       changes_.push_back(smallest(change.complete, most_factor_));

@@ -19,7 +19,7 @@ class Case(StudyCase):
         return self.read("out/advice.json")
 
     def replay(self, base, changes, figure, seed=101, seeds=20):
-        sweep = {"base": base, "set": changes, "seed": seed, "repetitions": seeds, "metrics": [figure]}
+        sweep = {"base": base, "set": changes, "axes": [{"pointer": "/description", "values": [""]}], "seed": seed, "repetitions": seeds, "metrics": [figure]}
         self.write("replay.json", sweep)
         self.call("sweep", "replay.json", "--out=replay", "--force")
         return [float(row[figure]) for row in self.rows("replay/sweep.csv")]
@@ -27,13 +27,15 @@ class Case(StudyCase):
 
 class Advice(Case):
     def test_a_deadline_leaves_room_for_a_larger_top_stake(self):
-        lossy = {"miners": [{"stake": PARETO}], "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": 60}}
-        deadlines = [one for one in self.advice(JOB | lossy | {"rounds": 6}, "32") if "/protocol/deadline" in one["set"]]
-        self.assertTrue(deadlines)
-        for one in deadlines:
-            self.assertEqual((one["new_seeds"], one["confirmed"]), (20, True))
-            lost = self.replay(f"out/{one['base']}", one["set"], "lost_share", seeds=30)
-            self.assertLess(max(lost), one["mean_lost_share_after"] + 0.1, one)
+        lossy = JOB | {"rounds": 6, "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": 60}}
+        deadlines = set()
+        for alpha in (1.5, 4):
+            for one in self.advice(lossy | {"miners": [{"stake": PARETO | {"alpha": alpha}}]}, "32"):
+                lost = self.replay(f"out/{one['base']}", one["set"], "lost_share", seeds=30)
+                self.assertLess(max(lost), one["mean_lost_share_after"] + 0.1, one)
+                if "/protocol/deadline" in one["set"]:
+                    deadlines.add((one["new_seeds"], one["confirmed"]))
+        self.assertEqual(deadlines, {(20, True)})
 
     def test_a_gain_of_the_first_seed_alone_is_no_advice(self):
         main = {"count": 3, "stake": PARETO, "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.4}}
@@ -63,6 +65,7 @@ class Advice(Case):
         advice = self.advice(network, "8", "--target=0.9")
         self.assertEqual((advice[0]["aim"], advice[0]["reached"]), ("target", advice[0]["new_seeds"]))
         self.assertIn({"/protocol/deadline": "250ms"}, [one["set"] for one in advice])
+        self.assertIn("time limits", [row["without"] for row in self.rows("out/limits.csv")])
 
     def test_a_half_lost_job_gets_retries(self):
         churn = [{"type": "weibull", "up": "5 h", "down": "5 min", "up_shape": 10, "effect": "leave"}]
@@ -73,7 +76,7 @@ class Advice(Case):
 
     def test_work_by_speed_alone_is_one_change(self):
         miners = [{"count": 8, "speed": 1e13, "stake": 1000}, {"count": 40, "speed": 5e11, "stake": 200}]
-        task = {"type": "synthetic", "shards": 1000, "shard_work": 2e12}
+        task = {"type": "synthetic", "shards": 1000, "shard_work": 2e12, "shard_size": 0}
         advice = self.advice(JOB | {"task": task, "miners": miners}, "48", "--repetitions=1")
         [both] = [one for one in advice if set(one["set"]) == {"/allocation/weighting", "/allocation/speed"}]
         self.assertAlmostEqual(both["round_s_after"], 20, delta=0.5)
