@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Opens and resumes the folders that each release wrote (write_folders.py). The argument is the program."""
+"""Opens and resumes the folders that each release wrote (write_folders.py). The argument is the program.
+
+If a later release has corrected the result of a stored config, the folder `corrected` has the right figures.
+`stored_folders_test.py PROGRAM --update` writes them again. Each change of them needs a line in docs/upgrading.md.
+"""
 
 import csv
 import json
@@ -22,6 +26,8 @@ from needs import skip_without  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
+CORRECTED = pathlib.Path(__file__).resolve().parent / "corrected"
+IS_UPDATING = "--update" in sys.argv
 RUNS = ["run", "validators", "model", "interrupted-run"]
 OTHER_MATH = "was computed with another math library"
 
@@ -108,16 +114,28 @@ class Release:
         waited = re.search(r'"idle_wait_s": ?([0-9.]+)', page).group(1)
         self.assertEqual(float(waited), faults.get("idle_wait_s", faults.get("vain_s")))
 
+    def update_correction(self, file, before, now):
+        file.unlink(missing_ok=True)
+        try:
+            self.assert_same_cells(before, now)
+        except AssertionError:
+            self.assertFalse(self.has_same_version, "a result has changed; raise the version of results")
+            columns = [column for column in before[0] if column != "digest"]
+            rows = [columns, *([row[column] for column in columns] for row in now)]
+            file.write_text("".join(",".join(row) + "\n" for row in rows))
+
     def test_stored_configs_run_as_before(self):
         for name in ["run", "model"]:
             with self.subTest(name):
                 stakemine("run", f"{name}/config.json", "--out", f"{name}-again")
                 before, now = read_rows(f"{name}/rounds.csv"), read_rows(f"{name}-again/rounds.csv")
-                if name == "run" and not self.has_same_version:
-                    # Before 0.7.0, a missing copy could go to the same checker again, as one of round 1 does.
-                    before = [{column: row[column] for column in ("round", "shards")} for row in before]
-                # Before 0.6.0, a slash of 0.1 could differ from a tenth by a unit of stake.
-                self.assert_same_cells(before, now, is_exact=name != "run" or self.has_same_version)
+                corrected = CORRECTED / f"{self.folders.parent.name}-{name}.csv"
+                if IS_UPDATING:
+                    self.update_correction(corrected, before, now)
+                if corrected.exists():
+                    self.assert_same_cells(read_rows(corrected), now, is_exact=False)
+                else:
+                    self.assert_same_cells(before, now)
                 difference = stakemine("diff", name, f"{name}-again", status=None)
                 self.assertIn(difference.returncode, (0, 1))
                 self.assertNotIn("(absent)", difference.stdout)
@@ -262,4 +280,4 @@ class LatestReleaseOnAnotherMachine(Release, unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(argv=[__file__, "-k", "*.Release_*_run_as_before"] if IS_UPDATING else None)
