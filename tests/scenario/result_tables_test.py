@@ -43,7 +43,7 @@ PLANTED = {
     "attackers' pay": with_cheats(PLAIN, "free_rider"),
     "no rule is safe": with_cheats(LEARNING, "sign_flip", 4),
     "miners delivered no work": PLAIN | {"protocol": {"deadline": "0.1 s"}},
-    "/network/tcp": PLAIN
+    "with TCP": PLAIN
     | {
         "task": {"type": "timing", "parameters": 25e6, "step_time": "0.1 s"},
         "network": {"link": {"bandwidth": "1 Gbit/s", "latency": "40 ms"}},
@@ -125,7 +125,7 @@ class Results(unittest.TestCase):
     def test_a_study_prints_a_warning_once_with_its_cells(self):
         self.write(LEARNING | FORGERS | {"validators": [{"count": 3}, FORGERS["validators"][1] | {"count": 1}]})
         parts = self.parts("whatif net.json --vary /consensus/leader/check=0,1 --seeds 3")
-        (warning,) = (part["text"] for part in parts if "forged aggregate" in part["text"])
+        (warning,) = (part["text"] for part in parts if "committed a forged" in part["text"])
         self.assertRegex(warning, r"\[[^1]*check[^1]*0")
 
     def test_a_written_value_is_no_default(self):

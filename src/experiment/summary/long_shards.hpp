@@ -18,9 +18,6 @@ struct ExperimentConfig;
 struct Network;
 struct NetworkRun;
 
-/// The longest shard limits a round if it takes at least this share of its time.
-inline constexpr double kLimitingShardShare = 0.75;
-
 /// Absent if all shards have the same work. \param lengths may be null.
 [[nodiscard]] std::optional<LengthReport> report_lengths(const protocol::Population& population,
                                                          const protocol::ShardLengths* lengths);

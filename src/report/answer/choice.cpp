@@ -32,6 +32,7 @@ std::string with_unit(FigureUnit unit, double value) {
   constexpr double kLargestCount = 1e18;
   if (!std::isfinite(value)) return std::isnan(value) ? "not a number" : "infinite";
   if (unit == FigureUnit::seconds) return format_duration(value);
+  if (constexpr double kRoundingError = 1e-7; unit == FigureUnit::score && std::abs(value) < kRoundingError) return "0";
   if (value < 0 || value > kLargestCount) return format_significant(value);
   const auto whole = static_cast<std::uint64_t>(std::llround(value));
   if (unit == FigureUnit::bytes) return format_bytes(whole);

@@ -185,8 +185,10 @@ void Findings::write_parts(config::JsonWriter& json) const {
 
 void Findings::write(config::JsonWriter& json) const {
   JsonMembers members{json};
+  std::vector<Finding> ordered = all_;
+  std::ranges::stable_partition(ordered, [](const Finding& one) { return one.rank == FindingRank::answer; });
   json.begin_array();
-  for (const Finding& finding : all_) {
+  for (const Finding& finding : ordered) {
     json.begin_object();
     members.text("topic", finding.topic);
     members.text("rank", name_of_rank(finding.rank));

@@ -140,7 +140,7 @@ class Findings {
   /// Its text has the verdicts, and its basis the warnings and footnotes.
   [[nodiscard]] Answer answer() const;
 
-  /// Writes a list with an object for each finding.
+  /// Writes a list with an object for each finding, the answer first.
   void write(config::JsonWriter& json) const;
   /// Writes findings.json.
   void write_file(std::ostream& out) const;

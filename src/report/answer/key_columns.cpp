@@ -31,13 +31,17 @@ double clear_harm(const ResultFigure& figure, std::span<const double> own, std::
   return harm > least && are_apart ? harm : 0;
 }
 
-// Two warnings are of one kind if they differ only in their numbers. Digits within a name or a pointer still count.
+// Two warnings are of one kind if they begin alike and have the same remedy, apart from their numbers. Digits within a
+// name or a pointer still count.
 std::string kind_of_note(const experiment::RunNote& note) {
   if (note.topic == "defaults" || note.topic == "no effect") return note.text;
   std::string kind = " ";
   for (const char character : note.text)
     if (kind.back() != ' ' || std::string_view{"0123456789.,"}.find(character) == std::string_view::npos)
       kind += character;
+  constexpr std::size_t kBeginning = 30;
+  if (const std::size_t remedy = kind.rfind(';'); remedy != std::string::npos && remedy > kBeginning)
+    kind.erase(kBeginning, remedy - kBeginning);
   return kind;
 }
 

@@ -156,8 +156,12 @@ void add_security_rows(const JudgedRun& run, Findings& findings) {
   findings.add("attackers", detail, run.labelled("attack/", {"attackers", "work_share", "weight_share"}));
   findings.add("attack", detail,
                run.labelled("attack/", {"accuracy_damage", "rejected_share", "honest_rejected_share", "let_through"}));
+  // An update that was dropped without a check was not detected.
+  const bool has_checks = run.number("verification/accepted") > 0.0 || run.number("metrics/checked_shards") != 0.0;
   findings.add("verification", line,
-               run.labelled("verification/", {"overhead", "wrong", "caught_share"}, {"error_rate", "right_rejected"}));
+               has_checks ? run.labelled("verification/", {"overhead", "wrong", "caught_share"},
+                                         {"error_rate", "right_rejected"})
+                          : run.labelled("verification/", {"overhead"}));
   findings.add("commits", line,
                run.labelled("quorum/", {"committed", "latency_median_s"},
                             {"uncommitted", "timeouts", "forgeries_rejected", "byzantine_stake_share"}));

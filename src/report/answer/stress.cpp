@@ -90,7 +90,7 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
   findings.add(std::move(table));
   findings.add("throughput", FindingRank::basis,
                report.load == "network"
-                   ? "p50, p99: real time of a round. deepest: most messages that waited for the coordinator."
+                   ? "p50, p99: real time of a round. deepest: longest queue at the coordinator."
                    : "p50, p99: latency of a message. deepest: fullest mailbox. moves: of actors between threads.");
   spread.topic = "spread";
   spread.caption = "range of the repetitions; the table above has their medians";

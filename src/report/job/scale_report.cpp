@@ -259,8 +259,9 @@ std::optional<double> longest_shard_s_of(const study::ScaleStudy& study) {
 
 std::string spread_over_places(const experiment::ExperimentConfig& config) {
   constexpr std::size_t kMostNamed = 6;
-  const auto places = experiment::nodes_by_place(config);
+  auto places = experiment::nodes_by_place(config);
   if (places.size() < 2) return {};
+  std::erase_if(places, [](const auto& place) { return place.second == 0; });
   std::string text;
   for (const auto& [name, nodes] : std::span{places}.first(std::min(kMostNamed, places.size())))
     text += fmt::format("{}{} in {}", text.empty() ? "" : ", ", format_count(nodes), name);

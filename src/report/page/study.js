@@ -24,9 +24,9 @@ function addPart(id, title, note = '') {
   return `${id}-charts`;
 }
 
-// Puts the part with the main chart above the cards.
+// Puts the part with the main chart directly below the result.
 function showBelowAnswer(part = byId('parts').firstElementChild) {
-  if (part) byId('cards').parentNode.before(part);
+  if (part) byId('cards').parentNode.after(part);
 }
 
 // A sentence replaces a chart that would show nothing, or only noise.
