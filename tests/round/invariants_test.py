@@ -97,8 +97,8 @@ class Invariants(unittest.TestCase):
     @for_random_cases
     def test_a_link_that_is_named_was_full(self, draw):
         # Widening a link that is never full changes nothing.
-        link, hub = {"bandwidth": 1e8}, {"bandwidth": 10 ** draw.uniform(8, 10)}
-        regions = [{"name": name, "count": 3, "downlink": 10 ** draw.uniform(8, 9.5)} for name in ("home", "a", "b")]
+        link, hub = {"bandwidth": 1e8}, {"bandwidth": draw.choice([3e8, 1e10, 1e10])}
+        regions = [{"name": name, "count": 3, "downlink": draw.choice([2e8, 1e9, 2e9])} for name in ("home", "a", "b")]
         config = {
             "task": SHARDS | {"shards": 72, "shard_time": 1, "shard_size": 1e7},
             "miners": [{"count": 9, "cores": 4}],

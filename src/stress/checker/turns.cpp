@@ -80,6 +80,7 @@ void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunk
     const double back_s = outages.failed.end_s(down_s), heard_s = back_s + run.population.latency_s[miner];
     if (back_s == kNoTime) return;
     down_s = outages.failed.first_s(back_s);
+    if (outages.paused.first_s(back_s) <= back_s) continue;  // It cannot announce itself during a pause.
     if (!not_after(down_s, heard_s)) expect_busy(heard_s + slack_s(heard_s), 1);
   }
 }
