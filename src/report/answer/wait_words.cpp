@@ -73,7 +73,7 @@ std::vector<Activity> critical_path(const std::function<double(const std::string
                                    {"coordinator's link", "hub_s"},
                                    {"shared links", "shared_link_s"},
                                    {"queues", "queue_s"},
-                                   {"no miner present", "absent_s"},
+                                   {"absent miners", "absent_s"},
                                    {"pauses", "paused_s"},
                                    {"timeouts", "timeout_s"},
                                    {"coordinator's work", "coordinator_s"},
