@@ -5,8 +5,10 @@
 #include "stakemine/report/comparison.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/whatif.hpp"
+#include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/example_result.hpp"
 #include "report/scratch_folder.hpp"
 
@@ -19,8 +21,12 @@
 namespace stakemine::report::answer_test {
 namespace {
 
+using testing::AllOf;
+using testing::ContainsRegex;
+using testing::ElementsAre;
 using testing::EndsWith;
 using testing::HasSubstr;
+using testing::Not;
 using testing::StartsWith;
 
 experiment::RunResult tested_result() {
@@ -46,49 +52,43 @@ TEST(FormatResult, GivesTheMarginOneDigit) {
   EXPECT_EQ(format_result("train_loss", 0.234), "0.234");
 }
 
-TEST(RunAnswer, ChoosesTheRuleThatWithstandsTheAttack) {
-  const Answer answer = answer_of(tested_result());
-  EXPECT_EQ(answer.text,
-            "Choose `trimmed_mean`: accuracy 96 % ± 2 under this attack, compared with 40 % ± 4 for `mean`.");
-  EXPECT_THAT(answer.basis, HasSubstr("500 test rows"));
+TEST(RunAnswer, ComparesTheRulesAndDoesNotAdviseThatOfTheRun) {
+  EXPECT_THAT(printed(tested_result()), AllOf(HasSubstr("(this run) yes 96.0 % trimmed_mean no 97.0 % mean yes 40.0 %"),
+                                              HasSubstr("test rows 500")));
+  EXPECT_THAT(answer_of(tested_result()).text, StartsWith("Accuracy 96.0 %"));
 }
 
 TEST(RunAnswer, RecommendsAnotherRuleThanThatOfTheRun) {
   experiment::RunResult result = tested_result();
   result.summary.attack->baselines[0].test_accuracy = 0.3;
   result.summary.attack->baselines[2].test_accuracy = 0.9;
-  EXPECT_THAT(answer_of(result).text, StartsWith("Choose `mean`: accuracy 90 %"));
+  result.summary.attack->baselines[2].changes = {"/aggregation=mean"};
+  EXPECT_THAT(answer_of(result).text, HasSubstr("`mean`, accuracy 90.0 %"));
 }
 
 TEST(RunAnswer, SeesNoDifferenceWhereThereIsNone) {
   experiment::RunResult result = tested_result();
-  result.summary.attack->baselines[2].test_accuracy = 0.95;
-  EXPECT_EQ(
-      answer_of(result).text,
-      "There is no clear difference in accuracy between `trimmed_mean` and `mean` under this attack: 96 % ± 2 for "
-      "`trimmed_mean` and 95 % ± 2 for `mean`.");
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("Options tie if"));
+  result.summary.attack->baselines[2].test_accuracy = 0.97;
+  result.summary.attack->baselines[2].changes = {"/aggregation=mean"};
+  EXPECT_THAT(answer_of(result).text, StartsWith("Accuracy 96.0 %"));
 }
 
 TEST(RunAnswer, SaysThatNoRuleWithstandsTheAttack) {
   experiment::RunResult result = tested_result();
   result.summary.test_accuracy = result.summary.attack->baselines[0].test_accuracy = 0.5;
-  EXPECT_THAT(answer_of(result).text,
-              HasSubstr("Neither rule that was tried withstands this attack: accuracy 50 % ± 4 for `trimmed_mean`"));
+  EXPECT_THAT(printed(result), HasSubstr("yes 50.0 % learned nothing trimmed_mean no 97.0 % mean yes 40.0 %"));
+  EXPECT_EQ(answer_of(result).text, "The model is no better than a guess.");
   result.summary.attack->baselines[1].test_accuracy = 0.5;
-  EXPECT_THAT(answer_of(result).text,
-              EndsWith("The attack is not the cause: without attackers, the model learned nothing too."));
+  EXPECT_THAT(printed(result), HasSubstr("trimmed_mean no 50.0 % learned nothing"));
 }
 
 TEST(RunAnswer, StatesTheAccuracyWithoutAttack) {
-  EXPECT_EQ(answer_of(honest_result(0.96)).text, "The model is right on 96 % ± 2 of new rows.");
-  EXPECT_EQ(answer_of(honest_result(1)).text, "The model is right on 100 % (99.2 % to 100 %) of new rows.");
+  EXPECT_THAT(printed(honest_result(0.96)), HasSubstr("accuracy 96.0 % (95 % CI 93.9 % to 97.4 %"));
+  EXPECT_THAT(printed(honest_result(1)), HasSubstr("accuracy 100 % (95 % CI 99.2 % to 100 %"));
 }
 
 TEST(RunAnswer, SaysThatNothingWasLearned) {
-  EXPECT_EQ(answer_of(honest_result(0.53)).text,
-            "The model is no better than a guess: it is right on 53 % ± 4 of new rows, and always predicting the most "
-            "frequent class is right on 50.0 %.");
+  EXPECT_THAT(printed(honest_result(0.53)), ContainsRegex("no better than a guess.*accuracy 53.0 %.*a guess 50.0 %"));
   experiment::RunResult result = honest_result(0.53);
   result.summary.train_loss = std::numeric_limits<double>::infinity();
   EXPECT_THAT(answer_of(result).text, StartsWith("The training diverged"));
@@ -101,7 +101,7 @@ TEST(RunAnswer, DoesNotDenyAGainThatFewTestRowsCannotShow) {
   result.summary.test_accuracy = 0.55;
   EXPECT_THAT(answer_of(result).text, StartsWith("The model is not clearly better than a guess"));
   result.summary.test_accuracy = result.summary.test_rows->most_frequent_class = 1;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("All test rows have one class"));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("All test rows have one class"));
 }
 
 TEST(RunAnswer, DoesNotClearAnAttackThatMadeTheTrainingDiverge) {
@@ -110,22 +110,23 @@ TEST(RunAnswer, DoesNotClearAnAttackThatMadeTheTrainingDiverge) {
   result.summary.test_accuracy = baselines[0].test_accuracy = 0.3;
   result.summary.train_loss = baselines[0].train_loss = 300;
   baselines[1].test_accuracy = 0.5;
-  EXPECT_THAT(answer_of(result).text, EndsWith("Even without attackers, the model learned nothing."));
+  EXPECT_THAT(printed(result), HasSubstr("yes 30.0 % diverged trimmed_mean no 50.0 % learned nothing"));
   result.summary.test_rows->count = 6;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("The test rows are too few to tell which rule withstands"));
+  EXPECT_THAT(printed(result), HasSubstr("no 50.0 % is not clearly better than a guess"));
 }
 
-TEST(RunAnswer, BeginsWithABackdoorThatNoRuleStops) {
+TEST(RunAnswer, ShowsABackdoorThatNoRuleStops) {
   experiment::RunResult result = tested_result();
   std::vector<experiment::Baseline>& baselines = result.summary.attack->baselines;
   baselines[2].test_accuracy = 0.95;
   result.summary.attack->targeted_success_rate = baselines[0].targeted_success_rate = 0.98;
   baselines[2].targeted_success_rate = 1;
-  EXPECT_THAT(
-      answer_of(result).text,
-      StartsWith("The success of the attack on the targeted rows is 98.0 % for `trimmed_mean` and 100 % for `mean`."));
-  EXPECT_THAT(answer_of(result).basis, HasSubstr("includes the model's ordinary errors"));
-  EXPECT_EQ(answer_target(result, 2).warning, "The attack succeeds on 98.0 % of the targeted rows.") << "in whatif";
+  EXPECT_THAT(answer_of(result).text, HasSubstr("success of the attack 98.0 %"));
+  EXPECT_THAT(printed(result), ContainsRegex("yes 96.0 % 98.0 %.* mean yes 95.0 % 100 %"));
+  EXPECT_THAT(describe(result), testing::Contains(HasSubstr("includes the model's ordinary errors")));
+  EXPECT_THAT(answer_target(result, 2).record.key_figures,
+              testing::Contains(testing::FieldsAre("attack/targeted_success_rate", 0.98)))
+      << "in whatif";
 }
 
 TEST(RunAnswer, SaysThatAnAttackNeverHappened) {
@@ -133,23 +134,24 @@ TEST(RunAnswer, SaysThatAnAttackNeverHappened) {
   experiment::Baseline& honest = result.summary.attack->baselines[1];
   honest.aggregation = "mean";
   honest.train_loss = result.summary.train_loss;
-  EXPECT_THAT(answer_of(result).text, EndsWith("so this run does not test the rule."));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("the rule is not tested"));
 }
 
 TEST(RunAnswer, WarnsOfForgedCommits) {
   experiment::RunResult result = honest_result(0.96);
   result.summary.quorum.emplace().forged = 2;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("Validators committed a forged aggregate in 2 rounds."));
+  EXPECT_THAT(answer_of(result).text, HasSubstr("forged rounds 2"));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("In 2 of 3 rounds, validators committed a forged aggregate"));
 }
 
-TEST(RunAnswer, DoesNotCallPayAlikeIfAFewGetNothing) {
+TEST(RunAnswer, ShowsALargeMinerThatGetsNothing) {
   experiment::RunResult result = many_miners(100);
   result.summary.test_accuracy = result.summary.train_loss = std::nullopt;
   result.summary.money.stakes_moved = true;
   result.summary.rewards = {.gini = 0.01, .hhi = 0.01, .nakamoto = 50};
-  EXPECT_THAT(answer_of(result).text, StartsWith("All 100 miners are paid alike."));
+  EXPECT_THAT(printed(result), HasSubstr("rewards Gini coefficient 0.01, Nakamoto coefficient 50"));
   result.miners.reward.back() = 0;
-  EXPECT_THAT(answer_of(result).text, StartsWith("50 of 100 miners get more than half"));
+  EXPECT_THAT(printed(result), HasSubstr("stake work pay miner 99 2.0 % 1.0 % 0 %"));
 }
 
 TEST(RunAnswer, WarnsIfVerificationRejectsManyCorrectUpdates) {
@@ -157,9 +159,9 @@ TEST(RunAnswer, WarnsIfVerificationRejectsManyCorrectUpdates) {
   experiment::VerificationReport& checks = result.summary.verification.emplace();
   checks.results = 200;
   checks.right_rejected = 179;
-  EXPECT_THAT(answer_of(result).text, EndsWith("Verification rejects 179 correct updates."));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("rejected 179 of 200 updates"));
   checks.right_rejected = 20;
-  EXPECT_THAT(answer_of(result).text, EndsWith("of new rows."));
+  EXPECT_EQ(answer_of(result).basis, "");
 }
 
 TEST(RunAnswer, NamesAGuessThatIsAsOftenRight) {
@@ -169,7 +171,7 @@ TEST(RunAnswer, NamesAGuessThatIsAsOftenRight) {
   scores.positive = "ill";
   scores.classes.push_back({.name = "ill", .rows = 145, .figures = {}, .predicted = {}});
   scores.figures.auc = 0.8;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("of new rows (always predicting the most frequent class: 71.0 %)"));
+  EXPECT_THAT(printed(result), ContainsRegex("72.0 %.*71.0 %"));
 }
 
 TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
@@ -179,7 +181,7 @@ TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
   scores.positive = "died";
   scores.classes.push_back({.name = "died", .rows = 30, .figures = {}, .predicted = {}});
   scores.figures.auc = 0.8;  // The standard error is 0.049.
-  EXPECT_THAT(answer_of(result).text, HasSubstr("risk of \"died\" with an AUC of 0.8 ± 0.1"));
+  EXPECT_THAT(printed(result), ContainsRegex(R"(AUC 0.80* \(95 % CI 0.[67][0-9]* to 0.[89].*of "died")"));
   scores.figures.auc = 0.58;
   EXPECT_THAT(answer_of(result).text, StartsWith("The model is no better than a guess"));
 }
@@ -187,24 +189,19 @@ TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
 TEST(RunAnswer, StatesRefusedRounds) {
   experiment::RunResult result = honest_result(0.96);
   result.summary.rounds_without_update = 1;
-  EXPECT_EQ(answer_of(result).text,
-            "The model is right on 96 % ± 2 of new rows. In 1 of 3 rounds the model did not change.");
+  EXPECT_EQ(answer_of(result).basis, "In 1 of 3 rounds, the model did not change.");
   result.summary.rounds_without_update = 3;
   result.summary.last_refusal = "too much weight is hostile";
-  EXPECT_EQ(answer_of(result).text,
-            "The model learned nothing, because it never changed in 3 rounds: too much weight is hostile.");
+  EXPECT_EQ(answer_of(result).text, "The model learned nothing, because it never changed: too much weight is hostile.");
 }
 
-TEST(RunAnswer, SaysThatDishonestyPays) {
+TEST(RunAnswer, ShowsThatDishonestyPays) {
   experiment::RunResult result = honest_result(0.96);
-  result.summary.money.groups = {{"honest", 0.9, 0.75}, {"lazy", 0.1, 0.25}};
-  EXPECT_THAT(answer_of(result).text, EndsWith("`lazy` earns 3.0 times as much as the others for the same computing."));
-  result.summary.money.groups = {{"honest", 1, 0.8}, {"copiers", 0, 0.2}};
-  EXPECT_THAT(answer_of(result).text, EndsWith("`copiers` gets 20.0 % of the pay without computing."));
-  for (const double honest_pay : {0.78, 0.95}) {
-    result.summary.money.groups = {{"honest", 0.8, honest_pay}, {"lazy", 0.2, 1 - honest_pay}};
-    EXPECT_EQ(answer_of(result).text, answer_of(honest_result(0.96)).text);
-  }
+  result.summary.money.groups = {{"clinics", 0.9, 0.75}, {"sybils", 0.1, 0.25}};
+  EXPECT_THAT(printed(result),
+              HasSubstr("stake work pay clinics 3 80.0 % 90.0 % 75.0 % sybils 1 20.0 % 10.0 % 25.0 %"));
+  result.summary.money.groups = {{"clinics", 1, 0.8}, {"sybils", 0, 0.2}};
+  EXPECT_THAT(printed(result), HasSubstr("sybils 1 20.0 % 0 % 20.0 %"));
 }
 
 TEST(RunAnswer, ExistsWithoutAModelAndWithoutRounds) {
@@ -213,10 +210,10 @@ TEST(RunAnswer, ExistsWithoutAModelAndWithoutRounds) {
   result.summary.rounds = 2;
   result.summary.miners = 5;
   result.summary.virtual_time_s = 3;
-  EXPECT_EQ(answer_of(result).text, "A round takes 1.5 s for 5 miners.");
+  EXPECT_EQ(answer_of(result).text, "Round time 1.5 s");
   result.summary.work_total = 10'000;
   result.summary.faults.emplace().lost_shards = 1'004;
-  EXPECT_EQ(answer_of(result).text, "A round takes 1.5 s for 5 miners, with 10.04 % of the shards lost.");
+  EXPECT_EQ(answer_of(result).text, "Round time 1.5 s, lost work 10.0 %");
 }
 
 ScaleReport scale_report(const std::string& miners) {
@@ -234,14 +231,15 @@ ScaleReport scale_report(const std::string& miners) {
 
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
 TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
-  EXPECT_EQ(answer_of(scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])")).text,
-            "A round of 10 nodes takes 10.2 s. Unequal stake holds this network back. With "
-            "`/allocation/weighting=equal`, 10 nodes are 9.6 times as fast.");
+  const ScaleReport report = scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])");
+  EXPECT_THAT(answer_of(report).text, ContainsRegex(R"(10 nodes: 10.2 s.*Bottleneck.*unequal stake \(9.6×)"));
+  EXPECT_THAT(findings_of(report).texts({FindingRank::line}),
+              testing::Contains(ContainsRegex("gain 9.6×.*/allocation/weighting=equal")));
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
-  EXPECT_THAT(answer_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).text,
-              StartsWith("A round of 10 nodes takes 10.1 s. No single limit holds this network back."));
+  EXPECT_EQ(answer_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).text,
+            "Round time at 10 nodes: 10.1 s.");
 }
 
 TEST(FormatEstimate, NeverSuggestsANegativeTime) {
@@ -275,6 +273,7 @@ TEST(JudgeLoss, ConcernsEveryTimeAndSizeThatShouldBeSmall) {
 TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   std::vector<StoredRun> runs(2);
   const std::vector<std::string> names{"a", "b"};
+  const auto rows = [&] { return findings_of(runs, names).texts({FindingRank::line}); };
   for (StoredRun& run : runs) run.config = config::Value::make_object({{"seed", 1}});
   EXPECT_EQ(answer_of(runs, names).text, "These runs are the same: every event in them is equal.");
   for (StoredRun& run : runs) run.result.summary.rounds = run.result.summary.work_total = 1;
@@ -283,35 +282,37 @@ TEST(ComparisonAnswer, JudgesAccuracyTimeAndSeeds) {
   runs[1].result.summary.virtual_time_s = 10.0001;
   runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
   for (StoredRun& run : runs) run.directory = "run";
-  EXPECT_THAT(names_of(runs), testing::ElementsAre("no aggregation", "aggregation krum"));
-  EXPECT_EQ(answer_of(runs, names).text, "All of these runs take the same simulated time, to 1 %: 10 s.");
+  EXPECT_THAT(names_of(runs), ElementsAre("no aggregation", "aggregation krum"));
+  EXPECT_EQ(answer_of(runs, names).text, "Lowest simulated time: `a`, 10 s; tied with `b`.");
   runs[1].result.summary.virtual_time_s = 20;
-  EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s"));
-  runs[0].result.summary.work_total = 4;
-  runs[1].result.summary.work_total = 40;
-  EXPECT_THAT(answer_of(runs, names).text, StartsWith("Only `b` counts: it takes 20 s. `a` takes 10 s, but does over"));
+  EXPECT_EQ(answer_of(runs, names).text, "Lowest simulated time: `a`, 10 s.");
+  runs[0].result.summary.useful_shards = 4;
+  runs[1].result.summary.useful_shards = 40;
+  EXPECT_THAT(answer_of(runs, names).text, EndsWith("with the most useful work: `b`, 20 s."));
   runs[1].config = config::Value::make_object({{"seed", 1}, {"miners", 10}});
-  EXPECT_THAT(answer_of(runs, names).text, EndsWith("does less work in a round: 4 shards, compared with 40."));
+  EXPECT_THAT(rows(), ElementsAre(HasSubstr("useful work 4,"), HasSubstr("useful work 40,")));
   runs[1].config = config::Value::make_object({{"seed", 1}, {"aggregation", "krum"}});
-  runs[0].result.summary.work_total = 40;
+  runs[0].result.summary.useful_shards = 40;
   runs[1].result.summary.rounds = 5;
-  EXPECT_THAT(answer_of(runs, names).text, StartsWith("The fastest run is `a`, with 10 s (1 round)"));
+  EXPECT_THAT(answer_of(runs, names).text, HasSubstr("`a`, 10 s"));
+  EXPECT_THAT(rows(), ElementsAre(HasSubstr("rounds 1,"), HasSubstr("rounds 5,")));
   runs[1].result.summary.train_loss = 1;
-  EXPECT_THAT(answer_of(runs, names).text, EndsWith("Only the time is compared: the runs have no common measure."));
+  EXPECT_THAT(answer_of(runs, names).text, StartsWith("Lowest simulated time")) << "no other measure is common";
   for (StoredRun& run : runs) {
     run.result.summary.test_rows = learning::TestRows{.count = 1000};
     run.result.summary.test_accuracy = 0.9;
   }
   EXPECT_THAT(answer_of(runs, names).text,
-              StartsWith("There is no clear difference in accuracy between `a` and `b`: 90 %"));
+              AllOf(StartsWith("Highest accuracy: `a`, 90.0 %"), EndsWith("tied with `b`.")));
+  runs[1].result.summary.test_accuracy = 0.88;
+  EXPECT_THAT(answer_of(runs, names).text, EndsWith("undecided against `b`."));
   runs[1].result.summary.test_accuracy = 0.8;
-  EXPECT_THAT(answer_of(runs, names).text,
-              StartsWith("Choose `a`: accuracy 90 % ± 2, compared with 80 % ± 3 for `b`."));
-  runs[1].config = config::Value::make_object({{"seed", 1}, {"privacy", config::Value::make_object({{"budget", 1}})}});
-  EXPECT_THAT(answer_of(runs, names).text, EndsWith("circumstances (`/privacy/budget`), so none is recommended."));
+  EXPECT_EQ(answer_of(runs, names).text, "Highest accuracy: `a`, 90.0 %, but round time 10 s (`b`: 4 s).");
+  runs[0].result.summary.privacy.emplace().epsilon = 8;
+  runs[1].result.summary.privacy.emplace().epsilon = 1;
+  EXPECT_THAT(answer_of(runs, names).text, HasSubstr("epsilon 8 (`b`: 1)"));
   runs[1].config = config::Value::make_object({{"seed", 2}});
-  EXPECT_THAT(answer_of(runs, names).text,
-              StartsWith("These runs differ only in their seed. Their mean accuracy is 85.0 %"));
+  EXPECT_THAT(answer_of(runs, names).text, StartsWith("Mean accuracy of 2 seeds: 85.0 %"));
 }
 
 TEST(ComparisonAnswer, SeesABackdoor) {
@@ -325,22 +326,23 @@ TEST(ComparisonAnswer, SeesABackdoor) {
     }
     return answer_of(runs, {"a", "b"}).text;
   };
-  EXPECT_EQ(answer(1, 0.1),
-            "Choose `b`: the attack succeeds on 10.0 % of the targeted rows, compared with 100 % for `a`.");
-  EXPECT_THAT(answer(0.95, 1), HasSubstr("The attack succeeds on 95.0 % to 100 % of the targeted rows."));
+  EXPECT_THAT(answer(1, 0.1), HasSubstr("but success of the attack 100 % (`b`: 10.0 %)"));
+  EXPECT_THAT(answer(0.95, 1), Not(HasSubstr("but")));
+  EXPECT_THAT(findings_of(runs, {"a", "b"}).texts({FindingRank::line}),
+              ElementsAre(HasSubstr("success of the attack 95.0 %"), HasSubstr("success of the attack 100 %")));
 }
 
 TEST(StressAnswer, StatesWhetherTheInvariantsHeld) {
   StressReport report;
-  EXPECT_THAT(answer_of(report).text, StartsWith("The test ended before"));
+  EXPECT_EQ(answer_of(report).text, "Nothing was checked.");
   stress::StressCell& cell = report.cells.emplace_back();
   cell.messages = 1000;
   cell.messages_a_second = 2000;
   cell.outcomes = {{.invariant = {}, .checks = 5, .examples = {}}};
-  EXPECT_EQ(answer_of(report).text,
-            "The engine passed: 1 invariant held for 1,000 messages. It delivered up to 2,000 messages per second.");
+  EXPECT_EQ(answer_of(report).text, "The engine passed: 1 invariant held for 1,000 messages.");
+  EXPECT_THAT(findings_of(report).texts({FindingRank::line}), testing::Contains(HasSubstr("messages/s 2,000")));
   cell.queues.emplace().dropped = 70;
-  EXPECT_THAT(answer_of(report).text, EndsWith(" Full mailboxes dropped 70 messages, as their policy allows."));
+  EXPECT_THAT(answer_of(report).basis, HasSubstr("Full mailboxes dropped"));
   cell.queues.reset();
   cell.outcomes.front().broken = 1;
   EXPECT_EQ(answer_of(report).text, "The engine failed. These invariants were violated: no message lost.");

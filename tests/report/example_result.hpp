@@ -3,6 +3,9 @@
 #pragma once
 
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/report/closing_summary.hpp"
+
+#include "support/one_line.hpp"
 
 #include <cstddef>
 #include <string>
@@ -104,6 +107,11 @@ inline experiment::RunResult many_miners(std::size_t count) {
   result.summary.miners = count;
   result.summary.attack.reset();
   return result;
+}
+
+/// What a terminal shows of a run, in one line.
+inline std::string printed(const experiment::RunResult& result, Verbosity verbosity = Verbosity::brief) {
+  return test::one_line(closing_summary(result, "", verbosity));
 }
 
 }  // namespace stakemine::report

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/answer.hpp"
-#include "stakemine/report/closing_summary.hpp"
 
 #include "report/example_result.hpp"
 
@@ -35,22 +34,18 @@ experiment::RunResult protected_result() {
   return result;
 }
 
-TEST(PrivacyWords, AnswerThreeQuestionsFirst) {
-  experiment::RunResult result = protected_result();
-  const Answer answer = answer_of(result);
-  EXPECT_EQ(answer.text,
-            "The model is right on 96.0 % of new rows. Protection gives epsilon 1 for a record and costs 2.0 points of "
-            "accuracy, "
-            "2 times the bytes and 50 ms a round. The coordinator can read 0 of 244 records (7 without protection).");
-  EXPECT_THAT(answer.basis, HasSubstr("Secure aggregation finished every round."));
+TEST(PrivacyWords, ShowTheGuaranteeItsCostAndWhatLeaks) {
+  const std::string text = printed(protected_result());
+  EXPECT_THAT(text, HasSubstr("epsilon 1 (for a record"));
+  EXPECT_THAT(text, HasSubstr("this run 96.0 % 3 300 ms 18 kB 0 none 98.0 % 3 150 ms 9 kB 7"));
+  EXPECT_THAT(text, HasSubstr("can read 0 of 244 records"));
+  EXPECT_THAT(text, Not(HasSubstr("given up")));
 }
 
 TEST(PrivacyWords, SayWhatIsNotGuaranteed) {
   experiment::RunResult result = protected_result();
   result.summary.privacy->epsilon = std::numeric_limits<double>::infinity();
-  result.summary.privacy->unprotected->test_accuracy = 0.9;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("Nothing is guaranteed, because there is no noise"));
-  EXPECT_THAT(answer_of(result).text, HasSubstr("costs no accuracy"));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("No privacy is guaranteed, because there is no noise"));
 }
 
 TEST(PrivacyWords, CompareOnlyWhatIsAlike) {
@@ -59,24 +54,26 @@ TEST(PrivacyWords, CompareOnlyWhatIsAlike) {
   other.rounds = result.summary.rounds_configured = 9;
   other.bytes = 54'000;
   other.virtual_time_s = 0.8999;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("costs 2.0 points of accuracy. The budget lasts for 3 of 9 rounds"));
+  EXPECT_THAT(printed(result), HasSubstr("this run 96.0 % 3 300 ms 18 kB 0 none 98.0 % 9 900 ms 54 kB"));
+  EXPECT_THAT(printed(result), HasSubstr("3 of 9; the privacy budget is spent"));
   other.train_loss = std::numeric_limits<double>::infinity();
-  EXPECT_THAT(answer_of(result).text, HasSubstr("nor time. Without protection, the model diverged, so the cost"));
+  EXPECT_THAT(answer_of(result).basis, HasSubstr("The run without protection fails"));
 }
 
-TEST(PrivacyWords, SayThatCostsMayIncludeOutages) {
+TEST(PrivacyWords, ShowOutagesBesideTheCosts) {
   experiment::RunResult result = protected_result();
   result.summary.outcomes.emplace()[protocol::WorkOutcome::down] = 1;
-  EXPECT_THAT(answer_of(result).text, HasSubstr("50 ms a round, including any outages"));
+  result.summary.faults.emplace().lost_shards = 1;
+  EXPECT_THAT(printed(result), testing::ContainsRegex("lost work .* losses [a-z ]* 1 "));
 }
 
 TEST(PrivacyWords, BlameSecureAggregationForRoundsThatItGaveUp) {
   experiment::RunResult result = protected_result();
   result.summary.rounds_without_update = result.summary.privacy->rounds_given_up = 2;
   result.summary.last_refusal = "2 of 6 miners dropped out";
-  const std::string text = closing_summary(result, "");
+  const std::string text = printed(result);
   EXPECT_THAT(text, HasSubstr("last of them, 2 of 6 miners"));
-  EXPECT_THAT(text, HasSubstr("2 of 3 rounds were given up"));
+  EXPECT_THAT(text, HasSubstr("rounds given up 2"));
   EXPECT_THAT(text, Not(HasSubstr("aggregation rule")));
 }
 

@@ -4,6 +4,8 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/closing_summary.hpp"
 
+#include "report/example_result.hpp"
+
 #include <string>
 
 #include <gmock/gmock.h>
@@ -12,8 +14,8 @@
 namespace stakemine::report::simulated_answer_test {
 namespace {
 
+using testing::ContainsRegex;
 using testing::HasSubstr;
-using testing::StartsWith;
 
 // A short run of a config that has these keys.
 experiment::RunResult short_run(const std::string& keys) {
@@ -21,59 +23,58 @@ experiment::RunResult short_run(const std::string& keys) {
                               {});
 }
 
-std::string all_sentences(const std::string& keys) {
-  const Answer answer = answer_of(short_run(keys));
-  return answer.text + " " + answer.basis;
+std::string printed_run(const std::string& keys) {
+  return printed(short_run(keys));
 }
 
 TEST(SimulatedAnswer, NamesWhatRoundsWaitFor) {
   const auto answer = [](const std::string& rest) {
     const std::string config = R"({"seed": 1, "rounds": 2, "allocation": "largest_remainder",
         "task": {"type": "synthetic", "shards": 10, "shard_work": "100 Gflop"}, "miners": )";
-    return answer_of(experiment::simulate(experiment::read_config_text(config + rest + "}", "net.json"), {})).text;
+    return printed(experiment::simulate(experiment::read_config_text(config + rest + "}", "net.json"), {}));
   };
-  EXPECT_THAT(answer(R"([{"count": 100}])"), HasSubstr("in a round, most of them get no work."));
+  EXPECT_THAT(answer(R"([{"count": 100}])"), ContainsRegex("without work [89][0-9] miners"));
   EXPECT_THAT(answer(R"([{"count": 2}, {"count": 8, "latency": "500 s"}], "protocol": {"deadline": "200 s"})"),
-              HasSubstr("Rounds wait 100 % of the time for the slow link of miner 9"));
-  // Miners compute for 110 s on average, wait for 90 s, and their messages take 80 s.
+              testing::AllOf(HasSubstr("lost work 80.0 %"), ContainsRegex("critical path (download|timeouts) 100 %")));
+  // The slow miner computes for 200 s, and its messages take 80 s.
   EXPECT_THAT(answer(R"([{"count": 9, "latency": "40 s"}, {"latency": "40 s", "speed": "500 Mflop/s"}])"),
-              HasSubstr("Miners compute 39.3 % of the time."));
+              ContainsRegex("critical path computing 71 %.*the slow machine of miner 9"));
 }
 
 TEST(SimulatedAnswer, NamesTheCauseOfUnpaidMinersThatDecides) {
   const auto answer = [](const std::string& rest) {
-    return all_sentences(R"("task": "synthetic", "consensus": {"type": "yuma", "rating_deadline": "1 s"},
+    return printed_run(R"("task": "synthetic", "consensus": {"type": "yuma", "rating_deadline": "1 s"},
         "incentives": {"reward": "consensus"}, "protocol": {"deadline": "5 s"}, )" +
-                         rest);
+                       rest);
   };
   EXPECT_THAT(answer(R"("miners": [{"count": 8}, {"name": "friends"}], "validators": [{"sample": 8},
       {"behavior": "silent"}, {"count": 4, "behavior": {"type": "favour", "group": "friends"}}])"),
-              HasSubstr("most of the stake favour other miners; see /validators/2/behavior."));
+              HasSubstr("most of the stake favour other miners; see /validators/2/behavior"));
   EXPECT_THAT(answer(R"("miners": [{"count": 8}], "validators": [{}, {"count": 2, "behavior": "silent"}])"),
-              HasSubstr("most ratings of /validators/1 did not arrive in time."));
+              HasSubstr("most ratings of /validators/1 did not arrive in time"));
   EXPECT_THAT(answer(R"("miners": [{"count": 8}, {"count": 2, "upload": "1 kbit/s"}], "validators": [{}])"),
-              HasSubstr("2 of 10 honest miners got nothing from the consensus, with 20.0 % of the shards lost."));
+              ContainsRegex("lost work 20.0 %.*2 of 10 honest miners got nothing from the consensus "));
   EXPECT_THAT(answer(R"("miners": [{"count": 8}, {"count": 2, "latency": "9 s"}], "validators": [{}])"),
               HasSubstr("2 of 10 honest miners got nothing from the consensus: they never delivered an update"));
 }
 
-TEST(SimulatedAnswer, DoesNotRankPoolsByEarningsIfDelegatorsAreSlashed) {
-  EXPECT_THAT(all_sentences(R"("task": "synthetic",
+TEST(SimulatedAnswer, ShowsWhatDelegatorsLoseBySlashing) {
+  EXPECT_THAT(printed_run(R"("task": "synthetic",
       "miners": [{"count": 3, "stake": 10}, {"name": "cheat", "stake": 10, "behavior": "free_rider"}],
       "protocol": {"verification": {"type": "audit", "probability": 1}}, "incentives": {"slashing": {"wrong_result": 1},
       "delegation": [{"to": "cheat", "delegators": [{"stake": 30}]}]})"),
-              StartsWith("Delegators earn 0 tokens, and lose 30 by slashing."));
+              ContainsRegex("earnings of delegators 0 tokens.*slashed delegated stake 30 tokens"));
 }
 
 TEST(SimulatedAnswer, SaysWhatAnAsynchronousRoundIs) {
-  EXPECT_THAT(all_sentences(R"("task": "synthetic", "miners": [{"count": 10}],
+  EXPECT_THAT(printed_run(R"("task": "synthetic", "miners": [{"count": 10}],
       "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 3}})"),
-              HasSubstr("; it is asynchronous and has 3 updates."));
+              HasSubstr("(asynchronous, 3 updates)"));
   const auto attacked = [](const std::string& buffer) {
-    return all_sentences(R"("task": {"type": "learning", "data": "make_classification"},
+    return printed_run(R"("task": {"type": "learning", "data": "make_classification"},
         "miners": [{"count": 8}, {"behavior": "sign_flip"}],
         "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": )" +
-                         buffer + "}}");
+                       buffer + "}}");
   };
   EXPECT_THAT(attacked("1"), HasSubstr("`trimmed_mean` had no majority of updates"));
   EXPECT_THAT(attacked("5"), testing::Not(HasSubstr("had no majority")));

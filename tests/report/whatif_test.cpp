@@ -126,7 +126,7 @@ TEST(WhatIf, AnswersWithTheDurationIfNothingIsLearned) {
   const config::Value data = data_of(page_of(whatif));
   const auto& cells = data.find("cells")->array();
   EXPECT_EQ(cells[0].find("measure")->find("path")->string(), "virtual_time_s");
-  EXPECT_EQ(cells[0].find("values")->array().size(), 3U);
+  EXPECT_NE(cells[0].find("key_figures")->find("round time"), nullptr);
   EXPECT_GT(cells[0].find("measure")->find("value")->number(), cells[1].find("measure")->find("value")->number());
 }
 

@@ -56,14 +56,13 @@ TEST(Wording, RoundsDurationsUpToTheNextUnit) {
 
 TEST(Tell, StatesTheSizeAndTheAnswer) {
   EXPECT_THAT(describe(example_result()),
-              ElementsAre("4 miners trained one model together for 3 rounds (300 ms of simulated time).",
-                          "The model is right on 96.0 % of new rows, in spite of the attack."));
+              ElementsAre(HasSubstr("Accuracy 96.0 %"), testing::ContainsRegex("^4 miners.*rounds 3; 300 ms")));
 }
 
-TEST(Tell, DoesNotSayInSpiteOfAnAttackThatDidHarm) {
+TEST(ClosingSummary, StatesTheHarmOfAnAttack) {
   auto result = example_result();
   result.summary.attack->accuracy_damage = 0.3;
-  EXPECT_THAT(describe(result), testing::Contains("The model is right on 96.0 % of new rows under this attack."));
+  EXPECT_THAT(printed(result, Verbosity::verbose), HasSubstr("accuracy lost to the attack 30.0"));
 }
 
 TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
@@ -76,9 +75,9 @@ TEST(Tell, StatesInterruptionsAndIgnoredUpdates) {
   result.totals.add(with_ignored_update);
   std::string story;
   for (const std::string& sentence : describe(result)) story += sentence + ' ';
-  EXPECT_THAT(story, HasSubstr("The run was interrupted: 3 of 60 rounds were finished"));
-  EXPECT_THAT(story, HasSubstr("In 2 of 3 rounds the model did not change"));
-  EXPECT_THAT(story, HasSubstr("1 update contained numbers that are not finite and was ignored"));
+  EXPECT_THAT(story, HasSubstr("3 of 60, then interrupted"));
+  EXPECT_THAT(story, HasSubstr("in 2 of 3 rounds, the model did not change"));
+  EXPECT_THAT(story, HasSubstr("1 of the updates had numbers that are not finite"));
 }
 
 TEST(Tell, ReportsNoCostForAnAttackThatHelped) {
@@ -99,20 +98,17 @@ TEST(Wording, NamesTheGroupThatIsPaidWorst) {
   EXPECT_THAT(pay_for_work(money), testing::MatchesRegex("a got [^;]*; b got [^;]*; unpaid got 0 % [^;]*"));
 }
 
-TEST(ClosingSummary, BeginsWithTheAnswer) {
-  EXPECT_THAT(closing_summary(example_result(), ""),
-              testing::StartsWith("The model is right on 96.0 % of new rows, in spite of the attack.\n\n"));
+TEST(ClosingSummary, BeginsWithTheKeyFigures) {
+  EXPECT_THAT(printed(example_result()),
+              testing::ContainsRegex("^4 miners, seed [0-9]+ accuracy 96.0 % round time 100 ms"));
 }
 
-TEST(ClosingSummary, HasAboutADozenAlignedLines) {
-  const std::string text = closing_summary(example_result(), "runs/x");
-  const auto lines = std::count(text.begin(), text.end(), '\n');
-  EXPECT_GE(lines, 9);
-  EXPECT_LE(lines, 17);
-  EXPECT_THAT(text, HasSubstr("Four miners learn.\n"));
-  EXPECT_THAT(text, HasSubstr("\n  accuracy     96.0 % on test rows; training loss 0.233\n"));
-  EXPECT_THAT(text, HasSubstr("cost the network 1.0 point of accuracy"));
-  EXPECT_THAT(text, HasSubstr("\n  compare      nobody attacks 97.0 %; attacked under mean 40.0 %\n"));
+TEST(ClosingSummary, FitsAScreenAndHasTheRestIfVerbose) {
+  EXPECT_THAT(printed(example_result(), Verbosity::verbose),
+              testing::AllOf(HasSubstr("Four miners learn."), HasSubstr("training loss 0.233")));
+  const std::string text = closing_summary(example_result(), "runs/x", Verbosity::brief);
+  EXPECT_LE(std::ranges::count(text, '\n'), 30);
+  EXPECT_THAT(text, HasSubstr("\n  rounds       3; 300 ms"));
   EXPECT_THAT(text, HasSubstr("\n  report       runs/x/report.html\n"));
 }
 
@@ -121,9 +117,9 @@ TEST(ClosingSummary, StatesTheInterruptionAndWhatIsNotModelled) {
   result.summary.interrupted = true;
   result.summary.rounds_configured = 60;
   result.summary.not_modelled = {"rain", "snow"};
-  const std::string text = closing_summary(result, "");
+  const std::string text = printed(result, Verbosity::verbose);
   EXPECT_THAT(text, HasSubstr("3 of 60, then interrupted"));
-  EXPECT_THAT(text, HasSubstr("\n  not modelled rain; snow\n"));
+  EXPECT_THAT(text, HasSubstr("not modelled rain; snow"));
   EXPECT_THAT(text, Not(HasSubstr("report.html")));
 }
 
@@ -132,11 +128,10 @@ TEST(ClosingSummary, StatesTheMismatchAndLockedPayIfThereAreAny) {
   EXPECT_THAT(closing_summary(result, ""), Not(testing::AnyOf(HasSubstr("mismatch"), HasSubstr("vesting"))));
   result.summary.virtual_time_s = 100;
   result.summary.metrics.at(protocol::MetricId{"mismatch_s"}.index()) = 32;
-  result.summary.money.flows = {.paid = 1100, .fees = 100};
-  result.summary.money.ledger.vesting = 919;
-  const std::string text = closing_summary(result, "");
-  EXPECT_THAT(text, HasSubstr("\n  mismatch     an estimated 32"));
-  EXPECT_THAT(text, HasSubstr("\n  vesting      91.9 % of the pay is still locked\n"));
+  result.summary.money.flows = {.paid = 1'100'000'000'000, .fees = 100'000'000'000};
+  result.summary.money.ledger.vesting = 919'000'000'000;
+  EXPECT_THAT(printed(result, Verbosity::verbose), testing::ContainsRegex("mismatch [^0-9]* 32 s"));
+  EXPECT_THAT(printed(result), HasSubstr("locked pay 919 tokens, rewards 1,100 tokens, fees 100 tokens"));
   result.summary.faults.emplace().lost_shards = 10;
   EXPECT_THAT(closing_summary(result, ""), Not(HasSubstr("mismatch"))) << "the rounds did not wait";
 }
@@ -147,11 +142,11 @@ TEST(ClosingSummary, StatesWhenTheTargetWasReachedAndHowMuchMinersComputed) {
   result.summary.compute_utilisation = 0.25;
   result.summary.time_to_target_s = std::optional{0.2};
   result.summary.bytes_to_target = std::optional{12000.0};
-  const std::string text = closing_summary(result, "");
-  EXPECT_THAT(text, HasSubstr("reached after 200 ms and 12 kB of messages"));
-  EXPECT_THAT(text, HasSubstr("miners computed 25.0 % of the time"));
+  const std::string text = printed(result, Verbosity::verbose);
+  EXPECT_THAT(text, testing::ContainsRegex("target [a-z ]* 200 ms, [a-z ]* 12 kB"));
+  EXPECT_THAT(text, HasSubstr("computing share 25.0 %"));
   result.summary.time_to_target_s = std::optional<double>{};
-  EXPECT_THAT(closing_summary(result, ""), HasSubstr("no round had the wanted accuracy"));
+  EXPECT_THAT(printed(result), HasSubstr("target not reached"));
 }
 
 TEST(ClosingSummary, StatesWhyTheRuleHadNoResult) {
@@ -159,14 +154,14 @@ TEST(ClosingSummary, StatesWhyTheRuleHadNoResult) {
   EXPECT_THAT(closing_summary(result, ""), Not(HasSubstr("did not")));
   result.summary.rounds_without_update = 2;
   result.summary.last_refusal = "byzantine_weight is half of all";
-  EXPECT_THAT(closing_summary(result, "", Verbosity::brief),
-              HasSubstr("In 2 of 3 rounds the model did not\nchange; in the last of them, byzantine_weight"));
+  EXPECT_THAT(printed(result),
+              HasSubstr("in 2 of 3 rounds, the model did not change; in the last of them, byzantine_weight"));
 }
 
 TEST(ClosingSummary, ReplacesControlCharactersOfTheConfig) {
   auto result = example_result();
   result.summary.description = "evil\x1b[2J\rtext\nwith lines";
-  result.summary.attack->behaviors = {"\x1b]0;title\x07: sign_flip"};
+  result.miners.group_names.back() = "\x1b]0;title\x07";
   const std::string text = closing_summary(result, "");
   EXPECT_EQ(text.find('\x1b'), std::string::npos);
   EXPECT_EQ(text.find('\r'), std::string::npos);

@@ -263,7 +263,7 @@ class Answers(unittest.TestCase):
         said = self.scale(task, "1,2,3,4,8,64")
         self.assertIn("longest shard 10 s on the fastest core", said)
         self.assertRegex(said, "Fastest: (4|8|64) nodes, 10 s; tied with [48] and (8|64) nodes")
-        self.assertNotIn("No bottleneck", said)
+        self.assertNotIn("Bottleneck", said)
 
     def test_scale_bounds_the_gain_of_sizes_that_it_has_not_tried(self):
         self.assertRegex(self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest: 2 nodes, 10 s")

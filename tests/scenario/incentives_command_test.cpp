@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs `stakemine incentives` like a user: checks its files, its JSON, interruptions and errors.
+#include "support/one_line.hpp"
 #include "support/program.hpp"
 
 #include <csignal>
@@ -143,7 +144,7 @@ TEST_F(Incentives, AdviceReplaysAndStopsTheGains) {
   const Outcome outcome = play("all");
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(outcome.out, HasSubstr("advice       --set "));
-  EXPECT_THAT(outcome.out, HasSubstr("checked for single members only"));
+  EXPECT_THAT(one_line(outcome.out), HasSubstr("checked for single members only"));
   const json advice = json::parse(read_file(folder_ / "all" / "advice.json"));
   ASSERT_FALSE(advice.empty());
   for (const json& entry : advice) {
@@ -170,7 +171,7 @@ TEST_F(Incentives, SaysFirstThatTheNetworkFailsAndAdvisesNothing) {
   const Outcome outcome = play("all");
   ASSERT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(outcome.out, testing::StartsWith("The training diverged"));
-  EXPECT_THAT(outcome.out, HasSubstr("but is not advised: the run diverged"));
+  EXPECT_THAT(one_line(outcome.out), HasSubstr("but is not advised: the run diverged"));
   EXPECT_EQ(summary("all").at("outcome"), "diverged");
   EXPECT_EQ(json::parse(read_file(folder_ / "all" / "advice.json")), json::array());
 }

@@ -81,8 +81,8 @@ class JoiningCommands : public testing::Test {
 TEST_F(JoiningCommands, ThreeOfThemSayWhoGainsAndFindMostDeaths) {
   const std::string file = write("patients.csv", table(kAllColumns));
   EXPECT_THAT(inspect_and_run({file}, "run").out,
-              AllOf(HasSubstr("together than alone"), HasSubstr("west: 0."), HasSubstr("unclear"), HasSubstr(" events"),
-                    HasSubstr("threshold")));
+              AllOf(HasSubstr("together than alone"), testing::ContainsRegex("west +[0-9]+ +[0-9]+ +0\\.[^\n]* to "),
+                    HasSubstr("clearly better"), HasSubstr("threshold")));
   EXPECT_THAT(read_file(at("run/miners.csv")),
               HasSubstr("test_accuracy_alone,test_rmse_alone,test_loss_alone,test_auc_alone,test_accuracy_pooled,"));
   std::istringstream predicted{run_program({"predict", at("run"), file}).out};

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Networks that fail in known ways. Their headlines must say so, and each advice must replay.
+/// Networks that fail in known ways. Their results must say so, and each advice must replay.
+#include "support/one_line.hpp"
 #include "support/program.hpp"
 #include "support/rare_outcome.hpp"
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -16,6 +16,7 @@ namespace {
 
 using nlohmann::json;
 using testing::AllOf;
+using testing::ContainsRegex;
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
@@ -41,17 +42,13 @@ class Judged : public testing::Test {
  protected:
   void SetUp() override { (void)folder_.write("rare.csv", rare_outcome_csv()); }
 
-  // Returns the headline as one line.
+  // Returns what the command prints, as one line.
   std::string execute(std::vector<std::string> arguments, const std::vector<std::string>& sets) {
     for (const std::string& set : sets) arguments.insert(arguments.end(), {"--set", set});
     arguments.insert(arguments.end(), {"--force", "--out", (folder_ / "out").string()});
     const Outcome outcome = run_program(arguments);
     EXPECT_EQ(outcome.status, 0) << outcome.err;
-    output_ = outcome.out;
-    std::string headline = output_.substr(0, output_.find("\n\n"));
-    EXPECT_LT(std::ranges::count(headline, '\n'), 3) << headline;
-    std::ranges::replace(headline, '\n', ' ');
-    return headline;
+    return output_ = one_line(outcome.out);
   }
   std::string run(const std::vector<std::string>& sets, const char* config = kClasses) {
     return execute({"run", folder_.write("network.json", config)}, sets);
@@ -61,8 +58,7 @@ class Judged : public testing::Test {
     for (const std::string& set : sets)
       base[json::json_pointer(set.substr(0, set.find('=')))] = json::parse(set.substr(set.find('=') + 1));
     (void)folder_.write("network.json", base.dump());
-    execute({"sweep", folder_.write("grid.json", R"({"base": "network.json", )" + members + "}")}, {});
-    return output_;
+    return execute({"sweep", folder_.write("grid.json", R"({"base": "network.json", )" + members + "}")}, {});
   }
   [[nodiscard]] json stored(const char* name) const { return json::parse(read_file(folder_ / "out" / name)); }
   [[nodiscard]] json summary() const { return stored("summary.json"); }
@@ -103,9 +99,9 @@ TEST_F(Judged, TheSpeedUpCountsEachAcceptedShardOnce) {
 TEST_F(Judged, ANetworkThatDeliversNothingHasNoSpeedUp) {
   EXPECT_THAT(
       run({"/protocol/deadline=1 s"}, kEqualMiners),
-      AllOf(StartsWith("The miners delivered no work"), HasSubstr("no update arrived before /protocol/deadline")));
+      AllOf(HasSubstr("The miners delivered no work"), HasSubstr("no update arrived before /protocol/deadline")));
   EXPECT_EQ(summary()["speed_up"], 0);
-  EXPECT_THAT(run({"/miners/0/behavior=free_rider"}, kEqualMiners), StartsWith("The miners delivered no work"));
+  EXPECT_THAT(run({"/miners/0/behavior=free_rider"}, kEqualMiners), HasSubstr("The miners delivered no work"));
   EXPECT_EQ(summary()["speed_up"], 0);
   EXPECT_EQ(summary()["judgement"]["outcome"], "no_updates");
 }
@@ -113,7 +109,7 @@ TEST_F(Judged, ANetworkThatDeliversNothingHasNoSpeedUp) {
 TEST_F(Judged, RulesAreComparedByTheRateOfABackdoor) {
   EXPECT_THAT(
       run({"/task/model=multilayer_perceptron", attackers(2, R"({"type": "backdoor", "value": 10, "scale": 5})")}),
-      StartsWith("Choose `trimmed_mean`: the attack succeeds on"));
+      ContainsRegex("Better [a-z ]*: `trimmed_mean`, accuracy [0-9.]* %, success of the attack"));
   const json advice = replayed_advice();
   EXPECT_GT(advice["before"], 0.9);
   EXPECT_LT(advice["after"], 0.1);
@@ -122,40 +118,40 @@ TEST_F(Judged, RulesAreComparedByTheRateOfABackdoor) {
 TEST_F(Judged, ARobustRuleAssumesTheLargestShareOfAnyRound) {
   EXPECT_THAT(run({"/task/training/clients_per_round=20",
                    R"(/miners=[{"count": 36}, {"count": 4, "behavior": {"type": "sign_flip", "scale": 100}}])"}),
-              HasSubstr("Choose `trimmed_mean`"));
+              HasSubstr(": `trimmed_mean`"));
   EXPECT_GT(replayed_advice()["after"], 0.85);
 }
 
 TEST_F(Judged, NoRuleIsAdvisedForWhatPrivacyCosts) {
   EXPECT_THAT(run({R"(/task/training={"type": "distributed_gradient", "learning_rate": 0.5})",
                    attackers(1, R"("lazy")"), R"(/privacy={"clip": 1, "budget": 0.1})"}),
-              Not(HasSubstr("Choose `trimmed_mean`")));
+              Not(HasSubstr(": `trimmed_mean`")));
   for (const json& baseline : summary()["attack"].value("baselines", json{}))
     EXPECT_LT(baseline["test_accuracy"], 0.88);
 }
 
 TEST_F(Judged, AnAttackIsNotBlamedForTheLearningRate) {
   EXPECT_THAT(run({"/task/model=multilayer_perceptron", "/task/training/learning_rate=100", attackers(1, R"("lazy")")}),
-              AllOf(StartsWith("The training diverged"), HasSubstr("The attack is not the cause")));
+              AllOf(HasSubstr("The training diverged"), ContainsRegex("mean no [0-9. %]*diverged")));
   EXPECT_EQ(stored("advice.json"), json::array());
 }
 
 TEST_F(Judged, ARareOutcomeIsJudgedByItsAuc) {
-  EXPECT_THAT(run({kRare, attackers(1, R"("lazy")")}), AllOf(HasSubstr("AUC"), Not(HasSubstr("withstands"))));
+  EXPECT_THAT(run({kRare, attackers(1, R"("lazy")")}), AllOf(HasSubstr("AUC"), Not(HasSubstr("learned nothing"))));
   const json result = summary();
   EXPECT_EQ(result["judgement"]["measure"], "scores/auc");
   EXPECT_EQ(result["metrics"]["test_auc"], result["scores"]["auc"]);
   EXPECT_GT(result["attack"]["baselines"][1]["test_auc"], 0.6);
-  EXPECT_THAT(output(), HasSubstr(", observed 5.4"));
+  EXPECT_THAT(output(), HasSubstr("observed rate 5.4"));
 }
 
 TEST_F(Judged, ARegressionIsComparedWithPredictingTheMean) {
   EXPECT_THAT(run({kNumbers, "/task/training/learning_rate=3"}),
-              AllOf(StartsWith("The training diverged"), HasSubstr("predicting the mean")));
+              AllOf(HasSubstr("The training diverged"), ContainsRegex("a guess [0-9]")));
   EXPECT_THAT(run({kNumbers, attackers(2, R"({"type": "sign_flip", "scale": 10})")}),
-              HasSubstr("Choose `trimmed_mean`: error "));
+              HasSubstr(": `trimmed_mean`, error "));
   EXPECT_LT(replayed_advice()["after"], 2);
-  EXPECT_THAT(run({kNumbers, R"(/privacy={"clip": 1, "budget": 3})"}), HasSubstr("instead of 0.9"));
+  EXPECT_THAT(run({kNumbers, R"(/privacy={"clip": 1, "budget": 3})"}), ContainsRegex("protection error .* none 0.9"));
 }
 
 TEST_F(Judged, TheCauseIsTheOneThatWasRecorded) {
@@ -168,7 +164,6 @@ TEST_F(Judged, TheCauseIsTheOneThatWasRecorded) {
       run({"/miners/0/count=5", R"(/task/placement={"type": "dirichlet", "alpha": 0.01})",
            "/task/training=distributed_gradient", R"(/privacy={"clip": 1, "budget": 3, "secure_aggregation": {}})"}),
       HasSubstr("only 2 of 5 miners hold rows"));
-  EXPECT_THAT(output(), Not(HasSubstr(" ns a round")));
 }
 
 TEST_F(Judged, AHostileWeightBelowOneUpdateIsNamed) {

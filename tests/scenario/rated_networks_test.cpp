@@ -103,10 +103,10 @@ TEST(RatedNetworks, TemplarLearnsAndPaysItsHonestPeers) {
   }
 }
 
-TEST(RatedNetworks, TemplarsAdviceNamesTheStepsBeforeItsMean) {
+TEST(RatedNetworks, TemplarsTableNamesTheStepsBeforeItsMean) {
   const ScratchFolder folder;
   EXPECT_THAT(output_of({"run", "networks/templar", "--out", folder / "run", "--set", "/rounds=10"}),
-              HasSubstr("`mean after best_rated"));
+              testing::ContainsRegex("mean after best_rated[^\n]*this run"));
 }
 
 TEST(RatedNetworks, ScaleFitsTheRecordToEachSize) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The task of a protocol researcher: from a list of real stakes to the rule that her network needs.
+#include "support/one_line.hpp"
 #include "support/program.hpp"
 
 #include <cmath>
@@ -14,8 +15,8 @@ namespace stakemine::test::researcher_test {
 namespace {
 
 using testing::AllOf;
+using testing::ContainsRegex;
 using testing::HasSubstr;
-using testing::StartsWith;
 
 // Her first attempt. She has read that a group's stake can come from a file, and guesses how.
 constexpr const char* kConfig = R"({
@@ -75,11 +76,17 @@ TEST(Researcher, LearnsFromHerStakesWhichRuleToChooseAndWhoIsOverpaid) {
   // Every owner takes part once, with its own stake, whatever its group.
   EXPECT_EQ(read_stakes(folder / "run" / "miners.csv", 1, 4), read_stakes(file, 0, 1));
 
-  EXPECT_THAT(run.out, StartsWith("Choose `trimmed_mean`: accuracy "));
-  EXPECT_THAT(replaced(run.out, "\n", " "),
-              AllOf(HasSubstr("under this attack, compared with"),
-                    HasSubstr("`lazy` earns 2.0 times as much as the others for the same computing."),
-                    HasSubstr("20 % assumed hostile")));
+  const std::string text = one_line(run.out);
+  EXPECT_THAT(
+      text,
+      AllOf(ContainsRegex(R"(trimmed_mean \(this run\) yes [89].* mean yes [0-9.]+ % (diverged|learned nothing))"),
+            HasSubstr("20 % assumed hostile")));
+  // Lazy miners compute half of their shards, and are paid for all.
+  std::istringstream row{text.substr(text.rfind(" lazy "))};
+  std::string word;
+  double stake = 0, work = 0, pay = 0;
+  row >> word >> stake >> word >> work >> word >> pay;
+  EXPECT_NEAR(pay / work * (100 - work) / (100 - pay), 2, 0.1) << text;
 }
 
 TEST(Researcher, LearnsWhatTheRecommendedRuleAssumedAndOfAnAttackThatNeverHappened) {
@@ -91,8 +98,8 @@ TEST(Researcher, LearnsWhatTheRecommendedRuleAssumedAndOfAnAttackThatNeverHappen
                {"name": "poor", "count": 1, "stake": 0, "behavior": "sign_flip"}]})");
   const Outcome run = run_program({"run", config, "--out", (folder / "run").string()});
   ASSERT_EQ(run.status, 0) << run.err;
-  EXPECT_THAT(replaced(run.out, "\n", " "),
-              AllOf(HasSubstr("`trimmed_mean` needs \"byzantine_share\": 0.3"), HasSubstr("`poor` got no work")));
+  EXPECT_THAT(one_line(run.out), AllOf(ContainsRegex(": `trimmed_mean`.*--set .*byzantine_share[\":= ]+0.3"),
+                                       HasSubstr("`poor` got no work")));
 }
 
 }  // namespace

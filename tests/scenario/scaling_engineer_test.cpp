@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The task of an engineer whose network must grow: from a config to the changes that make it fast.
+#include "support/one_line.hpp"
 #include "support/program.hpp"
 
 #include <cstdlib>
@@ -32,10 +33,7 @@ class ScalingEngineer : public testing::Test {
     for (const std::string& change : changes_) arguments.insert(arguments.end(), {"--set", change});
     const Outcome outcome = run_program(arguments);
     EXPECT_EQ(outcome.status, 0) << outcome.err;
-    std::string answer = outcome.out;
-    for (char& character : answer)
-      if (character == '\n') character = ' ';
-    return answer;
+    return one_line(outcome.out);
   }
 
   // The cell of the first row that begins with `row`.
@@ -53,12 +51,12 @@ class ScalingEngineer : public testing::Test {
 };
 
 TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised) {
-  EXPECT_THAT(scale("first"), AllOf(StartsWith("Efficiency falls"), HasSubstr("Unequal stake holds this network back"),
+  EXPECT_THAT(scale("first"), AllOf(HasSubstr("Bottleneck at 1,000 nodes: unequal stake"),
                                     HasSubstr("--set /allocation/weighting=equal")));
   changes_.emplace_back("/allocation/weighting=equal");
-  EXPECT_THAT(scale("equal"), HasSubstr("The coordinator's link holds this network back"));
+  EXPECT_THAT(scale("equal"), HasSubstr("Bottleneck at 1,000 nodes: the coordinator's link"));
   changes_.emplace_back("/network/hub/bandwidth=1 Tbit/s");
-  EXPECT_THAT(scale("wide"), HasSubstr("No single limit holds this network back"));
+  EXPECT_THAT(scale("wide"), testing::Not(HasSubstr("Bottleneck")));
 
   EXPECT_NEAR(round_time_s("first") / round_time_s("equal"), number("first/limits.csv", "unequal stake"), 1e-6);
   // A link of 1 Tbit/s is nearly as good as the unlimited one of the promise.
@@ -89,7 +87,7 @@ TEST_F(ScalingEngineer, IsToldHowToScaleBeyondAFileOfStakes) {
   EXPECT_EQ(refused.status, 2);
   EXPECT_THAT(refused.err, HasSubstr("--set /miners/0/stake/type=empirical"));
   changes_.emplace_back("/miners/0/stake/type=empirical");
-  EXPECT_THAT(scale("drawn"), HasSubstr("this network back"));
+  EXPECT_THAT(scale("drawn"), HasSubstr("Bottleneck at 1,000 nodes"));
 }
 
 TEST_F(ScalingEngineer, OpensAndResumesAStudyThatWasKilledDuringTheSearch) {

@@ -113,7 +113,7 @@ class Figures(Case):
         self.assertAlmostEqual(run["lost_share"], lost / (lost + arrived))
         self.assertAlmostEqual(run["lost_share"], 1 - 0.6**2, delta=0.05)  # Both messages must arrive.
         text = self.call("scale", "lossy.json", "--nodes", "20", "--repetitions", "1", "--out", "scale")
-        self.assertRegex(text, r"With 20 nodes:\s+[\d.]+ times as fast\s+--set /faults/loss/rate=0")
+        self.assertRegex(text, r"seeds change [\d.]+× [\d.]+ % → 0 % [^×]*--set /faults/loss/rate=0")
 
 
 class Goal(Case):
@@ -358,12 +358,12 @@ class Scale(Case):
         self.write("scale.json", base | keys)
         words = ("--nodes", "40", "--repetitions", "1", "--verbose", "--out", "scale", "--force")
         text = self.call("scale", "scale.json", *words)
-        return text.replace("`", ""), self.read("scale/advice.json")[0]
+        return text.replace("`", ""), next(iter(self.read("scale/advice.json")), None)
 
     def test_a_deadline_that_most_updates_miss_narrowly_is_made_longer(self):
         miners = [{"count": 40, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.05}}]
         text, advice = self.scale(miners=miners, protocol={"deadline": "10 s"})
-        self.assertIn("The longer round does more accepted work.", text)
+        self.assertRegex(text, r"2\.\d× 60.0 % → 0 %")
         self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "12.5s"}, 0))
 
     def test_an_advice_that_ends_a_large_loss_comes_first(self):
@@ -371,23 +371,24 @@ class Scale(Case):
         self.assertEqual(advice["set"], {"/faults/loss/rate": 0})
 
     def test_a_loss_that_stays_is_not_the_price_of_the_advice(self):
-        miners = [{"count": 30}, {"count": 10, "speed": "1 kflop/s"}]
+        miners = [{"count": 30, "background": 0.5}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertRegex(text, r"^A round of [^(]*\(50.0 % of the shards lost.*as fast .*With 50.0 % of the shards")
+        self.assertRegex(text, r"50.0 % computing .* seeds change [\d.]+× 50.0 % \d")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]
         link = {"link": {"bandwidth": "1 Gbit/s"}}
         text, advice = self.scale(network={"type": "regions", "regions": regions, "latency": "10 ms"} | link)
-        self.assertIn("The regions' links hold this network back", text)
+        self.assertIn("Bottleneck at 40 nodes: the regions' links", text)
         self.assertEqual(list(advice["set"]), ["/network/regions/1/uplink"])
         designs = {one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]}
         self.assertEqual(designs, {"the regions' links"})
 
     def test_a_time_limit_of_zero_is_left_alone(self):
-        text, _ = self.scale(validators=[{"count": 4}], consensus={"type": "quorum", "timeout_step": 0})
+        text, advice = self.scale(validators=[{"count": 4}], consensus={"type": "quorum", "timeout_step": 0})
         self.assertNotIn("timeout_step", text)
+        self.assertIsNone(advice)
 
     def test_a_link_gets_no_blame_for_the_time_that_compression_saves_on_another(self):
         # In each direction, a message takes 3.2 s on an aggregator's link and as long on the hub's.

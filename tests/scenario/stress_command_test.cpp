@@ -26,7 +26,8 @@ class Stress : public testing::Test {
 };
 
 TEST_F(Stress, RunsAllCellsAndWritesTheResults) {
-  const Outcome outcome = stress("stress/burst.json", {"--messages", "5000", "--threads", "1,3", "--nodes", "10,50"});
+  const Outcome outcome =
+      stress("stress/burst.json", {"--messages", "5000", "--threads", "1,3", "--nodes", "10,50", "--verbose"});
   EXPECT_EQ(outcome.status, 0) << outcome.err;
   EXPECT_THAT(outcome.out, HasSubstr("messages in order: held"));
   const json summary = json::parse(read_file(folder_ / "s" / "summary.json"));
@@ -78,7 +79,7 @@ TEST_F(Stress, ReportsCoresAndSpeedOverTimeAndLeavesOutWhatANetworkDoesNotMeasur
   EXPECT_TRUE(load["cells"][0].contains("mailboxes"));
   const Outcome outcome = stress("stake-mine-demo.json", {"--messages", "100", "--force"});
   ASSERT_EQ(outcome.status, 0) << outcome.err;
-  EXPECT_THAT(outcome.out, HasSubstr("not measured"));
+  EXPECT_THAT(outcome.out, testing::Not(HasSubstr("moves"))) << "what was not measured has no column";
   const json network = json::parse(read_file(folder_ / "s" / "summary.json"));
   EXPECT_FALSE(network["cells"][0].contains("mailboxes"));
 }

@@ -87,8 +87,8 @@ TEST_F(Scale, WritesTablesAndPage) {
   EXPECT_EQ(rows_of(folder_ / "s" / "times.csv").size(), 40U) << "each trial runs with one thread and with two";
   // The printed table has a line for each size and number of threads below a head of two lines.
   EXPECT_THAT(outcome.out, HasSubstr("    1,000       2 "));
-  EXPECT_THAT(outcome.out, HasSubstr("Unequal stake holds this network back"));
-  EXPECT_THAT(outcome.out, HasSubstr("Weak scaling"));
+  EXPECT_THAT(outcome.out, HasSubstr("Bottleneck at 1,000 nodes: unequal stake"));
+  EXPECT_THAT(outcome.out, HasSubstr("weak scaling"));
   EXPECT_THAT(outcome.err, HasSubstr("report.html"));
   EXPECT_TRUE(page_has("\"nodes\":[10,30,100,1000]"));
 }

@@ -72,8 +72,9 @@ TEST_F(TrainingCommands, PredictUsesTheThresholdOfTheRunOrItsOwn) {
 }
 
 TEST_F(TrainingCommands, AModelWithClassWeightsIsNotCalledAGuess) {
-  EXPECT_THAT(run("plain").out, HasSubstr("yes-or-no"));
-  EXPECT_THAT(run("weighted", {"--set", "/task/class_weights=balanced"}).out, testing::Not(HasSubstr("yes-or-no")));
+  EXPECT_THAT(run("plain").out, HasSubstr("/task/threshold"));
+  EXPECT_THAT(run("weighted", {"--set", "/task/class_weights=balanced"}).out,
+              testing::Not(HasSubstr("/task/threshold")));
   EXPECT_GT(sensitivity("weighted"), 0.7);
 }
 

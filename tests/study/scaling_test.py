@@ -233,7 +233,7 @@ class Causes(Case):
         # 100 nodes compute for 10 s, and wait 6.4 s for the hub.
         self.assertIn("Bottleneck at 100 nodes: the coordinator's link", self.scale(MODEL, "1,100"))
         self.assertEqual(self.curve("longest wait"), ["computing", "computing"])
-        self.assertIn("No bottleneck", self.scale(MODEL, "1,2", "--force"))
+        self.assertNotIn("Bottleneck", self.scale(MODEL, "1,2", "--force"))
 
     def test_an_asynchronous_study_names_the_wait_that_grows(self):
         self.scale(FULL_SERVER, "2,32", "--no-advice", "--rounds", "3200")
@@ -335,7 +335,7 @@ class EqualMiners(Case):
             self.assertNotIn("stay in step", " ".join(self.plain(IN_STEP, "--set", change).get("warnings", [])))
 
     def test_studies_try_their_answer_with_noise(self):
-        self.assertIn("21 nodes with 5 % of noise in their speed: 27 min 20 s → 18 min", self.scale(IN_STEP, "21"))
+        self.assertRegex(self.scale(IN_STEP, "21"), "5 % of noise .* 21 nodes: 27 min 20 s → 18 min")
         self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))
         plan = ("plan", "network.json", "--least", "/miners/0/count=1,200", "--require", "round_s <= 20 min")
         noisy = re.search(r"`: (\d+),", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]

@@ -53,7 +53,7 @@ class Decisions(InFolder):
         task = {"type": "learning", "data": CLASSES | {"class_sep": 2}, "placement": placement}
         miners = [{"count": 15}, {"count": 5, "behavior": {"type": "inner_product", "scale": 4}}]
         found = self.findings({"seed": 3, "rounds": 30, "task": task, "miners": miners, "aggregation": "krum"})
-        self.assertRegex(found, "(?s)aggregation mean, attacked yes.*Better [a-z ]*: `trimmed_mean`")
+        self.assertRegex(found, "(?s)Better [a-z ]*: `trimmed_mean`.*aggregation mean, attacked yes")
         self.assertRegex(found, r"(?s)for 25.0 % of the stake.*attackers' share of the weight 1?\d\.\d %")
         (advice,) = advice_in("run")
         self.assertIn("trimmed_mean", str(advice["set"]))

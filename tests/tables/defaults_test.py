@@ -39,11 +39,9 @@ class Answers(InFolder):
             self.assertEqual("latency 20 ms" in self.defaults(config, *SCALE), not given)
             self.assertIn("Bottleneck at 4 nodes: latency", self.said)
 
-    def test_the_link_that_inspect_adds_is_no_fact_either(self):
+    def test_inspect_names_the_link_that_it_adds(self):
         Path("a.csv").write_text("rtt_ms,a,b\na,0,2\nb,2,0\n")
-        config, _ = self.inspect("a.csv")
-        config["task"]["step_time"] = "1 ms"
-        self.assertIn(" 1 Gbit/s", self.defaults(config, *SCALE))
+        self.assertIn(" 1 Gbit/s", self.inspect("a.csv")[1])
 
 
 class TypedConfigs(InFolder):
