@@ -22,6 +22,7 @@ sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 from few_cases import few_or_all  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parents[2] / "src" / "report"
+CELL = ("cells", "line")
 TIMING = {"type": "timing", "parameters": 100000, "step_time": "1 s"}
 HOMES = {
     "seed": 1,
@@ -311,7 +312,7 @@ class Baselines(Commands):
         ]
         sweep = {"axes": axes, "repetitions": 2, "metrics": ["virtual_time_s"], "baseline": {"rounds": 2}}
         self.sweep(HOMES | {"miners": [{"count": 4}]}, sweep)
-        rows = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == ("cells", "line")]
+        rows = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == CELL]
         self.assertEqual([re.search("to baseline (.)", row)[1] for row in rows], list("-b+-++"))
 
 
@@ -324,7 +325,7 @@ class Averages(Commands):
         self.sweep(ATTACKED, {"axes": axes, "repetitions": 2, "metrics": ["test_accuracy"]})
         self.assertGreater(laws.verdict_of(self.findings)["figures"][0]["value"], 0.8)
         self.assertIn("except where all choices fail", self.text)
-        cells = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == ("cells", "line")]
+        cells = [one["clause"] for one in self.findings if (one["topic"], one["rank"]) == CELL]
         self.assertEqual(["in 2 of 2 runs" in cell for cell in cells], [False, True, True, False, False, True])
 
     def test_a_choice_shows_its_price_in_another_metric(self):
@@ -334,7 +335,7 @@ class Averages(Commands):
         metrics = ["/verification/error_rate", "/verification/overhead"]
         self.sweep(base, {"axes": [axis], "repetitions": 3, "metrics": metrics})
         self.assertEqual(self.stored("advice.json")[0]["choice"], "share 0.9")
-        rare, often = (one["figures"][1]["value"] for one in self.findings[:2])
+        rare, often = (one["figures"][1]["value"] for one in self.findings if (one["topic"], one["rank"]) == CELL)
         self.assertLess(rare, often)
 
     def test_an_easier_problem_is_no_choice(self):
