@@ -8,6 +8,7 @@ import json
 import os
 import re
 import resource
+import signal
 import subprocess
 import sys
 import tempfile
@@ -67,7 +68,7 @@ def print_row(name: str, of_size: Callable[[int], Config], options: argparse.Nam
         if costs[-1].status != 0:
             said = " ".join(costs[-1].text.split())
             print(f"| {name} | status {costs[-1].status} with {size:,} miners {said} | | | | |", flush=True)
-            is_out_of_time = costs[-1].status < 0 and costs[-1].cpu_s > 0.9 * options.limit
+            is_out_of_time = costs[-1].status == -signal.SIGKILL
             return name not in LINEAR and (is_announced if is_out_of_time else "would need about" in said)
     times = " / ".join(f"{cost.cpu_s:.2f}" for cost in costs) + (", announced" if is_announced else "")
     growth = costs[-1].cpu_s / costs[-2].cpu_s
@@ -80,7 +81,9 @@ def print_row(name: str, of_size: Callable[[int], Config], options: argparse.Nam
     is_linear = growth <= MOST_GROWTH / 10 * sizes[-1] / sizes[-2]
     if name in LINEAR:
         return is_linear and used <= min(allowed, MOST_BYTES_PER_MINER)
-    return used <= allowed and (is_linear or is_announced or name in QUADRATIC)
+    # A bound may fall with the size, if a table is kept only for few miners. It leaves out the program itself.
+    fits = costs[-1].peak_bytes - measure(program, design("star", 10)).peak_bytes <= bounds[-1]
+    return fits and (is_linear or is_announced or name in QUADRATIC)
 
 
 def main() -> int:

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Designs of any size, from the small configs that tests/random draws.
 
-The work, the generated rows and the shared links grow with the miners, so that a round lasts about equally long.
-Validators, places and data files stay as they were drawn.
+The work, the rows and the shared links grow with the miners, so that a round lasts about equally long.
+Validators and places stay as they were drawn.
 """
 
 import json
@@ -49,7 +49,7 @@ def multiplied(value: Any, path: list[str], factor: float) -> Any:
 
 
 def with_endless_values(part: Config) -> Config:
-    """A list or a file has values for only a few nodes, so they are drawn from it instead."""
+    """A list or a file has values for only a few nodes, so a distribution replaces it."""
     if part.get("type") == "csv" and "column" in part:
         return part | {"type": "empirical"}
     if part.get("type") == "explicit":
@@ -57,8 +57,19 @@ def with_endless_values(part: Config) -> Config:
     return part
 
 
+def generate_rows(task: Config) -> None:
+    """Generated rows replace a file that is divided among all miners."""
+    if task.get("placement", {}).get("type") in (None, "column") or "n_samples" in task["data"]:
+        return
+    source = "make_regression" if task["model"]["type"] == "linear_regression" else "make_blobs"
+    task["data"] = {"type": source, "n_samples": 90, "n_features": 10, "test_share": 0.2}
+    task.pop("positive_class", None)
+    task.pop("threshold", None)
+
+
 def grown(small: Config, miners: int) -> Config:
     config = json.loads(json.dumps(small), object_hook=with_endless_values)
+    generate_rows(config["task"])
     factor = miners / sum(group["count"] * group["identities"] for group in config["miners"])
     for path in ("miners/*/count", *GROWING_COUNTS, *SHARED_RATES):
         config = multiplied(config, path.split("/"), factor)
@@ -67,6 +78,6 @@ def grown(small: Config, miners: int) -> Config:
     for place in places:
         if "count" in place:
             place["share"] = place.pop("count") / placed
-    if "delta" in config.get("privacy", {}):
+    if {"budget", "noise_multiplier"} & set(config.get("privacy", {})):
         config["privacy"]["delta"] = 1e-9  # It must be below one divided by the number of rows.
     return multiplied(config, ["protocol", "message_time"], 1 / factor)

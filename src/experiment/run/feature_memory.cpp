@@ -80,7 +80,10 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   if (config.exchange.has_own_clocks() || config.exchange.is_direct() || config.exchange.is_tree()) bytes += 400;
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
   if (config.runtime.clock == Clock::wall) bytes += 500;
-  if (!config.incentives.delegation.empty()) bytes += 700;
+  if (!config.incentives.delegation.empty()) bytes += 1400;
+  // The result of the run stays in memory during the runs that are compared with it.
+  if (compares_splitting(config) || config.report.fault_baselines || (config.privacy && config.report.privacy_costs))
+    bytes += 500;
   // Rules, attacks and verification have lists and copies of the round's updates.
   if (update_storage(config) == protocol::UpdateStorage::stored) bytes += 500;
   if (!config.consensus || !config.consensus.make()->ratings()) return bytes;
