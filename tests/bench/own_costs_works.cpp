@@ -210,10 +210,16 @@ int plain_loop(Work work) {
   return 0;
 }
 
+// The loop and stakemine run the same machine code.
+template <class Work>
+struct NotInlined : Work {
+  [[nodiscard, gnu::noinline]] auto compute(ShardRange range) const { return Work::compute(range); }
+};
+
 template <class Work>
 int start(int argc, char** argv) {
-  if (argc == 2 && std::string_view{argv[1]} == "loop") return plain_loop(Work{});
-  return stakemine::run_main(argc, argv, Work{});
+  if (argc == 2 && std::string_view{argv[1]} == "loop") return plain_loop(NotInlined<Work>{});
+  return stakemine::run_main(argc, argv, NotInlined<Work>{});
 }
 
 }  // namespace

@@ -44,10 +44,11 @@ TEST(Isolation, NoActorBeginsInsideAnotherUnderEitherClock) {
   for (const bool is_virtual : {true, false}) {
     UsersCode code;
     const auto call = [&](const Message&, Context&) { code.call(); };
-    ScriptedGroup miners{call}, coordinator{call, [](Context& context) {
-                                              for (ActorId actor = 0; actor <= kMiners; ++actor)
-                                                context.send(actor, 1, Body{}, 0);
-                                            }};
+    const ActorId first = is_virtual ? 0 : 1;  // Under the wall clock, the coordinator is outside the pool.
+    const auto start = [&](Context& context) {
+      for (ActorId actor = first; actor <= kMiners; ++actor) context.send(actor, 1, Body{}, 0);
+    };
+    ScriptedGroup miners{call}, coordinator{call, start};
     Program program;
     program.add(1, coordinator, Placement::coordinator_thread);
     program.add(kMiners, miners, Placement::arena);
@@ -57,7 +58,7 @@ TEST(Isolation, NoActorBeginsInsideAnotherUnderEitherClock) {
     const ConstantDelay transport{Duration{10}};
     for (unsigned run = 0; run < kRuns; ++run)
       (void)(is_virtual ? make_virtual_runtime(options, transport) : make_wall_runtime(options))->run(program);
-    EXPECT_EQ(code.calls, kRuns * (kMiners + 1));
+    EXPECT_EQ(code.calls, kRuns * (kMiners + 1 - first));
     EXPECT_EQ(code.nested, 0U) << (is_virtual ? "virtual" : "wall");
   }
 }
