@@ -47,7 +47,9 @@ def fault_of_advice(advice: Json, before: list[Json], after: list[Json]) -> str:
         return f"gains only {gain:.2f}"
     if hidden > 0.1:
         return f"loses {hidden:.0%} more work under one seed"
-    return f"loses {accuracy:.1%} accuracy" if accuracy > 0.01 and "test_accuracy" not in advice.get("harms", {}) else ""
+    return (
+        f"loses {accuracy:.1%} accuracy" if accuracy > 0.01 and "test_accuracy" not in advice.get("harms", {}) else ""
+    )
 
 
 def measure_advice(program: Program, cases: int) -> bool:
@@ -77,7 +79,9 @@ def measure_plans(program: Program, cases: int) -> bool:
         draw = random.Random(case)
         network = random_network(draw, synthetic_task(draw) | {"shards": 1024}) | {"rounds": 2}
         network["miners"][0]["speed"] = {"type": "lognormal", "median": 1e8, "sigma": draw.uniform(0.1, 0.5)}
-        pointer, ends, inner = draw.choice([("/miners/0/count", "1,400", 16), ("/miners/0/speed/median", "1e6,1e10", 5e7)])
+        pointer, ends, inner = draw.choice(
+            [("/miners/0/count", "1,400", 16), ("/miners/0/speed/median", "1e6,1e10", 5e7)]
+        )
         limit = fmean(run["round_s"] for run in replay(program, network, {pointer: inner}, 3))
         program.write(network)
         program.call("plan", "network.json", "--least", f"{pointer}={ends}", "--require", f"round_s <= {limit}")

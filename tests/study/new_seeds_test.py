@@ -19,7 +19,14 @@ class Case(StudyCase):
         return self.read("out/advice.json")
 
     def replay(self, base, changes, figure, seed=101, seeds=20):
-        sweep = {"base": base, "set": changes, "axes": [{"pointer": "/description", "values": [""]}], "seed": seed, "repetitions": seeds, "metrics": [figure]}
+        sweep = {
+            "base": base,
+            "set": changes,
+            "axes": [{"pointer": "/description", "values": [""]}],
+            "seed": seed,
+            "repetitions": seeds,
+            "metrics": [figure],
+        }
         self.write("replay.json", sweep)
         self.call("sweep", "replay.json", "--out=replay", "--force")
         return [float(row[figure]) for row in self.rows("replay/sweep.csv")]
@@ -53,7 +60,9 @@ class Advice(Case):
     def test_the_figures_are_those_of_the_new_seeds_at_every_size(self):
         firsts = {one["nodes"]: one for one in reversed(self.advice(JOB | {"miners": [{"stake": PARETO}]}, "8,16"))}
         for one in (firsts[8], firsts[16]):
-            before, after = (self.replay(f"out/{one['base']}", x, "round_s", 2, one["new_seeds"]) for x in ({}, one["set"]))
+            before, after = (
+                self.replay(f"out/{one['base']}", x, "round_s", 2, one["new_seeds"]) for x in ({}, one["set"])
+            )
             self.assertAlmostEqual(one["times_as_fast"], geometric_mean(before) / geometric_mean(after))
 
     def test_a_missed_target_gets_advice(self):

@@ -167,11 +167,12 @@ class Learning(Case):
         self.assertEqual(float(self.rows("out/scale.csv")[0]["test_accuracy"]), self.plain(LEARNING)["test_accuracy"])
 
     def test_a_target_ranks_the_sizes(self):
-        text = self.scale(LEARNING, "2,50", "--target", "0.9")
+        network = LEARNING | {"network": {"link": {"latency": 0.2}}}
+        text = self.scale(network, "2,50", "--target", "0.9")
         self.assertIn("Shortest time to 90 %: 2 nodes", text)
         self.assertEqual(self.curve("time to 90 %")[1], "not reached")
         few, many = self.rows("out/scale.csv")
-        summary = self.plain(LEARNING, "--target", "0.9")
+        summary = self.plain(network, "--target", "0.9")
         self.assertEqual((float(few["time_to_target_s"]), many["time_to_target_s"]), (summary["time_to_target_s"], ""))
         advice = self.read("out/advice.json")[0]
         sets = [word for pointer, value in advice["set"].items() for word in ("--set", f"{pointer}={value}")]
