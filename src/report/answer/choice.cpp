@@ -41,17 +41,20 @@ std::string with_unit(FigureUnit unit, double value) {
   return is_whole ? format_count(whole) : format_significant(value);
 }
 
-// The place of a margin's first digit. For a duration, it is one of the unit in which the margin is written.
-double digit_of_margin(FigureUnit unit, double margin) {
-  double scale = 1;
-  for (const double seconds : {60.0, 3600.0, 86400.0})
-    if (unit == FigureUnit::seconds && margin >= seconds) scale = seconds;
-  return scale * std::pow(10, std::floor(std::log10(margin / scale)));
+double first_digit_of(double number) {
+  return std::pow(10, std::floor(std::log10(number)));
 }
 
-double rounded_margin(FigureUnit unit, double margin) {
-  const double digit = digit_of_margin(unit, margin);
-  return std::round(margin / digit) * digit;
+double rounded_to(double number, double digit) {
+  return digit > 0 ? std::round(number / digit) * digit : number;
+}
+
+// A duration and its margin are written in one unit. Returns its seconds and its name.
+std::pair<double, const char*> unit_of_duration(double seconds) {
+  for (const auto& unit : {std::pair{86400.0, " d"}, {3600.0, " h"}, {60.0, " min"}})
+    if (seconds >= 10 * unit.first) return unit;
+  if (seconds >= 1) return {1, " s"};
+  return seconds >= 1e-3 ? std::pair{1e-3, " ms"} : std::pair{1e-6, " µs"};
 }
 
 // Whether value ± margin, exact and as it is written, stays among the values that the figure can have.
@@ -62,11 +65,11 @@ bool fits_range(FigureUnit unit, double value, double margin) {
     return middle - half >= range.low - kRoundingError && middle + half <= range.high + kRoundingError;
   };
   if (!std::isfinite(margin) || margin < 5e-5 * std::abs(value) || margin <= 0) return true;
-  const double digit = std::pow(10, std::floor(std::log10(margin)));
-  const auto rounded = [](double number, double step) { return std::round(number / step) * step; };
-  if (!is_percentage(unit)) return fits(value, margin) && fits(value, rounded_margin(unit, margin));
+  const double scale = unit == FigureUnit::seconds ? unit_of_duration(value).first : 1;
+  const double digit = scale * first_digit_of(margin / scale);
+  if (!is_percentage(unit)) return fits(value, margin) && fits(value, rounded_to(margin, digit));
   const double step = std::clamp(digit, 1e-4, 1e-2);
-  return fits(value, margin) && fits(rounded(value, step), rounded(margin, step));
+  return fits(value, margin) && fits(rounded_to(value, step), rounded_to(margin, step));
 }
 
 }  // namespace
@@ -77,9 +80,13 @@ std::string format_result(std::string_view path, double value, std::optional<dou
   const std::string text = with_unit(unit, value);
   // A margin is left out if it cannot change the three digits of the value.
   if (!margin || !std::isfinite(*margin) || *margin <= 5e-4 * std::abs(value)) return text;
-  const double digit = digit_of_margin(unit, std::min(*margin, std::abs(value) / 10));
-  return fmt::format("{} ± {}", value == 0 ? text : with_unit(unit, std::round(value / digit) * digit),
-                     with_unit(unit, rounded_margin(unit, *margin)));
+  const bool is_time = unit == FigureUnit::seconds;
+  const auto scale = is_time ? unit_of_duration(std::abs(value)) : std::pair{1.0, ""};
+  const auto written = [&](double number, double precision) {
+    const double rounded = rounded_to(number / scale.first, first_digit_of(precision / scale.first));
+    return with_unit(is_time ? FigureUnit::number : unit, rounded) + scale.second;
+  };
+  return written(value, std::min(*margin, std::abs(value) / 10)) + " ± " + written(*margin, *margin);
 }
 
 std::string format_estimate(std::string_view path, double value, const std::optional<statistics::Interval>& interval) {
