@@ -4,7 +4,8 @@
 
 A block after "Save this as `NAME`:" becomes a file. A block of the language `sh` is run if a block `text` follows it
 directly. That block shows what it prints, where a line `…` stands for any number of lines. Real times, numbers of
-threads and the numbers that a stress test measures are ignored.
+threads and the numbers that a stress test measures are ignored. A stress test needs a gap before its verdict, since its
+warnings and the events that it exercised depend on timing.
 """
 
 import argparse
@@ -48,33 +49,35 @@ def run(commands: str, folder: Path, program: Path) -> list[str]:
 
 
 def excerpt(shown: list[str], printed: list[str]) -> list[str]:
-    """Returns the printed lines that correspond to the shown ones.
+    """Returns the printed lines that correspond to the shown ones; all of them if the page has no gap.
 
-    An indented line of a summary begins with its label. If the page shows such lines and gaps, it keeps its choice of
-    labels, and the headline before them. Any other page gets all lines.
+    A passage between gaps is found by the labels of its lines, in their order. It reaches from the first label to the
+    last one, and includes the lines without a label that continue it.
     """
     if GAP not in shown:
         return printed
-    labels = {label_of(line) for line in shown} - {None}
-    if missing := labels - {label_of(line) for line in printed}:
-        raise BrokenExample(f"the program no longer prints these lines: {', '.join(sorted(map(str, missing)))}")
+    labels = [label_of(line) for line in printed]
     lines: list[str] = []
-    is_kept = shown[0] != GAP
-    for line in printed:
-        if not line:
-            is_kept = False
-        elif label_of(line) is not None:
-            is_kept = label_of(line) in labels
-        if is_kept:
-            lines.append(line)
-        elif lines[-1:] != [GAP]:
+    end = 0
+    for line in shown:
+        if line == GAP:
             lines.append(GAP)
-    return lines
+        elif label := label_of(line):
+            if label not in labels[end:]:
+                raise BrokenExample(f"the program no longer prints this line here: {line}")
+            found = labels.index(label, end)
+            begin = found if lines[-1:] == [GAP] else end
+            end = found + 1
+            while end < len(printed) and printed[end] and labels[end] is None:
+                end += 1
+            lines += printed[begin:end]
+    return lines if shown[-1] == GAP else lines + printed[end:]
 
 
 def label_of(line: str) -> str | None:
-    found = re.match(r"  (\S+)", line)
-    return found[1] if found else None
+    """Returns the first word with its indentation, unless the line begins with a number or is indented further."""
+    found = re.match(r"(  )?[A-Za-z]\w*", line)
+    return found[0] if found else None
 
 
 def without_measurements(text: str) -> list[str]:
