@@ -45,6 +45,16 @@ bool keeps_everything(const Probe& before, const Probe& after) {
   return after.work >= kAll * before.work && decisions(after) >= kAll * decisions(before);
 }
 
+// A network that loses more of its job may be faster only because it gives up sooner.
+bool gives_up_sooner(std::span<const ProbePair> pairs) {
+  double before = 0, after = 0;
+  for (const ProbePair& pair : pairs) {
+    before += 1 - pair.first.lost_share;
+    after += 1 - pair.second.lost_share;
+  }
+  return after < (1 - experiment::kToleratedLoss) * before;
+}
+
 bool is_time_limit(const Candidate& one) {
   return one.kind() == config::Relief::Kind::shortens || one.path.back() == "deadline";
 }
@@ -113,7 +123,9 @@ std::optional<AdviceAim> ChangeJudge::aim(const Candidates& change) {
 
 std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
   if (screens()) return whole_->factor(change);
-  return is_stalled() ? std::nullopt : mean_factor(pairs(change, {0, seeds_}));
+  if (is_stalled()) return std::nullopt;
+  const std::vector<ProbePair> tested = pairs(change, {0, seeds_});
+  return gives_up_sooner(tested) ? std::nullopt : mean_factor(tested);
 }
 
 double ChangeJudge::saved_share(const Candidates& change, const Candidates& complete) {
@@ -181,7 +193,7 @@ std::optional<Remedy> ChangeJudge::confirmed(Candidates& change) {
     const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
     // A tuned limit has no room to spare, so a smaller loss is enough to double it once.
     is_tight = loses_work(tested) || (has_time_limit && doublings == 0 && added_loss(most) > kNotableLoss);
-    if (changes_design(change) && (is_tight || learns_less(tested))) return Evidence::refuted;
+    if (changes_design(change) ? is_tight || learns_less(tested) : gives_up_sooner(tested)) return Evidence::refuted;
     const bool loss_varies = added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2;
     const bool needs_more = (has_time_limit || loss_varies) && seeds.count < kMostNewSeeds;
     return std::min(best_aim(tested).second, needs_more ? Evidence::undecided : Evidence::held);

@@ -113,7 +113,7 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
   const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
   if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
   if (!rules->steal) add("steal", {0}, imbalance);
-  if (rules->backups == 0) add("backups", {1}, of_limit(reliefs, kSlowMiners));
+  if (rules->backups == 0) add("backups", {1}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
   if (rules->prefetch == 0)
     add("prefetch", {1, 4}, strongest_of({name_of(Limit::latency), name_of(Limit::links)}, reliefs, judge));
   for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})

@@ -47,8 +47,8 @@ TEST(FormatResult, GivesTheMarginOneDigit) {
   EXPECT_EQ(format_result("test_accuracy", 0.8812, 0.0031), "88.1 % ± 0.3");
   EXPECT_EQ(format_result("test_accuracy", 0.8812, 0.12), "88 % ± 12");
   EXPECT_EQ(format_result("test_accuracy", 0.8812, 0), "88.1 %") << "equal under every seed";
-  EXPECT_EQ(format_result("virtual_time_s", 12.34, 0.2), "12.3 s ± 200 ms");
-  EXPECT_EQ(format_result("virtual_time_s", 3660, 2000), "1 h 1 min ± 30 min");
+  EXPECT_EQ(format_result("virtual_time_s", 12.34, 0.2), "12.3 s ± 0.2 s");
+  EXPECT_EQ(format_result("virtual_time_s", 3660, 2000), "61 min ± 30 min");
   EXPECT_EQ(format_result("train_loss", 0.234), "0.234");
 }
 

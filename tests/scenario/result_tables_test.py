@@ -28,6 +28,21 @@ FORGERS = {
     "validators": [{"count": 1}, {"count": 3, "as_leader": {"forges": "sign_flip"}}],
     "consensus": {"type": "quorum", "timeout": "1 s", "leader": {"term": 1, "timeout": "5 s", "check": 0}},
 }
+FARM = {
+    "seed": 1,
+    "task": {
+        "type": "synthetic",
+        "shards": 1000,
+        "shard_time": {"type": "lognormal", "median": "60 s", "sigma": 0.5},
+        "shard_size": "200 MB",
+        "result_size": "5 MB",
+    },
+    "rounds": 1,
+    "miners": [{"count": 32}],
+    "network": {"link": {"latency": "5 ms"}},
+    "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "5 min"}]},
+    "protocol": {"deadline": "10 min", "reassign": 3, "dispatch": {"queue": "shared"}},
+}
 
 
 def with_cheats(config, behavior, count=2):
@@ -149,13 +164,36 @@ class Results(unittest.TestCase):
 
     def test_stress_names_the_sizes_that_it_ignores(self):
         self.write(PLAIN)
-        self.assertRegex(self.call("stress net.json --set /task/result_size=1GB --duration 0.2"), "no effect +result_size")
+        self.assertRegex(
+            self.call("stress net.json --set /task/result_size=1GB --duration 0.2"), "no effect +result_size"
+        )
 
     def test_scale_has_the_cost_of_each_size(self):
         self.write(PLAIN | {"prices": {"miner_hour": 3600}})
         self.parts("scale net.json --nodes 6 --repetitions 1 --no-advice")
         (row,) = csv.DictReader((self.folder / "out/scale.csv").read_text().splitlines())
         self.assertAlmostEqual(float(row["cost/total"]), 6 * float(row["virtual_time_s"]))
+
+    def test_a_farm_that_gives_up_sooner_is_not_faster(self):
+        self.write(FARM)
+        parts = self.parts(
+            "scale net.json --nodes 32 --set /protocol/deadline=2min --set /protocol/dispatch/prefetch=1"
+        )
+        self.assertNotIn("Bottleneck at 32 nodes: faults", json.dumps(parts))
+        advice = json.loads((self.folder / "out/advice.json").read_text())
+        self.assertTrue(advice)
+        self.assertEqual([one for one in advice if "/faults/churn" in one["set"]], [])
+
+    def test_a_farm_with_evictions_is_advised_backups_and_is_not_in_step(self):
+        self.write(FARM)
+        shown = json.dumps(self.parts("scale net.json --nodes 128"))
+        self.assertIn("/protocol/dispatch/backups=1", shown)
+        self.assertNotIn("in step", shown)
+
+    def test_scale_names_a_group_that_a_size_lacks(self):
+        self.write(PLAIN | {"miners": [{"count": 15}, {"name": "slow", "speed": 1e8}]})
+        parts = self.parts("scale net.json --nodes 4,16 --no-advice")
+        self.assertEqual([part["label"] for part in parts if part["text"] == "none of `slow`"], ["4 nodes"])
 
     def test_only_a_terminal_gets_colour(self):
         def on_terminal(**variables):
@@ -193,7 +231,9 @@ class Results(unittest.TestCase):
         for case in range(few_or_all(30, 100)):
             with self.subTest(config=(config := random_network(random.Random(case)))):
                 self.write(config)
-                waits = " ".join(part["text"] for part in self.parts("run net.json --history") if part["topic"] == "waits")
+                waits = " ".join(
+                    part["text"] for part in self.parts("run net.json --history") if part["topic"] == "waits"
+                )
                 history = list(csv.DictReader((self.folder / "out/history.csv").read_text().splitlines()))
                 for miner in re.findall(r"miner (\d+)", waits):
                     leads = [lead_of(miner, [row for row in history if row["round"] == n]) for n in "123"]
@@ -206,7 +246,9 @@ def lead_of(miner, assignments):
     """The share of a round by which the miner finished or delivered after all others."""
 
     def lead(column):
-        own, others = ([float(row[column]) for row in assignments if (row["miner"] == miner) == is_own] for is_own in (1, 0))
+        own, others = (
+            [float(row[column]) for row in assignments if (row["miner"] == miner) == is_own] for is_own in (1, 0)
+        )
         return max(own) - max(others)
 
     duration = max(float(row["ended_s"]) for row in assignments) - min(float(row["sent_s"]) for row in assignments)

@@ -34,6 +34,7 @@ bool may_stay_in_step(const ExperimentConfig& config) {
 }
 
 bool shares_a_link(const Summary& summary) {
+  if (summary.lengths || summary.destroyed_work) return false;  // Unequal shards and faults break the step.
   if (summary.graph || !summary.regions.empty()) return true;
   return summary.hub && std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub) >= kNotableLinkUse;
 }

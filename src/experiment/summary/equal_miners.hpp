@@ -21,7 +21,7 @@ struct Summary;
 
 /// Whether miners work at their own pace, and those of each group have one speed that never varies.
 [[nodiscard]] bool may_stay_in_step(const ExperimentConfig& config);
-/// Whether the miners of this run may have waited for each other on a link.
+/// Whether the miners of this run may have waited for each other on a link, in step.
 [[nodiscard]] bool shares_a_link(const Summary& summary);
 /// The changes that give the speed of every miner 5 % of noise.
 [[nodiscard]] std::vector<config::Override> speed_noise(const ExperimentConfig& config);

@@ -96,7 +96,7 @@ std::string format_estimate(std::string_view path, double value, const std::opti
   const statistics::Interval range = range_of(unit);
   const std::string low = format_result(path, std::max(interval->low, range.low));
   const std::string high = format_result(path, std::min(interval->high, range.high));
-  if (low == high) return format_result(path, value);
+  if (low == high || format_result(path, value).starts_with("under")) return format_result(path, value);
   return fmt::format("{} ({} to {})", format_result(path, value), low, high);
 }
 

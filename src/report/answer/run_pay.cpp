@@ -46,13 +46,17 @@ std::vector<std::size_t> listed_holders(const std::vector<double>& stakes, std::
 
 ResultTable shares_table(const JudgedRun& run) {
   constexpr std::size_t kLargestMiners = 3;
+  constexpr double kEqualGini = 1e-3;
   constexpr std::array kHeads{"stake", "work", "pay"};
   const experiment::MinerTable& miners = run.result.miners;
   const auto is_done = [](std::uint64_t assigned, double done) { return static_cast<double>(assigned) == done; };
   // miners.csv has the column shards_done only if it differs.
   const std::array columns{
       "stake", std::ranges::equal(miners.shards, miners.shards_done, is_done) ? "shards" : "shards_done", "reward"};
-  const bool by_group = miners.group_names.size() > 1;
+  // Among many equal miners, none is the largest.
+  const bool are_equal =
+      miners.size() > kMostListed && std::max(run.summary.stake.gini, run.summary.rewards.gini) < kEqualGini;
+  const bool by_group = miners.group_names.size() > 1 || are_equal;
   std::vector<double> group_stakes(miners.group_names.size());
   for (std::size_t miner = 0; miner < miners.stake.size(); ++miner)
     group_stakes[miners.group[miner]] += miners.stake[miner];

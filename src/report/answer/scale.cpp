@@ -30,7 +30,7 @@ std::string factor_text(double factor) {
 std::string factor_with_interval(const study::SpeedFactor& factor) {
   const auto& interval = factor.interval;
   if (!interval || factor_text(interval->low) == factor_text(interval->high)) return factor_text(factor.value);
-  return fmt::format("{} ({:.3g} to {:.3g})", factor_text(factor.value), interval->low, interval->high);
+  return fmt::format("{} ({} to {})", factor_text(factor.value), factor_text(interval->low), factor_text(interval->high));
 }
 
 std::string change_text(const std::vector<config::Override>& set, std::string_view whole_list) {
@@ -119,9 +119,13 @@ void add_changes(const ScaleReport& report, Findings& findings) {
   for (const SizedRemedy& one : all)
     if (first.size() < kMostChanges && (report.target || one.nodes == largest.nodes)) first.push_back(one);
   findings.add(advice_table(report, first, FindingRank::line));
-  for (std::size_t row = 0; row < first.size(); ++row)
-    if (const std::string& caution = first[row].remedy->caution; !caution.empty())
-      findings.add("limit", FindingRank::basis, fmt::format("Change {}: {}", row + 1, caution));
+  for (const SizedRemedy& one : first) {
+    std::vector<std::string> rows;
+    for (const SizedRemedy& other : first)
+      if (other.remedy->caution == one.remedy->caution) rows.push_back(std::to_string(&other - first.data() + 1));
+    if (!one.remedy->caution.empty() && rows.front() == std::to_string(&one - first.data() + 1))
+      findings.add("limit", FindingRank::basis, say("Change {}: {}", listed_words(rows), one.remedy->caution));
+  }
   if (!report.search.is_complete()) {
     findings.add("outcome", FindingRank::warning, "the search was interrupted, so there may be a better change");
   } else if (first.empty()) {

@@ -157,7 +157,7 @@ class CurveVerdict {
     // A model may need more of the shorter rounds, so they are not called faster.
     const std::string measure = report_.quality.empty() ? "Fastest" : "Shortest round";
     return best_of(whole, kRoundColumn,
-                   measure + (whole.size() < working_.size() ? " of the sizes that lose little work" : ""));
+                   measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : ""));
   }
 
   // All miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
@@ -283,7 +283,8 @@ Findings curve_findings(const ScaleReport& report) {
   for (std::size_t size = 0; size < report.places.size(); ++size)
     findings.add("regions", line, report.places[size], plural(ScaleSize{report.network, size}.nodes(), "node"));
   if (report.longest_shard_s)
-    findings.add("long shard", line, format_duration(*report.longest_shard_s) + " on the fastest core",
+    findings.add("long shard", line,
+                 format_duration(*report.longest_shard_s) + " on the fastest core, in the mean of the seeds",
                  "longest shard");
   add_notes(findings, runs_of_sizes(sizes));
   if (!sizes.empty()) findings.add("start", warning, start_warning(report, sizes.back()));

@@ -268,6 +268,17 @@ std::string spread_over_places(const experiment::ExperimentConfig& config) {
   return text + (places.size() > kMostNamed ? ", the rest in " + plural(places.size() - kMostNamed, "other place") : "");
 }
 
+// A small size may leave a small group without a node.
+std::string spread_of_nodes(const experiment::ExperimentConfig& base, const experiment::ExperimentConfig& sized) {
+  constexpr std::size_t kMostNamed = 3;
+  std::vector<std::string> empty;
+  for (std::size_t group = 0; group < sized.miners.size(); ++group)
+    if (sized.miners[group].nodes() == 0 && base.miners[group].nodes() > 0)
+      empty.push_back("`" + sized.miners[group].name + "`");
+  const std::string groups = empty.size() > kMostNamed ? plural(empty.size(), "group") : listed_words(empty);
+  return join_clauses({spread_over_places(sized), empty.empty() ? "" : "none of " + groups}, "; ").text;
+}
+
 class FitRows {
  public:
   explicit FitRows(CsvWriter& csv, std::string_view law, double relative_error)
@@ -320,7 +331,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
     report.limits[i].set = study::changes_without(report.gains[i].limit, largest_config);
   report.is_asynchronous = largest_config.protocol.is_asynchronous();
   for (std::uint64_t cell = 0; cell < study.grid_cells(); cell += study.threads().size())
-    report.places.push_back(spread_over_places(study.config(cell)));
+    report.places.push_back(spread_of_nodes(study.base(), study.config(cell)));
   report.cores = cores_for_shards(largest_config);
   const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
   if (const auto& prices = study.base().prices) report.currency = prices->currency;

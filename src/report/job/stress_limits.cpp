@@ -39,7 +39,7 @@ constexpr std::array kStressFigures{
     StressFigure{"rate", config::Dimension::none,
                  [](const StressCell& cell) { return std::optional{cell.messages_a_second}; }},
     StressFigure{"memory", config::Dimension::size,
-                 [](const StressCell& cell) { return std::optional{cell.peak_memory_bytes}; }},
+                 [](const StressCell& cell) { return cell.peak_memory_bytes > 0 ? std::optional{cell.peak_memory_bytes} : std::nullopt; }},
     StressFigure{"deepest", config::Dimension::none,
                  [](const StressCell& cell) { return std::optional<double>{cell.deepest()}; }},
 };

@@ -31,7 +31,7 @@ function addCard(name, value, note = '') {
 function addCardsOfFindings() {
   for (const {topic, clause} of data.findings.filter(({rank}) => rank === 'card')) {
     const [value, ...note] = clause.split(': ');
-    addCard(capitalised(topic), value, note.join(': '));
+    addCard(capitalised(data.result?.parts.find((part) => part.rank === 'card' && part.topic === topic)?.label ?? topic), value, note.join(': '));
   }
 }
 

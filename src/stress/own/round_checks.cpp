@@ -171,7 +171,7 @@ std::string race_at(const std::string& place, std::string_view what) {
 std::string second_result_at(const std::string& place) {
   return fmt::format(
       "In {}, a second call of your `compute` gave another result. It must depend only on the range and the state, not "
-      "on `rand`, the time or earlier calls; anything that calls share is also a data race",
+      "on `rand`, the time or earlier calls; or it has a data race, between calls or between the threads of one call",
       place);
 }
 
