@@ -195,6 +195,13 @@ class Results(unittest.TestCase):
         parts = self.parts("scale net.json --nodes 4,16 --no-advice")
         self.assertEqual([part["label"] for part in parts if part["text"] == "none of `slow`"], ["4 nodes"])
 
+    def test_a_run_shows_the_weight_of_split_attackers_and_the_assumed_share(self):
+        miners = [{"count": 9}, {"identities": 5, "behavior": "sign_flip"}]
+        self.write(LEARNING | {"miners": miners, "aggregation": {"type": "trimmed_mean", "weighting": "equal"}})
+        printed = " ".join(self.call("run net.json").split())
+        self.assertIn(f"share of the weight {100 * 5 / 14:.1f} %", printed)
+        self.assertRegex(printed, "defaults .*byzantine_share 0.2")
+
     def test_only_a_terminal_gets_colour(self):
         def on_terminal(**variables):
             reader, writer = pty.openpty()

@@ -61,7 +61,11 @@ std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
 }
 
 std::vector<RunNote> input_notes_of(const ExperimentConfig& config) {
-  std::vector<RunNote> notes{{"defaults", defaults_of_time(config)},
+  std::string defaults = defaults_of_time(config);
+  // This default decides whether a rule withstands an attack.
+  if (const auto share = config.aggregation.byzantine_share; share && config.aggregation.share_is_assumed)
+    append_input(defaults, fmt::format("byzantine_share {:.3g}", *share));
+  std::vector<RunNote> notes{{"defaults", defaults},
                              {"no effect", inputs_without_effect(config, config.runtime.clock)}};
   std::erase_if(notes, [](const RunNote& note) { return note.text.empty(); });
   return notes;

@@ -139,7 +139,7 @@ void add_model_rows(const JudgedRun& run, Findings& findings) {
                                               : fmt::format("of \"{}\"", scores->positive),
                      run.labelled("scores/", {"threshold", "sensitivity", "specificity", "precision", "f1", "auc",
                                               "predicted_rate", "observed_rate"})));
-  if (run.has_model()) findings.add("aggregation", detail, summary.aggregation);
+  if (run.has_model()) findings.add("aggregation", line_if(!summary.splitting.empty()), summary.aggregation);
   if (!summary.privacy) return;
   findings.add("privacy", line,
                say("against {}; {}", summary.privacy->trusts_coordinator ? "readers of the models" : "the coordinator",
@@ -153,7 +153,9 @@ void add_model_rows(const JudgedRun& run, Findings& findings) {
 
 void add_security_rows(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
-  findings.add("attackers", detail, run.labelled("attack/", {"attackers", "work_share", "weight_share"}));
+  // Splitting may gain weight in the aggregation, although it gains neither work nor pay.
+  findings.add("attackers", line_if(run.has_model() && !run.summary.splitting.empty()),
+               run.labelled("attack/", {"attackers", "work_share", "weight_share"}));
   findings.add("attack", detail,
                run.labelled("attack/", {"accuracy_damage", "rejected_share", "honest_rejected_share", "let_through"}));
   // An update that was dropped without a check was not detected.
