@@ -70,16 +70,19 @@ ComparedFigure compare(const Probe& before, const Probe& after) {
   return {"virtual_time_s", before.time_s, after.time_s, has_gain ? before.time_s / after.time_s : 0};
 }
 
+SpeedFactor mean_of_factors(std::vector<double> factors) {
+  for (double& times : factors) times = std::log(times);
+  SpeedFactor mean{std::exp(statistics::mean(factors)), statistics::student_interval(factors)};
+  if (mean.interval) mean.interval = {std::exp(mean.interval->low), std::exp(mean.interval->high)};
+  return mean;
+}
+
 std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs) {
   std::vector<double> factors;
   for (const auto& [before, after] : pairs)
     if (const double gain = compare(before, after).gain; before.work > 0 && gain > 0) factors.push_back(gain);
   if (factors.empty()) return std::nullopt;
-  if (factors.size() == 1) return SpeedFactor{factors.front()};
-  for (double& times : factors) times = std::log(times);
-  SpeedFactor mean{std::exp(statistics::mean(factors)), statistics::student_interval(factors)};
-  if (mean.interval) mean.interval = {std::exp(mean.interval->low), std::exp(mean.interval->high)};
-  return mean;
+  return factors.size() == 1 ? SpeedFactor{factors.front()} : mean_of_factors(std::move(factors));
 }
 
 // The time to a target already tells what less work costs in the mean.

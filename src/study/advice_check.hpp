@@ -21,6 +21,8 @@ struct ComparedFigure {
   double gain = 0;  ///< 0 if the change misses a target that was reached
 };
 [[nodiscard]] ComparedFigure compare(const Probe& before, const Probe& after);
+/// Quotients are averaged as logarithms, so that twice as fast and half as fast cancel out.
+[[nodiscard]] SpeedFactor mean_of_factors(std::vector<double> factors);
 /// Absent if no pair has done work.
 [[nodiscard]] std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs);
 

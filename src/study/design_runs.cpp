@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/design_runs.hpp"
 
-#include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
+#include "study/probes.hpp"
 
 #include <string>
 #include <utility>
@@ -11,10 +10,7 @@ namespace stakemine::study {
 namespace {
 
 std::uint64_t number_of_design_run(const Design& design, std::uint64_t repetition) {
-  std::string text = std::to_string(repetition);
-  for (const config::Override& change : design.changes)
-    text += " " + config::pointer_of(change.path) + "=" + config::to_json(change.value);
-  return search_trial_number(text);
+  return search_trial_number(std::to_string(repetition) + text_of_changes(design.changes));
 }
 
 // The last value of a record is the outcome.

@@ -17,14 +17,6 @@
 namespace stakemine::study {
 namespace {
 
-// One way to change the design.
-struct DesignOption {
-  std::vector<Candidates> variants;  // the mildest first
-  /// If this variant does not help, the others are not tried. Absent: all are.
-  std::optional<std::size_t> sample{};
-  Candidates relieves{};  // the limit, relieved completely; empty if the option is a limit of its own
-};
-
 Candidates with_addition(Candidates change, const Candidates& addition) {
   for (const Candidate& field : addition)
     if (std::ranges::count(change, field.path, &Candidate::path) == 0) change.push_back(field);
@@ -77,13 +69,9 @@ class DesignSearch {
 
   // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
   void try_chunks(double most_chunks, std::vector<Change>& found, SizeLimits& size) {
-    std::vector<DesignOption> options;
-    for (const auto& [variants, relieves, is_too_dear] :
-         dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks)) {
-      if (is_too_dear) size.skipped = {overrides_of(variants.front())};
-      if (!is_too_dear && judge_.gain(relieves) >= kLeastGain)
-        options.push_back({.variants = variants, .relieves = relieves});
-    }
+    std::vector<DesignOption> options =
+        dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks, size);
+    std::erase_if(options, [this](const DesignOption& one) { return !(judge_.gain(one.relieves) >= kLeastGain); });
     prepare(options, {}, 1);
     for (const DesignOption& one : options) offer(one, found);
   }

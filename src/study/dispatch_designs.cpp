@@ -29,14 +29,14 @@ double affordable_chunks(const experiment::ExperimentConfig& config, double most
 }
 
 // Without probes, a miner that has missed a deadline gets no more chunks in that round.
-DispatchDesign probing() {
+DesignOption probing() {
   static const config::FieldOptions kProbe{.relief = config::becomes("true", "the loss of every overdue miner")};
   const Candidates change{Candidate{.path = {"protocol", "dispatch", "probe"}, .field = &kProbe}};
   return {.variants = {change}, .relieves = change};
 }
 
 // Without it, all cores of a miner wait for the slowest shard of their chunk.
-DispatchDesign fetching_by_core() {
+DesignOption fetching_by_core() {
   static const config::FieldOptions kPerCore{.relief =
                                                  config::becomes("true", "the wait for each chunk's slowest shard")};
   const Candidates change{Candidate{.path = {"protocol", "dispatch", "per_core"}, .field = &kPerCore}};
@@ -83,17 +83,17 @@ Candidates strongest_of(std::initializer_list<std::string_view> limits, const Ca
   return strongest;
 }
 
-std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config, const Candidates& reliefs,
-                                             ChangeJudge& judge, double most_chunks) {
+std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& config, const Candidates& reliefs,
+                                           ChangeJudge& judge, double most_chunks, SizeLimits& size) {
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
   const double shards = judge.base().shards, present = rules ? static_cast<double>(rules->chunk) : shards;
-  std::vector<DispatchDesign> designs;
+  std::vector<DesignOption> designs;
   if (rules && !rules->probe && judge.base().lost_share > 0) designs.push_back(probing());
   if (judge.is_stalled() || config.task.make()->miners_hold_data()) return designs;
   const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
     if (numbers.empty() || relieves.empty()) return;
-    DispatchDesign& design = designs.emplace_back();
+    DesignOption& design = designs.emplace_back();
     design.relieves = relieves;
     for (const double number : numbers) design.variants.push_back(dispatch_setting(key, number));
   };
@@ -107,7 +107,7 @@ std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig&
   if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
   if (const double chunk = chunk_for_turns(config, shards, 4);
       smaller.empty() && chunk < present && ends_unevenly(config, judge.base()))
-    designs.push_back({.variants = {dispatch_setting("chunk", chunk)}, .relieves = {}, .is_too_dear = true});
+    size.skipped = {overrides_of(dispatch_setting("chunk", chunk))};
   if (!rules) return designs;
 
   const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };

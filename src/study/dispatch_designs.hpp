@@ -11,17 +11,20 @@
 
 namespace stakemine::study {
 
-struct DispatchDesign {
+/// One way to change the design.
+struct DesignOption {
   std::vector<Candidates> variants;  ///< the mildest first; they may be illegal
-  Candidates relieves;               ///< the limit that they work against, relieved completely
-  bool is_too_dear = false;          ///< to simulate
+  /// If this variant does not help, the others are not tried. Absent: all are.
+  std::optional<std::size_t> sample{};
+  Candidates relieves{};  ///< the limit, relieved completely; empty if the option is a limit of its own
 };
 
 /// Without `dispatch` in the config: using it. With it: other sizes of chunks,
 /// stealing, backups and probes. \param reliefs the candidates of all limits. \param most_chunks of a whole run.
-[[nodiscard]] std::vector<DispatchDesign> dispatch_designs(const experiment::ExperimentConfig& config,
-                                                           const Candidates& reliefs, ChangeJudge& judge,
-                                                           double most_chunks);
+/// \param size gets the changes that are too dear to simulate.
+[[nodiscard]] std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& config,
+                                                         const Candidates& reliefs, ChangeJudge& judge,
+                                                         double most_chunks, SizeLimits& size);
 
 /// The candidates of the limit whose end gains most; empty if the network has none of them.
 [[nodiscard]] Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs,

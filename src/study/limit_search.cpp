@@ -26,7 +26,6 @@
 namespace stakemine::study {
 namespace {
 
-constexpr double kLargestPurchase = 10;  // times today's value
 // A run with `dispatch` may have so many chunks at the main size, and at each other one.
 constexpr double kChunksOfMainSize = 5e6, kChunksOfOtherSizes = 2e5;
 
@@ -116,7 +115,7 @@ enum class SizeRole : std::uint8_t {
 class SizeSearch {
  public:
   SizeSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge)
-      : config_(config), judge_(judge), reliefs_(config, judge, kLargestPurchase) {}
+      : config_(config), judge_(judge), reliefs_(config, judge) {}
 
   // Returns the advice, the first one first. Another size needs no later kind once an earlier one gains clearly.
   std::vector<Change> run(SizeRole role, SizeLimits& found) {
@@ -126,10 +125,7 @@ class SizeSearch {
     advise_level();
     if (is_main || !has_clear_gain())
       advise(search_designs(config_, judge_, reliefs_, is_main ? kChunksOfMainSize : kChunksOfOtherSizes, found));
-    if (is_main || !has_clear_gain()) {
-      reliefs_.search(is_main);
-      advise(reliefs_.changes());
-    }
+    if (is_main || !has_clear_gain()) advise(reliefs_.search(is_main));
     rank_advice(judge_, advice_);
     return std::move(advice_);
   }

@@ -310,10 +310,6 @@ class PlanSearch {
     return sum;
   }
 
-  [[nodiscard]] bool are_close(const PlanAttempt& one, const PlanAttempt& other) const {
-    return ends_bisection(plan_, one.number, other.number);
-  }
-
   // None of the first values meets the conditions. Some may still do so between two neighbours that fail for different
   // reasons, such as a value that is fast enough but loses too much, and one that loses little but is too slow.
   void search_between_misses() {
@@ -323,9 +319,9 @@ class PlanSearch {
     if (edge != result_.attempts.end()) {
       PlanAttempt preferred = *edge, other = *std::next(edge);
       for (int step = 0; step < kMostBisections; ++step) {
-        const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan_), preferred.value, other.value);
-        if (!middle || are_close(preferred, other)) break;
-        if (!attempt(*middle)) return;
+        const std::vector<config::Value> middle = next_middles(plan_, preferred.value, other.value, 1);
+        if (middle.empty()) break;
+        if (!attempt(middle.front())) return;
         const PlanAttempt& tried = result_.attempts.back();
         if (tried.meets) return bisect(tried, preferred);
         ((misses_of(tried) & misses_of(preferred)) != 0 ? preferred : other) = tried;
@@ -353,8 +349,7 @@ class PlanSearch {
 
   void bisect(PlanAttempt meets, PlanAttempt fails) {
     const config::AxisConfig axis = axis_of_plan(plan_);
-    for (int step = 0;; ++step) {
-      if (are_close(meets, fails)) break;
+    for (int step = 0; !ends_bisection(plan_, meets.number, fails.number); ++step) {
       const std::optional<config::Value> middle =
           step < kMostBisections ? config::halfway(axis, meets.value, fails.value) : far_middle(meets, fails);
       result_.gave_up = step >= 2 * kMostBisections || (!middle && step >= kMostBisections);

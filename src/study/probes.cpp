@@ -173,11 +173,6 @@ bool has_probe_values(const TrialRecord& record) {
   return record.values.size() >= kProbeLoss;
 }
 
-std::optional<double> useful_work_of_round(const TrialRecord& record) {
-  const std::optional<Probe> probe = probe_of(record);
-  return probe ? std::optional{probe->work} : std::nullopt;
-}
-
 experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t nodes) {
   experiment::ExperimentConfig sized = study.base();
   rescale(sized, nodes);

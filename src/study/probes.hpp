@@ -58,8 +58,6 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
 /// Absent if it has none, or has failed.
 [[nodiscard]] std::optional<Probe> probe_of(const TrialRecord& record);
-/// Probe::work of a record; absent if it has no such values.
-[[nodiscard]] std::optional<double> useful_work_of_round(const TrialRecord& record);
 
 /// The network of one size under one seed, with changes.
 struct ProbeRequest {

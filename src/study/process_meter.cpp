@@ -25,8 +25,4 @@ double ProcessMeter::cpu_s() const {
   return process_cpu_s() - cpu_before_s_;
 }
 
-std::optional<double> ProcessMeter::peak_memory_bytes() {
-  return platform::peak_memory_bytes();
-}
-
 }  // namespace stakemine::study

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Measures the CPU time and the memory of this process.
+/// Measures the CPU time of this process.
 #pragma once
-
-#include <optional>
 
 namespace stakemine::study {
 
@@ -13,8 +11,6 @@ class ProcessMeter {
 
   /// CPU time of all threads since then, in seconds.
   [[nodiscard]] double cpu_s() const;
-  /// Peak of resident memory since the last meter was created; absent if the system does not report it.
-  [[nodiscard]] static std::optional<double> peak_memory_bytes();
 
  private:
   double cpu_before_s_;

@@ -68,8 +68,8 @@ Candidates joined_changes(std::span<const Candidates> changes) {
   return all;
 }
 
-ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge, double most_factor)
-    : config_(config), judge_(judge), most_factor_(most_factor) {
+ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge)
+    : config_(config), judge_(judge) {
   const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0;
   for (Candidate& candidate : candidates_of(config)) {
     if (candidate.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
@@ -91,20 +91,13 @@ Candidates ReliefSearch::work_by_speed() const {
 
 std::vector<LimitGain> ReliefSearch::measure_limits() {
   const std::vector<Limit> released = limits_of(config_);
-  std::vector<Candidates> others = limits_;
-  std::erase_if(others, [&](const Candidates& limit) {
-    return std::ranges::any_of(released, [&](Limit one) { return name_of(one) == limit.front().limit(); });
-  });
   std::vector<LimitGain> gains;
-  for (const Candidates& limit : others)
-    if (const auto factor = judge_.factor(limit))
-      gains.push_back({std::string{limit.front().limit()}, *factor, overrides_of(limit)});
+  for (const Candidates& limit : limits_) {
+    const std::string_view name = limit.front().limit();
+    if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
+    if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
+  }
   return gains;
-}
-
-void ReliefSearch::search(bool is_largest) {
-  relieve_single_limits(is_largest ? kSecondaryGain : kAlikeGain);
-  relieve_together();
 }
 
 // One field may make the change of a whole limit illegal or harmful. Then its halves are tried.
@@ -117,28 +110,30 @@ Change ReliefSearch::best_part(const Candidates& change, int depth) {
   return first.gain >= second.gain ? first : second;
 }
 
-void ReliefSearch::relieve_single_limits(double least_share) {
+std::vector<Change> ReliefSearch::search(bool is_largest) {
   constexpr std::size_t kMostLimits = 3;
+  const double least_share = is_largest ? kSecondaryGain : kAlikeGain;
   std::vector<Change> tried;
   judge_.prepare(limits_);
   for (const Candidates& limit : limits_) tried.push_back(best_part(limit, 2));
   std::ranges::stable_sort(tried, std::greater<>{}, &Change::gain);
   // More shards are another job, so their gain must not hide the limits of this one.
+  double best_gain = 0;
   for (const Change& change : tried)
-    if (change.complete[0].kind() != config::Relief::Kind::one_per_miner)
-      best_gain_ = std::max(best_gain_, change.gain);
+    if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
+  std::vector<Change> changes;
   for (const Change& change : tried)
-    if (changes_.size() < kMostLimits && change.gain >= std::max(kLeastGain, part_of_gain(best_gain_, least_share)))
-      changes_.push_back(smallest(change.complete, most_factor_));
-}
+    if (changes.size() < kMostLimits && change.gain >= std::max(kLeastGain, part_of_gain(best_gain, least_share)))
+      changes.push_back(smallest(change.complete, kLargestPurchase));
 
-void ReliefSearch::relieve_together() {
+  // Limits that hide each other gain only together.
   constexpr double kLeastCombinedGain = 1.25;
-  if (best_gain_ >= kClearGain || limits_.size() < 2) return;
+  if (best_gain >= kClearGain || limits_.size() < 2) return changes;
   const double gain = judge_.gain(joined_changes(limits_));
-  if (gain < (changes_.empty() ? kLeastCombinedGain : kClearGain * best_gain_)) return;
-  best_gain_ = gain;
-  changes_.push_back(smallest(Narrowing{judge_, limits_, part_of_gain(gain, kKeptByFewerFields)}.run(), most_factor_));
+  if (gain < (changes.empty() ? kLeastCombinedGain : kClearGain * best_gain)) return changes;
+  changes.push_back(
+      smallest(Narrowing{judge_, limits_, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
+  return changes;
 }
 
 Change ReliefSearch::smallest(const Candidates& all, double most_factor) {

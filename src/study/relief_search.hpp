@@ -11,6 +11,7 @@
 
 namespace stakemine::study {
 
+inline constexpr double kLargestPurchase = 10;  ///< times today's value
 inline constexpr double kClearGain = 2;
 /// Changes gain alike if the weaker one has this share of the gain of the other.
 inline constexpr double kAlikeGain = 0.75;
@@ -32,8 +33,7 @@ struct Change {
 
 class ReliefSearch {
  public:
-  /// \param most_factor by which a purchase may change a number; may be infinite.
-  ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge, double most_factor);
+  ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge);
 
   /// The candidates, grouped by their limits. Unequal stake is a limit only if the stakes differ. Unequal speeds are
   /// left to work_by_speed().
@@ -43,25 +43,20 @@ class ReliefSearch {
   /// The gains of the limits that the study's own trials do not lift.
   [[nodiscard]] std::vector<LimitGain> measure_limits();
 
-  /// Adds changes for the largest limits, or for limits that hide each other. \param is_largest whether it also adds
+  /// Finds changes for the largest limits, or for limits that hide each other. \param is_largest whether it also adds
   /// those that gain much less than the best one.
-  void search(bool is_largest);
-  [[nodiscard]] const std::vector<Change>& changes() const { return changes_; }
+  [[nodiscard]] std::vector<Change> search(bool is_largest);
 
   /// Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.
+  /// \param most_factor by which a purchase may change a number; may be infinite.
   [[nodiscard]] Change smallest(const Candidates& all, double most_factor);
 
  private:
   [[nodiscard]] Change best_part(const Candidates& change, int depth);
-  void relieve_single_limits(double least_share);
-  void relieve_together();
 
   const experiment::ExperimentConfig& config_;
   ChangeJudge& judge_;
-  double most_factor_;
   std::vector<Candidates> limits_;
-  std::vector<Change> changes_;
-  double best_gain_ = 0;
 };
 
 }  // namespace stakemine::study

@@ -18,9 +18,6 @@
 #include "study/probes.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <functional>
-#include <map>
 
 #include <fmt/core.h>
 
@@ -217,45 +214,6 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
   }
   append_probe_values(result, *this, values);
   return values;
-}
-
-std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
-  const auto round_time_s = [](const TrialRecord& record) {
-    constexpr auto kPlace = static_cast<std::size_t>(ScaleMeasure::round_time_s);
-    return record.failure.empty() && record.values.size() > kPlace ? record.values[kPlace].value_or(0) : 0.0;
-  };
-  // Under a deadline, a limit costs work instead of time.
-  const auto work_flop = [](const TrialRecord& record) {
-    constexpr auto kWorkPlace = static_cast<std::size_t>(ScaleMeasure::work_flop);
-    if (const std::optional<double> useful = useful_work_of_round(record)) return *useful;
-    return record.values.size() > kWorkPlace ? record.values[kWorkPlace].value_or(0) : 0.0;
-  };
-  std::map<std::uint64_t, double> usual_s, usual_flop;  // by repetition
-  std::map<Limit, std::vector<double>> factors;
-  for (const TrialRecord& record : records) {
-    if (record.trial >= study.trial_count()) continue;
-    const Trial trial = study.trial(record.trial);
-    const ScaleStudy::Cell cell = study.cell(trial.cell);
-    const double time_s = round_time_s(record);
-    if (cell.nodes != study.sizes().back() || time_s <= 0 || useful_work_of_round(record) == 0.0) continue;
-    if (!cell.without) {
-      usual_s[trial.repetition] = time_s;
-      usual_flop[trial.repetition] = work_flop(record);
-    } else if (const auto usual = usual_s.find(trial.repetition); usual != usual_s.end()) {
-      const double before = usual_flop[trial.repetition], after = work_flop(record);
-      factors[*cell.without].push_back(usual->second / time_s * (before > 0 && after > 0 ? after / before : 1));
-    }
-  }
-  std::vector<Gain> gains;
-  for (auto& [limit, values] : factors) {
-    // Quotients are averaged as logarithms, so that twice as fast and half as fast cancel out.
-    for (double& value : values) value = std::log(value);
-    Gain& gain =
-        gains.emplace_back(Gain{limit, std::exp(statistics::mean(values)), statistics::student_interval(values)});
-    if (gain.interval) gain.interval = {std::exp(gain.interval->low), std::exp(gain.interval->high)};
-  }
-  std::ranges::stable_sort(gains, std::greater<>{}, &Gain::factor);
-  return gains;
 }
 
 }  // namespace stakemine::study

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/scale.hpp"
 
-#include "study/probes.hpp"
+#include "study/advice_check.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <map>
 #include <set>
 #include <utility>
@@ -17,11 +18,6 @@ constexpr double kCostSpan = 1000, kLeastNodes = 100;
 std::optional<double> value_of(const TrialRecord& record, ScaleMeasure measure) {
   const auto place = static_cast<std::size_t>(measure);
   return place < record.values.size() ? record.values[place] : std::nullopt;
-}
-
-// Simulated times do not depend on the number of threads, so only runs with the first number are used.
-bool first_of_threads(const ScaleStudy& study, const TrialRecord& record) {
-  return study.trial(record.trial).cell % study.threads().size() == 0;
 }
 
 ScalingKind kind_of(std::span<const statistics::ScalingPoint> work) {
@@ -61,7 +57,8 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
     const auto nodes = static_cast<double>(study.cell(cell).nodes);
     if (nodes >= kLeastNodes && nodes * kCostSpan >= largest && record.cost.wall_s > 0)
       times[cell % times.size()][nodes].push_back(record.cost.wall_s);
-    if (!first_of_threads(study, record)) continue;
+    // Simulated times do not depend on the number of threads, so only runs with the first number are used.
+    if (cell % times.size() != 0) continue;
     speed_ups.push_back({nodes, value_of(record, ScaleMeasure::speed_up).value_or(0)});
     flop.push_back({nodes, assigned_flop(record)});
     shards.push_back({nodes, value_of(record, ScaleMeasure::shards).value_or(0)});
@@ -78,6 +75,35 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
     fits.cost_growth.push_back(statistics::fit_power_law(costs));
   }
   return fits;
+}
+
+std::vector<Gain> gains_without_limits(const ScaleStudy& study, std::span<const TrialRecord> records) {
+  std::map<std::uint64_t, double> usual_s, usual_flop;  // by repetition
+  std::map<Limit, std::vector<double>> factors;
+  for (const TrialRecord& record : records) {
+    if (!record.failure.empty() || record.trial >= study.trial_count()) continue;
+    const Trial trial = study.trial(record.trial);
+    const ScaleStudy::Cell cell = study.cell(trial.cell);
+    const double time_s = value_of(record, ScaleMeasure::round_time_s).value_or(0);
+    const std::optional<Probe> run = probe_of(record);
+    if (cell.nodes != study.sizes().back() || time_s <= 0 || (run && run->work == 0)) continue;
+    // Under a deadline, a limit costs work instead of time.
+    const double work = run ? run->work : value_of(record, ScaleMeasure::work_flop).value_or(0);
+    if (!cell.without) {
+      usual_s[trial.repetition] = time_s;
+      usual_flop[trial.repetition] = work;
+    } else if (const auto usual = usual_s.find(trial.repetition); usual != usual_s.end()) {
+      const double before = usual_flop[trial.repetition];
+      factors[*cell.without].push_back(usual->second / time_s * (before > 0 && work > 0 ? work / before : 1));
+    }
+  }
+  std::vector<Gain> gains;
+  for (const auto& [limit, values] : factors) {
+    const SpeedFactor mean = mean_of_factors(values);
+    gains.push_back({limit, mean.value, mean.interval});
+  }
+  std::ranges::stable_sort(gains, std::greater<>{}, &Gain::factor);
+  return gains;
 }
 
 }  // namespace stakemine::study

@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/interruption.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
@@ -133,7 +134,7 @@ class StudyLoop {
       record.cost.wall_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
       if (meter) {
         record.cost.cpu_s = meter->cpu_s();
-        record.cost.peak_memory_bytes = ProcessMeter::peak_memory_bytes();
+        record.cost.peak_memory_bytes = platform::peak_memory_bytes();
       }
       if (result.summary.interrupted) return std::nullopt;
       const experiment::Summary& summary = result.summary;
