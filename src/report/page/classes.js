@@ -19,11 +19,6 @@ function addClasses() {
   const share = (value) => finite(value) === null ? '–' : percent(value);
   if (scores) {
     const names = scores.classes.map((one) => one.class);
-    const {positive} = scores;
-    byId('classes-note').textContent = `${positive ? `For “${positive}”` : `Mean over ${count(names.length)} classes`}: ` +
-        `sensitivity ${percent(scores.sensitivity)}, specificity ${percent(scores.specificity)}, precision ${percent(scores.precision)}` +
-        `${finite(scores.auc) === null ? '' : `, AUC ${scores.auc.toFixed(3)}`}.` +
-        (finite(scores.predicted_rate) === null ? '' : ` The mean predicted risk is ${percent(scores.predicted_rate)}; ${percent(scores.observed_rate)} were observed.`);
     const column = (head, key, wide = false) => ({head, number: true, wide, cell: (row) => share(row[key])});
     byId('classes-tables').append(table({caption: 'Predictions on test rows', rows: scores.classes, columns: [
       {head: 'Class', cell: (row) => row.class}, {head: 'Rows', number: true, cell: (row) => count(row.rows)},

@@ -72,15 +72,14 @@ function graphOption(colours, graph, points) {
 }
 
 function addGraph() {
-  const kListed = 10, graph = summary.graph, [busiest] = graph.links;
+  const kListed = 10, graph = summary.graph;
   const located = graph.places.filter((place) => Number.isFinite(place.x) && Number.isFinite(place.y));
   const points = located.length > 1 ? pointsOnMap(graph, located) : pointsInColumns(graph);
   const part = graph.links.length < graph.link_count ? ` Only the ${count(graph.links.length)} busiest are drawn.` : '';
   addChart('time-charts', {
     title: 'The graph and its load', key: kLinkLoads, rows: 16,
     option: (colours) => graphOption(colours, graph, points),
-    gist: `The busiest link is ${busiest.name}: it is full for ${percent(busiest.busy_share)} of the run.${part} ` +
-          'The diamond is the coordinator.'});
+    gist: `The diamond is the coordinator.${part}`});
   byId('time-charts').append(element('div', {}, table({
     caption: 'The busiest links', rows: graph.links.slice(0, kListed), columns: [
       {head: 'Link', cell: (link) => link.name},

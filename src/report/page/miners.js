@@ -44,10 +44,6 @@ function addScatter(parentId, {title, x, across = data.scatter[x], y, idle, note
   });
 }
 
-function addWorkAndStake() {
-  addScatter('work-charts', {title: 'Work and stake', x: 'stake', y: 'work', idle: 'got no work'});
-}
-
 function heldByRichest(curve, part) {
   const at = 1 - part;
   const i = curve.population.findIndex((x) => x >= at);

@@ -4,8 +4,11 @@
 
 const roundName = (round) => `Round ${count(round)}`;
 
-function factTable(caption, facts) {
-  return table({caption, rows: facts, columns: [{head: 'Quantity', cell: (row) => row[0]}, {head: 'Value', number: true, cell: (row) => row[1]}]});
+// A table of figures that the result lacks, from one part of the summary. page_data.cpp lists their paths.
+function addFigures(caption, part, keys) {
+  const figureOf = (key) => data.figures[`${part}/${key}`];
+  byId('money-tables').append(table({caption, rows: keys, columns: [{head: 'Quantity', cell: (key) => capitalised(figureOf(key).label)},
+    {head: 'Value', number: true, cell: (key) => (finite(summary[part][key]) === null ? '–' : writerOf(figureOf(key))(summary[part][key]))}]}));
 }
 
 // How closely the rewards follow work that was done, stake and contribution: [name, figures, column of data.scatter].
@@ -22,12 +25,8 @@ function addAgreement() {
     {head: 'Rank correlation', number: true, cell: (row) => hasRanks(row[2]) ? row[1].rank_correlation.toFixed(2) : '–'}]}));
 }
 
-function addRewardsAndWork() {
-  addScatter('money-charts', {title: 'Rewards and work', x: 'work that was done', across: data.scatter.done, y: 'rewards', idle: 'got no rewards'});
-}
-
-function addRewardsAndContribution() {
-  addScatter('money-charts', {title: 'Rewards and contribution', x: 'contribution', y: 'rewards', idle: 'got no rewards'});
+function addRewardsAgainst(x, more = {}) {
+  addScatter('money-charts', {title: `Rewards and ${x}`, x, y: 'rewards', idle: 'got no rewards', ...more});
 }
 
 // Gini coefficients of rewards and of stake, for the rounds in which they were measured.
@@ -47,35 +46,11 @@ function addInequalityOverTime() {
 
 function addConsensus() {
   const {consensus} = summary;
-  byId('money-tables').append(table({caption: `Validators under the consensus rule ${consensus.type}: they received ${percent(consensus.validators_share)} of all rewards`, rows: consensus.groups, columns: [
+  byId('money-tables').append(table({caption: `Validators under the consensus rule ${consensus.type}`, rows: consensus.groups, columns: [
     {head: 'Group', cell: (row) => row.name}, {head: 'Behaviour', wide: true, cell: (row) => row.behavior}, {head: 'Count', number: true, cell: (row) => count(row.count)},
     {head: 'Stake', cell: (row) => shareBar(row.stake_share, 'run')}, {head: 'Rewards', cell: (row) => shareBar(row.pay_share, 'third')},
     {head: 'Rewards per stake (honest = 1)', number: true, cell: (row) => row.pay_against_honest === undefined ? '–' : significant(row.pay_against_honest)},
     {head: 'Trust', number: true, wide: true, cell: (row) => percent(row.trust)}]}));
-}
-
-function addQuorum() {
-  const {quorum} = summary;
-  byId('money-tables').append(factTable('Votes on aggregates', [
-    ['Rounds committed', `${count(quorum.committed)} of ${count(quorum.committed + quorum.uncommitted + quorum.forged)}`],
-    ['Proposals, timeouts', `${count(quorum.attempts)}, ${count(quorum.timeouts)}`],
-    ['Median time to commit', quorum.latency_median_s === undefined ? '–' : duration(quorum.latency_median_s)],
-    ['Byzantine share of the stake', percent(quorum.byzantine_stake_share)], ['Equivocations found', count(quorum.equivocations)],
-    ['Rounds in which honest validators committed different digests', count(quorum.safety_violations)]]));
-  if (quorum.leaders) addLeaders(quorum);
-}
-
-function addLeaders(quorum) {
-  const {leaders} = quorum;
-  byId('money-tables').append(factTable('Leaders', [
-    ['Forged aggregates that passed', count(quorum.forgeries_committed)], ['Forged aggregates that were stopped', count(quorum.forgeries_rejected)],
-    ['Void rounds', count(leaders.void_rounds)], ['Timeouts of leaders', count(leaders.timeouts)],
-    ['Checks', count(leaders.checks)], ['Tokens that checks cost', significant(leaders.check_cost)],
-    ['More time than with a trusted coordinator', duration(leaders.extra_s)], ['More traffic than with a trusted coordinator', bytes(leaders.extra_bytes)]]));
-  if (!leaders.censored.length) return;
-  byId('money-tables').append(table({caption: 'Work that leaders censored', rows: leaders.censored, columns: [
-    {head: 'Group', cell: (row) => row.group}, {head: 'Leader', number: true, cell: (row) => count(row.leader)},
-    {head: 'Shards', number: true, cell: (row) => count(row.shards)}]}));
 }
 
 function addCommitLatency() {
@@ -87,27 +62,10 @@ function addCommitLatency() {
     option: (colours) => lineOption(colours, {series, xName: 'round', write: duration, xTitle: roundName})});
 }
 
-function addVerification() {
-  const {verification} = summary;
-  const facts = [['Repeated work, relative to the assigned work', percent(verification.overhead)], ['Wrong updates received', `${count(verification.wrong)} of ${count(verification.results)}`],
-                 ['Share of the wrong updates that was detected', verification.caught_share === undefined ? '–' : percent(verification.caught_share)],
-                 ['Share of the accepted work that was wrong', verification.error_rate === undefined ? '–' : percent(verification.error_rate)],
-                 ['Correct updates that were rejected', count(verification.right_rejected)]];
-  byId('money-tables').append(factTable(`Verification of updates: ${verification.type}`, facts));
-}
-
-function addReputation() {
-  const {reputation} = summary;
-  const score = (x) => x === undefined ? '–' : x.toFixed(2);
-  const facts = [['Final mean score of honest miners', score(reputation.honest)], ['Final mean score of dishonest miners', score(reputation.dishonest)],
-                 ['Miners that returned under a new identity', count(reputation.newcomers)]];
-  byId('money-tables').append(factTable(`Reputation: ${reputation.rule}`, facts));
-}
-
 function addDelegation() {
   const {delegation} = summary;
   const tokens = (money) => significant(Number(money) / 1e9);
-  byId('money-tables').append(table({caption: `Delegators: ${tokens(delegation.earned)} tokens earned, ${tokens(delegation.commission)} tokens of commission paid, ${tokens(delegation.slashed)} delegated tokens slashed`,
+  byId('money-tables').append(table({caption: 'Delegators',
     rows: delegation.groups, columns: [
       {head: 'Group', cell: (row) => row.name}, {head: 'Delegate to', cell: (row) => row.to}, {head: 'Commission', number: true, wide: true, cell: (row) => percent(row.commission)},
       {head: 'Delegators', number: true, cell: (row) => count(row.delegators)}, {head: 'Delegated tokens', number: true, cell: (row) => significant(row.stake)},

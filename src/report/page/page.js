@@ -3,8 +3,7 @@
 'use strict';
 
 const {attack} = summary;
-const {judgement} = summary, measure = data.figures[judgement.measure];
-const isByAuc = judgement.measure === 'scores/auc';
+const {judgement} = summary;
 const isWall = summary.clock === 'wall';
 const hasModel = judgement.measure !== 'virtual_time_s';
 // A task of the user's own may report its accuracy in per cent.
@@ -75,11 +74,6 @@ function addAxisSwitch() {
   });
 }
 
-function honestBaseline(baseline) {
-  const honest = attack.baselines.filter((other) => !other.attacked);
-  return honest.find((other) => other.aggregation === baseline.aggregation) || honest[0];
-}
-
 function addAttack() {
   const shares = [['stake', attack.stake_share], ['assigned work', attack.work_share], ['aggregation weight', attack.weight_share]];
   if (summary.rewards.nakamoto) shares.push(['rewards', attack.reward_share]);
@@ -90,21 +84,7 @@ function addAttack() {
   const columns = [{head: 'Run', cell: (row) => row.name},
                    {head: 'Aggregation rule', cell: (row) => row.aggregation, wide: true},
                    {head: 'Attacked', cell: (row) => row.attacked ? element('span', {class: 'dishonest'}, 'yes') : 'no', wide: true}];
-  const addFigure = (figure, key) => columns.push({head: capitalised(figure.label), number: true, cell: (row) => (finite(row[key]) === null ? '–' : writerOf(figure)(row[key]))});
-  if (isByAuc || summary.test_rmse !== undefined) addFigure(measure, isByAuc ? 'test_auc' : 'test_rmse');
-  if (attack.targeted_success_rate !== undefined) addFigure(data.figures['attack/targeted_success_rate'], 'targeted_success_rate');
-  const hasAccuracy = !isByAuc && rows.some((row) => finite(row.test_accuracy) !== null);
-  if (hasAccuracy) {
-    columns.push({head: 'Accuracy', cell: (row) => finite(row.test_accuracy) === null ? '–' : shareBar(row.test_accuracy, row.attacked ? (row.own ? 'run' : 'bad') : 'good')});
-    columns.push({head: 'Cost of the attack', number: true, cell: (row) => {
-      const honest = honestBaseline(row);
-      if (!row.attacked || !honest || finite(row.test_accuracy) === null || finite(honest.test_accuracy) === null) return '–';
-      const damage = honest.test_accuracy - row.test_accuracy;
-      const cost = Math.abs(damage) < 0.0005 ? 'none' : damage < 0 ? `${points(damage)} gained` : points(damage);
-      return honest.aggregation === row.aggregation ? cost : `${cost}, against the honest run under ${honest.aggregation}`;
-    }});
-  }
-  columns.push({head: 'Training loss', number: true, wide: hasAccuracy, cell: (row) => row.train_loss === undefined ? '–' : finite(row.train_loss) === null ? 'not finite' : significant(row.train_loss)});
+  columns.push({head: 'Training loss', number: true, cell: (row) => row.train_loss === undefined ? '–' : finite(row.train_loss) === null ? 'not finite' : significant(row.train_loss)});
   byId('attack-tables').append(table({caption: 'Comparison with other runs of the same network', columns, rows, rowClass: (row) => row.own ? 'own' : ''}));
 }
 
@@ -125,10 +105,6 @@ function addRun() {
     const whole = data.phases.reduce((sum, phase) => sum + phase.wall_s, 0) || 1;
     byId('phase-table').append(table({label: 'Real time that this computer spent', rows: data.phases, columns: [
       {head: 'Phase', cell: (row) => row.name}, {head: 'Time', number: true, cell: (row) => duration(row.wall_s)}, {head: 'Share', cell: (row) => shareBar(row.wall_s / whole, 'soft')}]}));
-  }
-  if (summary.not_modelled.length) {
-    show('left-out');
-    byId('left-out-list').append(...summary.not_modelled.map((item) => element('li', {}, item)));
   }
   fillConfig('; config.json has all of it');
 }
@@ -157,17 +133,17 @@ const kContents = [
   ['classes', () => summary.scores || summary.data_by_miner, addClasses],
   ['attack', () => attack, addAttack],
   ['work', () => data.groups.length > 1, addGroups],
-  ['work', () => differ('stake', 'work'), addWorkAndStake],
+  ['work', () => differ('stake', 'work'), () => addScatter('work-charts', {title: 'Work and stake', x: 'stake', y: 'work', idle: 'got no work'})],
   ['work', () => [summary.stake, summary.work_share, ...(data.is_about_pay || attack ? [summary.rewards] : [])].some(({gini}) => gini > 0.05), addLorenz],
   ['money', () => isPaid && agreements().some(([, {distance}]) => distance > 0.04), addAgreement],
-  ['money', () => isPaid && differ('done', 'rewards'), addRewardsAndWork],
-  ['money', () => isPaid && differ('contribution', 'rewards'), addRewardsAndContribution],
+  ['money', () => isPaid && differ('done', 'rewards'), () => addRewardsAgainst('work', {x: 'work that was done', across: data.scatter.done})],
+  ['money', () => isPaid && differ('contribution', 'rewards'), () => addRewardsAgainst('contribution')],
   ['money', () => inequalityCurves().some(({y}) => Math.max(...y) - Math.min(...y) > 0.05), addInequalityOverTime],
   ['money', () => summary.quorum && varies(rounds.commit_latency_s.map(finite)), addCommitLatency],
   ['money', () => summary.consensus, addConsensus],
-  ['money', () => summary.quorum, addQuorum],
-  ['money', () => summary.verification, addVerification],
-  ['money', () => summary.reputation, addReputation],
+  ['money', () => summary.quorum, () => addFigures('Votes on aggregates', 'quorum', ['attempts', 'equivocations', 'safety_violations'])],
+  ['money', () => summary.verification, () => addFigures(`Verification of updates: ${summary.verification.type}`, 'verification', ['results'])],
+  ['money', () => summary.reputation, () => addFigures(`Reputation: ${summary.reputation.rule}`, 'reputation', ['honest', 'dishonest', 'newcomers'])],
   ['money', () => summary.delegation, addDelegation],
   ['money', () => summary.splitting, addSplitting],
   ['time', () => summary.tree, addTree],

@@ -121,9 +121,7 @@ function addParts(id) {
   const parts = partsOfRound().map(([measure, name, colour]) => ({name, colour, symbol: 'rect', times: nodes.map((_, i) => network[measure].mean[i] || 0)}));
   const whole = nodes.map((_, i) => parts.reduce((sum, part) => sum + part.times[i], 0) || 1);
   for (const part of parts) part.values = part.times.map((t, i) => t / whole[i]);
-  const last = nodes.length - 1;
-  const most = parts.reduce((a, b) => (a.values[last] >= b.values[last] ? a : b));
-  addChart(id, {title: 'What takes the time of a round', quantity: 'share of a round', key: parts, gist: `With ${nodeCount(largest)}, the largest part is “${most.name}”: ${percent(most.values[last])}.`,
+  addChart(id, {title: 'What takes the time of a round', quantity: 'share of a round', key: parts, gist: 'The critical path at each size, by activity.',
     option: (colours) => stackOption(colours, {categories: nodes.map(axisCount), parts, xName: 'nodes', write: (i, k) => `${duration(parts[k].times[i])} (${percent(parts[k].values[i])})`})});
 }
 

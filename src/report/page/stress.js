@@ -14,7 +14,6 @@ const broken = looked.filter((one) => one.broken > 0);
 const measuredTime = data.load === 'questions' || cells.every((cell) => !cell.mailboxes) ? 'real time of a round'
   : ['timers', 'cancel_storm'].includes(data.load) ? 'time by which a timer was late'
     : isComparison ? 'wait for a message, a timer or a round' : 'time that a message waited for its receiver';
-const best = cells.reduce((a, b) => (a.messages_a_second >= b.messages_a_second ? a : b));
 
 // The least and the greatest value of the repetitions; nothing for a single test.
 function spreadOf(cell, value) {
@@ -36,7 +35,7 @@ function addThroughput() {
     const drawn = series(value);
     addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: x, logX: true, writeX: axisCount, writeY: write, xTitle: (n) => plural(n, x.slice(0, -1)), ...more})});
   };
-  add('Messages per second', (cell) => cell.messages_a_second, rate, `The highest rate is ${rate(best.messages_a_second)}, with ${label(best)}.`);
+  add('Messages per second', (cell) => cell.messages_a_second, rate, 'The rate of each test, in real time.');
   const k = quantiles.indexOf(0.99);
   if (cells.every((cell) => cell.corrected_latency_s[k] > 0))
     add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, `The ${measuredTime}, corrected for coordinated omission.`, {logY: true});

@@ -30,8 +30,6 @@ function addRoundTime() {
 
 function trafficFacts() {
   const facts = [['Sent in a round', bytes(Math.round(summary.bytes / summary.rounds))]];
-  if (summary.waits?.deepest_queue > 0) facts.push(['Most messages that waited for the coordinator', count(summary.waits.deepest_queue)]);
-  if (summary.compute_utilisation !== undefined) facts.push(['Utilisation of the miners: share of the run in which they computed', percent(summary.compute_utilisation)]);
   if (summary.hub && summary.hub.bytes_to_hub + summary.hub.bytes_to_nodes > 0)
     facts.push(['Utilisation of the coordinator’s link, to the miners', percent(summary.hub.utilisation_to_nodes)], ['Utilisation of the coordinator’s link, from the miners', percent(summary.hub.utilisation_to_hub)]);
   return facts;

@@ -59,13 +59,11 @@ function treeOption(colours, rows) {
 
 function addTree() {
   const rows = treeRows(), parents = rows.slice(0, -1), load = (row) => Math.max(row.down, row.up);
-  const busiest = parents.reduce((a, b) => (load(b) > load(a) ? b : a));
-  const whose = busiest === rows[0] ? 'the coordinator’s' : `that of an aggregator on ${busiest.name}`;
   const sketch = rows.some((row) => row.drawn < row.size) ? ' A point may stand for several nodes.' : '';
   addChart('time-charts', {
     title: 'The tree and its load', key: kTreeLoads, rows: Math.max(8, 2.5 * rows.length),
     option: (colours) => treeOption(colours, rows),
-    gist: `The busiest link is ${whose}: it is full for ${percent(load(busiest))} of the run.${sketch}`});
+    gist: `A bar is the share of the run in which the busiest link of a level was full.${sketch}`});
   byId('time-charts').append(element('div', {}, table({caption: 'Levels of the tree', rows: parents, columns: [
     {head: 'Level', cell: (row) => row.name}, {head: 'Nodes', number: true, cell: (row) => count(row.size)},
     {head: 'Most children', number: true, cell: (row) => count(row.children)},

@@ -6,14 +6,11 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
-#include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -81,36 +78,18 @@ std::string name_of_field(const config::Value& config, const std::string& pointe
 }
 
 void write_rounds(JsonTextWriter& json, const StoredRun& run, std::size_t most) {
+  PageMembers members{json};
   const auto& rounds = run.result.rounds;
   const auto steps = even_steps(rounds.size(), most);
-  json.key("rounds");
-  json.begin_object();
-  json.key("round");
-  json.begin_array();
-  for (const std::size_t step : steps) json.number(static_cast<double>(rounds[step].round));
-  json.end_array();
-  const std::vector<bool> shown = run.result.totals.shown();
-  for (std::size_t metric = 0; metric < shown.size(); ++metric) {
-    if (!shown[metric]) continue;
-    json.key(protocol::round_metrics()[metric].name);
-    json.begin_array();
-    for (const std::size_t step : steps) {
-      const auto value = rounds[step].metrics.at(metric);
-      value ? json.number(*value) : json.null();
+  members.object("rounds", [&] {
+    members.column("round", steps, [&](std::size_t step) { return static_cast<double>(rounds[step].round); });
+    const std::vector<bool> shown = run.result.totals.shown();
+    for (std::size_t metric = 0; metric < shown.size(); ++metric) {
+      if (!shown[metric]) continue;
+      members.column(protocol::round_metrics()[metric].name, steps,
+                     [&](std::size_t step) { return rounds[step].metrics.at(metric); });
     }
-    json.end_array();
-  }
-  json.end_object();
-}
-
-void write_summary_numbers(JsonTextWriter& json, const StoredRun& run) {
-  json.key("numbers");
-  json.begin_object();
-  for (const SummaryNumber& number : summary_numbers(run.summary)) {
-    json.key(number.path);
-    json.number(number.value);
-  }
-  json.end_object();
+  });
 }
 
 std::set<std::string> figure_paths(const std::vector<StoredRun>& runs) {
@@ -147,47 +126,32 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
                        const Manifest& manifest) {
   const std::vector<std::string> names = names_of(runs);
   const auto folder = std::filesystem::absolute(page).lexically_normal().parent_path();
-  TextStream text;
-  JsonTextWriter json{text, config::Layout::compact};
-  JsonMembers members{json};
-  json.begin_object();
-  write_page_findings(json, findings_of(runs, names));
-  json.key("runs");
-  json.begin_array();
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    const auto report = std::filesystem::absolute(runs[i].directory / "report.html").lexically_normal();
-    json.begin_object();
-    members.text("name", names[i]);
-    members.text("directory", runs[i].directory.string());
-    members.text("link", report.lexically_relative(folder).string());
-    members.text("description", runs[i].result.summary.description);
-    members.text("digest", runs[i].result.summary.digest);
-    members.text("allocation", runs[i].result.summary.allocation);
-    members.text("aggregation", runs[i].result.summary.aggregation);
-    members.flag("interrupted", runs[i].result.summary.interrupted);
-    write_summary_numbers(json, runs[i]);
-    write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
-    json.end_object();
-  }
-  json.end_array();
-  const experiment::Measure measure = experiment::judge(runs.front().result.summary).measure;
-  members.text("measure", path_of(measure));
-  members.text("measure_column", column_of(measure));
-  write_page_figures(json, figure_paths(runs));
-  const std::vector<ConfigDifference> differences = differences_of(runs);
-  members.count("differences_total", differences.size());
-  json.key("differences");
-  json.begin_array();
-  for (std::size_t i = 0; i < std::min(differences.size(), kMostDifferences); ++i) {
-    json.begin_object();
-    members.text("pointer", differences[i].pointer);
-    members.texts("values", differences[i].values);
-    json.end_object();
-  }
-  json.end_array();
-  write_page_origin(json, manifest);
-  json.end_object();
-  assemble_page(out, PageKind::comparison, without_markup(std::move(text).str()));
+  write_whole_page(out, PageKind::comparison, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+    write_page_findings(json, findings_of(runs, names));
+    members.objects("runs", indices_below(runs.size()), [&](std::size_t i) {
+      const auto report = std::filesystem::absolute(runs[i].directory / "report.html").lexically_normal();
+      members.text("name", names[i]);
+      members.text("directory", runs[i].directory.string());
+      members.text("link", report.lexically_relative(folder).string());
+      members.text("description", runs[i].result.summary.description);
+      members.text("digest", runs[i].result.summary.digest);
+      members.flag("interrupted", runs[i].result.summary.interrupted);
+      members.object("numbers", [&] {
+        for (const SummaryNumber& number : summary_numbers(runs[i].summary)) members.number(number.path, number.value);
+      });
+      write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
+    });
+    const experiment::Measure measure = experiment::judge(runs.front().result.summary).measure;
+    members.text("measure", path_of(measure));
+    members.text("measure_column", column_of(measure));
+    write_page_figures(json, figure_paths(runs));
+    const std::vector<ConfigDifference> differences = differences_of(runs);
+    members.count("differences_total", differences.size());
+    members.objects("differences", indices_below(std::min(differences.size(), kMostDifferences)), [&](std::size_t i) {
+      members.text("pointer", differences[i].pointer);
+      members.texts("values", differences[i].values);
+    });
+  });
 }
 
 bool may_become_page(const std::filesystem::path& file) {

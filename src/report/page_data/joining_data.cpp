@@ -2,7 +2,8 @@
 #include "report/page_data/joining_data.hpp"
 
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/report/json_members.hpp"
+
+#include "report/page_data/page_json.hpp"
 
 #include <algorithm>
 #include <array>
@@ -33,28 +34,22 @@ void write_joining_data(config::JsonWriter& json, const experiment::RunResult& r
     if (const auto& figures = miners[miner].figures; figures.alone && figures.together && figures.pooled)
       known.push_back(miner);
   std::ranges::stable_sort(known, {}, [&](std::size_t miner) { return miners[miner].figures.rows; });
-  JsonMembers members{json};
-  json.key("joining");
-  json.begin_object();
-  members.text("noun", holder_noun(*result.summary.joining));
-  members.count("total", known.size());
-  json.key("points");
-  json.begin_array();
-  const std::size_t shown = std::min(known.size(), kMostPoints);
-  for (std::size_t i = 0; i < shown; ++i) {
-    const std::size_t miner = known[i * known.size() / shown];
-    const experiment::JoiningFigures& figures = miners[miner].figures;
-    json.begin_object();
-    members.count("miner", miner);
-    if (miner < result.miners.names.size()) members.text("name", result.miners.names[miner]);
-    members.count("rows", figures.rows);
-    members.number("alone", figures.alone);
-    members.number("together", figures.together);
-    members.number("pooled", figures.pooled);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
+  PageMembers members{json};
+  members.object("joining", [&] {
+    members.text("noun", holder_noun(*result.summary.joining));
+    members.count("total", known.size());
+    const std::size_t shown = std::min(known.size(), kMostPoints);
+    members.objects("points", indices_below(shown), [&](std::size_t i) {
+      const std::size_t miner = known[i * known.size() / shown];
+      const experiment::JoiningFigures& figures = miners[miner].figures;
+      members.count("miner", miner);
+      if (miner < result.miners.names.size()) members.text("name", result.miners.names[miner]);
+      members.count("rows", figures.rows);
+      members.number("alone", figures.alone);
+      members.number("together", figures.together);
+      members.number("pooled", figures.pooled);
+    });
+  });
 }
 
 }  // namespace stakemine::report

@@ -2,7 +2,6 @@
 #include "report/page_data/page_data.hpp"
 
 #include "stakemine/config/json_writer.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/tables.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -31,30 +30,23 @@ using experiment::RunResult;
 constexpr std::size_t kMostMiners = 2000, kMostRounds = 2000, kTopMiners = 50, kMostGroups = 30;
 
 void write_rounds(JsonTextWriter& json, const RunResult& result) {
-  JsonMembers members{json};
+  PageMembers members{json};
   const auto& rounds = result.rounds;
   const auto steps = even_steps(rounds.size(), kMostRounds);
   const auto column = [&](std::string_view name, std::string_view metric) {
     const protocol::MetricId id{metric};
-    json.key(name);
-    json.begin_array();
-    for (const std::size_t step : steps) {
-      const auto value = rounds[step].metrics[id];
-      value ? json.number(*value) : json.null();
-    }
-    json.end_array();
+    members.column(name, steps, [&](std::size_t step) { return rounds[step].metrics[id]; });
   };
   std::vector<std::uint64_t> numbers;
   for (const std::size_t step : steps) numbers.push_back(rounds[step].round);
-  json.key("rounds");
-  json.begin_object();
-  members.count("total", result.summary.rounds);
-  members.counts("round", numbers);
-  column("time_s", "virtual_time_s");
-  for (const char* metric : {"duration_s", "last_compute_s", "bytes", "train_loss", "test_accuracy", "reward_gini",
-                             "stake_gini", "commit_latency_s", "epsilon", "test_auc", "test_rmse"})
-    column(metric, metric);
-  json.end_object();
+  members.object("rounds", [&] {
+    members.count("total", result.summary.rounds);
+    members.counts("round", numbers);
+    column("time_s", "virtual_time_s");
+    for (const char* metric : {"duration_s", "last_compute_s", "bytes", "train_loss", "test_accuracy", "reward_gini",
+                               "stake_gini", "commit_latency_s", "epsilon", "test_auc", "test_rmse"})
+      column(metric, metric);
+  });
 
   // The curves use the same rounds; a baseline has one entry for each round that this run has evaluated.
   std::vector<std::size_t> evaluated_before{0};
@@ -85,7 +77,7 @@ void write_rounds(JsonTextWriter& json, const RunResult& result) {
 // Writes the value of each round metric for the whole run, including metrics of stages that this page does not know.
 void write_metrics(JsonTextWriter& json, const experiment::Summary& summary) {
   static constexpr const char* kCombined[] = {"sum", "mean", "last value", "maximum"};  // by protocol::Combine
-  JsonMembers members{json};
+  PageMembers members{json};
   json.key("metrics");
   json.begin_array();
   for (std::size_t i = 0; i < summary.metrics.size(); ++i) {
@@ -103,7 +95,7 @@ void write_metrics(JsonTextWriter& json, const experiment::Summary& summary) {
 
 // Writes a curve for each metric of a user's own work.
 void write_work_metrics(JsonTextWriter& json, const protocol::ResultTable& table) {
-  JsonMembers members{json};
+  PageMembers members{json};
   const auto steps = even_steps(table.rows.rows, kMostRounds);
   const auto column_at = [&](std::size_t column) {
     std::vector<double> values;
@@ -130,8 +122,9 @@ std::set<std::string> shown_figures(const experiment::Summary& summary, const ex
                               "bytes",
                               "virtual_time_s",
                               "privacy/records_read",
-                              "privacy/membership_auc",
-                              "attack/targeted_success_rate"};
+                              "privacy/membership_auc"};
+  paths.insert({"quorum/attempts", "quorum/equivocations", "quorum/safety_violations", "verification/results",
+                "reputation/honest", "reputation/dishonest", "reputation/newcomers"});
   for (std::size_t i = 0; i < summary.metrics.size(); ++i)
     if (summary.metrics[i]) paths.insert("rounds.csv/" + std::string{protocol::round_metrics()[i].name});
   return paths;
@@ -142,22 +135,20 @@ struct Shares {
 };
 
 void write_lorenz(JsonTextWriter& json, const Shares& shares) {
-  JsonMembers members{json};
+  PageMembers members{json};
   const auto curve = [&](std::string_view name, const std::vector<double>& of) {
     const LorenzCurve points = lorenz_curve(of);
     if (points.held.empty()) return;
-    json.key(name);
-    json.begin_object();
-    members.numbers("population", points.population);
-    members.numbers("held", points.held);
-    json.end_object();
+    members.object(name, [&] {
+      members.numbers("population", points.population);
+      members.numbers("held", points.held);
+    });
   };
-  json.key("lorenz");
-  json.begin_object();
-  curve("stake", shares.stake);
-  curve("work", shares.work);
-  curve("rewards", shares.rewards);
-  json.end_object();
+  members.object("lorenz", [&] {
+    curve("stake", shares.stake);
+    curve("work", shares.work);
+    curve("rewards", shares.rewards);
+  });
 }
 
 // The miners and groups that the page shows. There may be as many groups as miners.
@@ -212,12 +203,9 @@ Selection select(const MinerTable& miners, const std::vector<GroupShares>& group
 
 void write_groups(JsonTextWriter& json, const MinerTable& miners, const std::vector<GroupShares>& groups,
                   const Selection& selection) {
-  JsonMembers members{json};
+  PageMembers members{json};
   members.count("groups_total", groups.size());
-  json.key("groups");
-  json.begin_array();
-  for (const std::uint32_t i : selection.groups) {
-    json.begin_object();
+  members.objects("groups", selection.groups, [&](std::uint32_t i) {
     members.text("name", miners.group_names[i]);
     members.text("behavior", miners.behavior_names[i]);
     members.flag("honest", miners.behavior_names[i] == "honest");
@@ -226,9 +214,7 @@ void write_groups(JsonTextWriter& json, const MinerTable& miners, const std::vec
     members.number("work", groups[i].work);
     members.number("done", groups[i].done);
     members.number("rewards", groups[i].rewards);
-    json.end_object();
-  }
-  json.end_array();
+  });
 }
 
 template <typename Column>
@@ -250,37 +236,34 @@ std::vector<std::uint32_t> group_places(const MinerTable& miners, const std::vec
 void write_miners(JsonTextWriter& json, const MinerTable& miners, const Shares& shares, const Selection& selection) {
   const auto& shown = selection.scatter;
   const auto& ranked = selection.top;
-  JsonMembers members{json};
-  json.key("scatter");
-  json.begin_object();
-  members.count("total", miners.size());
-  members.counts("miner", shown);
-  members.counts("group", group_places(miners, shown, selection));
-  members.numbers("stake", picked(shares.stake, shown));
-  members.numbers("work", picked(shares.work, shown));
-  members.numbers("done", picked(shares.done, shown));
-  members.numbers("rewards", picked(shares.rewards, shown));
-  if (!shares.contribution.empty()) members.numbers("contribution", picked(shares.contribution, shown));
-  if (!miners.epsilon.empty()) members.numbers("epsilon", picked(miners.epsilon, shown));
-  json.end_object();
+  PageMembers members{json};
+  members.object("scatter", [&] {
+    members.count("total", miners.size());
+    members.counts("miner", shown);
+    members.counts("group", group_places(miners, shown, selection));
+    members.numbers("stake", picked(shares.stake, shown));
+    members.numbers("work", picked(shares.work, shown));
+    members.numbers("done", picked(shares.done, shown));
+    members.numbers("rewards", picked(shares.rewards, shown));
+    if (!shares.contribution.empty()) members.numbers("contribution", picked(shares.contribution, shown));
+    if (!miners.epsilon.empty()) members.numbers("epsilon", picked(miners.epsilon, shown));
+  });
 
-  json.key("top");
-  json.begin_object();
-  members.counts("miner", ranked);
-  if (!miners.names.empty()) members.texts("name", picked(miners.names, ranked));
-  members.counts("group", group_places(miners, ranked, selection));
-  members.numbers("stake", picked(miners.stake, ranked));
-  members.numbers("stake_share", picked(shares.stake, ranked));
-  members.counts("shards", picked(miners.shards, ranked));
-  members.numbers("quota", picked(miners.quota, ranked));
-  members.numbers("work_share", picked(shares.work, ranked));
-  members.counts("results", picked(miners.results, ranked));
-  members.numbers("compute_s", picked(miners.compute_s, ranked));
-  members.counts("reward", picked(miners.reward, ranked));
-  members.numbers("speed_flops", picked(miners.speed_flops, ranked));
-  members.numbers("latency_s", picked(miners.latency_s, ranked));
-  members.numbers("bandwidth_bps", picked(miners.bandwidth_bps, ranked));
-  json.end_object();
+  members.object("top", [&] {
+    members.counts("miner", ranked);
+    if (!miners.names.empty()) members.texts("name", picked(miners.names, ranked));
+    members.counts("group", group_places(miners, ranked, selection));
+    members.numbers("stake", picked(miners.stake, ranked));
+    members.numbers("stake_share", picked(shares.stake, ranked));
+    members.counts("shards", picked(miners.shards, ranked));
+    members.numbers("quota", picked(miners.quota, ranked));
+    members.numbers("work_share", picked(shares.work, ranked));
+    members.numbers("compute_s", picked(miners.compute_s, ranked));
+    members.counts("reward", picked(miners.reward, ranked));
+    members.numbers("speed_flops", picked(miners.speed_flops, ranked));
+    members.numbers("latency_s", picked(miners.latency_s, ranked));
+    members.numbers("bandwidth_bps", picked(miners.bandwidth_bps, ranked));
+  });
 }
 
 }  // namespace
@@ -295,7 +278,7 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
                       .contribution = shares_of(contribution)};
   TextStream text;
   JsonTextWriter json{text, config::Layout::compact};
-  JsonMembers members{json};
+  PageMembers members{json};
   json.begin_object();
   json.key("summary");
   write_summary(json, result.summary);
@@ -319,15 +302,10 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
     json.key("timeline");
     write_timeline(json, *result.timeline);
   }
-  json.key("phases");
-  json.begin_array();
-  for (const auto& phase : result.phases) {
-    json.begin_object();
+  members.objects("phases", result.phases, [&](const auto& phase) {
     members.text("name", phase.name);
     members.number("wall_s", phase.wall_s);
-    json.end_object();
-  }
-  json.end_array();
+  });
   write_page_config(json, resolved_config);
   members.count("results_rows", result.results.rows.rows);
   members.count("results_columns", result.results.columns.size());

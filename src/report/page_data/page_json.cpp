@@ -2,11 +2,11 @@
 #include "report/page_data/page_json.hpp"
 
 #include "stakemine/report/answer.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/result_members.hpp"
 
 #include "core/printable.hpp"
+#include "core/text_stream.hpp"
 #include "report/answer/finding.hpp"
 #include "report/store/library_command.hpp"
 
@@ -27,7 +27,7 @@ void write_timeline(config::JsonWriter& json, const experiment::Timeline& timeli
 }
 
 void write_page_answer(config::JsonWriter& json, const Answer& answer) {
-  JsonMembers members{json};
+  PageMembers members{json};
   members.text("answer", answer.text);
   members.text("answer_basis", answer.basis);
 }
@@ -41,25 +41,23 @@ void write_page_findings(config::JsonWriter& json, const Findings& findings) {
 }
 
 void write_page_figures(config::JsonWriter& json, const std::set<std::string>& paths, const std::string& currency) {
-  JsonMembers members{json};
-  json.key("figures");
-  json.begin_object();
-  for (const std::string& path : paths) {
-    const ResultFigure figure = figure_of(path);
-    json.key(path);
-    json.begin_object();
-    members.text("label", figure.label);
-    members.text("unit", name_of(figure.unit));
-    members.number("sign", figure.better == Better::neither ? 0.0 : figure.better == Better::higher ? 1.0 : -1.0);
-    if (path.starts_with("cost/") && !currency.empty()) members.text("currency", currency);
-    members.text("meaning", figure.meaning);
-    json.end_object();
-  }
-  json.end_object();
+  PageMembers members{json};
+  members.object("figures", [&] {
+    for (const std::string& path : paths) {
+      const ResultFigure figure = figure_of(path);
+      members.object(path, [&] {
+        members.text("label", figure.label);
+        members.text("unit", name_of(figure.unit));
+        members.number("sign", figure.better == Better::neither ? 0.0 : figure.better == Better::higher ? 1.0 : -1.0);
+        if (path.starts_with("cost/") && !currency.empty()) members.text("currency", currency);
+        members.text("meaning", figure.meaning);
+      });
+    }
+  });
 }
 
 void write_page_config(config::JsonWriter& json, std::string_view text) {
-  JsonMembers members{json};
+  PageMembers members{json};
   members.count("config_bytes", text.size());
   if (text.size() > kMostConfigBytes) {
     std::size_t end = text.rfind('\n', kMostConfigBytes);
@@ -89,12 +87,24 @@ std::string without_markup(const std::string& json) {
 }
 
 void write_page_origin(config::JsonWriter& json, const Manifest& manifest) {
-  JsonMembers members{json};
+  PageMembers members{json};
   members.text("version", manifest.version);
   members.text("git_id", manifest.git_id);
   members.text("made", manifest.finished.empty() ? manifest.started : manifest.finished);
   const bool is_stand_in = !manifest.command_line.empty() && manifest.command_line.front() == kLibraryCaller;
   members.text("command", is_stand_in ? std::string{} : shell_command(manifest.command_line));
+}
+
+void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest,
+                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write) {
+  TextStream text;
+  config::JsonTextWriter json{text, config::Layout::compact};
+  PageMembers members{json};
+  json.begin_object();
+  write(json, members);
+  write_page_origin(json, manifest);
+  json.end_object();
+  assemble_page(out, kind, without_markup(std::move(text).str()));
 }
 
 }  // namespace stakemine::report

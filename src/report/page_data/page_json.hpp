@@ -4,8 +4,13 @@
 
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/result.hpp"
+#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/manifest.hpp"
 
+#include "report/page_data/page_parts.hpp"
+
+#include <functional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,6 +19,51 @@ namespace stakemine::report {
 
 struct Answer;
 class Findings;
+
+/// Also writes members that are objects or lists. The given functions write what stands between the brackets.
+class PageMembers : public JsonMembers {
+ public:
+  explicit PageMembers(config::JsonWriter& json) : JsonMembers(json), writer_(json) {}
+
+  void object(std::string_view key, const auto& write_members) {
+    writer_.key(key);
+    writer_.begin_object();
+    write_members();
+    writer_.end_object();
+  }
+  void list(std::string_view key, const auto& items, const auto& write_item) {
+    writer_.key(key);
+    writer_.begin_array();
+    for (const auto& item : items) write_item(item);
+    writer_.end_array();
+  }
+  /// Writes a list with one object for each item.
+  void objects(std::string_view key, const auto& items, const auto& write_members) {
+    list(key, items, [&](const auto& item) {
+      writer_.begin_object();
+      write_members(item);
+      writer_.end_object();
+    });
+  }
+  /// Writes a list with one text or number for each item. A missing number becomes null.
+  void column(std::string_view key, const auto& items, const auto& value_of) {
+    list(key, items, [&](const auto& item) { this->cell(value_of(item)); });
+  }
+
+ private:
+  void cell(std::string_view value) { writer_.string(value); }
+  void cell(std::optional<double> value) { value ? writer_.number(*value) : writer_.null(); }
+
+  config::JsonWriter& writer_;
+};
+
+[[nodiscard]] inline auto indices_below(std::size_t end) {
+  return std::views::iota(std::size_t{0}, end);
+}
+
+/// Writes a page whose data are the members that `write` gives, and their origin.
+void write_whole_page(std::ostream& out, PageKind kind, const Manifest& manifest,
+                      const std::function<void(config::JsonTextWriter&, PageMembers&)>& write);
 
 /// Writes the timeline of one round, for the page and for timeline.json. A time at which nothing happened has no key.
 void write_timeline(config::JsonWriter& json, const experiment::Timeline& timeline);

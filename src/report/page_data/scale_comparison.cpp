@@ -6,16 +6,13 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/answer.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "core/text_stream.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/page_data/page_json.hpp"
-#include "report/page_data/page_parts.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_notes.hpp"
 
@@ -107,22 +104,15 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   return findings;
 }
 
-void write_curve(config::JsonWriter& json, const std::string& name, const StoredCurve& curve) {
-  JsonMembers members{json};
-  json.begin_object();
+void write_curve(PageMembers& members, const std::string& name, const StoredCurve& curve) {
   members.text("name", name);
-  json.key("points");
-  json.begin_array();
-  for (const auto& [nodes, point] : curve) {
-    json.begin_object();
+  members.objects("points", curve, [&](const auto& entry) {
+    const auto& [nodes, point] = entry;
     members.count("x", nodes);
     members.number("y", point.mean);
     members.number("low", point.low);
     members.number("high", point.high);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
+  });
 }
 
 }  // namespace
@@ -140,27 +130,15 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
     names.push_back((std::filesystem::absolute(folder) / "").lexically_normal().parent_path().filename().string());
   }
   if (std::set(names.begin(), names.end()).size() < names.size()) names = folders;
-  TextStream text;
-  config::JsonTextWriter json{text, config::Layout::compact};
-  JsonMembers members{json};
-  json.begin_object();
-  write_page_findings(json, findings_of_curves(studies, names, folders));
-  json.key("charts");
-  json.begin_array();
-  for (const std::string& column : curve_columns()) {
-    json.begin_object();
-    members.text("measure", column);
-    members.text("label", figure_of(path_of_scale_column(column)).label);
-    json.key("series");
-    json.begin_array();
-    for (std::size_t i = 0; i < studies.size(); ++i) write_curve(json, names[i], studies[i][column]);
-    json.end_array();
-    json.end_object();
-  }
-  json.end_array();
-  write_page_origin(json, manifest);
-  json.end_object();
-  assemble_page(out, PageKind::scales, without_markup(std::move(text).str()));
+  write_whole_page(out, PageKind::scales, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+    write_page_findings(json, findings_of_curves(studies, names, folders));
+    members.objects("charts", curve_columns(), [&](const std::string& column) {
+      members.text("measure", column);
+      members.text("label", figure_of(path_of_scale_column(column)).label);
+      members.objects("series", indices_below(studies.size()),
+                      [&](std::size_t i) { write_curve(members, names[i], studies[i][column]); });
+    });
+  });
 }
 
 std::vector<std::vector<std::string>> curve_differences(const std::filesystem::path& left,

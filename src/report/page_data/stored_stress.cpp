@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/stored_stress.hpp"
 
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/page.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 
-#include "core/text_stream.hpp"
 #include "report/answer/stress_comparison.hpp"
 #include "report/page_data/page_json.hpp"
-#include "report/page_data/page_parts.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -22,14 +19,13 @@ namespace fs = std::filesystem;
 
 // Writes the lists of all tests as one, and gives each element the name of its test.
 void write_joined_lists(config::JsonTextWriter& json, std::string_view key, const std::vector<StoredStress>& tests) {
-  json.key(key);
-  json.begin_array();
-  for (const StoredStress& test : tests)
+  PageMembers members{json};
+  members.list(key, tests, [&](const StoredStress& test) {
     for (config::Value element : test.summary.find(key)->array()) {
       if (element.is_object()) element.set("test", test.name);
       json.value(element);
     }
-  json.end_array();
+  });
 }
 
 }  // namespace
@@ -41,38 +37,31 @@ bool is_stress_directory(const fs::path& directory) {
 
 void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
   const config::Value summary = StoredStress{directory}.summary;
-  TextStream text;
-  config::JsonTextWriter json{text, config::Layout::compact};
-  json.begin_object();
-  for (const auto& [key, value] : summary.object()) {
-    json.key(key);
-    json.value(value);
-  }
-  write_page_config(json, text_of(directory / "config.json"));
-  write_page_origin(json, read_manifest(directory / "manifest.json"));
-  json.end_object();
-  assemble_page(out, PageKind::stress, without_markup(std::move(text).str()));
+  write_whole_page(out, PageKind::stress, read_manifest(directory / "manifest.json"),
+                   [&](config::JsonTextWriter& json, PageMembers& /*members*/) {
+                     for (const auto& [key, value] : summary.object()) {
+                       json.key(key);
+                       json.value(value);
+                     }
+                     write_page_config(json, text_of(directory / "config.json"));
+                   });
 }
 
 void render_stress_comparison(std::ostream& out, const std::vector<std::string>& folders, const Manifest& manifest) {
   const std::vector<StoredStress> tests(folders.begin(), folders.end());
-  TextStream text;
-  config::JsonTextWriter json{text, config::Layout::compact};
-  JsonMembers members{json};
-  json.begin_object();
-  write_page_findings(json, findings_of(std::span{tests}));
-  members.text("title", "A comparison of stress tests");
-  members.text("first_test", tests.front().name);
-  members.flag("interrupted",
-               std::ranges::any_of(tests, [](const StoredStress& test) { return test.verdict() == "interrupted"; }));
-  members.numbers("quantiles", stress::kQuantiles);
-  for (const char* key : {"cells", "invariants"}) write_joined_lists(json, key, tests);
-  std::string configs;
-  for (const std::string& folder : folders) configs += folder + ":\n" + text_of(fs::path{folder} / "config.json") + "\n";
-  write_page_config(json, configs);
-  write_page_origin(json, manifest);
-  json.end_object();
-  assemble_page(out, PageKind::stress, without_markup(std::move(text).str()));
+  write_whole_page(out, PageKind::stress, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+    write_page_findings(json, findings_of(std::span{tests}));
+    members.text("title", "A comparison of stress tests");
+    members.text("first_test", tests.front().name);
+    members.flag("interrupted",
+                 std::ranges::any_of(tests, [](const StoredStress& test) { return test.verdict() == "interrupted"; }));
+    members.numbers("quantiles", stress::kQuantiles);
+    for (const char* key : {"cells", "invariants"}) write_joined_lists(json, key, tests);
+    std::string configs;
+    for (const std::string& folder : folders)
+      configs += folder + ":\n" + text_of(fs::path{folder} / "config.json") + "\n";
+    write_page_config(json, configs);
+  });
 }
 
 }  // namespace stakemine::report

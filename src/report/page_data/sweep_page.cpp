@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/answer.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/sweep_ranking.hpp"
-#include "report/page_data/learning_curves.hpp"
 #include "report/page_data/design_page.hpp"
+#include "report/page_data/learning_curves.hpp"
 #include "report/page_data/page_json.hpp"
-#include "report/page_data/page_parts.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -70,40 +68,27 @@ void write_short(JsonTextWriter& json, const std::optional<double>& value) {
 }
 
 void write_axes(JsonTextWriter& json, const Sweep& sweep, const Shown& shown) {
-  JsonMembers members{json};
-  json.key("axes");
-  json.begin_array();
-  for (std::size_t i = 0; i < sweep.axes().size(); ++i) {
+  PageMembers members{json};
+  members.objects("axes", indices_below(sweep.axes().size()), [&](std::size_t i) {
     const Axis& axis = sweep.axes()[i];
-    json.begin_object();
     members.text("name", axis.name);
     members.text("unit", axis.unit);
     members.count("total", axis.points.size());
-    json.key("labels");
-    json.begin_array();
-    for (const std::size_t point : shown.points[i]) json.string(axis.points[point].label);
-    json.end_array();
+    members.column("labels", shown.points[i], [&](std::size_t point) { return axis.points[point].label; });
     if (std::ranges::all_of(axis.points, [](const auto& point) { return point.number.has_value(); })) {
-      json.key("numbers");
-      json.begin_array();
-      for (const std::size_t point : shown.points[i]) json.number(*axis.points[point].number);
-      json.end_array();
+      members.column("numbers", shown.points[i], [&](std::size_t point) { return axis.points[point].number; });
     }
-    json.end_object();
-  }
-  json.end_array();
+  });
 }
 
 void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown& shown, std::size_t measure) {
   const StudyResult& result = report.result;
+  PageMembers members{json};
   using Get = std::function<std::optional<double>(const MeasureSummary&)>;
   const auto column = [&](std::string_view name, const Get& get) {
     const auto has = [&](std::uint64_t cell) { return get(result.summary(cell, measure)).has_value(); };
     if (std::ranges::none_of(shown.cells, has)) return;
-    json.key(name);
-    json.begin_array();
-    for (const std::uint64_t cell : shown.cells) write_short(json, get(result.summary(cell, measure)));
-    json.end_array();
+    members.list(name, shown.cells, [&](std::uint64_t cell) { write_short(json, get(result.summary(cell, measure))); });
   };
   const auto interval = [&](const std::string& name,
                             const std::optional<statistics::Interval> MeasureSummary::*member) {
@@ -115,7 +100,6 @@ void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown&
   const auto if_any = [](double MeasureSummary::*member) {
     return [member](const MeasureSummary& s) { return s.count > 0 ? std::optional{s.*member} : std::nullopt; };
   };
-  JsonMembers members{json};
   json.begin_object();
   members.text("name", result.measures[measure]);
   const study::MetricConfig& metric = report.sweep->sweep_config().metrics.at(measure);
@@ -176,38 +160,35 @@ void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown
     for (std::size_t i = 0; i < texts.size(); ++i) texts[i] = designs.fault_of(designs.result.designs[shown.cells[i]]);
     write_trade_off(json, designs);
   }
-  JsonMembers members{json};
+  PageMembers members{json};
   members.texts("failures", texts);
   members.texts("losses", losses);
 }
 
 // For each cell a list of [round, mean, low, high].
 void write_cell_curves(JsonTextWriter& json, const CellCurves& curves, const std::string& figure, const Shown& shown) {
-  json.key("curves");
-  json.begin_object();
-  JsonMembers{json}.text("figure", figure);
-  json.key("cells");
-  json.begin_array();
-  for (const std::uint64_t cell : shown.cells) {
-    json.begin_array();
-    for (const CurvePoint& point : curves.cells[cell]) {
+  PageMembers members{json};
+  members.object("curves", [&] {
+    members.text("figure", figure);
+    members.list("cells", shown.cells, [&](std::uint64_t cell) {
       json.begin_array();
-      json.number(point.round);
-      write_short(json, point.mean);
-      write_short(json, point.interval ? std::optional{point.interval->low} : std::nullopt);
-      write_short(json, point.interval ? std::optional{point.interval->high} : std::nullopt);
+      for (const CurvePoint& point : curves.cells[cell]) {
+        json.begin_array();
+        json.number(point.round);
+        write_short(json, point.mean);
+        write_short(json, point.interval ? std::optional{point.interval->low} : std::nullopt);
+        write_short(json, point.interval ? std::optional{point.interval->high} : std::nullopt);
+        json.end_array();
+      }
       json.end_array();
-    }
-    json.end_array();
-  }
-  json.end_array();
-  json.end_object();
+    });
+  });
 }
 
 // Writes the command that repeats a cell's run with the first seed.
 void write_commands(JsonTextWriter& json, const SweepReport& report, const Shown& shown) {
   const Sweep& sweep = *report.sweep;
-  JsonMembers members{json};
+  PageMembers members{json};
   const auto seed_of = [&](std::uint64_t cell) { return sweep.trial(cell * sweep.sweep_config().repetitions).seed; };
   // The page's links to runs know only one seed.
   const bool kept = sweep.sweep_config().keep_runs != study::KeepRuns::none &&
@@ -216,11 +197,8 @@ void write_commands(JsonTextWriter& json, const SweepReport& report, const Shown
   members.count("first_seed", sweep.first_seed());
   // Only the first cells have a command, to keep the page small.
   constexpr std::size_t kMostCommands = 5000;
-  json.key("commands");
-  json.begin_array();
-  for (std::size_t i = 0; i < std::min(shown.cells.size(), kMostCommands); ++i)
-    json.string(trial_command(sweep, shown.cells[i], seed_of(shown.cells[i])));
-  json.end_array();
+  members.list("commands", indices_below(std::min(shown.cells.size(), kMostCommands)),
+               [&](std::size_t i) { json.string(trial_command(sweep, shown.cells[i], seed_of(shown.cells[i]))); });
   members.counts("cell", shown.cells);
 }
 
@@ -230,43 +208,35 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
   const Sweep& sweep = *report.sweep;
   const StudyResult& result = report.result;
   const Shown shown = choose(sweep, std::max<std::size_t>(1, kMostFigures / result.measures.size()));
-  TextStream text;
-  JsonTextWriter json{text, config::Layout::compact};
-  JsonMembers members{json};
-  json.begin_object();
-  members.text("title", sweep.sweep_config().description_text);
-  write_page_findings(json, findings_of(report));
-  members.flag("is_in_real_time", uses_wall_clock(*report.sweep));
-  members.texts("story", story(report, shown));
-  members.flag("notice", !report.is_complete || failure_count(result) > 0);
-  members.count("cells_total", result.cells.size());
-  members.count("runs", result.trials.size());
-  members.count("repetitions", sweep.sweep_config().repetitions);
-  members.text("baseline", sweep.name(*result.baseline));
-  members.count("baseline_cell", *result.baseline);
-  write_axes(json, sweep, shown);
-  json.key("measures");
-  json.begin_array();
-  for (std::size_t measure = 0; measure < result.measures.size(); ++measure)
-    write_measure(json, report, shown, measure);
-  json.end_array();
-  std::set<std::string> paths;
-  for (const study::MetricConfig& metric : sweep.sweep_config().metrics) paths.insert(figure_path_of(metric));
-  if (const CellCurves curves = curves_of_cells(report); !curves.column.empty()) {
-    study::MetricConfig metric;
-    metric.column = curves.column;
-    write_cell_curves(json, curves, *paths.insert(figure_path_of(metric)).first, shown);
-  }
-  write_page_figures(json, paths, currency_of(sweep));
-  write_failures(json, report, shown);
-  write_commands(json, report, shown);
-  TextStream config;
-  JsonTextWriter config_json{config, config::Layout::indented};
-  study::write_sweep_config(sweep.sweep_config(), config_json);
-  write_page_config(json, config.str());
-  write_page_origin(json, manifest);
-  json.end_object();
-  assemble_page(out, PageKind::sweep, without_markup(std::move(text).str()));
+  write_whole_page(out, PageKind::sweep, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+    members.text("title", sweep.sweep_config().description_text);
+    write_page_findings(json, findings_of(report));
+    members.flag("is_in_real_time", uses_wall_clock(*report.sweep));
+    members.texts("story", story(report, shown));
+    members.flag("notice", !report.is_complete || failure_count(result) > 0);
+    members.count("cells_total", result.cells.size());
+    members.count("runs", result.trials.size());
+    members.count("repetitions", sweep.sweep_config().repetitions);
+    members.text("baseline", sweep.name(*result.baseline));
+    members.count("baseline_cell", *result.baseline);
+    write_axes(json, sweep, shown);
+    members.list("measures", indices_below(result.measures.size()),
+                 [&](std::size_t measure) { write_measure(json, report, shown, measure); });
+    std::set<std::string> paths;
+    for (const study::MetricConfig& metric : sweep.sweep_config().metrics) paths.insert(figure_path_of(metric));
+    if (const CellCurves curves = curves_of_cells(report); !curves.column.empty()) {
+      study::MetricConfig metric;
+      metric.column = curves.column;
+      write_cell_curves(json, curves, *paths.insert(figure_path_of(metric)).first, shown);
+    }
+    write_page_figures(json, paths, currency_of(sweep));
+    write_failures(json, report, shown);
+    write_commands(json, report, shown);
+    TextStream config;
+    JsonTextWriter config_json{config, config::Layout::indented};
+    study::write_sweep_config(sweep.sweep_config(), config_json);
+    write_page_config(json, config.str());
+  });
 }
 
 }  // namespace stakemine::report

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/page_data/waits_data.hpp"
 
-#include "stakemine/report/json_members.hpp"
-
 #include "report/answer/wait_words.hpp"
+#include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
 
 #include <map>
@@ -24,26 +23,19 @@ void write_waits_data(config::JsonWriter& json, const experiment::RunResult& res
   for (std::size_t kind = 0; kind < slowest.times_s.size(); ++kind)
     of_slowest.parts.at(kind).time_s = slowest.times_s.at(kind);
 
-  JsonMembers members{json};
-  json.key("waits");
-  json.begin_object();
-  std::vector<std::string> causes;
-  for (const experiment::WaitCause& cause : result.summary.waits->causes)
-    causes.push_back(cause_words(cause, result.miners));
-  members.texts("causes", causes);
-  json.key("rounds");
-  json.begin_array();
-  for (const auto& [round, waits] : shown) {
-    json.begin_object();
-    members.count("round", round);
-    if (waits.miner) members.text("miner", miner_words(result.miners, *waits.miner));
-    for (std::size_t kind = 0; kind < waits.parts.size(); ++kind)
-      if (const double time_s = waits.parts.at(kind).time_s; time_s > 0)
-        members.number(protocol::kWaitColumns.at(kind), time_s);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
+  PageMembers members{json};
+  members.object("waits", [&] {
+    members.column("causes", result.summary.waits->causes,
+                   [&](const experiment::WaitCause& cause) { return cause_words(cause, result.miners); });
+    members.objects("rounds", shown, [&](const auto& entry) {
+      const auto& [round, waits] = entry;
+      members.count("round", round);
+      if (waits.miner) members.text("miner", miner_words(result.miners, *waits.miner));
+      for (std::size_t kind = 0; kind < waits.parts.size(); ++kind)
+        if (const double time_s = waits.parts.at(kind).time_s; time_s > 0)
+          members.number(protocol::kWaitColumns.at(kind), time_s);
+    });
+  });
 }
 
 }  // namespace stakemine::report

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
-#include "stakemine/report/json_members.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/whatif.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "core/text_stream.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/page_data/page_json.hpp"
-#include "report/page_data/page_parts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/result_text.hpp"
 
@@ -60,7 +57,7 @@ void write_key_figures(config::JsonWriter& json, std::span<const TargetAnswer> s
 }
 
 void write_first_seed(config::JsonWriter& json, const TargetAnswer& answer) {
-  JsonMembers members{json};
+  PageMembers members{json};
   members.text("digest", answer.digest);
   members.count("miners", answer.miners);
   members.count("rounds", answer.rounds);
@@ -70,23 +67,21 @@ void write_first_seed(config::JsonWriter& json, const TargetAnswer& answer) {
   json.key("time_to_target_s");
   answer.time_to_target_s ? json.number(*answer.time_to_target_s) : json.null();
   const ResultFigure figure = figure_of(path_of(answer.judgement.measure));
-  json.key("measure");
-  json.begin_object();
-  members.text("path", figure.path);
-  members.text("label", figure.label);
-  members.text("unit", name_of(figure.unit));
-  members.number("value", answer.judgement.value);
-  json.end_object();
+  members.object("measure", [&] {
+    members.text("path", figure.path);
+    members.text("label", figure.label);
+    members.text("unit", name_of(figure.unit));
+    members.number("value", answer.judgement.value);
+  });
   if (!answer.problem.empty()) members.text("problem", answer.problem);
   if (!answer.warning.empty()) members.text("warning", answer.warning);
   members.number("lost_share", answer.lost_share);
   if (is_loss_shown(answer.lost_share)) members.text("loss", loss_words(answer.lost_share));
   members.number("useful_shards", answer.useful_shards);
-  json.key("curve");
-  json.begin_object();
-  members.numbers("x", with_digits(answer.time_s, 5));
-  members.numbers("y", with_digits(answer.accuracy, 4));
-  json.end_object();
+  members.object("curve", [&] {
+    members.numbers("x", with_digits(answer.time_s, 5));
+    members.numbers("y", with_digits(answer.accuracy, 4));
+  });
 }
 
 std::vector<RowRuns> runs_of_combinations(const study::Sweep& sweep, std::span<const TargetAnswer> answers) {
@@ -124,49 +119,33 @@ std::string WhatIf::text() const {
 
 void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
   constexpr std::size_t kMostConfigBytes = 64'000;
-  TextStream text;
-  config::JsonTextWriter json{text, config::Layout::compact};
-  JsonMembers members{json};
-  json.begin_object();
-  const config::Value* const description = question_.config.find("description");
-  const bool is_described = description != nullptr && description->is_string() && !description->string().empty();
-  members.text("title", is_described ? description->string() : std::filesystem::path{question_.file}.stem().string());
-  members.number("target", question_.target_accuracy);
-  members.count("seeds", question_.seeds);
-  json.key("result");
-  findings_of_combinations(runs_of_combinations(*sweep_, answers_)).write_parts(json);
-  json.key("config");
-  config::to_json(question_.config).size() <= kMostConfigBytes ? json.value(question_.config) : json.null();
-  json.key("controls");
-  json.begin_array();
-  for (const WhatIfControl& control : question_.controls) {
-    json.begin_object();
-    members.text("pointer", control.pointer);
-    members.count("own", control.own);
-    json.key("values");
+  write_whole_page(out, PageKind::whatif, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
+    const config::Value* const description = question_.config.find("description");
+    const bool is_described = description != nullptr && description->is_string() && !description->string().empty();
+    members.text("title", is_described ? description->string() : std::filesystem::path{question_.file}.stem().string());
+    members.number("target", question_.target_accuracy);
+    members.count("seeds", question_.seeds);
+    json.key("result");
+    findings_of_combinations(runs_of_combinations(*sweep_, answers_)).write_parts(json);
+    json.key("config");
+    config::to_json(question_.config).size() <= kMostConfigBytes ? json.value(question_.config) : json.null();
+    members.objects("controls", question_.controls, [&](const WhatIfControl& control) {
+      members.text("pointer", control.pointer);
+      members.count("own", control.own);
+      members.list("values", control.values, [&](const config::Value& value) { json.value(value); });
+    });
+    json.key("cells");
     json.begin_array();
-    for (const config::Value& value : control.values) json.value(value);
+    for (std::size_t first = 0; first < answers_.size(); first += question_.seeds) {
+      json.begin_object();
+      write_first_seed(json, answers_[first]);
+      write_key_figures(json, std::span{answers_}.subspan(first, question_.seeds));
+      members.column("times", std::span{answers_}.subspan(first, question_.seeds),
+                     [](const TargetAnswer& seed) { return seed.time_to_target_s; });
+      json.end_object();
+    }
     json.end_array();
-    json.end_object();
-  }
-  json.end_array();
-  json.key("cells");
-  json.begin_array();
-  for (std::size_t first = 0; first < answers_.size(); first += question_.seeds) {
-    json.begin_object();
-    write_first_seed(json, answers_[first]);
-    write_key_figures(json, std::span{answers_}.subspan(first, question_.seeds));
-    json.key("times");
-    json.begin_array();
-    for (std::size_t trial = first; trial < first + question_.seeds; ++trial)
-      answers_[trial].time_to_target_s ? json.number(*answers_[trial].time_to_target_s) : json.null();
-    json.end_array();
-    json.end_object();
-  }
-  json.end_array();
-  write_page_origin(json, manifest);
-  json.end_object();
-  assemble_page(out, PageKind::whatif, without_markup(std::move(text).str()));
+  });
 }
 
 }  // namespace stakemine::report
