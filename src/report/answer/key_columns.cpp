@@ -139,7 +139,10 @@ std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::
 
 void add_notes(Findings& findings, std::span<const RowRuns> rows) {
   std::vector<SharedNote> notes;
+  std::size_t rows_with_results = 0;
   for (const RowRuns& row : rows) {
+    if (std::ranges::any_of(row.runs, [](const study::TrialRecord* run) { return run->failure.empty(); }))
+      ++rows_with_results;
     for (const study::TrialRecord* run : row.runs) {
       std::vector<std::string> kinds;  // The second note of a kind in one run is a note of its own.
       for (const experiment::RunNote& note : run->notes) {
@@ -157,7 +160,7 @@ void add_notes(Findings& findings, std::span<const RowRuns> rows) {
   for (const FindingRank rank : {FindingRank::line, FindingRank::warning})
     for (const SharedNote& note : notes)
       if (experiment::is_input_topic(note.last->topic) == (rank == FindingRank::line))
-        findings.add(note.last->topic, rank, note.last->text + note.scope(rows.size()));
+        findings.add(note.last->topic, rank, note.last->text + note.scope(rows_with_results));
 }
 
 }  // namespace stakemine::report

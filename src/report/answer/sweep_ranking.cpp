@@ -138,6 +138,7 @@ void describe_best(const SweepReport& report, const JudgedSweep& judged, Ranking
         rivals.push_back(ranking.is_averaged ? cell_candidate(judged, setting + one.cell) : one);
     const std::vector<RowRuns> rows = runs_of(report, rivals);
     ranking.harms = harms_of(rows.front(), rows, path);
+    if (ranking.is_averaged && !ranking.harms.empty()) ranking.harms += " in that setting";
   }
   if (path == "consensus/unpaid_honest_miners" && !ranking.shut_out.empty())
     ranking.unfit = "this metric counts only unpaid miners that got work, and " + ranking.shut_out;
