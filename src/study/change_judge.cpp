@@ -99,10 +99,13 @@ std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange se
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
     batch.insert(batch.end(), {request({}, seed), request(change, seed)});
   probes_.prepare(batch);
+  Probe failed;  // A run without a result has lost all its work.
+  failed.lost_share = 1;
+  failed.useful_share = 0;
   std::vector<ProbePair> found;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
     if (const std::optional<Probe> before = run({}, seed))
-      found.emplace_back(*before, run(change, seed).value_or(Probe{}));
+      found.emplace_back(*before, run(change, seed).value_or(failed));
   return found;
 }
 
