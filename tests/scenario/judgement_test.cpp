@@ -109,7 +109,7 @@ TEST_F(Judged, ANetworkThatDeliversNothingHasNoSpeedUp) {
 TEST_F(Judged, RulesAreComparedByTheRateOfABackdoor) {
   EXPECT_THAT(
       run({"/task/model=multilayer_perceptron", attackers(2, R"({"type": "backdoor", "value": 10, "scale": 5})")}),
-      ContainsRegex("Better [a-z ]*: `trimmed_mean`, accuracy [0-9.]* %, success of the attack"));
+      ContainsRegex("Better [a-z ]*: `trimmed_mean`[^,]*, accuracy [0-9.]* %, success of the attack"));
   const json advice = replayed_advice();
   EXPECT_GT(advice["before"], 0.9);
   EXPECT_LT(advice["after"], 0.1);
@@ -149,7 +149,7 @@ TEST_F(Judged, ARegressionIsComparedWithPredictingTheMean) {
   EXPECT_THAT(run({kNumbers, "/task/training/learning_rate=3"}),
               AllOf(HasSubstr("The training diverged"), ContainsRegex("a guess [0-9]")));
   EXPECT_THAT(run({kNumbers, attackers(2, R"({"type": "sign_flip", "scale": 10})")}),
-              HasSubstr(": `trimmed_mean`, error "));
+              HasSubstr(": `trimmed_mean` with byzantine_share 0.167, error "));
   EXPECT_LT(replayed_advice()["after"], 2);
   EXPECT_THAT(run({kNumbers, R"(/privacy={"clip": 1, "budget": 3})"}), ContainsRegex("protection error .* none 0.9"));
 }

@@ -206,7 +206,9 @@ class Results(unittest.TestCase):
         def on_terminal(**variables):
             reader, writer = pty.openpty()
             command = [PROGRAM, "run", "net.json"]
-            subprocess.run(command, cwd=self.folder, stdout=writer, env={"TERM": "xterm", **variables}, check=True)
+            subprocess.run(
+                command, cwd=self.folder, stdout=writer, stderr=writer, env={"TERM": "xterm", **variables}, check=True
+            )
             os.close(writer)
             with open(reader, "rb", buffering=0) as terminal:
                 return terminal.read(4096)

@@ -121,7 +121,8 @@ void filter_standard_streams() {
 
 void print_result(std::string_view text, std::FILE* stream) {
   const int descriptor = ::fileno(stream);
-  const bool has_colour = report::ProgressStyle::detect(descriptor).color;
+  // mpirun gives its ranks a terminal as standard output, even if its own goes to a file.
+  const bool has_colour = report::ProgressStyle::detect(descriptor).color && ::isatty(STDERR_FILENO) == 1;
   const auto set_style = [&](const char* escape) {
     (void)std::fflush(stream);
     if (has_colour) (void)write_unfiltered(descriptor, escape);

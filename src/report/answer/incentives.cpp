@@ -126,7 +126,7 @@ Findings findings_of(const game::Report& report) {
   findings.add("outcome", FindingRank::answer, describe_failure(report));
   findings.add("pay", FindingRank::answer, pay_without_work_clause(report));
   findings.add("honesty", FindingRank::answer, honesty_clause(report));
-  findings.add("honesty", FindingRank::basis, huge_gain_text(report));
+  findings.add("honesty", FindingRank::answer, huge_gain_text(report));
   const std::size_t tried = report.deviations.size();
   findings.add(
       "honesty", FindingRank::basis,
@@ -138,7 +138,7 @@ Findings findings_of(const game::Report& report) {
   if (report.dynamics && report.dynamics->path.size() > 1)
     findings.add("in the end", FindingRank::answer, fmt::format("In the end, {}.", describe_end(report)));
   findings.add("repair", FindingRank::answer, remedy_text(report));
-  findings.add("deviations", FindingRank::basis, other_deviations_text(report));
+  findings.add("deviations", FindingRank::answer, other_deviations_text(report));
   add_repair_findings(report, findings);
   if (report.honest_run) add_warnings_of_honest_run(*report.honest_run, findings);
   return findings;

@@ -45,12 +45,13 @@ void add_rules_table(const JudgedRun& run, const std::vector<experiment::Baselin
   const RuleComparison rules = compare_rules(run.summary);
   if (rules.advice.empty()) return;
   const Baseline& better = *rules.advised;
-  findings.add("rules", FindingRank::answer,
-               say("Better under this attack and seed: `{}`{}, {} {}{}.", better.aggregation,
-                   better.byzantine_share ? say(" with byzantine_share {}", at(better, "byzantine_share")) : "",
-                   measure_label(run.judgement), quality(better),
-                   success(better).empty() ? "" : say(", {} {}", success_label, success(better)))
-                   .of(better.aggregation));
+  findings.add(
+      "rules", FindingRank::answer,
+      say("Better under this attack and seed: `{}`{}, {} {}{}.", better.aggregation,
+          better.byzantine_share ? say(" with byzantine_share {}", format_significant(*better.byzantine_share)) : "",
+          measure_label(run.judgement), quality(better),
+          success(better).empty() ? "" : say(", {} {}", success_label, success(better)))
+          .of(better.aggregation));
   findings.add("rules", FindingRank::basis, set_arguments(rules.advice.front().set));
   if (better.aggregation == "mean")
     findings.add("rules", FindingRank::basis,
