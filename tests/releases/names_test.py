@@ -56,11 +56,18 @@ class Names(unittest.TestCase):
                 for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
                     write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
                 offered = names.columns(pathlib.Path(scratch))
-                # Some keys are written only if a round ends without an update.
-                faults = pathlib.Path(scratch, "faults.json")
-                faults.write_text(json.dumps(json.loads(faults.read_text()) | {"faults": {"loss": {"rate": "90 %"}}}))
-                shutil.rmtree(pathlib.Path(scratch, "run"))
-                write_folders.write_folder(PROGRAM, pathlib.Path(scratch), "run")
+                # Some keys are written only if a round ends without an update, or waits for a straggler.
+                slow = {"speed": "100 flop/s", "slowdown": {"type": "lognormal", "sigma": 0.5}}
+                for folder, name, change in (
+                    ("run", "faults", {"faults": {"loss": {"rate": "90 %"}}}),
+                    ("model", "model", {"miners": [{"count": 5}, slow]}),
+                    ("validators", "validators", {"miners": [{"count": 5}, slow]}),
+                ):
+                    if pathlib.Path(scratch, folder).exists():
+                        config = pathlib.Path(scratch, f"{name}.json")
+                        config.write_text(json.dumps(json.loads(config.read_text()) | change))
+                        shutil.rmtree(pathlib.Path(scratch, folder))
+                        write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
                 self.check("columns", offered | names.columns(pathlib.Path(scratch)), [release])
 
     def test_headers(self):
