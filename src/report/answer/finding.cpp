@@ -103,9 +103,9 @@ Clause derived_figure(std::string text, double value, std::string_view formula, 
 
 void ResultTable::add_column(std::string head, std::vector<Clause> cells) {
   if (std::ranges::all_of(cells, &Clause::empty)) return;
-  STAKEMINE_ASSERT(heads.empty() || cells.size() == rows.size(), "all columns have the same length");
+  if (heads.empty()) rows.resize(cells.size());
+  STAKEMINE_ASSERT(cells.size() == rows.size(), "all columns have the same length");
   heads.push_back(std::move(head));
-  rows.resize(cells.size());
   for (std::size_t row = 0; row < rows.size(); ++row) rows[row].push_back(std::move(cells[row]));
 }
 

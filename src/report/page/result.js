@@ -3,7 +3,8 @@
 'use strict';
 
 // Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
-const kJoiningSpace = /(?<=[\d%±]) (?=[%±\d])|(?<=\d (?:min|[hd])) (?=\d)|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
+const kJoiningSpace =
+    /(?<=[\d%±]) (?=[%±\d])|(?<=\d (?:min|[hd])) (?=\d)|(?<=\d) (?=([nµm]?s|min|[hd]|[kMGTP]?(B|bit\/s)|points?)\b)/g;
 const withNames = (text) => text.replace(kJoiningSpace, '\u00a0').split('`')
     .map((part, i) => (i % 2 ? element('code', {}, part) : part));
 
@@ -20,8 +21,10 @@ function resultNodes(parts) {
     } else if (label) {
       if (nodes.at(-1)?.tagName !== 'DL') nodes.push(element('dl', {class: 'facts'}));
       nodes.at(-1).append(element('dt', {}, label), element('dd', {}, ...words));
+    } else if (rank === 'warning') {
+      nodes.push(element('p', {class: 'notice'}, 'Warning: ', ...words));
     } else {
-      nodes.push(rank === 'warning' ? element('p', {class: 'notice'}, 'Warning: ', ...words) : element('p', {class: 'small'}, ...words));
+      nodes.push(element('p', {class: 'small'}, ...words));
     }
   }
   return nodes;
@@ -30,6 +33,7 @@ function resultNodes(parts) {
 function drawResult(box, {title, parts}) {
   const nodesOf = (...ranks) => resultNodes(parts.filter(({rank}) => ranks.includes(rank)));
   const details = nodesOf('detail');
-  box.replaceChildren(...nodesOf('warning'), title && element('h2', {}, capitalised(title)), ...nodesOf('line', 'basis'));
+  const heading = title && element('h2', {}, capitalised(title));
+  box.replaceChildren(...nodesOf('warning'), heading, ...nodesOf('line', 'basis'));
   if (details.length) box.append(element('details', {}, element('summary', {}, 'More figures'), ...details));
 }

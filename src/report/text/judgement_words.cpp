@@ -18,7 +18,6 @@ namespace stakemine::report {
 namespace {
 
 using experiment::Judgement;
-using experiment::Measure;
 using experiment::Outcome;
 
 constexpr const char* kNotClearlyBetter = "is not clearly better than a guess";
