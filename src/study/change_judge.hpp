@@ -34,7 +34,7 @@ class ChangeJudge {
   /// The mean gain over the study's seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
   [[nodiscard]] const Probe& base() const { return base_; }
-  /// What the change achieves under the first seed.
+  /// Says what the change achieves under the first seed.
   [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
   /// The share of the shards that the changed network loses under the first seed.
   [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }

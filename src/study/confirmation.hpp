@@ -17,7 +17,7 @@ struct SeedRange {
   [[nodiscard]] std::uint64_t end() const { return first + count; }
 };
 
-/// What some seeds say about a claim. Several claims together have the least of their values.
+/// Says how well some seeds support a claim. Several claims together have the least of their values.
 enum class Evidence : std::uint8_t {
   missing,    ///< the study was interrupted
   refuted,    ///< the mean is on the wrong side

@@ -52,7 +52,7 @@ struct BeforeAndAfter {
   double before = 0, after = 0;
 };
 
-/// What a change achieves. It has the first of these that holds.
+/// Names what a change achieves. The first value that holds is used.
 enum class AdviceAim : std::uint8_t {
   target,     ///< it reaches a target that the network misses
   speed,      ///< it gains a tenth

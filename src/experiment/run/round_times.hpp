@@ -30,7 +30,7 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
   /// Writes the means to the summary. Returns the timeline of the slowest round.
   [[nodiscard]] std::optional<Timeline> take(Summary& summary);
   [[nodiscard]] const WaitTotals& waits() const { return waits_; }
-  /// What the summary shows. An asynchronous round has only the end of an assignment on its path, which is no cause.
+  /// The summary shows this. An asynchronous round has only the end of an assignment on its path, which is no cause.
   [[nodiscard]] WaitTotals causes() const {
     return assignments_.rounds > 0 ? waits_.in_proportions_of(assignments_) : waits_;
   }

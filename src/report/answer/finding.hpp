@@ -104,7 +104,7 @@ struct ResultTable {
   void add_column(std::string head, std::vector<Clause> cells);
 };
 
-/// What is drawn: a table, a row with a label, or a line of text.
+/// Holds one item to draw: a table, a row with a label, or a line of text.
 struct ResultPart {
   std::string topic;
   FindingRank rank = FindingRank::line;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the results of sweeps and of both kinds of plan share.
+/// Declares the parts that the results of sweeps and of both kinds of plan share.
 #pragma once
 
 #include "stakemine/study/sweep.hpp"

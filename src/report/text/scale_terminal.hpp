@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What `stakemine scale` prints: first the curve, and then the advice.
+/// `stakemine scale` prints first the curve, and then the advice.
 #pragma once
 
 #include "stakemine/report/scale_report.hpp"

@@ -36,7 +36,7 @@ class OwnWorkTask final : public Task {
     /// empty.
     std::function<void(Round, const ShardCode&, std::span<const protocol::MinerShards>, const ShardResult&)> inspect;
     std::function<void(const std::string&)> notice_fault;  ///< learns why the user's code ends the run; may be empty
-    /// Of results that wait for their merge. Absent: the budget of held_bytes.hpp.
+    /// Limits the bytes of results that wait for their merge. The default is the budget of held_bytes.hpp.
     std::optional<std::uint64_t> most_held_bytes;
     std::function<std::shared_ptr<Fingerprints>()> make_fingerprints;  ///< for each run; empty: the usual ones
     std::shared_ptr<WorkOutline> outline;  ///< if it is not null, runs follow it and compute nothing (stand_in.hpp)
