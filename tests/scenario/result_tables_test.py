@@ -215,7 +215,8 @@ class Results(unittest.TestCase):
 
         self.write(PLAIN)
         self.assertIn(b"\x1b[1m", on_terminal())
-        self.assertNotIn(b"\x1b", on_terminal(NO_COLOR="1"))
+        # A slow run draws a progress bar, which erases its line with an escape sequence that is no colour.
+        self.assertNotRegex(on_terminal(NO_COLOR="1"), rb"\x1b\[[0-9;]*m")
         self.assertNotIn("\x1b", self.call("run net.json"))
 
     def test_a_named_bottleneck_gains_what_was_said(self):
