@@ -179,6 +179,23 @@ class Memory(unittest.TestCase):
                 allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
                 self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
 
+    def test_the_bound_covers_the_attack_baselines_of_an_asynchronous_run(self):
+        def attacked(miners):
+            data = {"type": "make_blobs", "n_samples": 12 * miners, "n_features": 2, "centers": 3}
+            return {
+                "seed": 1,
+                "rounds": 6,
+                "task": {"type": "learning", "data": data, "placement": "coordinator"},
+                "miners": [{"count": miners, "behavior": "inner_product"}],
+                "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": miners * 5 // 8}},
+            }
+
+        small, large = attacked(1000), attacked(8000)
+        costs = [measure(PROGRAM, config) for config in (small, large)]
+        self.assertEqual([cost.status for cost in costs], [0, 0])
+        allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
+        self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
+
 
 def on_terminal(command: str, config: dict, until: str) -> str:
     """Returns what the program has shown up to these words, and presses Ctrl-C."""

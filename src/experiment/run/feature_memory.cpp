@@ -84,6 +84,7 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   // The result of the run stays in memory during the runs that are compared with it.
   if (compares_splitting(config) || config.report.fault_baselines || (config.privacy && config.report.privacy_costs))
     bytes += 500;
+  if (protocol.is_asynchronous() && config.report.attack_baselines && !all_are_honest(config)) bytes += 2500;
   // Rules, attacks and verification have lists and copies of the round's updates.
   if (update_storage(config) == protocol::UpdateStorage::stored) bytes += 500;
   if (!config.consensus || !config.consensus.make()->ratings()) return bytes;

@@ -30,12 +30,12 @@ bool stages_read_updates(const ExperimentConfig& config) {
   return protocol::reads_updates(setup);
 }
 
+}  // namespace
+
 bool all_are_honest(const ExperimentConfig& config) {
   return std::ranges::all_of(
       config.miners, [](const MinerGroup& group) { return group.nodes() == 0 || group.behavior.make()->is_honest(); });
 }
-
-}  // namespace
 
 protocol::UpdateStorage update_storage(const ExperimentConfig& config) {
   // The range of the masked integers then follows from all updates.

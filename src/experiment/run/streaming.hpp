@@ -7,6 +7,8 @@
 
 namespace stakemine::experiment {
 
+[[nodiscard]] bool all_are_honest(const ExperimentConfig& config);
+
 /// Returns `streamed` if nothing needs individual updates: the aggregation rule is a weighted mean without
 /// preprocessing, all miners are honest, each shard is assigned to one miner, validators do not evaluate updates, no
 /// stage of the run declares kReadsUpdates, and the run uses virtual time, so that it does not matter when updates are
