@@ -195,6 +195,12 @@ class Pings(Files):
         del config["network"]["latency"]["missing"]
         self.assertIn('or set "missing"', self.run_config(config, status=2).stderr)
 
+    def test_a_name_and_an_address_are_no_pair_of_places(self):
+        Path("a.csv").write_text("domain,ip,rtt\nalder,192.0.2.1,68\nbirch,192.0.2.2,49\nfir,192.0.2.3,57\n")
+        (line,) = self.command("inspect", "a.csv", "--as=pings", status=2).stderr.splitlines()
+        self.assertIn("--as nodes", line)
+        self.assertIn('"column":"rtt"', self.command("inspect", "a.csv", "--as=nodes").stdout.replace(" ", ""))
+
     def test_pairs_give_latency_and_bandwidth(self):
         self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,1e8,120\nb,c,1e8,96\n")
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.8), 5)
