@@ -11,6 +11,11 @@ for (const [name, rate] of [['slow', 0.05], ['usual', 0.5], ['fast', 2]])
 const link = await startHub(runs);
 // The cells of a row of the answer's table: the first seed and all seeds, with the chosen values and then unchanged.
 const keyFigure = (page, label) => page.evaluate(`[...[...document.querySelectorAll("#range tr")].find((row) => row.cells[0].textContent === "${label}").cells].slice(1).map((cell) => cell.textContent)`);
+// The page ends a simulation after a second, so a slow machine would answer with fewer rounds.
+const liftTimeLimit = (page) => page.evaluateOnNewDocument(`{
+  const send = window.fetch.bind(window);
+  window.fetch = (url, options) => send(url, url === 'api/try' ? {...options, body: options.body.replace('"within_s":1,', '"within_s":600,')} : options);
+}`);
 
 await runTests({
   async 'a what-if page answers each position of its sliders'() {
@@ -66,6 +71,7 @@ await runTests({
 
   async 'a network is simulated after every change'() {
     const page = await open(link);
+    await liftTimeLimit(page);
     await page.goto(`${new URL(link).origin}/network?from=usual`);
     const digest = 'document.getElementById("result").dataset.digest';
     await page.waitForFunction('document.getElementById("time-to-target").dataset.seeds === "5"');
@@ -95,6 +101,7 @@ await runTests({
       miners: [{count: 10, latency}, {count: 5, latency, speed: '0.5 Gflop/s'}]}));
     stakemine('run', 'timing.json', '--out', join(folder, 'timing-runs', 'timing'), '--quiet');
     const own = await startHub(join(folder, 'timing-runs')), page = await open(own);
+    await liftTimeLimit(page);
     await page.goto(`${new URL(own).origin}/network?from=timing`);
     const headline = 'document.getElementById("time-to-target").textContent';
     await page.waitForFunction(`${headline}.startsWith("Round time 2")`);
@@ -156,6 +163,7 @@ await runTests({
   async 'a long seed keeps its digits, and the network is saved as a page'() {
     const {digest} = JSON.parse(stakemine('run', config, '--rounds', '2', '--seed', '12345678901234567891', '--json', '--out', join(runs, 'seed')));
     const page = await open(link);
+    await liftTimeLimit(page);
     await page.goto(`${new URL(link).origin}/network?from=seed`);
     await page.waitForSelector('#time-to-target[data-seeds="5"]');
     assert.equal(await page.evaluate('document.getElementById("result").dataset.digest'), digest);

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
+#include <mutex>
 #include <stdexcept>
 #include <thread>
 
@@ -15,10 +16,15 @@ namespace {
 constexpr std::uint64_t kShards = 100;
 
 // This is no mistake: the first call of a process computes for longer than a later call may take.
+// Like the guard of the calls, it counts ticks, so a stall of the machine delays both.
 void prepare_slowly() {
-  static const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{25};
-  while (std::chrono::steady_clock::now() < end) {
-  }
+  static std::once_flag is_prepared;
+  std::call_once(is_prepared, [] {
+    for (int tick = 0; tick < 500; ++tick) {
+      const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds{50};
+      while (std::chrono::steady_clock::now() < end) continue;
+    }
+  });
 }
 
 struct PartlySaved {

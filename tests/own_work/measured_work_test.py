@@ -179,7 +179,7 @@ class Costs(WithOptions):
 
     def test_profile_warns_of_several_cores(self):
         self.network(task={"options": {"shards": 1}})
-        self.assertIn("cores at once", self.call(THREADED, "profile", "network.json", work="two cores"))
+        self.assertIn("cores at once", self.call(THREADED, "profile", "network.json", work="several cores"))
 
     def test_profile_warns_of_a_growing_state_and_replaces_only_costs(self):
         printed = self.call(OPTIONS, "profile", "network.json", "--set", "/task/options/grows=true")

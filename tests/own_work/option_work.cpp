@@ -14,7 +14,7 @@ struct Shrinking {
   std::atomic<std::uint64_t>* computed = nullptr;
   double factor = 0;
   std::uint32_t size = 0;
-  int slow_ms = 0;  // of each shard in the first eighth
+  int slow_ms = 0;  // of each shard in the first eighth; the others take a hundredth of it
   bool grows = false;
   std::string label{};
   std::uint64_t seed = 0;
@@ -31,8 +31,12 @@ struct Shrinking {
   [[nodiscard]] std::uint64_t shards() const { return size; }
   [[nodiscard]] std::string compute(stakemine::protocol::ShardRange range) const {
     *computed += range.count;
-    for (std::uint64_t shard = range.first; shard < range.first + range.count && shard < size / 8; ++shard)
-      std::this_thread::sleep_for(std::chrono::milliseconds{slow_ms});
+    for (std::uint64_t shard = range.first; shard < range.first + range.count && slow_ms > 0; ++shard) {
+      // Without a time of their own, the quick shards would show only the noise of the clock.
+      const auto end = std::chrono::steady_clock::now() + slow_ms * std::chrono::microseconds{10};
+      if (shard < size / 8) std::this_thread::sleep_for(std::chrono::milliseconds{slow_ms});
+      while (std::chrono::steady_clock::now() < end) continue;
+    }
     std::string letters(range.count, 'x');
     return letters;
   }

@@ -4,7 +4,7 @@
 //   correct:           once, tbb, openmp, pool (which starts before run_main)
 //   scratch, lock      correct: they hold a thread_local buffer or a mutex while they wait for oneTBB
 //   poll, late poll    correct, but they do not expect EINTR; the second one calls poll from round 2 on
-//   two cores          computes on two threads at once
+//   several cores      computes on five threads at once
 //   large              has results of 1 MB; with the option "slow", serialising sleeps longer than apply
 //   meeting            returns only when all its shards are being computed at once
 //   waiting            sleeps 50 ms for each shard
@@ -69,15 +69,17 @@ double sum_under_lock(ShardRange range) {
   return sum_in_scratch(range);
 }
 
-// The caller does not sleep while its helper works, so the load of the machine does not matter.
-double spin_on_two_threads() {
+// The caller does not sleep while the others work, and they outweigh it even if they get less of their cores.
+double spin_on_threads() {
   const std::clock_t end = std::clock() + CLOCKS_PER_SEC / 10;
-  std::atomic<bool> is_done = false;
-  const std::jthread helper{[&] {
-    while (std::clock() < end) continue;
-    is_done = true;
-  }};
-  while (!is_done) continue;
+  std::atomic<std::size_t> done = 0;
+  std::vector<std::jthread> others(4);
+  for (std::jthread& other : others)
+    other = std::jthread{[&] {
+      while (std::clock() < end) continue;
+      ++done;
+    }};
+  while (done < others.size()) continue;
   return 1;
 }
 
@@ -145,7 +147,7 @@ struct Roots {
     if (kind == "once") std::call_once(is_filled, fill, of_process);
     if (kind == "scratch") return sum_in_scratch(range);
     if (kind == "lock") return sum_under_lock(range);
-    if (kind == "two cores") return spin_on_two_threads();
+    if (kind == "several cores") return spin_on_threads();
     if (kind.ends_with("poll")) {
       if ((kind == "poll" || state > 0) && ::poll(nullptr, 0, 1) != 0) throw std::runtime_error("poll failed");
       return static_cast<double>(range.count);

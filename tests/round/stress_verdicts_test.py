@@ -37,7 +37,7 @@ class StressVerdicts(unittest.TestCase):
 
     def test_repetitions_give_the_median_and_the_spread(self):
         text = self.said("stress", *LOAD, "--repetitions", "3", "--threads", "1,2", "--out", "out")
-        self.assertRegex(text, r"range of the repetitions.* 10 1 [\d,]+ to [\d,]+ .* 10 2 [\d,]+ to [\d,]+ ")
+        self.assertRegex(text, r"range of the repetitions.* 10 1 [\d,.]+ to [\d,.]+ .* 10 2 [\d,.]+ to [\d,.]+ ")
         with (self.folder / "out/stress.csv").open() as table:
             for cell, row in zip(self.summary("out")["cells"], csv.DictReader(table), strict=True):
                 rates = [one["messages_a_second"] for one in cell["repetitions"]]

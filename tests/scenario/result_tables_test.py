@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks that all commands show the same harms and warnings, and that they name only causes that a run confirms."""
 
+import contextlib
 import csv
 import json
 import os
@@ -205,13 +206,16 @@ class Results(unittest.TestCase):
     def test_only_a_terminal_gets_colour(self):
         def on_terminal(**variables):
             reader, writer = pty.openpty()
-            command = [PROGRAM, "run", "net.json"]
-            subprocess.run(
-                command, cwd=self.folder, stdout=writer, stderr=writer, env={"TERM": "xterm", **variables}, check=True
-            )
-            os.close(writer)
-            with open(reader, "rb", buffering=0) as terminal:
-                return terminal.read(4096)
+            command, environment = [PROGRAM, "run", "net.json"], {"TERM": "xterm", **variables}
+            shown = b""
+            with subprocess.Popen(command, cwd=self.folder, stdout=writer, stderr=writer, env=environment) as run:
+                os.close(writer)
+                # The output of a terminal ends with the error EIO.
+                with open(reader, "rb", buffering=0) as terminal, contextlib.suppress(OSError):
+                    while part := terminal.read(4096):
+                        shown += part
+            self.assertEqual(run.returncode, 0, shown)
+            return shown
 
         self.write(PLAIN)
         self.assertIn(b"\x1b[1m", on_terminal())

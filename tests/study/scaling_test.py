@@ -150,7 +150,12 @@ class Curve(Case):
         text = self.scale(network, "2,4", "--clock", "wall", "--threads", "1,2")
         self.assertRegex(text, "(undecided against|tied with) [24] nodes")
         text = self.scale(network, "4", "--threads", "1,2", "--repetitions", "3", "--no-advice", "--force")
-        self.assertRegex(text, r"by threads 1 [\d.]+ \S+ [±(].* 1 2 [\d.]+ \S+ [±(]")
+        rows = self.rows("out/times.csv")
+        for threads, before in (("1", "by threads"), ("2", "by threads .* 1")):
+            times = [float(row["wall_s"]) for row in rows if row["threads"] == threads]
+            # A margin is left out if the times happen to agree in the shown digits.
+            spread = "[±(]" if max(times) > 1.001 * min(times) else ""
+            self.assertRegex(text, rf"{before} {threads} [\d.,]+ \S+ {spread}")
 
     def test_equal_seeds_do_not_narrow_a_fit(self):
         fits = []
@@ -362,7 +367,9 @@ class Folders(Case):
         data = self.page_data("both")
         self.assertEqual(data["answer"], "Round time at 100 nodes: 203 ms in `busy` and 102 ms in `idle`.")
         rounds = next(chart for chart in data["charts"] if chart["measure"] == "round_time_s")
-        self.assertEqual([[point["x"] for point in one["points"]] for one in rounds["series"]], [[10, 100, 200], [10, 100]])
+        self.assertEqual(
+            [[point["x"] for point in one["points"]] for one in rounds["series"]], [[10, 100, 200], [10, 100]]
+        )
         self.assertIn("round_time_s 100 nodes 203 ms 102 ms -49.8 %", self.call("diff", "busy", "idle", status=1))
         self.plain(BUSY)
         self.assertIn("run: has no finished scaling study", self.call("report", "busy", "run", status=2))
