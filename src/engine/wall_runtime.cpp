@@ -298,12 +298,16 @@ void WallScheduler<Chaos>::run_until_idle(WallThread& thread) {
 /// cache, and so on. Any thread may run the others.
 template <class Chaos>
 void WallScheduler<Chaos>::run_claimed(WallThread& thread) {
+  constexpr unsigned kTurnsInARow = 8;
   flush_pending_counts(thread);
-  while (!thread.claimed.empty()) {
+  for (unsigned turn = 1; !thread.claimed.empty(); ++turn) {
     chaos_.shuffle(thread.claimed);
-    const std::uint32_t next = thread.claimed.front();
+    std::uint32_t next = thread.claimed.front();
     for (std::size_t i = 1; i < thread.claimed.size(); ++i) make_ready(thread.claimed[i]);
     thread.claimed.clear();
+    // LPs that keep answering each other must not starve those that wait for a thread.
+    if (turn % kTurnsInARow == 0)
+      if (const auto waiting = ready_.take()) make_ready(std::exchange(next, *waiting));
     read_clock(thread);
     run_lp(next, thread);
     flush_pending_counts(thread);

@@ -80,6 +80,32 @@ TEST(WallRuntime, EveryMessagePassesThroughMailboxesAndTheCountersAgree) {
   EXPECT_EQ(popped, report.totals.delivered);
 }
 
+TEST(WallRuntime, TwoActorsThatAnswerEachOtherDoNotStarveAThird) {
+  constexpr int kAnswers = 10'000;
+  int answers = 0, answers_before_third = kAnswers;
+  ScriptedGroup actors(
+      [&](const Message& message, Context& context) {
+        if (message.target == 2) {
+          answers_before_third = answers;
+        } else if (++answers < kAnswers) {
+          context.send(message.source, 0, {}, 0);
+        }
+      },
+      [](Context& context) {
+        context.send(1, 0, {}, 0);
+        context.send(2, 0, {}, 0);
+      });
+  Program program;
+  program.add(3, actors, Placement::arena);
+  RuntimeOptions options;
+  options.threads = 1;
+  options.lp_size = 1;
+  options.sequential_below = Duration{0};  // The coordinator's thread does not help.
+  EXPECT_EQ(run_on_the_wall(program, options).ending, Ending::quiescent);
+  EXPECT_EQ(answers, kAnswers);
+  EXPECT_LT(answers_before_third, 100);
+}
+
 TEST(WallRuntime, TimersFireWhenDueAndKeepTheRunAlive) {
   for (const Placement placement : {Placement::coordinator_thread, Placement::arena}) {
     std::vector<std::uint32_t> kinds;
