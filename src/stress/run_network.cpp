@@ -44,7 +44,7 @@ class RoundClock final : public protocol::RoundObserver {
     const Histogram corrected = measured.corrected(std::max<std::int64_t>(1, duration_from_seconds(interval_s).count()));
     for (std::size_t i = 0; i < kQuantiles.size(); ++i) {
       cell.latency_s[i] = 1e-9 * static_cast<double>(measured.quantile_ns(kQuantiles[i]));
-      cell.corrected_s[i] = 1e-9 * static_cast<double>(corrected.quantile_ns(kQuantiles[i]));
+      cell.corrected_s[i] = std::max(cell.latency_s[i], 1e-9 * static_cast<double>(corrected.quantile_ns(kQuantiles[i])));
     }
     cell.longest_wait_s = 1e-9 * static_cast<double>(latencies_.longest_ns());
   }

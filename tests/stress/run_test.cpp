@@ -49,6 +49,7 @@ TEST_P(ShippedStress, ViolatesNothingOnMoreThreadsThanCores) {
   EXPECT_FALSE(cell.interrupted);
   EXPECT_GT(cell.messages, 0U);
   EXPECT_EQ(cell.threads, 8U);
+  for (std::size_t i = 0; i < kQuantiles.size(); ++i) EXPECT_GE(cell.corrected_s.at(i), cell.latency_s.at(i));
   EXPECT_GT(checks_of(cell, Invariant::one_at_a_time), 0U);
   // A slow machine may stop the round before the mailboxes can be checked.
   EXPECT_TRUE(checks_of(cell, Invariant::bounds_held) > 0 || cell.is_out_of_time);
