@@ -27,6 +27,15 @@ TEST(SegmentTimes, NoiseLeavesEqualShardsEqual) {
   EXPECT_NEAR(most_s, 1, 0.03);
 }
 
+TEST(SegmentTimes, TheNoiseOfFreeShardsDoesNotSpreadASlowOne) {
+  constexpr double kTick_s = 1e-8;
+  const std::vector<double> found_s = segment_times_s({{1, 0, kTick_s, 0, kTick_s, 0, kTick_s, 0},
+                                                       {1, 0, 0, kTick_s, 0, kTick_s, 0, kTick_s},
+                                                       {1, 0, 0, 0, 0, 0, 0, 0}},
+                                                      8);
+  EXPECT_NEAR(found_s.front(), 1, 1e-6);
+}
+
 TEST(SegmentTimes, ASlowShardAndASlowPartRemain) {
   std::vector<double> true_s(256, 1);
   std::fill_n(true_s.begin(), 64, 3);

@@ -52,8 +52,11 @@ std::vector<double> segment_times_s(const std::vector<std::vector<double>>& pass
     std::erase_if(blocks, [](const SegmentBlock& block) { return block.end - block.first == 1; });
     if (blocks.empty()) return times_s;
     // A few passes may agree by chance, so the usual scatter counts too. Among many blocks, larger outliers occur.
+    // Nearly free blocks show only the noise of the clock, and are left out.
+    const double least_s = std::ranges::max(blocks, {}, &SegmentBlock::time_s).time_s / 1000;
     std::vector<double> scatters;
-    for (const SegmentBlock& block : blocks) scatters.push_back(block.scatter(passes_s));
+    for (const SegmentBlock& block : blocks)
+      if (block.time_s >= least_s) scatters.push_back(block.scatter(passes_s));
     const double usual = middle_value(scatters),
                  factor = 2 + std::sqrt(2 * std::log(static_cast<double>(blocks.size())));
     for (const SegmentBlock& block : std::exchange(blocks, {})) {
