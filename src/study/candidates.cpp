@@ -223,7 +223,7 @@ config::Value target_value(const Candidate& candidate) {
   if (candidate.kind() == ReliefKind::becomes)
     return candidate.target > 0 ? config::Value{candidate.target} : switched_value(candidate.field->relief);
   if (candidate.field->dimension == config::Dimension::none) return static_cast<std::uint64_t>(candidate.target);
-  std::string text = config::format_quantity(candidate.target, candidate.field->dimension);
+  std::string text = config::format_rounded_quantity(candidate.target, candidate.field->dimension);
   std::erase(text, ' ');
   return text;
 }
