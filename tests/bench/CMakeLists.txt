@@ -29,6 +29,7 @@ add_executable(own_work_bench own_work_bench.cpp)
 target_include_directories(own_work_bench PRIVATE ${PROJECT_SOURCE_DIR}/docs/examples)
 target_link_libraries(own_work_bench PRIVATE stakemine::experiment TBB::tbb)
 add_executable(own_costs_works own_costs_works.cpp)
+target_include_directories(own_costs_works PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(own_costs_works PRIVATE stakemine::stakemine)
 
 add_executable(faults_bench faults_bench.cpp)

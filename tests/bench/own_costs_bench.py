@@ -4,6 +4,9 @@
 Rounds are compared with the CPU times that a plain loop measures for the same calls. `profile` has no pass with 7
 ranges. With `dispatch`, each of 64 miners begins with four chunks. The last column compares two miners with the wall
 clock, which needs two idle cores. The work "counter" is in Python, and needs the module in PYTHONPATH.
+
+The speed of a virtual machine changes between a profile and the loop, so each error is the median of RUNS independent
+profiles (default: 5). The errors of each go to the standard error.
 """
 
 import collections
@@ -119,14 +122,20 @@ def errors_in_python() -> list[float]:
     return errors
 
 
+def row_text(work: str, errors: list[float]) -> str:
+    return " ".join([f"{work:12}", *(f"{error:+10.1%}" for error in errors)])
+
+
 def main() -> None:
-    print(f"{'miners':12}", *(f"{name:>10}" for name in (*MINERS, "dispatch", "wall")))
-    rows = []
+    runs = collections.defaultdict(list)
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
-        for work in WORKS:
-            rows.append(errors_in_python() if work == "counter" else errors_of(work))
-            print(f"{work:12}", *(f"{error:+10.1%}" for error in rows[-1]), flush=True)
+        for work in WORKS * int(os.environ.get("RUNS", "5")):
+            runs[work].append(errors_in_python() if work == "counter" else errors_of(work))
+            print(row_text(work, runs[work][-1]), file=sys.stderr)
+    rows = [[statistics.median(column) for column in zip(*runs[work], strict=True)] for work in WORKS]
+    print(f"{'miners':12}", *(f"{name:>10}" for name in (*MINERS, "dispatch", "wall")))
+    print(*map(row_text, WORKS, rows), sep="\n")
     within = (sum(abs(error) <= TOLERANCE for error in column) for column in itertools.zip_longest(*rows, fillvalue=1))
     print(f"{'within 15 %':12}", *(f"{count:10}" for count in within))
 

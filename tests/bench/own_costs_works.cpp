@@ -5,6 +5,8 @@
 //                                each range, and last that of merging and applying
 #include "stakemine/shard_work.hpp"
 
+#include "core/platform/single_heap.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -191,6 +193,9 @@ double cpu_time_s() {
 // Prints one line for each of seven rounds.
 template <class Work>
 int plain_loop(Work work) {
+  // A miner uses the memory of its last result again. This loop frees the results of all miners at once, so glibc would
+  // return their pages, and each call would pay for new ones.
+  stakemine::platform::keep_freed_memory();
   const std::vector<std::uint64_t> lengths{std::istream_iterator<std::uint64_t>{std::cin}, {}};
   for (int round = 0; round < 7; ++round) {
     std::vector<decltype(work.compute({}))> results;
