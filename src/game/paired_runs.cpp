@@ -371,6 +371,14 @@ std::optional<RuleCosts> PairedRuns::costs(const Setting& setting, std::uint64_t
       .extra_work = statistics::mean(extra_work), .profit = statistics::mean(profit), .pay = statistics::mean(pay)};
 }
 
+bool PairedRuns::pays_miners(const Setting& setting, std::uint64_t number) {
+  const auto honest = honest_runs(setting, number, number + 1).front();
+  return std::ranges::any_of(setting.config.miners, [&](const experiment::MinerGroup& group) {
+    const auto found = honest->groups.find(group.name);
+    return found != honest->groups.end() && tree_sum(found->second.pay) > 0;
+  });
+}
+
 std::uint64_t PairedRuns::miners_below(const Setting& setting, double stake, std::uint64_t number) {
   const auto honest = honest_runs(setting, number, number + 1).front();
   std::uint64_t below = 0;

@@ -136,6 +136,8 @@ class PairedRuns {
   }
   /// The number of owners of miners with less than this stake in tokens, under the seed with this number.
   [[nodiscard]] std::uint64_t miners_below(const Setting& setting, double stake, std::uint64_t number);
+  /// Whether any miner is paid in the honest run with this number.
+  [[nodiscard]] bool pays_miners(const Setting& setting, std::uint64_t number);
 
   [[nodiscard]] std::uint64_t seed_of(std::uint64_t number) const;
   /// Number of runs so far, including those of earlier processes.

@@ -186,6 +186,10 @@ class Play {
     keep_deviations(best_);
     report_.are_gains_final = true;
     report_.honesty = honesty_of(best_);
+    // A gain is a share of honest pay, so the deviations of unpaid miners could not be tested.
+    if (report_.honesty == Honesty::best_response && !impossible.empty() &&
+        !runs_.pays_miners(*study_.honest, kFirstCertifyingSeed))
+      report_.honesty = Honesty::undecided;
     const std::uint64_t last = kFirstCertifyingSeed + kSeedsOfMeans;
     report_.test_accuracy = runs_.test_accuracy(*study_.honest, kFirstCertifyingSeed, last);
     report_.score = runs_.score(*study_.honest, study_.measure, kFirstCertifyingSeed, last);

@@ -123,7 +123,10 @@ void RepairSearch::bisect_against_all() {
 
 bool RepairSearch::lets_the_network_run(const Value& value) {
   const auto setting = setting_at(value);
-  return setting != nullptr && costs_of(*setting) && study_.runs.early_end(*setting, kFirstCertifyingSeed).empty();
+  if (setting == nullptr || !costs_of(*setting)) return false;
+  const auto pays_miners = [&](const Setting& one) { return study_.runs.pays_miners(one, kFirstCertifyingSeed); };
+  return study_.runs.early_end(*setting, kFirstCertifyingSeed).empty() &&
+         (pays_miners(*setting) || !pays_miners(*study_.honest));
 }
 
 // Tests the known strategies, then searches among all, and tests those that seem to gain. The first one that is not
@@ -239,7 +242,7 @@ std::vector<CoalitionReport> RepairSearch::coalitions_after(const std::vector<Ca
     if (!report_.against.empty() && std::ranges::count(report_.against, name) == 0) continue;
     const auto deviation = under_rules(strategy, setting_at(report_.high.value()));
     if (!deviation) continue;
-    study_.begin("testing the repair against coalitions that play " + deviation->strategy.text());
+    study_.begin("testing the mitigation against coalitions that play " + deviation->strategy.text());
     strategy.deviation = *deviation;
     strategy.any_member_gains = false;
     strategy.measured.gain.verdict = Verdict::not_profitable;

@@ -95,7 +95,7 @@ class Repairs {
   // \param known gets the strategies that the search finds, for the next one.
   RepairReport search(const config::AxisConfig& rule, const Changes& with, std::vector<Candidate>& known,
                       const std::vector<DeviationName>& against) {
-    study_.begin("searching for a repair by " + rule.pointer);
+    study_.begin("searching for a mitigation by " + rule.pointer);
     RepairSearch bisection{study_, rule, with, known, against, report_.tried};
     RepairReport repair = bisection.run();
     known = bisection.known();

@@ -205,6 +205,7 @@ class Search {
   void drop_impossible(std::vector<Candidate>& candidates) {
     std::erase_if(candidates, [&](const Candidate& candidate) {
       if (candidate.measured.failure.empty()) return false;
+      reasons_.erase(candidate.option);  // A candidate that has run says more than one that the config refuses.
       refuse(candidate.option, candidate.measured.failure);
       return true;
     });
@@ -439,7 +440,7 @@ class Search {
   std::vector<Candidate> others_;  // candidates that were not among the best
   std::map<std::string, std::shared_ptr<const experiment::ExperimentConfig>> alternatives_;
   std::map<std::string, std::vector<Deviation>> extremes_;  // by group
-  std::map<std::size_t, std::string> reasons_;  // by option: why its first impossible candidate was left out
+  std::map<std::size_t, std::string> reasons_;  // by option: why an impossible candidate was left out
   bool trusts_first_pairs_ = true;
 };
 

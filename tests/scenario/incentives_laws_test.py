@@ -58,7 +58,7 @@ def verdict_agrees_with_the_tables(study):
     assert gains or not any(row["members"] == 1 for row in summary["coalitions"])
     assert gains or not any(row["members"] == "1" and row["verdict"] == "profitable" for row in study["coalitions"])
     if "dynamics" in summary:
-        assert gains == (len(summary["dynamics"]["path"]) > 1) == ("all stay honest" not in words(study))
+        assert gains == (len(summary["dynamics"]["path"]) > 1) == ("all keep their behaviour" not in words(study))
     assert bool(study["advice.json"]) <= gains
 
 
@@ -277,11 +277,30 @@ class Cases(unittest.TestCase):
         self.assertEqual(stopped, {"ride": "/protocol/verification", "split": "/identity/registration_cost"})
         self.assertEqual(set(study["advice.json"][0]["set"]), set(stopped.values()))
 
+    def test_a_network_that_pays_no_miner_is_neither_advised_nor_called_honest(self):
+        audits = {"type": "audit", "probability": 1}
+        cabal = {"name": "cabal", "count": 1, "stake": 450, "behavior": {"type": "favour", "group": "miners"}}
+        config = {
+            "seed": 1,
+            "rounds": 4,
+            "task": {"type": "synthetic", "shards": 100},
+            "miners": [{"name": "workers", "count": 8}, {"name": "miners", "count": 2, "behavior": "free_rider"}],
+            "validators": [{"name": "validators", "count": 4, "stake": 100}, cabal],
+            "consensus": "yuma",
+            "incentives": {"emission_per_epoch": 1_000_000_000, "reward": "consensus"},
+        }
+        game = {"deviations": [SPLIT], "repairs": [{"pointer": "/protocol/verification", "values": [None, audits]}]}
+        study = play(config | {"game": game})
+        self.assertEqual((study["summary.json"]["honesty"], study["advice.json"]), ("exploitable", []))
+        audited = play(config | {"protocol": {"verification": audits}})
+        self.assertEqual(audited["summary.json"]["honesty"], "undecided")
+        self.assertIn("is unknown, because no miner is paid", words(audited))
+
     def test_advice_says_what_it_does_not_stop(self):
         rule = {"pointer": "/identity/registration_cost", "range": {"from": 0, "to": 1}}
         study = play(network({"work_cost": 300_000}, [RIDE, SPLIT], game={"repairs": [rule]}))
         self.assertEqual(study["advice.json"][0]["not_for"], [{"group": "miners", "name": "ride"}])
-        self.assertIn("This is no repair for ride (miners).", words(study))
+        self.assertIn("It does not stop ride (miners).", words(study))
 
     def test_a_repair_that_stops_single_members_names_the_coalition_that_still_gains(self):
         checks = [None, {"type": "majority", "copies": 3}]

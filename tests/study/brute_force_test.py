@@ -137,7 +137,7 @@ class BruteForce(StudyCase):
                     {"pointer": "/protocol/verification/probability", "values": [0.4, 0.7, 1]}
                 ]
             self.write("network.json", network)
-            if "This is no repair for" in self.call("incentives", "network.json", "--out", "out", "--force"):
+            if "It does not stop" in self.call("incentives", "network.json", "--out", "out", "--force"):
                 continue
             for advice, member in itertools.product(self.read("out/advice.json"), (0, -1)):
                 with self.subTest(case, repair=advice["set"], member=member):

@@ -69,11 +69,12 @@ void add_coalition_findings(const game::Report& report, Findings& findings) {
 
 void add_repair_findings(const game::Report& report, Findings& findings) {
   for (const game::RepairReport& repair : report.repairs)
-    findings.add("repair", has_own_line(repair) ? FindingRank::line : FindingRank::detail, describe_repair(repair));
-  findings.add("repair", FindingRank::line, describe_failed_rules(report));
+    findings.add("repair", has_own_line(repair) ? FindingRank::line : FindingRank::detail, describe_repair(repair),
+                 "mitigation");
+  findings.add("repair", FindingRank::line, describe_failed_rules(report), "mitigation");
   for (const auto* repairs : {&report.partial_repairs, &report.combined_repairs})
     for (const game::RepairReport& repair : *repairs)
-      findings.add("repair", FindingRank::line, describe_repair(repair));
+      findings.add("repair", FindingRank::line, describe_repair(repair), "mitigation");
   if (const auto advised = advised_repairs(report); !advised.empty()) {
     findings.add("advice", FindingRank::line, set_arguments(advised.front()->changes()));
     findings.add("advice", FindingRank::line, describe_limits(*advised.front(), report));

@@ -54,12 +54,12 @@ class IncentivesFindings {
     has_dynamics_ = report.dynamics.has_value();
     for (; repairs_ < report.repairs.size(); ++repairs_)
       if (const game::RepairReport& repair = report.repairs[repairs_]; has_own_line(repair))
-        text += labelled_lines("repair", describe_repair(repair));
+        text += labelled_lines("mitigation", describe_repair(repair));
     if (!report.partial_repairs.empty() || !report.combined_repairs.empty()) text += failed_rules_text(report);
     for (; partial_ < report.partial_repairs.size(); ++partial_)
-      text += labelled_lines("repair", describe_repair(report.partial_repairs[partial_]));
+      text += labelled_lines("mitigation", describe_repair(report.partial_repairs[partial_]));
     for (; combined_ < report.combined_repairs.size(); ++combined_)
-      text += labelled_lines("repair", describe_repair(report.combined_repairs[combined_]));
+      text += labelled_lines("mitigation", describe_repair(report.combined_repairs[combined_]));
     pass_on(text);
   }
 
@@ -80,7 +80,7 @@ class IncentivesFindings {
   }
   std::string failed_rules_text(const game::Report& report) {
     const std::string phrase = describe_failed_rules(report);
-    return phrase.empty() || std::exchange(has_failed_rules_, true) ? "" : labelled_lines("repair", phrase);
+    return phrase.empty() || std::exchange(has_failed_rules_, true) ? "" : labelled_lines("mitigation", phrase);
   }
   void pass_on(const std::string& text) const {
     if (options_->found) options_->found(text);

@@ -98,7 +98,7 @@ function addRepairs() {
   byId('repairs-tables').append(...notices.map((text) => element('p', {class: 'notice'}, `${capitalised(text)}.`)));
   const several = [...data.partial_texts, ...data.combined_texts];
   if (several.length)
-    byId('repairs-tables').append(table({caption: 'Repairs of single deviations, and of several together', rows: several, columns: [{head: 'Repair', cell: (text) => text}]}));
+    byId('repairs-tables').append(table({caption: 'Mitigations of single deviations, and of several together', rows: several, columns: [{head: 'Mitigation', cell: (text) => text}]}));
   const limits = {head: 'What it covers', cell: (text) => data.advice_limits[data.advice_texts.indexOf(text)]};
   if (data.advice_texts.length)
     byId('repairs-tables').append(table({caption: 'Advice, the best first (advice.json)', rows: data.advice_texts, columns: [{head: 'Add to the command', cell: (text) => text}, limits]}));

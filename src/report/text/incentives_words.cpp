@@ -340,7 +340,7 @@ bool causes_losses(const game::RepairReport& repair) {
 
 std::string describe_limits(const game::RepairReport& repair, const game::Report& report) {
   const auto open = not_stopped_by(repair, report);
-  std::string text = open.empty() ? "" : "This is no repair for " + deviation_names(open) + ". ";
+  std::string text = open.empty() ? "" : "It does not stop " + deviation_names(open) + ". ";
   if (causes_losses(repair))
     text +=
         "With it, honest members lose money in these rounds, so they would leave unless they earn more or for longer. ";
@@ -386,6 +386,8 @@ std::string describe_honesty(const game::Report& report) {
       break;
   }
   if (tried == 0) return "is unknown, because no deviation is possible in this network";
+  const auto is_open = [](const GainRow& row) { return row.gain.verdict == statistics::Verdict::undecided; };
+  if (std::ranges::none_of(report.deviations, is_open)) return "is unknown, because no miner is paid";
   return fmt::format("may be the best response: some of the {} that were tried gain too little to tell",
                      plural(tried, "deviation"));
 }
@@ -409,6 +411,8 @@ std::string deviations_text(const game::Report& report) {
     text += "  If a member earns almost nothing by honest work, its gain is a share of its group's mean pay.\n";
   if (std::ranges::any_of(report.deviations, &GainRow::is_best_attack))
     text += "  An attack is the one that gains most among all other behaviours that this network accepts.\n";
+  if (report.honest_run && report.honest_run->attack)
+    text += "  For a group that cheats in the config, \"honest\" stands for that behaviour.\n";
   if (report.work_is_free) text += "  " + describe_free_work(report) + "\n";
   if (!report.are_gains_final) text += "  The study was interrupted, so some intervals are wider than planned.\n";
   text += "\n";
@@ -437,7 +441,7 @@ std::string describe_end(const game::Report& report) {
   std::string text;
   switch (dynamics.status) {
     case incentive::DynamicsStatus::equilibrium:
-      text = dynamics.path.size() == 1 ? "all stay honest" : strategies_text(dynamics.path.back());
+      text = dynamics.path.size() == 1 ? "all keep their behaviour" : strategies_text(dynamics.path.back());
       break;
     case incentive::DynamicsStatus::mixed_equilibrium:
       for (const auto& [strategy, share] : dynamics.shares)
