@@ -21,7 +21,7 @@ def profile(config: Config, *, out: Path | None = None, set: Mapping[str, Any] |
     """
     request = _config.Request(config, {**(set or {}), "/task/costs": None})
     if _shard_work.PLACE not in request.functions:
-        raise ConfigError(["/task: profile measures your own work; expected an object with `compute`"])
+        raise ConfigError(["/task: profile measures a custom workload; expected an object with `compute`"])
     with _shard_work.session(None) as session:
         session.add(request.functions)
         made = _core.profile(request, "" if out is None else path_text("out", out))

@@ -20,7 +20,7 @@ inline bool needs_python(std::string_view feature) {
   return feature == "a C++ model that does not weigh classes" || feature.starts_with("a task object") ||
          feature == "an attack on the rows" ||
          // tests/own_work/own_work_test.py tries these.
-         feature == "your own work" || feature == "an attack on updates or rows" ||
+         feature == "a custom workload" || feature == "an attack on updates or rows" ||
          feature == "verification that compares miners" || feature == "a weighting of updates";
 }
 

@@ -178,7 +178,9 @@ class Commands(InFolder):
             "/incentives/reward=work_times_quality",
         ):
             with self.subTest(change):
-                self.assertRegex(self.simulate("--set", change, status=2), f"{change.split('=')[0]}: .*your own work")
+                self.assertRegex(
+                    self.simulate("--set", change, status=2), f"{change.split('=')[0]}: .*a custom workload"
+                )
 
     def test_another_task_and_missing_data_are_refused(self) -> None:
         self.assertIn("WordCount has 0 shards", self.simulate(program=WORDS, status=2))

@@ -208,7 +208,7 @@ void add_stress(CLI::App& app, StressArguments& arguments) {
       .add_option("--threads", arguments.threads,
                   "Numbers of threads (0: one per core); may exceed the number of cores")
       ->type_name("N,N,...");
-  stress.add_option("--nodes", arguments.nodes, "Numbers of actors of a load, or of miners of a network")
+  stress.add_option("--nodes", arguments.nodes, "Numbers of actors of a traffic pattern, or of miners of a network")
       ->type_name("N,N,...");
   add_number(
       stress, "--chaos", arguments.chaos,

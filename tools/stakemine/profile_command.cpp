@@ -42,7 +42,7 @@ void print_profile_advice(const std::string& file, const experiment::ExperimentC
 
 void add_profile(CLI::App& app, ProfileArguments& arguments) {
   CLI::App& profile =
-      *app.add_subcommand("profile", "Measure the costs of your own work, so that simulated times follow them.");
+      *app.add_subcommand("profile", "Measure the costs of a custom workload, so that simulated times follow them.");
   profile.add_option("config", arguments.config, "The config of the network (JSON file)")
       ->required()
       ->type_name("CONFIG");
@@ -55,7 +55,7 @@ void add_profile(CLI::App& app, ProfileArguments& arguments) {
 
 int profile_command(const ProfileArguments& arguments) {
   if (tasks::WorkScope::current() == nullptr)
-    throw UserError("profile: measures your own work; run it with the program that contains it");
+    throw UserError("profile: measures a custom workload; run it with the program that contains it");
   if (arguments.out.empty()) throw UserError("--out: is empty; expected the name of a file");
   std::vector<std::string> sets = arguments.sets;
   sets.emplace_back("/task/costs=null");  // The config may name the file that is yet to be written.

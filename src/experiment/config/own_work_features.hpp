@@ -15,7 +15,8 @@ inline bool needs_vectors(const config::Choice<adversary::Behavior>& behavior) {
   return !behavior.make()->is_honest();
 }
 
-constexpr Feature kOwnWork{"your own work", "/task", [](Of f) { return tasks::own_work_of(f.config.task) != nullptr; }};
+constexpr Feature kOwnWork{"a custom workload", "/task",
+                           [](Of f) { return tasks::own_work_of(f.config.task) != nullptr; }};
 constexpr Feature kAttackOnVectors{"an attack on updates or rows", "/miners/{}/behavior",
                                    [](Of f) { return needs_vectors(f.config.miners[f.item].behavior); },
                                    R"(expected "honest", or "free_rider" without "sends")",

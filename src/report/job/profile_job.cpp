@@ -66,8 +66,8 @@ std::string table_of_costs(const tasks::WorkCosts& costs) {
 Profile profile(const experiment::ExperimentConfig& config, const ProfileOptions& options) {
   const tasks::OwnWorkTask::Options* const own = tasks::own_work_of(config.task);
   if (own == nullptr)
-    throw UserError(fmt::format("{}: /task: `profile` measures your own work; run it with the program that contains it",
-                                config.file));
+    throw UserError(fmt::format(
+        "{}: /task: `profile` measures a custom workload; run it with the program that contains it", config.file));
   if (!options.out.empty()) check_file_of_costs(options.out);
   tasks::OwnWorkTask::Options task = *own;
   task.costs.reset();
