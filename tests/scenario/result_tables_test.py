@@ -203,6 +203,15 @@ class Results(unittest.TestCase):
         self.assertIn(f"share of the weight {100 * 5 / 14:.1f} %", printed)
         self.assertRegex(printed, "defaults .*byzantine_share 0.2")
 
+    def test_a_figure_that_an_older_run_lacks_is_empty(self):
+        stored = Path(__file__).resolve().parents[1] / "releases/0.7.0/folders/run"
+        shutil.copytree(stored, self.folder / "old")
+        self.write(PLAIN | {"faults": {"loss": {"rate": 0.3}}, "protocol": {"deadline": "4 s"}})
+        self.call("run net.json --out new")
+        table = next(part for part in self.parts("report old new") if "destroyed work" in part.get("heads", []))
+        old, new = (row[table["heads"].index("destroyed work")] for row in table["rows"])
+        self.assertEqual(("%" in old, "%" in new), (False, True))
+
     def test_only_a_terminal_gets_colour(self):
         def on_terminal(**variables):
             reader, writer = pty.openpty()

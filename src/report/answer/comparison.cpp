@@ -142,7 +142,12 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<R
 
 Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::string>& names) {
   std::vector<study::TrialRecord> records;
-  for (const StoredRun& run : runs) records.push_back(record_of(run.result));
+  for (const StoredRun& run : runs) {
+    constexpr std::uint32_t kFirstWithDestroyedWork = 7;
+    std::erase_if(records.emplace_back(record_of(run.result)).key_figures, [&](const auto& figure) {
+      return figure.path == "destroyed_work" && run.manifest.results_version < kFirstWithDestroyedWork;
+    });
+  }
   std::vector<RowRuns> rows;
   std::vector<Clause> folders;
   for (std::size_t run = 0; run < runs.size(); ++run) {

@@ -159,7 +159,7 @@ Findings with_advice(const ScaleReport& report, Findings findings) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
   add_bottleneck(report, findings);
   if (report.search.sizes.empty()) {
-    findings.add("limit", FindingRank::basis, "The release that stored this study simulated no advice.");
+    findings.add("limit", FindingRank::basis, "No advice was simulated.");
     return findings;
   }
   add_changes(report, findings);
