@@ -230,7 +230,7 @@ class PlanSearch {
     std::optional<PlanAttempt> last, held;
     const auto test = [&](SeedRange seeds) {
       last = measure(values.back(), seeds);
-      if (!result_.check) result_.check = last;
+      if (last && last->number == answer.number) result_.check = last;
       return last ? evidence_for(*last) : Evidence::missing;
     };
     const auto retreat = [&] {

@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <cmath>
 #include <exception>
+#include <functional>
 #include <numbers>
+#include <numeric>
 #include <utility>
 
 namespace stakemine::study {
@@ -337,6 +339,27 @@ class SizingSearch {
     return goal;
   }
 
+  [[nodiscard]] bool is_worth_a_check(std::size_t index) const {
+    return std::ranges::count(result_.checks, index, &DesignCheck::index) == 0 &&
+           std::ranges::count(result_.safer_checks, index, &DesignCheck::index) == 0 &&
+           standing_of(goal_, result_.designs[index]).meets();
+  }
+
+  // Returns the best design that meets the goal under all seeds of the search, and has had no check.
+  std::optional<std::size_t> next_best() {
+    std::vector<std::size_t> order(result_.designs.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::ranges::stable_sort(order, std::less{}, [&](std::size_t i) { return standing_of(goal_, result_.designs[i]); });
+    for (const std::size_t index : order) {
+      if (Design& design = result_.designs[index]; !design.has_all_seeds && is_worth_a_check(index)) {
+        fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
+        design.has_all_seeds = true;
+      }
+      if (is_worth_a_check(index)) return index;
+    }
+    return std::nullopt;
+  }
+
   void check() {
     constexpr std::uint64_t kFewestSeeds = 3;
     constexpr std::size_t kMostChecks = 5;
@@ -361,7 +384,9 @@ class SizingSearch {
       // If no design leaves that much room, the closest one may still hold.
       if (is_met(*stricter)) polish(*stricter);
       index = best(*stricter).value_or(index);
-      return index != checks->back().index && standing_of(goal_, result_.designs[index]).meets();
+      // A design that has lost nothing in the search also meets every stricter limit on losses.
+      if (!is_worth_a_check(index)) index = next_best().value_or(index);
+      return is_worth_a_check(index);
     };
     const SeedRange seeds{seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
     if (confirm(seeds, seeds.count, test, retreat) == Evidence::held && checks != &result_.checks)

@@ -164,11 +164,11 @@ class NewSeeds(Case):
         limit, network = 1.05 * times[lucky], UNEQUAL | {"seed": lucky}
         goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
         text = self.study("sweep", network, "/prices/server_hour", [1, 2], **goal, repetitions=1)
-        self.assertIn("refuted on 1 new seed: it misses round_s", text)
+        self.assertIn("Refuted on 1 new seed: it misses round_s", text)
         # Under the next seed, this deadline loses the work of the slowest miner.
         ends = ("/protocol", [{"deadline": limit}, {"quorum": 0.95}])
         text = self.study("sweep", network, *ends, metrics=["lost_share"], repetitions=1)
-        self.assertIn("refuted on 1 new seed: its lead", text)
+        self.assertIn("Refuted on 1 new seed: its lead", text)
 
     def test_a_limit_within_the_scatter_of_the_seeds_is_named(self):
         self.write("network.json", TIMING | UNEQUAL)

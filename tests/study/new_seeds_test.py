@@ -10,6 +10,17 @@ PARETO = {"type": "pareto", "minimum": 5, "alpha": 1.5}
 TASK = {"type": "synthetic", "shards": 256, "shard_time": 0.2}
 JOB = {"seed": 1, "rounds": 1, "task": TASK, "miners": [{}]}
 NOISY = JOB | {"miners": [{"count": 8, "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]}
+SCATTERED = {
+    "rounds": 4,
+    "task": {"type": "synthetic", "shards": 64, "shard_work": "1 Gflop"},
+    "miners": [
+        {
+            "count": 8,
+            "stake": {"type": "lognormal", "median": 10, "sigma": 1},
+            "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.5},
+        }
+    ],
+}
 
 
 class Case(StudyCase):
@@ -113,6 +124,22 @@ class Plans(Case):
             self.assertGreater(side * plan["safer"]["value"], side * plan["meets"]["value"])
             times = self.replay("network.json", {pointer: plan["safer"]["value"]}, "round_s", seeds=60)
             self.assertTrue(2 < fmean(times) <= 3, fmean(times))
+
+    def test_the_check_of_a_boundary_has_all_its_new_seeds(self):
+        question = ("--least=/miners/0/count=2,18", "--require=round_s <= 17", "--seeds=3")
+        plan = self.plan(SCATTERED | {"seed": 20}, "network.json", *question)
+        times = self.replay("network.json", {"/miners/0/count": plan["meets"]["value"]}, "round_s", seed=23, seeds=6)
+        self.assertTrue(fmean(times[:3]) < 17 < fmean(times))
+        self.assertAlmostEqual(plan["check"]["mean"], fmean(times))
+        self.assertIn("Refuted on 6 new seeds", plan["answer"])
+
+    def test_a_design_that_loses_work_only_under_new_seeds_gives_way(self):
+        values = {"/protocol/deadline": ["1 ms", "20 s", "500 s"], "/miners/0/count": [4, 8, 16, 32]}
+        axes = [{"pointer": pointer, "values": listed} for pointer, listed in values.items()]
+        goal = {"least": "bytes", "require": ["round_s <= 22"]}
+        self.write("designs.json", {"base": "network.json", "repetitions": 3, "axes": axes} | goal)
+        check = self.plan(SCATTERED | {"seed": 9}, "designs.json")["check"]
+        self.assertTrue(check["meets"] or "safer" in check, check)
 
     def test_a_value_with_room_needs_no_safer_one(self):
         plan = self.plan(NOISY, "network.json", "--least=/miners/0/count=8,16", "--require=round_s <= 60")

@@ -392,8 +392,8 @@ std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& repor
     return {missing, ""};
   if (best.failures.failed > ranking.best().failures.failed)
     return {refuted, fmt::format("`{}` {}", ranking.best().name, best.failures.text())};
-  if (tested.size() == 1)
-    return {held, best.failures.failed > 0 ? "it " + best.failures.text() : "none of its runs failed"};
+  if (tested.size() == 1 && best.failures.failed > 0) return {undecided, "it " + best.failures.text()};
+  if (tested.size() == 1) return {held, "none of its runs failed"};
   if (rival.failures.failed > best.failures.failed)
     return {held, fmt::format("`{}` {}", tested.back()->name, rival.failures.text())};
   const double sign = judged.figure().better == Better::higher ? 1 : -1;

@@ -101,7 +101,7 @@ void add_evidence(Findings& findings, study::Evidence evidence, std::size_t seed
   const Clause sample = join_clauses({plural(seeds, "new seed"), what}, ": ");
   if (evidence == missing)
     return findings.add("check", FindingRank::basis, "Not tested on new seeds, so its figures may be too good.");
-  if (evidence == refuted) return findings.add("check", FindingRank::warning, say("refuted on {}", sample));
+  if (evidence == refuted) return findings.add("check", FindingRank::answer, say("Refuted on {}.", sample));
   findings.add("check", FindingRank::basis, say("{} on {}.", evidence == held ? "Confirmed" : "Not confirmed", sample));
 }
 
