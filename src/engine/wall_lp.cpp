@@ -12,6 +12,8 @@ namespace {
 
 /// Number of messages after which an LP yields its thread to others.
 constexpr std::uint64_t kMessagesPerTurn = 4096;
+/// An LP also yields after it has emptied its mailbox so many times, since its actors may only be answering each other.
+constexpr unsigned kInboxesPerTurn = 16;
 
 }  // namespace
 
@@ -55,8 +57,9 @@ void WallLp::receive_all(Turn turn) {
   }
   const std::uint64_t until = tally_.delivered + tally_.timers + kMessagesPerTurn;
   if (backlog_ != nullptr && !receive_backlog(turn, until)) return;
+  unsigned inboxes = 0;
   while (!run_.activity.ended() && !is_paused() && tally_.delivered + tally_.timers < until) {
-    if (inbox_ == nullptr && (inbox_ = next_inbox()) == nullptr) return;
+    if (inbox_ == nullptr && (++inboxes > kInboxesPerTurn || (inbox_ = next_inbox()) == nullptr)) return;
     if (!receive_chunk()) return;
   }
 }

@@ -99,11 +99,15 @@ TEST(WallRuntime, TwoActorsThatAnswerEachOtherDoNotStarveAThird) {
   program.add(3, actors, Placement::arena);
   RuntimeOptions options;
   options.threads = 1;
-  options.lp_size = 1;
   options.sequential_below = Duration{0};  // The coordinator's thread does not help.
-  EXPECT_EQ(run_on_the_wall(program, options).ending, Ending::quiescent);
-  EXPECT_EQ(answers, kAnswers);
-  EXPECT_LT(answers_before_third, 100);
+  for (const std::uint32_t lp_size : {1U, 2U}) {
+    options.lp_size = lp_size;
+    answers = 0;
+    answers_before_third = kAnswers;
+    EXPECT_EQ(run_on_the_wall(program, options).ending, Ending::quiescent);
+    EXPECT_EQ(answers, kAnswers);
+    EXPECT_LT(answers_before_third, 200) << lp_size;
+  }
 }
 
 TEST(WallRuntime, TimersFireWhenDueAndKeepTheRunAlive) {
