@@ -265,7 +265,9 @@ Inspection propose_pings(const InspectOptions& options) {
   ChosenRegions regions{all.front().table(), options.file};
   for (std::size_t column = 0; column < head.header().size(); ++column)
     if (head.is_empty_column(column)) std::erase(regions.omitted, head.header()[column]);
-  if (has_pairs && !config::end_columns(table.header()) && regions.kept.size() == 2 && regions.omitted.size() > 1)
+  const bool has_guessed_names = has_pairs && !config::end_columns(table.header()) &&
+                                 config::QuantityCells{table, 0, config::Dimension::duration}.sample().empty();
+  if (has_guessed_names && regions.kept.size() == 2 && regions.omitted.size() > 1)
     throw UserError(fmt::format(R"({}: the pairs in the first two columns form no network; name the columns of the )"
                                 R"(places "from" and "to", or use --as nodes if each row is one host)",
                                 options.file));
