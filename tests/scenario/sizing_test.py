@@ -174,8 +174,8 @@ class Goal(Case):
         axes = [LINK | {"values": ["1 Gbit/s"]}]
         self.study("plan", axes=axes, seed=2, repetitions=1, require=[f"round_s <= {limit}", "lost_share <= 0"])
         (check,) = (one for one in self.read("plan/findings.json") if one["topic"] == "check")
-        self.assertEqual(check["rank"], "warning")
-        self.assertTrue(check["clause"].endswith(f"misses round_s <= {limit}"), check)
+        self.assertEqual(check["rank"], "answer")
+        self.assertTrue(check["clause"].endswith(f"misses round_s <= {limit}."), check)
 
     def test_a_design_that_never_reaches_its_stop_is_out(self):
         rounds = {"name": "length", "pointer": "/rounds", "values": [1, 4]}
