@@ -166,24 +166,30 @@ class DesignFindings {
                close_rivals(names[Place::tie], names[Place::undecided]));
   }
 
+  [[nodiscard]] Clause doubts_about(const study::Design& fresh) const {
+    std::vector<Clause> doubts;
+    for (const study::Requirement& one : goal_->requirements)
+      if (study::may_hold_by_chance(one, fresh)) doubts.push_back(say("`{}` may hold only by chance", one.text));
+    return join_clauses(doubts, "; ");
+  }
+
   void add_check() {
     using enum study::Evidence;
     const study::SearchResult& result = study_->result;
     if (result.checks.empty()) return add_evidence(findings_, missing, 0, "");
     const study::Design& fresh = result.checks.back().design;
-    std::vector<Clause> doubts;
-    for (const study::Requirement& one : goal_->requirements)
-      if (study::may_hold_by_chance(one, fresh)) doubts.push_back(say("`{}` may hold only by chance", one.text));
+    const Clause doubts = doubts_about(fresh);
     if (const std::string fault = study_->fault_of(fresh); !fault.empty()) {
       add_evidence(findings_, refuted, fresh.runs.size(), "it " + fault);
     } else {
-      add_evidence(findings_, doubts.empty() ? held : undecided, fresh.runs.size(), join_clauses(doubts, "; "));
+      add_evidence(findings_, doubts.text.empty() ? held : undecided, fresh.runs.size(), doubts);
     }
     if (!result.safer) return;
-    const study::Design& safer = result.designs[*result.safer];
+    const study::Design &safer = result.designs[*result.safer], &checked = result.safer_checks.back().design;
     findings_.add(
         "check", FindingRank::answer,
-        say("Safer: `{}`, {}, which held on new seeds.", study_->name_of(safer), mean(safer, goal_->objective.metric)));
+        say("Safer: `{}`, {}, which held on {}.", study_->name_of(safer), mean(safer, goal_->objective.metric),
+            join_clauses({plural(checked.runs.size(), "new seed"), doubts_about(checked)}, ", but ")));
   }
 
   void add_facts() {
