@@ -129,7 +129,7 @@ void add_changes(const ScaleReport& report, Findings& findings) {
   if (!report.search.is_complete()) {
     findings.add("outcome", FindingRank::warning, "the search was interrupted, so there may be a better change");
   } else if (first.empty()) {
-    findings.add("limit", FindingRank::line, "none: no change that was simulated held under new seeds", "advice");
+    findings.add("limit", FindingRank::line, "none was found", "advice");
   }
   for (const std::vector<config::Override>& set : largest.skipped)
     findings.add("limit", FindingRank::line, set_arguments(set), "too slow to simulate");
