@@ -20,15 +20,8 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import few_or_all  # noqa: E402
+from planted_networks import EARLIER_RUNS, FEW_PLANTED, FILES, FORGERS, LEARNING, PLAIN, PLANTED, texts_of  # noqa: E402
 
-PLAIN = {"seed": 1, "rounds": 4, "task": {"type": "synthetic", "shards": 24}, "miners": [{"count": 6}]}
-DATA = {"type": "make_blobs", "n_samples": 200, "n_features": 4, "centers": 3, "standardize": True}
-LEARNING = PLAIN | {"task": {"type": "learning", "data": DATA, "placement": "iid"}}
-FAR = {"name": "far", "count": 3, "latency": "5 s"}
-FORGERS = {
-    "validators": [{"count": 1}, {"count": 3, "as_leader": {"forges": "sign_flip"}}],
-    "consensus": {"type": "quorum", "timeout": "1 s", "leader": {"term": 1, "timeout": "5 s", "check": 0}},
-}
 FARM = {
     "seed": 1,
     "task": {
@@ -43,29 +36,6 @@ FARM = {
     "network": {"link": {"latency": "5 ms"}},
     "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "5 min"}]},
     "protocol": {"deadline": "10 min", "reassign": 3, "dispatch": {"queue": "shared"}},
-}
-
-
-def with_cheats(config, behavior, count=2):
-    return config | {"miners": [{"count": 6 - count}, {"name": "bad", "count": count, "behavior": behavior}]}
-
-
-# Each network has one planted harm or mistake, and the text that must show it.
-PLANTED = {
-    "lost work": PLAIN | {"miners": [{"count": 3}, FAR], "protocol": {"deadline": "4 s"}},
-    "success of the attack": with_cheats(LEARNING, {"type": "backdoor", "features": [0], "value": 4}),
-    "committed forgeries": LEARNING | FORGERS,
-    "committed a forged aggregate": LEARNING | FORGERS,
-    "attackers' pay": with_cheats(PLAIN, "free_rider"),
-    "no rule is safe": with_cheats(LEARNING, "sign_flip", 4),
-    "miners delivered no work": PLAIN | {"protocol": {"deadline": "0.1 s"}},
-    "with TCP": PLAIN
-    | {
-        "task": {"type": "timing", "parameters": 25e6, "step_time": "0.1 s"},
-        "network": {"link": {"bandwidth": "1 Gbit/s", "latency": "40 ms"}},
-    },
-    "cores (under": PLAIN
-    | {"task": {"type": "timing", "parameters": 10, "step_time": "1 s"}, "miners": [{"count": 6, "cores": 8}]},
 }
 
 
@@ -108,6 +78,7 @@ class Results(unittest.TestCase):
         """The parts of the result on the command's page. The terminal must have drawn the same ones."""
         is_page = line.startswith(("report", "whatif"))
         shutil.rmtree(self.folder / out, ignore_errors=True)
+        (self.folder / f"{out}.html").unlink(missing_ok=True)
         printed = self.call(f"{line} --out {out}{'.html' if is_page else ''}")
         page = (self.folder / (f"{out}.html" if is_page else f"{out}/report.html")).read_text(encoding="utf-8")
         result = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])["result"]
@@ -128,15 +99,20 @@ class Results(unittest.TestCase):
             (f"plan net.json --least {field}=9Gbit/s,10Gbit/s --require 'rounds >= 1' --seeds 1", "out"),
             (f"whatif net.json --vary {field}=9Gbit/s,10Gbit/s --seeds 1", "out"),
         ]
-        for planted, config in [*PLANTED.items(), (None, PLAIN | {"network": {"tcp": {}}})]:
+        for name, text in FILES.items():
+            (self.folder / name).write_text(text)
+        for name, config in EARLIER_RUNS.items():
+            self.write(config)
+            self.call(f"run net.json --out {name}")
+        for planted, config in [*few_or_all(FEW_PLANTED, PLANTED).items(), (None, PLAIN | {"network": {"tcp": {}}})]:
             self.write(config)
             for line, out in commands:
                 with self.subTest(planted=planted, command=line):
                     shown = json.dumps([part for part in self.parts(line, out) if part["rank"] != "detail"])
                     if planted:
-                        self.assertIn(planted, shown)
+                        self.assertEqual([text for text in texts_of(planted) if text not in shown], [], shown)
                     else:
-                        self.assertEqual([text for text in PLANTED if text in shown], [])
+                        self.assertEqual([text for key in PLANTED for text in texts_of(key) if text in shown], [])
 
     def test_a_study_prints_a_warning_once_with_its_cells(self):
         self.write(LEARNING | FORGERS | {"validators": [{"count": 3}, FORGERS["validators"][1] | {"count": 1}]})
