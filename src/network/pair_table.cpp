@@ -275,9 +275,10 @@ RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, dou
   if (gaps > 1) first_gap += fmt::format(", and none for {} other {}", gaps - 1, gaps == 2 ? "pair" : "pairs");
   if (!fills_gaps_ || !values_.range.contains(stand_in))
     throw UserError(fmt::format(R"({}: {}; {}, or set "missing" to a value or to "median")", path_, first_gap, advice));
-  warn_of_input(path_,
-                fmt::format(R"({}; {}{} stands in, as "missing" says)", first_gap, stand_in_ ? "" : "the median of ",
-                            config::format_rounded_quantity(stand_in, values_.dimension)));
+  warn_of_input(
+      path_,
+      fmt::format(R"({}; {}{}{} stands in, as "missing" says)", first_gap, stand_in_ ? "" : "the median of ",
+                  config::format_rounded_quantity(stand_in, values_.dimension), is_round_trip_ ? " one way" : ""));
   return rows;
 }
 

@@ -185,7 +185,7 @@ class Pings(Files):
             config, said = self.run_file(pings(RTT | {("alder", "fir"): failed}))
             self.assertEqual(config["network"]["hub"]["region"], "birch")
             self.assertIn("has no value in line 5", said)
-            self.assertRegex(said, 'between "alder" and "fir".*the median of 47.5 ms stands in')
+            self.assertRegex(said, 'between "alder" and "fir".*the median of 47.5 ms one way stands in')
             self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.15 + 2 * (0.001 + 0.08), 5)
 
     def test_a_region_without_a_value_to_the_hub_is_named(self):
@@ -196,10 +196,13 @@ class Pings(Files):
         self.assertIn('or set "missing"', self.run_config(config, status=2).stderr)
 
     def test_a_name_and_an_address_are_no_pair_of_places(self):
-        Path("a.csv").write_text("domain,ip,rtt\nalder,192.0.2.1,68\nbirch,192.0.2.2,49\nfir,192.0.2.3,57\n")
-        (line,) = self.command("inspect", "a.csv", "--as=pings", status=2).stderr.splitlines()
-        self.assertIn("--as nodes", line)
-        self.assertIn('"column":"rtt"', self.command("inspect", "a.csv", "--as=nodes").stdout.replace(" ", ""))
+        rows = "alder,192.0.2.1,68\nbirch,192.0.2.2,40\nfir,192.0.2.3,\noak,192.0.2.3,50\nelm,192.0.2.1,50\n"
+        for header in ("domain,ip,rtt\n", "ip,resolved_ip,avg_rtt\n"):
+            said = self.run_file(header + rows)[1]
+            self.assertEqual(self.miners("latency_s"), [0.034, 0.02, 0.025, 0.025, 0.025])
+            self.assertIn("25 ms one way stands in", said)
+            Path("a.csv").write_text(header + rows)
+            self.assertIn("--as nodes", self.command("inspect", "a.csv", "--as=pings", status=2).stderr)
 
     def test_pairs_give_latency_and_bandwidth(self):
         self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,1e8,120\nb,c,1e8,96\n")

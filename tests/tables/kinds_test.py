@@ -112,7 +112,7 @@ class Matrices(Proposals):
 
     def test_a_gap_is_announced(self):
         _, said = self.run_file("from,Oslo,Lima,Pune\nOslo,,20,90\nLima,20,,\nPune,90,,\n")
-        self.assertRegex(said, 'warning: file.txt: has no value between "Lima" and "Pune".*45 ms stands in')
+        self.assertRegex(said, 'warning: file.txt: has no value between "Lima" and "Pune".*45 ms one way stands in')
 
     def test_a_matrix_without_names_must_be_square(self):
         Path("a.csv").write_text("0,9,5\n9,0,7\n")

@@ -34,6 +34,7 @@ constexpr std::array kRoleRules{
              .parts = "moniker validatorname poolname ticker identity pubkey publickey hotkey coldkey address account "
                       "validator delegator operator owner poolid nodeid validatorid deviceid clientid name id",
              .excluded = "count number num share commission"},
+    RoleRule{.role = ColumnRole::ip, .usual = "ip ipaddress ipaddr"},
     RoleRule{.role = ColumnRole::staker,
              .usual = "staker stakeraddress delegator delegatoraddress nominator validator validatoraddress"},
     RoleRule{.role = ColumnRole::amount, .usual = "amount balance"},

@@ -18,6 +18,7 @@ namespace stakemine::config {
 enum class ColumnRole : std::uint8_t {
   // These columns describe nodes.
   name,
+  ip,
   staker,  ///< a name beside which a plain amount is a stake
   amount,
   stake,

@@ -146,9 +146,10 @@ class QuantityReader {
     const double value = given.value_or(median_of(std::move(known)));
     std::ranges::replace_if(
         values_, [](double one) { return std::isnan(one); }, value);
-    warn_of_input(table_.path(), fmt::format(R"(column "{}" has no value in {}; {}{} stands in, as "missing" says)",
+    warn_of_input(table_.path(), fmt::format(R"(column "{}" has no value in {}; {}{}{} stands in, as "missing" says)",
                                              name_, gaps_.text(), given ? "" : "the median of ",
-                                             format_rounded_quantity(value, cell_.dimension)));
+                                             format_rounded_quantity(value, cell_.dimension),
+                                             options_.round_trip == true ? " one way" : ""));
   }
 
   const CsvColumn::Options& options_;

@@ -212,13 +212,15 @@ class NodeColumns {
     const std::vector<std::string>& header = table_.header();
     name = config::usual_column_for(header, ColumnRole::name);
     if (!name) name = config::column_for(header, ColumnRole::staker);
-    has_usual_name_ = name.has_value();
+    const std::optional<std::size_t> ip = config::column_for(header, ColumnRole::ip);
+    has_usual_name_ = name || ip;
     for (const config::ColumnMatch& match : config::columns_for(header, ColumnRole::name)) {
       const bool may_name = largest_in(match.column) < 0 || config::name_key(header[match.column]).ends_with("id");
       if (!name && may_name && !is_taken(match.column)) name = match.column;
     }
     for (std::size_t column = 0; column < header.size() && !name; ++column)
       if (has_addresses_in(column) || (lacks_header() && has_distinct_texts(column))) name = column;
+    if (!name) name = ip;
   }
 
   const config::TableReader& table_;

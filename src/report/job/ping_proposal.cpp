@@ -267,7 +267,7 @@ Inspection propose_pings(const InspectOptions& options) {
     if (head.is_empty_column(column)) std::erase(regions.omitted, head.header()[column]);
   const bool has_guessed_names = has_pairs && !config::end_columns(table.header()) &&
                                  config::QuantityCells{table, 0, config::Dimension::duration}.sample().empty();
-  if (has_guessed_names && regions.kept.size() == 2 && regions.omitted.size() > 1)
+  if (has_guessed_names && regions.omitted.size() >= regions.kept.size())
     throw UserError(fmt::format(R"({}: the pairs in the first two columns form no network; name the columns of the )"
                                 R"(places "from" and "to", or use --as nodes if each row is one host)",
                                 options.file));
