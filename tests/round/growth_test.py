@@ -179,8 +179,8 @@ class Memory(unittest.TestCase):
                 allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
                 self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
 
-    def test_the_bound_covers_the_attack_baselines_of_an_asynchronous_run(self):
-        def attacked(miners):
+    def test_the_bound_covers_the_checkpoints_of_attack_baselines(self):
+        def asynchronous(miners):
             data = {"type": "make_blobs", "n_samples": 12 * miners, "n_features": 2, "centers": 3}
             return {
                 "seed": 1,
@@ -190,11 +190,19 @@ class Memory(unittest.TestCase):
                 "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": miners * 5 // 8}},
             }
 
-        small, large = attacked(1000), attacked(8000)
-        costs = [measure(PROGRAM, config) for config in (small, large)]
-        self.assertEqual([cost.status for cost in costs], [0, 0])
-        allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
-        self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
+        def with_optimizers(miners):
+            data = {"type": "make_blobs", "n_samples": 2 * miners, "n_features": 30, "centers": 3}
+            training = {"type": "federated_averaging", "local_optimizer": "adam", "keep_optimizer_state": True}
+            task = {"type": "learning", "data": data, "placement": "iid", "training": training}
+            return {"seed": 1, "rounds": 2, "task": task, "miners": [{"count": miners}, {"behavior": "sign_flip"}]}
+
+        for attacked in (asynchronous, with_optimizers):
+            with self.subTest(attacked.__name__):
+                small, large = attacked(1000), attacked(8000)
+                costs = [measure(PROGRAM, config) for config in (small, large)]
+                self.assertEqual([cost.status for cost in costs], [0, 0])
+                allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
+                self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
 
 
 def on_terminal(command: str, config: dict, until: str) -> str:

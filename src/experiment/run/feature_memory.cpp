@@ -6,6 +6,7 @@
 #include "stakemine/network/regions.hpp"
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/run/run_keeper.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
 #include "protocol/work/chunk_queues.hpp"
@@ -81,10 +82,6 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
   if (config.runtime.clock == Clock::wall) bytes += 500;
   if (!config.incentives.delegation.empty()) bytes += 1400;
-  // The result of the run stays in memory during the runs that are compared with it.
-  if (compares_splitting(config) || config.report.fault_baselines || (config.privacy && config.report.privacy_costs))
-    bytes += 500;
-  if (protocol.is_asynchronous() && config.report.attack_baselines && !all_are_honest(config)) bytes += 2500;
   // Rules, attacks and verification have lists and copies of the round's updates.
   if (update_storage(config) == protocol::UpdateStorage::stored) bytes += 500;
   if (!config.consensus || !config.consensus.make()->ratings()) return bytes;
@@ -92,6 +89,17 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   for (const ValidatorGroupConfig& group : config.validators)
     if (!group.sample) bytes += 32 * static_cast<double>(group.count);
   return bytes + 500;
+}
+
+double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task, double bytes_per_miner) {
+  constexpr double kResultBytes = 500, kAttackBaselines = 3, kFaultBaselines = 7;
+  double baselines = config.privacy && config.report.privacy_costs ? 1 : 0;
+  if (config.report.attack_baselines && task.update_bytes > 0 && !all_are_honest(config)) baselines += kAttackBaselines;
+  if (config.report.fault_baselines && config.faults.any()) baselines += kFaultBaselines;
+  if (baselines == 0 && !compares_splitting(config)) return 0;
+  const auto miners = static_cast<double>(config.miner_count());
+  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, miners * bytes_per_miner);
+  return miners * kResultBytes + baselines * checkpoint;
 }
 
 void check_chunks(const Network& network, const protocol::Workload& workload, std::size_t ranks) {

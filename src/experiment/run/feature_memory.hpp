@@ -8,6 +8,10 @@ namespace stakemine::experiment {
 
 /// The sum over the features of the config that keep something for every miner.
 [[nodiscard]] double feature_bytes_per_miner(const ExperimentConfig& config);
+/// The result of a run stays in memory during the runs that are compared with it. So does the last checkpoint of each
+/// baseline, which is written if the user interrupts a later one.
+[[nodiscard]] double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task,
+                                      double bytes_per_miner);
 
 struct Network;
 /// That sum allows for a usual number of timers. This counts as many as the latencies allow, if there is a

@@ -98,6 +98,8 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
     for (const tasks::MemoryNeed& need : task.data) bytes += 2 * need.bytes;
     needs.push_back({"/task/compare", bytes});
   }
+  if (const double bytes = comparison_bytes(config, task, bytes_per_miner); bytes > 0)
+    needs.push_back({"/report", bytes});
   if (config.miners.size() > kMostGroupsNamed) {
     needs.push_back({"/miners", miners * bytes_per_miner});
   } else {

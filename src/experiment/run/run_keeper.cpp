@@ -12,7 +12,6 @@ namespace stakemine::experiment {
 namespace {
 
 constexpr int kPause = 100;  // minimum time between states in memory, as a multiple of the time to save one
-constexpr std::size_t kMostBytesInMemory = std::size_t{32} << 20;  // of a copy of the state
 constexpr std::size_t kLargeStateBytes = std::size_t{4} << 20;
 
 }  // namespace

@@ -25,6 +25,8 @@ namespace stakemine::experiment {
 /// Only the first rank saves; all functions except restore_latest() are collective.
 class RunKeeper final : public protocol::CheckpointSink {
  public:
+  static constexpr std::size_t kMostBytesInMemory = std::size_t{32} << 20;  ///< of a copy of the state
+
   struct Parts {
     protocol::Workload* workload = nullptr;
     protocol::ProtocolRun* protocol = nullptr;
