@@ -80,7 +80,8 @@ void warn_of_incentives(const ExperimentConfig& config, std::uint64_t rounds, Co
   const auto& slashing = config.incentives.slashing;
   if (slashing && slashing->missed_votes > 0 && !(config.consensus && config.consensus.make()->vote_options()))
     warnings.emplace_back(
-        R"(/incentives/slashing/missed_votes has no effect, because no validator votes; add a "quorum" to /consensus)");
+        "/incentives/slashing/missed_votes has no effect, because no validator votes; "
+        R"(votes need /validators, and a "quorum" in /consensus)");
 }
 
 // A miner is paid once validators with a share kappa of the stake have rated it.

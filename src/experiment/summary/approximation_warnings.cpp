@@ -100,11 +100,7 @@ std::string last_round_without_scores(const NetworkRun& run, const protocol::Wor
   const auto* const model = protocol::as_model_workload(workload);
   if (model == nullptr || model->evaluation_interval() == 1) return {};
   if (run.parameters.empty() || run.rounds.empty() || run.rounds.back()["parameter_norm"]) return {};
-  if (!run.report.interrupted()) {
-    if (!run.rounds.back()["staleness_mean"]) return {};
-    return "the run has no scores, because it ended early when no miner could work any more, and "
-           "/task/evaluation/every leaves out its last round; set that to 1";
-  }
+  if (!run.report.interrupted()) return {};
   return "the run has no scores, because /task/evaluation/every leaves out the round after which it was interrupted; "
          "resume it, or look for earlier scores in rounds.csv";
 }

@@ -39,8 +39,8 @@ void warn_of_small_quorum(const Network& network, std::vector<std::string>& warn
   const std::uint64_t wanted = network.config.protocol.required_responses(asked);
   if (const auto plan = secure->plan(asked); plan && wanted < plan->at_least)
     warnings.push_back(
-        fmt::format("a round waits for {} of {} updates instead of {}, because secure aggregation needs so many; raise "
-                    "/privacy/secure_aggregation/dropout",
+        fmt::format("a round waits for {} of {} updates instead of {}, because secure aggregation needs so many with "
+                    "this /privacy/secure_aggregation/dropout",
                     plan->at_least, asked, wanted));
 }
 

@@ -184,8 +184,7 @@ class ResultWarnings {
       add("privacy",
           "a record is one row: k rows of one `group_column` value have up to k times this epsilon, and a larger "
           "delta");
-    if (!privacy.unprotected) return;
-    if (!judge(summary_, *privacy.unprotected).is_usable())
+    if (privacy.unprotected && !judge(summary_, *privacy.unprotected).is_usable())
       return add("privacy", "the run without protection fails, so the cost of privacy in quality is not known");
     // The gradients of a regression grow with its labels, so a clip that suits a classifier can be too small.
     if (judgement_.measure == Measure::rmse && judgement_.outcome == Outcome::not_learned &&
