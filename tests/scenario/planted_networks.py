@@ -105,7 +105,7 @@ FEW_PLANTED = {
     | {"task": {"type": "synthetic", "shards": 12}}
     | miners(1, stake=40)
     | yuma(rounds_per_epoch=4),
-    "cost": PLAIN | {"prices": {"miner_hour": 1}},
+    ("cost", "EUR"): PLAIN | {"prices": {"miner_hour": 1, "currency": "EUR"}},
     ("destroyed work", "miners that had left"): PLAIN
     | miners()
     | outage(effect="leave", **{"from": 0.5})
@@ -201,6 +201,9 @@ PLANTED = FEW_PLANTED | {
         data=from_table("rare"), class_weights={"1": 20}, threshold={"sensitivity": 0.9}
     )
     | privacy(clip=0.01),
+    "steps too short": learning(data=from_table("days", group_column="person"), model="linear_regression")
+    | {"rounds": 80}
+    | privacy(clip=0.1),
     "secure aggregation needs so many": LEARNING | privacy(secure_aggregation={}) | protocol(quorum=2),
     "miners add no noise": LEARNING | privacy(secure_aggregation={}) | miners(3, behavior="sign_flip"),
     "it ignores rounding": LEARNING

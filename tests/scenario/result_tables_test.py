@@ -120,6 +120,21 @@ class Results(unittest.TestCase):
         (warning,) = (part["text"] for part in parts if "committed a forged" in part["text"])
         self.assertRegex(warning, r"\[[^1]*check[^1]*0")
 
+    def test_a_study_says_why_runs_failed(self):
+        protocol = {"mode": "asynchronous", "deadline": 1}
+        self.write(
+            LEARNING | {"rounds": 1000, "protocol": protocol, "faults": {"churn": [{"effect": "leave", "from": 0.3}]}}
+        )
+        axis = {"pointer": "/rounds", "values": [2, 1000]}
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 2, "metrics": ["messages"]}, "sweep.json")
+        for line, cells in (
+            ("scale net.json --nodes 6 --repetitions 1", "$"),
+            ("sweep sweep.json", r" \[.*1000"),
+            ("plan net.json --most /rounds=2,1000 --require 'round_s < 9' --seeds 1", r" \[\d+, "),
+        ):
+            (warning,) = (part["text"] for part in self.parts(line) if "a run failed" in part["text"])
+            self.assertRegex(warning, "none comes back" + cells)
+
     def test_a_written_value_is_no_default(self):
         def defaults(line):
             return next(part["text"] for part in self.parts(line) if part["topic"] == "defaults")

@@ -16,6 +16,7 @@
 #include <cmath>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -156,7 +157,10 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
   }
   ResultTable table{.topic = "runs"};
   table.add_column("run", {names.begin(), names.end()});
-  add_key_columns(table, rows);
+  std::set<std::string> currencies;
+  for (const StoredRun& run : runs)
+    if (run.result.summary.cost) currencies.insert(run.result.summary.currency);
+  add_key_columns(table, rows, {}, currencies.size() == 1 ? *currencies.begin() : "");
   add_differing_columns(runs, table);
   table.add_column("folder", std::move(folders));
   Findings findings{plural(runs.size(), "run") + ", one seed each"};

@@ -47,7 +47,7 @@ std::string kind_of_note(const experiment::RunNote& note) {
 
 struct SharedNote {
   std::string kind;
-  const experiment::RunNote* last = nullptr;  // It belongs to the last of the rows.
+  experiment::RunNote last;  // It belongs to the last of the rows.
   std::vector<const RowRuns*> rows{};
   std::size_t runs = 0;
   bool has_other_numbers = false;
@@ -71,6 +71,13 @@ struct SharedNote {
     return text.empty() ? text : " [" + text + "]";
   }
 };
+
+constexpr const char* kFailureTopic = "failures";
+
+std::vector<experiment::RunNote> notes_of_trial(const study::TrialRecord& run) {
+  if (run.failure.empty()) return run.notes;
+  return {{kFailureTopic, "a run failed: " + run.failure}};
+}
 
 }  // namespace
 
@@ -145,22 +152,23 @@ void add_notes(Findings& findings, std::span<const RowRuns> rows) {
       ++rows_with_results;
     for (const study::TrialRecord* run : row.runs) {
       std::vector<std::string> kinds;  // The second note of a kind in one run is a note of its own.
-      for (const experiment::RunNote& note : run->notes) {
+      for (const experiment::RunNote& note : notes_of_trial(*run)) {
         kinds.push_back(kind_of_note(note));
         const std::string kind = kinds.back() + std::to_string(std::ranges::count(kinds, kinds.back()));
         auto shared = std::ranges::find(notes, kind, &SharedNote::kind);
-        if (shared == notes.end()) shared = notes.insert(shared, {kind, &note});
+        if (shared == notes.end()) shared = notes.insert(shared, {kind, note});
         if (shared->rows.empty() || shared->rows.back() != &row) shared->rows.push_back(&row);
-        shared->has_other_numbers = shared->has_other_numbers || shared->last->text != note.text;
-        shared->last = &note;
+        shared->has_other_numbers = shared->has_other_numbers || shared->last.text != note.text;
+        shared->last = note;
         ++shared->runs;
       }
     }
   }
   for (const FindingRank rank : {FindingRank::line, FindingRank::warning})
     for (const SharedNote& note : notes)
-      if (experiment::is_input_topic(note.last->topic) == (rank == FindingRank::line))
-        findings.add(note.last->topic, rank, note.last->text + note.scope(rows_with_results));
+      if (experiment::is_input_topic(note.last.topic) == (rank == FindingRank::line))
+        findings.add(note.last.topic, rank,
+                     note.last.text + note.scope(note.last.topic == kFailureTopic ? rows.size() : rows_with_results));
 }
 
 }  // namespace stakemine::report

@@ -119,7 +119,7 @@ class PlanFindings {
         table.add_column(head_of_figure(paths_[i]), attempts_, [&](const PlanAttempt& one) { return mean(one, i); });
     add_key_columns(table, rows.rows(), paths_, report_->currency);
     table.add_column("result", attempts_, [&](const PlanAttempt& one) -> std::string {
-      if (!one.meets) return other_miss_of(one);
+      if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
       const auto misses = std::ranges::count_if(one.runs, [&](const study::PlanRun& run) {
         for (std::size_t i = 0; i < conditions_.size(); ++i)
           if (!conditions_[i].holds(value_of_plan_run(run, i).value_or(NAN))) return true;

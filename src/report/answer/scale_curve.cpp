@@ -30,10 +30,9 @@ ScaleSizes sizes_where(const ScaleSizes& sizes, const Predicate& holds) {
   return chosen;
 }
 
-ScaleSizes simulated_sizes(const ScaleReport& report) {
+ScaleSizes all_sizes(const ScaleReport& report) {
   ScaleSizes sizes;
-  for (std::size_t index = 0; index < report.network.cells.size(); ++index)
-    if (const ScaleSize size{report.network, index}; size.runs() > 0) sizes.push_back(size);
+  for (std::size_t index = 0; index < report.network.cells.size(); ++index) sizes.emplace_back(report.network, index);
   return sizes;
 }
 
@@ -277,7 +276,7 @@ std::string quality_label(const ScaleReport& report) {
 
 Findings curve_findings(const ScaleReport& report) {
   using enum FindingRank;
-  const ScaleSizes sizes = simulated_sizes(report);
+  const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
   Findings findings{title_of_curve(report, sizes)};
   findings.add(curve_table(report));
   for (std::size_t size = 0; size < report.places.size(); ++size)
@@ -286,7 +285,7 @@ Findings curve_findings(const ScaleReport& report) {
     findings.add("long shard", line,
                  format_duration(*report.longest_shard_s) + " on the fastest core, in the mean of the seeds",
                  "longest shard");
-  add_notes(findings, runs_of_sizes(sizes));
+  add_notes(findings, runs_of_sizes(all_sizes(report)));
   if (!sizes.empty()) findings.add("start", warning, start_warning(report, sizes.back()));
   const ScaleSize largest{report.network, report.network.cells.size() - 1};
   if (const auto shards = largest.mean("shards"); shards && *shards < report.cores && !report.is_asynchronous)

@@ -220,8 +220,9 @@ class SweepFindings {
     std::vector<std::set<double>> subjects(metrics_.size());
     for (const study::TrialRecord& record : report_.result.records) {
       const study::Trial& trial = report_.result.trials[record.trial];
+      if (!record.failure.empty() && sweep_.skips(trial.cell)) continue;
       cells[trial.cell].runs.push_back(&record);
-      if (!record.notes.empty()) cells[trial.cell].name = "`" + sweep_.name(trial.cell) + "`";
+      if (!record.notes.empty() || !record.failure.empty()) cells[trial.cell].name = "`" + sweep_.name(trial.cell) + "`";
       const auto& hashes = judged_.trial(trial.cell, trial.repetition).judgement.subjects;
       for (std::size_t metric = 0; metric < std::min(hashes.size(), subjects.size()); ++metric)
         if (hashes[metric]) subjects[metric].insert(*hashes[metric]);

@@ -29,6 +29,7 @@ class SearchRows {
       study::TrialRecord& record = records_.emplace_back();
       record.key_figures = run.key_figures;
       record.notes = run.notes;
+      record.failure = run.failure;
       rows_.back().runs.push_back(&record);
     }
   }

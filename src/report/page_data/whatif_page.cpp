@@ -92,15 +92,17 @@ std::vector<RowRuns> runs_of_combinations(const study::Sweep& sweep, std::span<c
   return rows;
 }
 
-Findings findings_of_combinations(std::span<const RowRuns> rows) {
+Findings findings_of_combinations(const study::Sweep& sweep, std::span<const TargetAnswer> answers) {
   constexpr std::size_t kMostRows = 20;
+  const std::vector<RowRuns> rows = runs_of_combinations(sweep, answers);
   const std::size_t seeds = rows.front().runs.size();
-  const std::span shown = rows.first(std::min(kMostRows, rows.size()));
+  const std::span shown = std::span{rows}.first(std::min(kMostRows, rows.size()));
   Findings findings{fmt::format("{}, {}{}", plural(rows.size(), "combination"), plural(seeds, "seed"), seeds > 1 ? " (mean ± 95 % CI)" : "")};
   ResultTable table{.topic = "cells"};
   if (shown.size() < rows.size()) table.caption = fmt::format("the first {}; the sliders reach all", shown.size());
   table.add_column("values", shown, [](const RowRuns& row) { return row.name; });
-  add_key_columns(table, shown);
+  const auto prices = sweep.config(0).prices;
+  add_key_columns(table, shown, {}, prices ? prices->currency : "");
   findings.add(std::move(table));
   add_notes(findings, rows);
   return findings;
@@ -114,7 +116,7 @@ void write_answer(config::JsonWriter& json, const TargetAnswer& answer) {
 }
 
 std::string WhatIf::text() const {
-  return result_text(findings_of_combinations(runs_of_combinations(*sweep_, answers_)));
+  return result_text(findings_of_combinations(*sweep_, answers_));
 }
 
 void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
@@ -126,7 +128,7 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
     members.number("target", question_.target_accuracy);
     members.count("seeds", question_.seeds);
     json.key("result");
-    findings_of_combinations(runs_of_combinations(*sweep_, answers_)).write_parts(json);
+    findings_of_combinations(*sweep_, answers_).write_parts(json);
     json.key("config");
     config::to_json(question_.config).size() <= kMostConfigBytes ? json.value(question_.config) : json.null();
     members.objects("controls", question_.controls, [&](const WhatIfControl& control) {
