@@ -204,6 +204,15 @@ class Pings(Files):
             Path("a.csv").write_text(header + rows)
             self.assertIn("--as nodes", self.command("inspect", "a.csv", "--as=pings", status=2).stderr)
 
+    def test_a_refusal_names_its_true_cause(self):
+        for text, kind, cause in (
+            ("count,pings\n0,34\n1,43\n2,37\n", "pings", "one column of values, and no places"),
+            ("from,to,ttl,rtt\na,b,x,time=34.6\na,c,y,time=39.5\n", "pings", '"time=34.6" is not legal'),
+            ("report\nalder\nbirch\nfir\n", "tasks", "not read as durations"),
+        ):
+            Path("a.csv").write_text(text)
+            self.assertIn(cause, self.command("inspect", "a.csv", "--as", kind, status=2).stderr)
+
     def test_pairs_give_latency_and_bandwidth(self):
         self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,1e8,120\nb,c,1e8,96\n")
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.8), 5)

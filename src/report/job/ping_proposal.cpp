@@ -125,9 +125,11 @@ network::MatrixFile matrix_file_of(const config::TableReader& table, const confi
 
 MeasuredValues values_of_matrix(const config::TableReader& table, const config::TableFormat& format) {
   const network::MatrixLayout layout = network::matrix_layout(table, format);
-  if (layout.destinations.empty())
+  const bool begins_with_numbers = !config::QuantityCells{table, 0, config::Dimension::duration}.sample().empty();
+  if (layout.destinations.size() <= (begins_with_numbers ? 1 : 0))
     throw UserError(fmt::format(
-        R"({}: has only one column; expected a matrix, or the columns "from", "to" and "rtt_ms")", table.path()));
+        R"({}: has only one column of values, and no places; expected a matrix, or the columns "from", "to" and "rtt_ms")",
+        table.path()));
   const std::string& path = table.path();
   const std::string title = layout.first_value > 0 ? table.header()[layout.first_value - 1] : "";
   const std::string unit_of_cells = unit_of_first_value(table, layout.first_value);
@@ -154,6 +156,9 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
       columns.is_round_trip = columns.is_round_trip || config::is_name_of_round_trip(options.column);
     }
   }
+  // No cell of this column is a time, so reading it names the first bad one.
+  if (!columns.times && !columns.rates)
+    columns.times = config::usual_column_for(table.header(), config::ColumnRole::latency);
   std::set<std::size_t> used{columns.ends.from, columns.ends.to};
   for (std::size_t column = 0; table.header().size() == 3 && !columns.rates && !columns.times; ++column)
     if (!used.contains(column)) columns.times = column;

@@ -138,7 +138,10 @@ class TaskColumns {
     Column likely = ended_;
     if (!candidates_.empty()) likely = (clear != candidates_.end() ? *clear : candidates_.front()).column;
     std::string cause = "no column's name says clearly that it has the durations of the tasks";
-    if (const Column named = config::usual_column_for(table_.header(), ColumnRole::task_time); named && !likely)
+    const Column named = table_.header().size() == 1 && !has_durations(0)
+                             ? 0
+                             : config::usual_column_for(table_.header(), ColumnRole::task_time);
+    if (named && !likely)
       cause = fmt::format(R"(column "{}" has cells such as "{}", which are not read as durations)",
                           config::shown_text(table_.header()[*named]), config::shown_text(table_.sample()[0][*named]));
     ask_for_column(table_, options, "tasks", cause, likely);
