@@ -135,6 +135,14 @@ class Results(unittest.TestCase):
             (warning,) = (part["text"] for part in self.parts(line) if "a run failed" in part["text"])
             self.assertRegex(warning, "none comes back" + cells)
 
+    def test_a_run_that_never_began_has_not_ended_early_and_is_not_close(self):
+        self.write(LEARNING)
+        axis = {"pointer": "/miners/0/count", "values": [6, 900]}
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 2, "metrics": ["messages"]}, "sweep.json")
+        self.assertIn("failed in 2 of 2 runs", self.call("sweep sweep.json"))
+        plan = self.call("plan net.json --least /miners/0/count=800,900 --require 'round_s < 9' --seeds 1")
+        self.assertEqual(("No value" in plan, "Closest" in plan), (True, False))
+
     def test_a_written_value_is_no_default(self):
         def defaults(line):
             return next(part["text"] for part in self.parts(line) if part["topic"] == "defaults")

@@ -141,7 +141,9 @@ class PlanFindings {
           result_->early_runs.empty() ? "" : ", and has " + plural(result_->early_runs.size(), "run") + " of others");
     if (!meets)
       return say("No value that was tried meets `{}`.{}", require,
-                 fails ? say(" Closest: {}, {}.", value_of_attempt(fails->value), figures_of(*fails)) : "");
+                 fails && fails->failure().empty()
+                     ? say(" Closest: {}, {}.", value_of_attempt(fails->value), figures_of(*fails))
+                     : "");
     SearchRows meeting;
     meeting.add("", meets->runs);
     for (const PlanAttempt& one : attempts_)

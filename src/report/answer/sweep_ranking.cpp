@@ -282,17 +282,20 @@ void FailedRuns::add(const JudgedSweep::Trial& trial) {
 std::string FailedRuns::text() const {
   const auto usual = std::ranges::max_element(by_outcome, {}, [](const auto& entry) { return entry.second; });
   const std::string all = plural(runs, "run");
-  if (usual == by_outcome.end() || lossy > usual->second) {
+  const auto in_runs = [&](std::string_view words) {
+    return fmt::format("{} in {} of {}", words, format_count(failed), all);
+  };
+  if (usual == by_outcome.end()) {
     const double shortfall = shortfall_sum / static_cast<double>(lossy);
-    return fmt::format("did {} useful work{} in {} of {}", shortfall == 1 ? "no" : format_loss(shortfall) + " less",
-                       lossy == failed ? "" : " or failed otherwise", format_count(failed), all);
+    return in_runs(fmt::format("did {} useful work", shortfall == 1 ? "no" : format_loss(shortfall) + " less"));
   }
-  if (is_usable_outcome(usual->first))
+  if (is_usable_outcome(usual->first) && lossy <= usual->second)
     return fmt::format("reached the target in {} of {}", format_count(runs - failed + lossy), all);
+  if (usual->second < failed) return in_runs("had no usable result");
+  if (usual->first == experiment::Outcome::cut_short) return in_runs("failed");  // It may not even have begun.
   std::string words{outcome_words(usual->first)};
   if (usual->first == experiment::Outcome::no_updates && has_model) words += " and learned nothing";
-  return fmt::format("{}{} in {} of {}", words, usual->second == failed ? "" : " or failed otherwise",
-                     format_count(failed), all);
+  return in_runs(words);
 }
 
 FailedRuns failed_runs_of(const JudgedSweep& judged, std::uint64_t cell) {
