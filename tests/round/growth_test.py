@@ -179,7 +179,7 @@ class Memory(unittest.TestCase):
                 allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
                 self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
 
-    def test_the_bound_covers_the_checkpoints_of_attack_baselines(self):
+    def test_the_bound_covers_the_checkpoints_of_a_run_and_its_baselines(self):
         def asynchronous(miners):
             data = {"type": "make_blobs", "n_samples": 12 * miners, "n_features": 2, "centers": 3}
             return {
@@ -194,11 +194,14 @@ class Memory(unittest.TestCase):
             data = {"type": "make_blobs", "n_samples": 2 * miners, "n_features": 30, "centers": 3}
             training = {"type": "federated_averaging", "local_optimizer": "adam", "keep_optimizer_state": True}
             task = {"type": "learning", "data": data, "placement": "iid", "training": training}
-            return {"seed": 1, "rounds": 2, "task": task, "miners": [{"count": miners}, {"behavior": "sign_flip"}]}
+            return {"seed": 1, "rounds": 2, "task": task, "miners": [{"count": miners}]}
 
-        for attacked in (asynchronous, with_optimizers):
-            with self.subTest(attacked.__name__):
-                small, large = attacked(1000), attacked(8000)
+        def attacked(miners):
+            return with_optimizers(miners) | {"miners": [{"count": miners}, {"behavior": "sign_flip"}]}
+
+        for network in (asynchronous, with_optimizers, attacked):
+            with self.subTest(network.__name__):
+                small, large = network(1000), network(8000)
                 costs = [measure(PROGRAM, config) for config in (small, large)]
                 self.assertEqual([cost.status for cost in costs], [0, 0])
                 allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)

@@ -12,6 +12,7 @@
 #include "experiment/config/check_tree.hpp"
 #include "experiment/run/feature_memory.hpp"
 #include "experiment/run/joining_run.hpp"
+#include "experiment/run/run_keeper.hpp"
 #include "experiment/run/streaming.hpp"
 
 #include <algorithm>
@@ -91,7 +92,9 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
                                  bytes_per_worker * std::min(miners, task.most_updates) / std::max(1.0, miners);
   // The sum over updates uses one vector per branch, whether or not updates are stored.
   const double branches = std::min<double>(kMostBranches, 1 + miners / kTreeLeaf);
-  needs.push_back({"/task", (kModelVectors + branches) * task.update_bytes});
+  // The latest checkpoint is a copy of the miners' state, with room to grow.
+  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, 2 * state_bytes * miners);
+  needs.push_back({"/task", (kModelVectors + branches) * task.update_bytes + checkpoint});
   if (compares_joining(config)) {  // The pooled rows are a copy, and so are those of the miners that train alone.
     double bytes = miners * kBytesPerComparedMiner + engine::worker_count(config.runtime.threads) *
                                                          (kModelVectors * task.update_bytes + task.state_bytes);
