@@ -78,6 +78,6 @@ def grown(small: Config, miners: int) -> Config:
     for place in places:
         if "count" in place:
             place["share"] = place.pop("count") / placed
-    if {"budget", "noise_multiplier"} & set(config.get("privacy", {})):
+    if "delta" in config.get("privacy", {}):
         config["privacy"]["delta"] = 1e-9  # It must be below one divided by the number of rows.
     return multiplied(config, ["protocol", "message_time"], 1 / factor)

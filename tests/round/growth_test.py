@@ -179,7 +179,7 @@ class Memory(unittest.TestCase):
                 allowed = memory_bound(PROGRAM, large) - memory_bound(PROGRAM, small)
                 self.assertLessEqual(costs[1].peak_bytes - costs[0].peak_bytes, allowed)
 
-    def test_the_bound_covers_the_checkpoints_of_a_run_and_its_baselines(self):
+    def test_the_bound_covers_checkpoints_and_the_runs_for_comparison(self):
         def asynchronous(miners):
             data = {"type": "make_blobs", "n_samples": 12 * miners, "n_features": 2, "centers": 3}
             return {
@@ -199,7 +199,13 @@ class Memory(unittest.TestCase):
         def attacked(miners):
             return with_optimizers(miners) | {"miners": [{"count": miners}, {"behavior": "sign_flip"}]}
 
-        for network in (asynchronous, with_optimizers, attacked):
+        def split(miners):
+            data = {"type": "make_blobs", "n_samples": 10 * miners, "n_features": 100}
+            task = {"type": "learning", "data": data, "placement": "coordinator"}
+            config = {"seed": 1, "rounds": 1, "task": task, "report": {"split_pairs": 2}}
+            return config | {"miners": [{"count": miners // 2, "identities": 2}]}
+
+        for network in (asynchronous, with_optimizers, attacked, split):
             with self.subTest(network.__name__):
                 small, large = network(1000), network(8000)
                 costs = [measure(PROGRAM, config) for config in (small, large)]
@@ -258,6 +264,17 @@ class SlowRuns(unittest.TestCase):
         ):
             with self.subTest(name):
                 self.assertIn(words, on_terminal("run", design(name, miners), words))
+
+    def test_a_slow_baseline_is_named(self):
+        config = design("learn-krum", 7000) | {"aggregation": "mean", "exchange": "all_reduce", "report": {}}
+        config["miners"] = [{"count": 6999}, {"behavior": "sign_flip"}]
+        words = "/report/attack_baselines: the comparison"
+        self.assertIn(words, on_terminal("run", config, words))
+
+    def test_pairs_count_if_fewer_updates_than_the_limit_may_arrive(self):
+        config = design("learn-krum", 20_001) | {"protocol": {"deadline": 1}}
+        self.assertGreater(memory_bound(PROGRAM, config), 8 * 20_000**2)
+        self.assertIn("it compares all pairs", measure(PROGRAM, config).text)
 
     def test_a_large_run_without_a_slow_part_has_no_note(self):
         config = design("learn-100-clients", 2000) | {"rounds": 10**6, "stop_when": "participants > 0"}

@@ -6,7 +6,6 @@
 #include "stakemine/network/regions.hpp"
 
 #include "experiment/run/network_run.hpp"
-#include "experiment/run/run_keeper.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
 #include "protocol/work/chunk_queues.hpp"
@@ -91,15 +90,16 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   return bytes + 500;
 }
 
-double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task, double bytes_per_miner) {
+double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task, double checkpoint_bytes) {
   constexpr double kResultBytes = 500, kAttackBaselines = 3, kFaultBaselines = 7;
   double baselines = config.privacy && config.report.privacy_costs ? 1 : 0;
   if (config.report.attack_baselines && task.update_bytes > 0 && !all_are_honest(config)) baselines += kAttackBaselines;
   if (config.report.fault_baselines && config.faults.any()) baselines += kFaultBaselines;
   if (baselines == 0 && !compares_splitting(config)) return 0;
-  const auto miners = static_cast<double>(config.miner_count());
-  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, miners * bytes_per_miner);
-  return miners * kResultBytes + baselines * checkpoint;
+  double bytes = static_cast<double>(config.miner_count()) * kResultBytes + baselines * checkpoint_bytes;
+  if (compares_splitting(config))  // These runs place the data anew.
+    for (const tasks::MemoryNeed& need : task.data) bytes += need.bytes;
+  return bytes;
 }
 
 void check_chunks(const Network& network, const protocol::Workload& workload, std::size_t ranks) {

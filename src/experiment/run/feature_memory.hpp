@@ -11,7 +11,7 @@ namespace stakemine::experiment {
 /// The result of a run stays in memory during the runs that are compared with it. So does the last checkpoint of each
 /// baseline, which is written if the user interrupts a later one.
 [[nodiscard]] double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task,
-                                      double bytes_per_miner);
+                                      double checkpoint_bytes);
 
 struct Network;
 /// That sum allows for a usual number of timers. This counts as many as the latencies allow, if there is a

@@ -9,6 +9,7 @@
 #include "stakemine/network/regions.hpp"
 #include "stakemine/protocol/round_history.hpp"
 
+#include "aggregation/pair_distances.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/run/feature_memory.hpp"
 #include "experiment/run/joining_run.hpp"
@@ -92,17 +93,13 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
                                  bytes_per_worker * std::min(miners, task.most_updates) / std::max(1.0, miners);
   // The sum over updates uses one vector per branch, whether or not updates are stored.
   const double branches = std::min<double>(kMostBranches, 1 + miners / kTreeLeaf);
-  // The latest checkpoint is a copy of the miners' state, with room to grow.
-  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, 2 * state_bytes * miners);
-  needs.push_back({"/task", (kModelVectors + branches) * task.update_bytes + checkpoint});
+  needs.push_back({"/task", (kModelVectors + branches) * task.update_bytes});
   if (compares_joining(config)) {  // The pooled rows are a copy, and so are those of the miners that train alone.
     double bytes = miners * kBytesPerComparedMiner + engine::worker_count(config.runtime.threads) *
                                                          (kModelVectors * task.update_bytes + task.state_bytes);
     for (const tasks::MemoryNeed& need : task.data) bytes += 2 * need.bytes;
     needs.push_back({"/task/compare", bytes});
   }
-  if (const double bytes = comparison_bytes(config, task, bytes_per_miner); bytes > 0)
-    needs.push_back({"/report", bytes});
   if (config.miners.size() > kMostGroupsNamed) {
     needs.push_back({"/miners", miners * bytes_per_miner});
   } else {
@@ -110,6 +107,10 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
       needs.push_back({fmt::format("/miners/{}/count", index),
                        static_cast<double>(config.miners[index].nodes()) * bytes_per_miner});
   }
+  // The latest checkpoint stays in memory if it is small.
+  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, miners * bytes_per_miner);
+  needs.push_back({"/miners", checkpoint});
+  if (const double bytes = comparison_bytes(config, task, checkpoint); bytes > 0) needs.push_back({"/report", bytes});
   if (const auto* const regions = config.network.options_as<network::Regions::Options>())
     needs.push_back({"/network/regions", kBytesPerRegion * static_cast<double>(regions->regions.size()) +
                                              kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
@@ -121,8 +122,11 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
     needs.push_back(
         {"/protocol/asynchronous/buffer", buffered * ((1 + kUpdateCopies) * task.update_bytes + kBytesPerCopy)});
   const double at_once = std::min(workers, static_cast<double>(updates_at_once(config).most));
-  if (const double pairs = config.aggregation.pair_bytes(protocol.is_asynchronous() ? buffered : at_once); pairs > 0)
-    needs.push_back({"/aggregation", pairs});
+  double compared = protocol.is_asynchronous() ? buffered : at_once;
+  // A rule refuses more updates, but fewer may arrive. A limit that the user has set must hold then too.
+  if (config.runtime.memory_limit_bytes)
+    compared = std::min<double>(compared, aggregation::PairDistances::kMaximumRows);
+  if (const double pairs = config.aggregation.pair_bytes(compared); pairs > 0) needs.push_back({"/aggregation", pairs});
   constexpr double kBytesPerRelayedUpdate = 1000;  // on a few levels
   if (config.exchange.is_tree() &&
       (!reader_of_single_updates(config).empty() || (config.privacy && config.privacy->secure_aggregation)))

@@ -4,6 +4,7 @@
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/config/check_tree.hpp"
+#include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
 #include "protocol/exchange/ring_pattern.hpp"
 
@@ -79,7 +80,7 @@ class SlowParts {
 
   void check_pairs() {
     const double pairs = rounds_ * updates_ * at_once();
-    if (at_once() >= kFewestNodes && pairs >= kManyCheapSteps && config_.aggregation.pair_bytes(at_once()) > 0)
+    if (at_once() >= kFewestNodes && pairs >= kManyCheapSteps && config_.aggregation.pair_bytes(kFewestNodes) > 0)
       add("/aggregation", "it compares all pairs of updates", pairs, "distances",
           R"(draw clients, or use a rule such as "trimmed_mean")");
   }
@@ -111,6 +112,9 @@ class SlowParts {
     if (pattern.sends_slices || among_miners.concern_messages())
       add(pattern.sends_slices ? "/aggregation" : "/faults", "each piece of the ring is followed by itself", 2 * steps,
           "pieces", kRemedy);
+    else if (config_.report.attack_baselines && needs_.update_bytes > 0 && !all_are_honest(config_))
+      add("/report/attack_baselines", R"(the comparison with "trimmed_mean" follows each piece of the ring)", 2 * steps,
+          "pieces", "set it to false");
     if (std::ranges::any_of(faults.churn, &network::ChurnConfig::can_lose))
       add("/faults/churn", "the ring starts again for each miner that fails", steps, "hops", kRemedy);
   }
