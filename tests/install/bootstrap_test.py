@@ -20,7 +20,7 @@ EXPECTED = {
     "--numpy2": SUITE | {"numpy"},
     "--torch": SUITE | {"numpy", "pytorch-cpu"},
     "--reference": SUITE | {"libsimgrid-dev"},
-    "--site": SUITE | {"mkdocs"},
+    "--site": SUITE | {"mkdocs", "mkdocstrings", "doxygen"},
 }
 
 

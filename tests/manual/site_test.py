@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The manual builds as a site with search, and a broken link stops that."""
+"""The manual builds as a site with search and an API reference, and a broken link stops that."""
 
+import html
 import json
 import re
 import subprocess
@@ -10,6 +11,27 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 README = "# A\n\n## Tutorials\n\n[B](docs/b.md)\n\n## The manual\n"
+LICENCE = "// SPDX-License-Identifier: Apache-2.0\n"
+SMALL_SOURCE = {
+    "README.md": README,
+    "configs/a.json": "{}",
+    "docs/b.md": "# B\n",
+    "docs/cpp.md": "# C++\n\nInclude `core/named.hpp`.\n",
+    "docs/own-work.md": "# Custom workloads\n",
+    "docs/python.md": "# Python\n",
+    "include/stakemine/core/named.hpp": LICENCE
+    + '/// What the file is for.\n#pragma once\n#include "stakemine/core/direct.hpp"\n'
+    + "namespace stakemine {\n/// Counts the sheep.\nstruct Named {};\nnamespace detail { struct Hidden {}; }\n}\n",
+    "include/stakemine/core/direct.hpp": LICENCE + '#include "stakemine/core/indirect.hpp"\nstruct Direct {};\n',
+    "include/stakemine/core/indirect.hpp": LICENCE + "struct Indirect {};\n",
+    "python/stakemine/__init__.py": 'from . import _core\nfrom ._a import count, other\n__all__ = ["count"]\n',
+    "python/stakemine/_a.py": 'def count(herd: str, *, by: int = 1) -> int:\n    """Counts.\n\n'
+    '    herd  the animals\n          of one field\n    by    the step\n    """\ndef other(): ...\n',
+}
+
+
+def text_of(page):
+    return " ".join(html.unescape(re.sub(r"<[^>]*>", " ", page.read_text(encoding="utf-8"))).split())
 
 
 class Site(unittest.TestCase):
@@ -29,6 +51,11 @@ class Site(unittest.TestCase):
         site = self.folder / "site"
         menu = (site / "index.html").read_text(encoding="utf-8").partition('role="main"')[0]
         indexed = {entry["location"] for entry in json.loads((site / "search/search_index.json").read_bytes())["docs"]}
+        for page in ("api/python.html", "api/cpp/index.html"):
+            self.assertTrue(f'href="{page}"' in menu)
+        self.assertIn("api/python.html#stakemine.sweep", indexed)
+        self.assertIn("A run with its directory.", text_of(site / "api/cpp/classstakemine_1_1report_1_1RunJob.html"))
+        self.assertIn("stakemine.run( config: Config, *, seed: int | None = None,", text_of(site / "api/python.html"))
         for page in (ROOT / "docs").rglob("*.md"):
             name = str(page.relative_to(ROOT).with_suffix(".html"))
             with self.subTest(name):
@@ -37,11 +64,28 @@ class Site(unittest.TestCase):
                 text = re.sub(r"(?s)<pre>.*?</pre>", "", (site / name).read_text(encoding="utf-8"))
                 self.assertFalse("| --- |" in text, "a table needs an empty line before it")
 
-    def test_a_broken_link_is_named(self):
+    def small_source(self):
         source = self.folder / "source"
-        for name in ("docs", "configs"):
-            (source / name).mkdir(parents=True)
-        (source / "README.md").write_text(README)
+        for name, text in SMALL_SOURCE.items():
+            (source / name).parent.mkdir(parents=True, exist_ok=True)
+            (source / name).write_text(text)
+        return source
+
+    def test_the_reference_has_the_public_names_and_no_others(self):
+        self.build(self.small_source(), 0)
+        api = self.folder / "site/api"
+        classes = text_of(api / "cpp/annotated.html")
+        self.assertEqual(set(re.findall("Named|Direct|Indirect|Hidden", classes)), {"Named", "Direct"})
+        self.assertIn("Counts the sheep", classes)
+        self.assertIn("named.hpp What the file is for", text_of(api / "cpp/files.html"))
+        functions = text_of(api / "python.html")
+        self.assertIn("stakemine.count(herd: str, *, by: int = 1) -> int Counts.", functions)
+        self.assertIn("<td><code>by</code></td><td>the step</td>", (api / "python.html").read_text(encoding="utf-8"))
+        self.assertIn("herd the animals of one field by", functions)
+        self.assertNotIn("stakemine.other", functions)
+
+    def test_a_broken_link_is_named(self):
+        source = self.small_source()
         (source / "docs/b.md").write_text("# B\n\n[page](gone.md)\n")
         self.assertIn("gone.md", self.build(source, 1))
         (source / "docs/b.md").write_text('# B\n\n[here](#b) [not](#c) <img src="d.svg"> ![](https://e.invalid/f.png)\n')
