@@ -162,7 +162,10 @@ bool has_all_rounds(const Summary& summary) {
 
 std::optional<double> round_s(const Summary& summary) {
   if (summary.rounds == 0) return std::nullopt;
-  return summary.virtual_time_s / static_cast<double>(summary.rounds);
+  // The real time before the first round belongs to no round.
+  const std::optional<double> of_rounds_s =
+      summary.clock == "wall" ? round_metric(summary, "duration_s") : std::nullopt;
+  return of_rounds_s.value_or(summary.virtual_time_s) / static_cast<double>(summary.rounds);
 }
 
 Judgement judge(const Summary& summary) {

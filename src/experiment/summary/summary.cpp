@@ -18,6 +18,7 @@
 #include <array>
 #include <cmath>
 #include <functional>
+#include <limits>
 #include <numeric>
 
 #include <fmt/core.h>
@@ -82,6 +83,19 @@ std::vector<ValidatorRow> validator_rows(const protocol::Population& population,
   return rows;
 }
 
+// A `slowdown` below 1 lets a miner do more than its speed allows. Returns what the miners would have done at their
+// nominal speeds in the time in which they computed; unlimited if they have no slowdown.
+double flop_at_nominal_speed(const ExperimentConfig& config, const NetworkRun& run, const RunResult& result,
+                             std::vector<double> speeds) {
+  const auto is_steady = [](const MinerGroup& group) { return group.slowdown.name() == MinerGroup::no_slowdown().name(); };
+  if (std::ranges::all_of(config.miners, is_steady)) return std::numeric_limits<double>::infinity();
+  for (std::size_t miner = 0; miner < speeds.size(); ++miner) {
+    const double idle_s = run.idle_cores_s.empty() ? 0 : run.idle_cores_s[miner];
+    speeds[miner] *= std::min(result.miners.compute_s[miner] - idle_s, result.summary.virtual_time_s);
+  }
+  return tree_sum(speeds);
+}
+
 // Each part sorts all miners, so large networks compute the parts on several threads.
 void report_distributions(const Network& network, const NetworkRun& run, RunResult& result) {
   constexpr std::uint32_t kManyMiners = 10'000;
@@ -95,7 +109,8 @@ void report_distributions(const Network& network, const NetworkRun& run, RunResu
         if (!run.hub || summary.virtual_time_s <= 0 || !run.has_work) return;
         const std::vector<double> speeds = flops_of_miners(network.config, result.miners);
         summary.speed_up = run.work_flops / summary.virtual_time_s / statistics::median(speeds);
-        summary.parallel_efficiency = run.work_flops / summary.virtual_time_s / tree_sum(speeds);
+        const double flop = std::min(run.work_flops, flop_at_nominal_speed(network.config, run, result, speeds));
+        summary.parallel_efficiency = std::min(1.0, flop / summary.virtual_time_s / tree_sum(speeds));
       },
   };
   const unsigned threads = network.population.size() < kManyMiners ? 1 : engine::worker_count(run.report.threads);
