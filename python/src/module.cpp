@@ -263,6 +263,12 @@ py::tuple statistics_of(const std::vector<double>& sample) {
 
 }  // namespace
 
+py::dict parts_of_run(const experiment::RunResult& result, const experiment::ExperimentConfig& config) {
+  report::RunJobResult copied;
+  copied.result = result;
+  return describe(std::move(copied), config);
+}
+
 PYBIND11_MODULE(_core, module) {
   py::register_exception_translator([](std::exception_ptr thrown) {
     try {

@@ -61,8 +61,26 @@ auto maker_of_cells(StudyCall& call, py::handle request_of) {
   };
 }
 
-report::SweepOptions sweep_options_in(const py::dict& sweep) {
+// \param functions by name; each takes the parts of a run. They must outlive the figures.
+std::vector<study::OwnFigure> figures_in(const py::dict& functions, StudyCall& call) {
+  std::vector<study::OwnFigure> figures;
+  for (const auto& [key, callable] : functions) {
+    const auto name = key.cast<std::string>();
+    const Function function{callable, &call.calls(), "/metrics/" + name};
+    figures.emplace_back(
+        name, [function](const experiment::RunResult& result, const experiment::ExperimentConfig& config) {
+          std::optional<double> value;
+          function.call(result.summary.rounds,
+                        [&] { value = function.callable(parts_of_run(result, config)).cast<std::optional<double>>(); });
+          return value;
+        });
+  }
+  return figures;
+}
+
+report::SweepOptions sweep_options_in(const py::dict& sweep, StudyCall& call) {
   report::SweepOptions how;
+  how.figures = figures_in(sweep["figures"], call);
   how.threads = sweep["threads"].cast<std::optional<std::uint32_t>>().value_or(0);
   if (!sweep["part"].is_none()) how.part = study::Part::parse(sweep["part"].cast<std::string>());
   return how;
@@ -75,8 +93,8 @@ py::dict sweep_file(const py::dict& given, const py::dict& sweep) {
     throw UserError(file + ": /base: is missing; expected a sweep file, or else axes as the second argument");
   }
   const std::vector<config::Override> overrides = overrides_in(sweep["changes"]);
-  const report::SweepOptions how = sweep_options_in(sweep);
   StudyCall call{given};
+  const report::SweepOptions how = sweep_options_in(sweep, call);
   return call.run([&] {
     return report::SweepJob{study::read_sweep_config(file, overrides), how, call.options()}.run(call.stop());
   });
@@ -118,7 +136,7 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
     axis.labels = labels;
   }
   StudyCall call{given};
-  report::SweepOptions how = sweep_options_in(sweep);
+  report::SweepOptions how = sweep_options_in(sweep, call);
   if (definition.base.path.empty()) how.base = config::parse_json(sweep["text"].cast<std::string>(), "");
   how.own_columns = own_columns;
   if (!call.options().out) how.failures = study::StudyOptions::Failures::rethrow;
@@ -132,13 +150,15 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
 
 py::dict scale_network(const py::dict& given, const py::object& request, const std::vector<std::uint64_t>& nodes,
                        const std::vector<std::uint32_t>& threads, std::optional<std::uint64_t> repetitions,
-                       std::optional<double> target, bool advice) {
+                       std::optional<double> target, bool advice, const Strings& metrics, const py::dict& figures) {
   StudyCall call{given};
   const study::ScaleOptions options{.nodes = nodes,
                                     .threads = threads,
                                     .repetitions = repetitions,
                                     .target_accuracy = target,
-                                    .seeks_advice = advice};
+                                    .seeks_advice = advice,
+                                    .metrics = metrics,
+                                    .figures = figures_in(figures, call)};
   return call.run([&] { return report::ScaleJob{call.config_of(request), options, call.options()}.run(call.stop()); });
 }
 

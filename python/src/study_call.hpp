@@ -41,6 +41,10 @@ class StudyCall {
   std::string step_, found_;
 };
 
+/// The parts of a stakemine.Run. Needs the interpreter's lock.
+[[nodiscard]] pybind11::dict parts_of_run(const experiment::RunResult& result,
+                                          const experiment::ExperimentConfig& config);
+
 /// Adds sweep, scale, incentives and whatif.
 void bind_studies(pybind11::module_& module);
 

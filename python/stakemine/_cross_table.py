@@ -61,7 +61,9 @@ def cross_table(runs: pandas.DataFrame, summary: pandas.DataFrame, measure: str,
     for row in summary[summary["measure"] == measure].to_dict("records"):
         # The mean leaves out the runs that have failed, diverged or missed the target.
         counted = f" ({row['runs']} of {seeds} runs)" if row["runs"] < seeds else ""
-        cells[tuple(row[axis] for axis in axes)] = _with_interval(row["mean"], row["high"] - row["mean"]) + counted
+        keys = ("estimate", "estimate_low", "estimate_high") if "estimate" in row else ("mean", "low", "high")
+        value, low, high = (row[key] for key in keys)
+        cells[tuple(row[axis] for axis in axes)] = _with_interval(value, max(high - value, value - low)) + counted
     values = [list(dict.fromkeys(runs[axis].tolist())) for axis in axes]
     columns: Sequence[tuple[object, ...]] = [(value,) for value in values[1]] if len(axes) == 2 else [()]
     head = [" / ".join(axes), *(str(column[0]) if column else measure for column in columns)]

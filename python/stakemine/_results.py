@@ -10,7 +10,7 @@ import json
 import math
 import pathlib
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from . import _core, _page
@@ -96,7 +96,8 @@ class Sweep(Study):
 
     runs     a DataFrame with a row for each run: the values of the axes, repetition, seed, digest, and the metrics
     summary  a DataFrame with a row for each cell and measure: the number of runs, their mean, median and standard
-             deviation, and the 95 % interval of the mean, from `low` to `high`
+             deviation, and the 95 % interval of the mean, from `low` to `high`. `estimate`, `estimate_low`
+             and `estimate_high` are what tables and pages show: for a rate, total work over total time.
     """
 
     _TABLES = ("sweep", "summary", "times", "failures")
@@ -118,14 +119,15 @@ class Sweep(Study):
             for name, value in numbers.items():
                 if math.isfinite(value):
                     samples.setdefault((tuple(cell.items()), name), []).append(value)
-        columns = ("mean", "median", "deviation", "low", "high")
-        return pandas.DataFrame(
-            {**dict(cell), "measure": name, "runs": len(sample), **dict(zip(columns, _core.statistics_of(sample)))}
-            for (cell, name), sample in samples.items()
-        )
+        stored, rows = self._stored_estimates(), []
+        for (items, name), sample in samples.items():
+            row = dict(zip(("mean", "median", "deviation", "low", "high"), _core.statistics_of(sample)))
+            row |= {"estimate": row["mean"], "estimate_low": row["low"], "estimate_high": row["high"]}
+            rows.append({**dict(items), "measure": name, "runs": len(sample), **row, **stored.get((items, name), {})})
+        return pandas.DataFrame(rows)
 
     def to_markdown(self, measure: str = "test_accuracy", *, rows: str | None = None) -> str:
-        """The table of one axis against the other: each cell's mean ± half its 95 % interval.
+        """The table of one axis against the other: each cell's estimate ± half its 95 % interval.
 
         rows  the name of the axis that runs downwards; default: the first
         """
@@ -135,21 +137,42 @@ class Sweep(Study):
         """The same table as a `tabular` that needs no package."""
         return cross_table(self.runs, self.summary, measure, rows).latex()
 
+    def _stored_estimates(self) -> dict[tuple[tuple[tuple[str, Any], ...], str], dict[str, float]]:
+        """By cell and measure, the columns that need more than the values of the runs. Empty before 0.9.0."""
+        head, *rows = [*_csv_rows(self._files.get("summary.csv", ""))] or [[]]
+        if "estimate_high" not in head:
+            return {}
+        axes, of_runs = head.index("measure"), next(_csv_rows(self._files["sweep.csv"]))
+        columns = {"low": "student_low", "high": "student_high", **{name: name for name in head[-3:]}}
+        cell_of = self._cell_reader(of_runs[:axes])
+        return {
+            (tuple(cell_of(row).items()), row[axes]): {
+                name: float(row[head.index(column)] or "nan") for name, column in columns.items()
+            }
+            for row in rows
+        }
+
+    def _cell_reader(self, names: list[str]) -> Callable[[list[str]], dict[str, Any]]:
+        """Returns a function that reads the values of the axes at the beginning of a row."""
+        axes = self._document("sweep.json").get("axes", [])
+        texts = [{value for value in axis.get("values", ()) if isinstance(value, str)} for axis in axes]
+        return lambda row: {name: label if label in own else _value(label) for name, label, own in zip(names, row, texts)}
+
     def _rows(self) -> list[tuple[dict[str, Any], dict[str, Any], dict[str, float]]]:
         """For each run its cell, what tells it from the others in that cell, and its metrics."""
         if "sweep.csv" not in self._files:
             return []
-        head, *rows = ([*map(text_of_cell, row)] for row in csv.reader(io.StringIO(self._files["sweep.csv"], newline="")))
+        head, *rows = _csv_rows(self._files["sweep.csv"])
         axes = self._document("sweep.json").get("axes", [])
         names, metrics = head[: len(axes)], head[len(axes) + 3 :]
-        texts = [{value for value in axis.get("values", ()) if isinstance(value, str)} for axis in axes]
+        cell_of = self._cell_reader(names)
         usual = [name for name in _core.usual_metrics() if name not in names]
         # If nobody chose the metrics, they keep the order of summary.json, and a run has only those that apply to it.
         are_chosen = not set(usual) <= set(metrics)
         order = metrics if are_chosen else list(dict.fromkeys(usual + metrics))
         found = []
         for row in rows:
-            cell = {name: label if label in own else _value(label) for name, label, own in zip(names, row, texts)}
+            cell = cell_of(row)
             repetition, seed, digest, *values = row[len(axes) :]
             by_name = dict(zip(metrics, values))
             numbers = {name: _number(by_name[name]) for name in order if are_chosen or by_name[name]}
@@ -328,6 +351,10 @@ def _is_unfinished(folder: pathlib.Path) -> bool:
     manifest = folder / "manifest.json"
     has_both = manifest.exists() and (folder / "trials.journal").exists()
     return has_both and not json.loads(read_text(manifest)).get("finished")
+
+
+def _csv_rows(text: str) -> Iterator[list[str]]:
+    return ([*map(text_of_cell, row)] for row in csv.reader(io.StringIO(text, newline="")))
 
 
 def _frame(text: str) -> pandas.DataFrame:

@@ -210,6 +210,16 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
                 return execute(request, out=out, start=start, show=show, on_round=on_round, code=code, history=history)
 
 
+def run_of_parts(made: Any) -> Run:
+    """The Run that the compiled half has described."""
+    parts = ("summary", "config", "rounds", "miners", "validators", "parameters", "results")
+    result = Run(**{key: made[key] for key in parts})
+    result._page = made["page"]
+    result._waits = made["waits"]
+    result.state = made["state"]
+    return result
+
+
 def execute(request, *, out=None, start="fresh", show=None, on_round=None, code=(), history=False):
     """Runs a request."""
     made = _core.run(
@@ -231,11 +241,7 @@ def execute(request, *, out=None, start="fresh", show=None, on_round=None, code=
         if made["directory"]:  # has all rounds, however many there are
             made["rounds"] = pathlib.Path(made["directory"], "rounds.csv").read_text()
             made["waits"] = pathlib.Path(made["directory"], "waits.csv").read_text(encoding="utf-8")
-        parts = ("summary", "config", "rounds", "miners", "validators", "parameters", "results")
-        result = Run(**{key: made[key] for key in parts})
-        result._page = made["page"]
-        result._waits = made["waits"]
-        result.state = made["state"]
+        result = run_of_parts(made)
         result._history = _history_in(made["directory"]) if made["directory"] else made.get("history")
         if working:
             result.parameters, result.buffers = working.split(result.parameters)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from . import _config, _core, _resuming, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, whole_number
 from ._errors import ConfigError, Interrupted
+from ._figures import Metric, metrics_of
 from ._own_code import notes_of
 from ._progress import Line
 from ._results import AnyStudy, Incentives, Plan, Scale, WhatIf
@@ -139,6 +140,7 @@ def scale(
     workers: int | Executor | None = None,
     target: float | None = None,
     advice: bool = True,
+    metrics: Metric | Iterable[Metric] | None = None,
 ) -> Scale:
     """Runs a network with different numbers of miners, and finds what limits it at each size.
 
@@ -148,6 +150,7 @@ def scale(
     workers      as for `run`, but only for your own work
     target       a test accuracy; sizes and advice are ranked by the time until it is reached
     advice       False makes only the curve
+    metrics      further columns, as for `sweep`: names of figures, or functions of a Run
     resume       also adds `nodes` to those of the stored study
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed runs.
@@ -157,12 +160,14 @@ def scale(
     counts = [] if threads is None else [thread_count(count) for count in _as_list(threads)]
     seeds = None if repetitions is None else whole_number("repetitions", repetitions)
     accuracy = None if target is None else real_number("target", target)
+    chosen = metrics_of(metrics)
+    columns = (chosen.names, chosen.of_parts())
     with _shard_work.session(workers) as session:
         session.add(request.functions)
         return run_job(
             Scale,
-            lambda given: _core.scale(given, request, sizes, counts, seeds, accuracy, bool(advice)),
-            objects=request.objects,
+            lambda given: _core.scale(given, request, sizes, counts, seeds, accuracy, bool(advice), *columns),
+            objects={**request.objects, **chosen.objects()},
             out=out,
             force=force,
             resume=resume,

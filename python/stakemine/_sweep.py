@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from . import _config, _core, _learning, _own_code, _shard_work, _task_object
 from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
+from ._figures import Metric, metrics_of
 from ._labels import labels_of
 from ._results import Sweep
 from ._study import Job, goal_changes, goal_of, run_job, thread_count, values_by_pointer
@@ -37,7 +38,7 @@ def sweep(
     seeds: int | None = None,
     set: Mapping[str, Any] | None = None,
     threads: int | None = None,
-    metrics: Iterable[str] | None = None,
+    metrics: Metric | Iterable[Metric] | None = None,
     target: float | None = None,
     part: str | None = None,
     out: Path | None = None,
@@ -59,7 +60,8 @@ def sweep(
     set      changes that hold for all runs, as for run(); without `axes`, changes of the sweep file
     threads  number of runs at the same time; default: one for each core, or 1 if the config has functions, which may
              share a model or other state
-    metrics  numbers of summary.json, such as "rewards/gini"; default: all at its top level, or the file's
+    metrics  numbers of summary.json, such as "rewards/gini"; default: all at its top level, or the file's.
+             A function that takes a Run and returns a number adds a column with its name; {"name": function} names it.
     target   a test accuracy; adds the time and the bytes until it is reached
     part     such as "3/16": runs only this part, into `out`; report(out) joins the parts
     require  conditions, such as ["round_s <= 60 s"]; the answer is the best cell whose means meet them
@@ -70,28 +72,32 @@ def sweep(
     The other arguments are those of run(). Ctrl-C raises Interrupted, whose `result` has the completed runs.
     """
     seeds = None if seeds is None else whole_number("seeds", seeds)
-    metrics = None if metrics is None else [metrics] if isinstance(metrics, str) else list(metrics)
+    chosen = metrics_of(metrics)
     if seeds == 0 or target is not None and not 0 <= real_number("target", target) <= 1:
         raise ConfigError([f"expected seeds >= 1 and a target from 0 to 1, got seeds={seeds} and target={target}"])
-    how = {"threads": None if threads is None else thread_count(threads), "part": None if part is None else str(part)}
+    how: dict[str, Any] = {"threads": None if threads is None else thread_count(threads)}
+    how["part"] = None if part is None else str(part)
+    how["figures"] = chosen.of_parts()
     if axes is None and labels is not None:
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
     goal = goal_of(require, least, most)
     notes: list[list[str]] = []  # Each run of a user's code fills one of these lists.
     objects: dict[str, Any] = {}
     if axes is None:
-        fields = {"/repetitions": seeds, "/metrics": metrics, "/target": target, "/new_seeds": new_seeds}
+        names = None if metrics is None else chosen.names
+        fields = {"/repetitions": seeds, "/metrics": names, "/target": target, "/new_seeds": new_seeds}
         job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, fields, how)
     else:
         if require is not None and least is None and most is None:
             raise ConfigError(['require: needs least or most, such as least="cost/per_round"'])
-        how.update(goal, seeds=seeds or 5, metrics=metrics or [], target=target, new_seeds=new_seeds)
+        how.update(goal, seeds=seeds or 5, metrics=chosen.names, target=target, new_seeds=new_seeds)
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
         job = _job_of_axes(config, set or {}, values, how, notes)
         objects = {"": config, **(set or {}), **values} if how["has_objects"] else {}
     if workers is not None and not objects:
         raise _shard_work.without_work()
+    objects |= chosen.objects()
     with _shard_work.session(workers) as how["session"]:
         return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
 
@@ -134,7 +140,8 @@ def _job_of_axes(
             if working := request.functions.get(_learning.MODEL):
                 columns += [f"test_{name}" for name in working.model.metrics]
             if _task_object.PLACE in request.functions:
-                columns += filter(_task_object.is_further_column, how["metrics"])
+                built_in = (name for name in how["metrics"] if name not in how["figures"])
+                columns += filter(_task_object.is_further_column, built_in)
         return list(dict.fromkeys(columns))
 
     def job(given: dict[str, Any]) -> Any:

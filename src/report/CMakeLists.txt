@@ -45,6 +45,7 @@ stakemine_module(NAME report
     job/inspection.cpp
     job/node_proposal.cpp
     job/old_conclusions.cpp
+    job/own_figures.cpp
     job/ping_proposal.cpp
     job/plan_job.cpp
     job/plan_report.cpp

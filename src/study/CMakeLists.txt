@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME study
-  SOURCES cell_summary.cpp check_cells.cpp estimate.cpp journal.cpp process_meter.cpp scale.cpp scale_fits.cpp
+  SOURCES cell_summary.cpp check_cells.cpp estimate.cpp figure_estimate.cpp journal.cpp process_meter.cpp scale.cpp
+          scale_fits.cpp
           limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
           design_search.cpp levelling.cpp relief_search.cpp
           old_formats.cpp plan.cpp
@@ -8,6 +9,6 @@ stakemine_module(NAME study
           graph_candidates.cpp
           useful_work.cpp
           dispatch_designs.cpp
-          sweep_check.cpp advice_check.cpp confirmation.cpp search_runs.cpp
+          sweep_check.cpp advice_check.cpp confirmation.cpp search_runs.cpp random_draws.cpp
           batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -3,6 +3,8 @@
 
 #include "stakemine/engine/workers.hpp"
 
+#include "study/figure_estimate.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -16,25 +18,21 @@ constexpr std::uint64_t kCellsOfAJob = 64;
 
 class Cells {
  public:
-  Cells(std::span<const Trial> trials, std::span<const TrialRecord> records, std::uint64_t cell_count)
-      : trials_(trials), records_(records), by_cell_(cell_count) {
+  Cells(std::span<const Trial> trials, std::span<const TrialRecord> records, std::span<const RunFacts> facts,
+        std::uint64_t cell_count)
+      : trials_(trials), records_(records), facts_(facts), by_cell_(cell_count) {
     for (std::uint32_t place = 0; place < records.size(); ++place)
       by_cell_[trials[records[place].trial].cell].push_back(place);
   }
 
-  // The values of a cell with their seeds, in the order of the trials.
-  struct Keyed {
-    std::vector<std::uint64_t> seeds;
-    std::vector<double> values;
-  };
-  Keyed values(std::uint64_t cell, std::size_t measure) const {
-    Keyed found;
+  // The finite values of a cell, in the order of the trials.
+  std::vector<Observation> values(std::uint64_t cell, std::size_t measure) const {
+    std::vector<Observation> found;
     for (const std::uint32_t place : by_cell_[cell]) {
       const TrialRecord& record = records_[place];
       if (measure >= record.values.size() || !record.values[measure] || !std::isfinite(*record.values[measure]))
         continue;
-      found.seeds.push_back(trials_[record.trial].seed);
-      found.values.push_back(*record.values[measure]);
+      found.push_back({*record.values[measure], trials_[record.trial].seed, facts_[place]});
     }
     return found;
   }
@@ -42,6 +40,7 @@ class Cells {
  private:
   std::span<const Trial> trials_;
   std::span<const TrialRecord> records_;
+  std::span<const RunFacts> facts_;
   std::vector<std::vector<std::uint32_t>> by_cell_;
 };
 
@@ -51,15 +50,30 @@ double difference_of(double a, double b) {
   return std::abs(a - b) <= kRounding * std::max(std::abs(a), std::abs(b)) ? 0 : a - b;
 }
 
-std::vector<double> paired_differences(const Cells::Keyed& cell, const Cells::Keyed& baseline) {
+// \param baseline empty if the cell gets no differences.
+MeasureSummary summary_of_cell(const Estimator& estimator, std::span<const Observation> runs,
+                               std::span<const Observation> baseline, statistics::BootstrapKey key) {
+  MeasureSummary summary;
+  summary.count = runs.size();
+  if (runs.empty()) return summary;
+  const std::vector<double> plain = linearised(Pooling::mean, runs), values = linearised(estimator.pooling, runs);
+  summary.mean = statistics::mean(values);
+  summary.median = statistics::median(plain);
+  summary.deviation = statistics::standard_deviation(plain);
+  summary.student = estimate_figure(estimator, runs).interval;
+  summary.bootstrap = statistics::widened_bootstrap_interval(values, key, estimator.range);
+  const std::vector<double> of_baseline = linearised(estimator.pooling, baseline);
   std::vector<double> differences;
-  for (std::size_t i = 0; i < cell.seeds.size(); ++i) {
-    const auto same_seed = std::ranges::find(baseline.seeds, cell.seeds[i]);
-    if (same_seed != baseline.seeds.end())
-      differences.push_back(
-          difference_of(cell.values[i], baseline.values[static_cast<std::size_t>(same_seed - baseline.seeds.begin())]));
-  }
-  return differences;
+  for (std::size_t i = 0; i < runs.size(); ++i)
+    if (const auto same = std::ranges::find(baseline, runs[i].seed, &Observation::seed); same != baseline.end())
+      differences.push_back(difference_of(values[i], of_baseline[static_cast<std::size_t>(same - baseline.begin())]));
+  summary.pairs = differences.size();
+  if (differences.empty()) return summary;
+  summary.difference = statistics::mean(differences);
+  summary.difference_student = statistics::student_interval(differences);
+  key.round += kDifferences;
+  summary.difference_bootstrap = statistics::widened_bootstrap_interval(differences, key);
+  return summary;
 }
 
 }  // namespace
@@ -78,31 +92,34 @@ std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::
 std::vector<MeasureSummary> summarise_cells(std::span<const Trial> trials, std::span<const TrialRecord> records,
                                             std::uint64_t cell_count, std::span<const statistics::Interval> ranges,
                                             std::optional<std::uint64_t> baseline, std::uint64_t seed) {
-  const std::size_t measure_count = ranges.size();
-  const Cells cells{trials, records, cell_count};
-  std::vector<Cells::Keyed> of_baseline;
-  for (std::size_t measure = 0; baseline && measure < measure_count; ++measure)
-    of_baseline.push_back(cells.values(*baseline, measure));
+  std::vector<Estimator> estimators;
+  for (const statistics::Interval& range : ranges) estimators.push_back({.range = range});
+  const std::vector<RunFacts> facts(records.size());
+  return summarise_figures(trials, records, facts, cell_count, estimators, baseline, seed).means;
+}
 
-  std::vector<MeasureSummary> all(cell_count * measure_count);
+CellSummaries summarise_figures(std::span<const Trial> trials, std::span<const TrialRecord> records,
+                                std::span<const RunFacts> facts, std::uint64_t cell_count,
+                                std::span<const Estimator> estimators, std::optional<std::uint64_t> baseline,
+                                std::uint64_t seed) {
+  const std::size_t measure_count = estimators.size();
+  const Cells cells{trials, records, facts, cell_count};
+  std::vector<std::vector<Observation>> of_baseline(measure_count);
+  for (std::size_t measure = 0; baseline && measure < measure_count; ++measure)
+    of_baseline[measure] = cells.values(*baseline, measure);
+
+  CellSummaries all;
+  all.means.resize(cell_count * measure_count);
+  all.estimates.resize(all.means.size());
   const auto summarise = [&](std::uint64_t cell, std::size_t measure) {
-    const Cells::Keyed found = cells.values(cell, measure);
-    MeasureSummary& summary = all[cell * measure_count + measure];
-    summary.count = found.values.size();
-    if (found.values.empty()) return;
-    summary.mean = statistics::mean(found.values);
-    summary.median = statistics::median(found.values);
-    summary.deviation = statistics::standard_deviation(found.values);
-    summary.student = statistics::student_interval(found.values, ranges[measure]);
-    summary.bootstrap = statistics::widened_bootstrap_interval(found.values, {seed, cell, measure}, ranges[measure]);
-    if (!baseline || cell == *baseline) return;
-    const std::vector<double> differences = paired_differences(found, of_baseline[measure]);
-    summary.pairs = differences.size();
-    if (differences.empty()) return;
-    summary.difference = statistics::mean(differences);
-    summary.difference_student = statistics::student_interval(differences);
-    summary.difference_bootstrap =
-        statistics::widened_bootstrap_interval(differences, {seed, cell, kDifferences + measure});
+    const std::vector<Observation> runs = cells.values(cell, measure);
+    const auto others = std::span{of_baseline[measure]}.first(cell == baseline ? 0 : of_baseline[measure].size());
+    const Estimator& own = estimators[measure];
+    const std::size_t place = cell * measure_count + measure;
+    all.estimates[place] = summary_of_cell(own, runs, others, {seed, cell, measure});
+    all.means[place] = own.pooling == Pooling::rate
+                           ? summary_of_cell({.range = own.range}, runs, others, {seed, cell, measure})
+                           : all.estimates[place];
   };
   const std::uint64_t jobs = (cell_count + kCellsOfAJob - 1) / kCellsOfAJob;
   (void)engine::run_jobs(jobs, engine::worker_count(0), {}, [&](std::uint64_t job) -> std::function<void()> {

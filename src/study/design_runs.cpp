@@ -18,6 +18,7 @@ DesignRun design_run_of(const TrialRecord& record, std::uint64_t seed) {
   DesignRun run{.seed = seed, .failure = record.failure, .values = record.values};
   run.key_figures = record.key_figures;
   run.notes = record.notes;
+  run.figures = record.figures;
   if (run.values.empty()) return run;
   run.outcome = stored_outcome(run.values.back());
   run.values.pop_back();
@@ -40,6 +41,7 @@ DesignRuns::DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, St
 bool DesignRuns::fill(std::span<const WantedRuns> wanted) {
   std::vector<RunRequest> requests;
   for (const WantedRuns& one : wanted) {
+    one.design->poolings = poolings_of(sweep_->sweep_config());
     requests.push_back({[this, &one] { return sweep_->config_with(one.design->changes); }});
     for (std::uint64_t k = one.first; k < one.first + one.count; ++k)
       requests.back().runs.push_back({number_of_design_run(*one.design, k), {.seed = sweep_->first_seed() + k}});

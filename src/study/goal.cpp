@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/goal.hpp"
 
-#include "stakemine/statistics/statistics.hpp"
-
 #include "config/upper_limit.hpp"
 
 #include <algorithm>
@@ -60,19 +58,29 @@ bool DesignRun::has_worked() const {
   return failure.empty() && outcome != no_updates && outcome != diverged && outcome != cut_short;
 }
 
+std::vector<Observation> Design::observations(std::size_t metric) const {
+  std::vector<Observation> found;
+  for (const DesignRun& run : runs)
+    if (metric < run.values.size() && run.values[metric])
+      found.push_back({run.values[metric].value_or(0), run.seed, facts_of(run)});
+  return found;
+}
+
 std::optional<double> Design::mean(std::size_t metric) const {
-  if (runs.empty()) return std::nullopt;
-  double first = 0, sum = 0;
-  bool are_equal = true;
-  for (const DesignRun& run : runs) {
-    const double value = metric < run.values.size() ? run.values[metric].value_or(NAN) : NAN;
-    if (!std::isfinite(value)) return std::nullopt;
-    if (&run == &runs.front()) first = value;
-    are_equal = are_equal && value == first;
-    sum += value;
-  }
-  // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
-  return are_equal ? first : sum / static_cast<double>(runs.size());
+  const std::vector<Observation> found = observations(metric);
+  const auto is_finite = [](const Observation& one) { return std::isfinite(one.value); };
+  if (runs.empty() || std::ranges::count_if(found, is_finite) < std::ssize(runs)) return std::nullopt;
+  return pooled_value(pooling(metric), found);
+}
+
+FigureEstimate Design::estimate(std::size_t metric) const {
+  return estimate_figure({.pooling = pooling(metric)}, observations(metric));
+}
+
+std::vector<Pooling> poolings_of(const SweepConfig& sweep) {
+  std::vector<Pooling> poolings(sweep.metrics.size());
+  std::ranges::transform(sweep.metrics, poolings.begin(), pooling_of, &MetricConfig::field);
+  return poolings;
 }
 
 double Design::mean_work(const WorkMeasure& measure) const {
@@ -159,11 +167,10 @@ std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> de
 
 bool may_hold_by_chance(const Requirement& requirement, const Design& design) {
   if (requirement.is_implied || !design.mean(requirement.figure.metric)) return false;
-  std::vector<double> values;
-  values.reserve(design.runs.size());
-  for (const DesignRun& run : design.runs) values.push_back(run.values[requirement.figure.metric].value_or(0));
-  const std::optional<statistics::Interval> interval = statistics::student_interval(values);
-  return interval && requirement.holds(statistics::mean(values)) &&
+  const FigureEstimate found = design.estimate(requirement.figure.metric);
+  const std::optional<statistics::Interval>& interval = found.interval;
+  if (found.rests_on_one_seed()) return requirement.holds(found.value);
+  return interval && requirement.holds(found.value) &&
          !(requirement.holds(interval->low) && requirement.holds(interval->high));
 }
 

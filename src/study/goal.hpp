@@ -7,7 +7,9 @@
 #include "stakemine/config/document.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/plan.hpp"
+#include "stakemine/study/sweep_config.hpp"
 
+#include "study/figure_estimate.hpp"
 #include "study/useful_work.hpp"
 
 #include <compare>
@@ -67,6 +69,7 @@ struct DesignRun {
   double lost_share = 0;                        ///< stands in for the useful work that older journals lack
   std::vector<experiment::KeyFigure> key_figures{};
   std::vector<experiment::RunNote> notes{};
+  std::vector<experiment::KeyFigure> figures{};  ///< as in TrialRecord
 
   /// Whether it finished its rounds with updates, and did not diverge.
   [[nodiscard]] bool has_worked() const;
@@ -79,11 +82,22 @@ struct Design {
   std::string refusal{};                    ///< why the config does not accept it; empty if it does
   std::vector<DesignRun> runs{};
   bool has_all_seeds = false;
+  std::vector<Pooling> poolings{};  ///< [metrics]; a metric without one has a plain mean
 
-  /// Absent without runs, or if one of them has no finite value.
+  /// The estimate of a metric (figure_estimate.hpp). Absent without runs, or if one of them has no finite value.
   [[nodiscard]] std::optional<double> mean(std::size_t metric) const;
+  /// The same with its interval. Requires that it is present.
+  [[nodiscard]] FigureEstimate estimate(std::size_t metric) const;
+  /// The values of the runs that have one.
+  [[nodiscard]] std::vector<Observation> observations(std::size_t metric) const;
+  [[nodiscard]] Pooling pooling(std::size_t metric) const {
+    return metric < poolings.size() ? poolings[metric] : Pooling::mean;
+  }
   [[nodiscard]] double mean_work(const WorkMeasure& measure) const;
 };
+
+/// [metrics]
+[[nodiscard]] std::vector<Pooling> poolings_of(const SweepConfig& sweep);
 
 /// Sets Requirement::most_work from the designs that have a result under all seeds.
 void find_most_work(Goal& goal, std::span<const Design> designs);
@@ -108,7 +122,8 @@ struct Standing {
 /// The indices of the requirements that these figures miss.
 [[nodiscard]] std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria);
 
-/// Whether the mean meets a condition of the user, but an end of its 95 % interval does not.
+/// Whether the mean meets a condition of the user, but an end of its 95 % interval does not, or one seed gives
+/// no interval.
 [[nodiscard]] bool may_hold_by_chance(const Requirement& requirement, const Design& design);
 
 /// The best design with all seeds that meets the goal, or else the closest. Absent if none has a result.

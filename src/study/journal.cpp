@@ -56,6 +56,10 @@ std::string format_record(const TrialRecord& record) {
     line += fmt::format("\t{}:", topic);
     append_text(text);
   }
+  for (const auto& [name, value] : record.figures) {
+    line += fmt::format("\t@{} ", value);
+    append_text(name);
+  }
   return line;
 }
 
@@ -124,6 +128,12 @@ std::optional<TrialRecord> parse_record(std::string_view line) {
   for (rest.remove_prefix(record.failure.size()); !rest.empty();) {
     const std::string entry{rest.substr(1, rest.find('\t', 1) - 1)};
     rest.remove_prefix(entry.size() + 1);
+    if (entry.starts_with('@')) {
+      Words figure{std::string_view{entry}.substr(1)};
+      const auto value = figure.number<double>();
+      record.figures.push_back({std::string{figure.rest()}, value});
+      continue;
+    }
     const std::size_t sign = entry.find_first_of("=:");
     if (sign == std::string::npos) return std::nullopt;
     const std::string name = entry.substr(0, sign), content = entry.substr(sign + 1);

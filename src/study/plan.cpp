@@ -12,6 +12,7 @@
 #include "study/confirmation.hpp"
 #include "study/goal.hpp"
 #include "study/plan_endings.hpp"
+#include "study/plan_figures.hpp"
 #include "study/search_runs.hpp"
 
 #include <algorithm>
@@ -193,8 +194,8 @@ class PlanSearch {
     for (std::size_t i = 0; i < conditions_.size(); ++i) {
       const double side = config::is_upper_limit(conditions_[i]) ? -1 : 1;
       std::vector<double> margins;
-      for (const PlanRun& run : one.runs)
-        margins.push_back(side * (*(i == 0 ? run.figure : run.further_figures[i - 1]) - conditions_[i].limit));
+      for (const double value : linearised(pooling_of(conditions_[i].figure), observations_of(one, i)))
+        margins.push_back(side * (value - conditions_[i].limit));
       if (evidence_of(margins) == Evidence::undecided) return Evidence::undecided;
     }
     return Evidence::held;
@@ -276,14 +277,9 @@ class PlanSearch {
       result_.early_runs.insert(result_.early_runs.end(), known.begin(), known.end());
       return std::nullopt;
     }
-    double sum = 0;
-    for (const EarlyPlanRun& one : known) sum += made.runs.emplace_back(one.run).figure.value_or(NAN);
-    // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
-    const std::optional<double> first = made.runs.front().figure;
-    const bool are_equal = std::ranges::count(made.runs, first, &PlanRun::figure) == std::ssize(made.runs);
-    if (!std::isnan(sum)) made.mean = are_equal ? first : sum / static_cast<double>(seeds.count);
-    const Design further = further_figures_of(made);
-    for (std::size_t i = 0; i < plan_.further_conditions.size(); ++i) made.further_means.push_back(further.mean(i));
+    for (const EarlyPlanRun& one : known) made.runs.push_back(one.run);
+    for (std::size_t i = 0; i < conditions_.size(); ++i)
+      (i == 0 ? made.mean : made.further_means.emplace_back()) = estimate_of(made, i, conditions_[i].figure);
     judge(made);
     return made;
   }

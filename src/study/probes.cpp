@@ -26,6 +26,7 @@ namespace {
 
 constexpr const char* kLackOfMemory = "out of memory";
 
+// A figure that only tables show needs no place here: ScaleStudy::figures() stores it by name.
 enum ProbeValue : std::size_t {
   kProbeOutcome = kScaleMeasures,
   kProbeTime,
@@ -124,9 +125,30 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .rounds_to_target = values[kProbeTargetRounds],
                .target_figure = values[kProbeTargetFigure],
                .shares_a_link = values[kProbeSharedLink] == 1.0,
-               .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
-               .parallel_efficiency = values[kProbeEfficiency],
-               .step_time_s = values[kProbeStepTime]};
+               .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency}};
+}
+
+std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {
+  static const std::map<std::string_view, std::size_t> kPlaces = [] {
+    std::map<std::string_view, std::size_t> places{{"rounds", kProbeRounds},
+                                                   {"virtual_time_s", kProbeTime},
+                                                   {"time_to_target_s", kProbeTargetTime},
+                                                   {"rounds_to_target", kProbeTargetRounds},
+                                                   {"lost_share", kProbeLoss},
+                                                   {"useful_shards", kProbeUsefulShards},
+                                                   {"useful_flop", kProbeUsefulFlop},
+                                                   {"parallel_efficiency", kProbeEfficiency},
+                                                   {"step_time_s", kProbeStepTime}};
+    for (std::size_t i = 0; i < kScaleMeasures; ++i) places[scale_measure_names()[i]] = i;
+    for (std::size_t i = 0; i < kProbeWaitColumns.size(); ++i) places[kProbeWaitColumns[i]] = kProbeWaits + i;
+    return places;
+  }();
+  if (const auto place = kPlaces.find(name); place != kPlaces.end())
+    return place->second < record.values.size() ? record.values[place->second] : std::nullopt;
+  for (const auto* const named : {&record.figures, &record.key_figures})
+    if (const auto found = std::ranges::find(*named, name, &experiment::KeyFigure::path); found != named->end())
+      return found->value;
+  return std::nullopt;
 }
 
 void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,

@@ -45,7 +45,6 @@ struct Probe {
   std::optional<double> target_figure{};                           ///< the last value of the target's column
   bool shares_a_link = false;                                      ///< as experiment::shares_a_link()
   std::vector<std::optional<double>> waits_s{};                    ///< [kProbeWaitColumns] means of a round
-  std::optional<double> parallel_efficiency{}, step_time_s{};
 };
 
 /// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.
@@ -58,6 +57,9 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
 /// Absent if it has none, or has failed.
 [[nodiscard]] std::optional<Probe> probe_of(const TrialRecord& record);
+
+/// The figure of a trial that has this name in scale.csv, wherever the record keeps it. Absent if it has none.
+[[nodiscard]] std::optional<double> scale_figure(const TrialRecord& record, std::string_view name);
 
 /// The network of one size under one seed, with changes.
 struct ProbeRequest {

@@ -18,6 +18,7 @@
 #include "study/probes.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -132,6 +133,8 @@ ScaleStudy::ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options
   base_.report.fault_baselines = false;
   outline_ = outline_of(base_);
   std::ranges::sort(options_.nodes);
+  for (const OwnFigure& figure : options_.figures)
+    if (std::ranges::count(options_.metrics, figure.name()) == 0) options_.metrics.push_back(figure.name());
   std::uint64_t trials = 0;
   for (const std::uint64_t nodes : options_.nodes) {
     trials += std::min(repetitions(nodes), kMostTrials + 1) * options_.threads.size();
@@ -166,6 +169,7 @@ std::vector<NamedHash> ScaleStudy::identity() const {
   for (const std::string_view name : scale_measure_names()) grid += fmt::format(" {}", name);
   for (const Limit limit : limits_) grid += fmt::format("|without {}", name_of(limit));
   if (options_.target_accuracy) grid += fmt::format("|target {}", *options_.target_accuracy);
+  for (const std::string& name : options_.metrics) grid += "|metric " + name;
   const auto hash = [](std::string_view text) { return fmt::format("{:016x}", hash_text(text)); };
   return {{"nodes, threads and repetitions", hash(grid)}, {"config", hash(experiment::identity_text(base_))}};
 }
@@ -187,7 +191,7 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
   std::vector<std::optional<double>> values(kScaleMeasures);
   const auto set = [&](ScaleMeasure measure, double value) { values[static_cast<std::size_t>(measure)] = value; };
 
-  const double round_time_s = summary.virtual_time_s / rounds;
+  const double round_time_s = experiment::round_s(summary).value_or(NAN);
   set(ScaleMeasure::round_time_s, round_time_s);
   set(ScaleMeasure::shards, static_cast<double>(summary.work_total) / rounds);
   set(ScaleMeasure::messages, static_cast<double>(summary.messages) / rounds);
@@ -206,7 +210,7 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
   if (summary.speed_up) {
     const double speed_up = *summary.speed_up;
     set(ScaleMeasure::speed_up, speed_up);
-    set(ScaleMeasure::work_flop, speed_up * round_time_s * experiment::median_miner_flops(config, result.miners));
+    set(ScaleMeasure::work_flop, speed_up * (summary.virtual_time_s / rounds) * experiment::median_miner_flops(config, result.miners));
     set(ScaleMeasure::efficiency, speed_up / static_cast<double>(summary.miners));
     const double busier =
         summary.hub ? std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub) : 0;
@@ -214,6 +218,15 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
   }
   append_probe_values(result, *this, values);
   return values;
+}
+
+std::vector<experiment::KeyFigure> ScaleStudy::figures(const Trial& trial, const experiment::ExperimentConfig& config,
+                                                       const experiment::RunResult& result) const {
+  std::vector<experiment::KeyFigure> found;
+  if (trial.cell >= grid_cells()) return found;
+  for (const OwnFigure& figure : options_.figures)
+    if (const std::optional<double> value = figure.value(result, config)) found.push_back({figure.name(), *value});
+  return found;
 }
 
 }  // namespace stakemine::study

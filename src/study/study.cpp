@@ -14,6 +14,7 @@
 #include "experiment/summary/result_warnings.hpp"
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
+#include "study/figure_estimate.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
 #include "study/search_trials.hpp"
@@ -22,6 +23,7 @@
 #include <charconv>
 #include <chrono>
 #include <new>
+#include <numeric>
 #include <utility>
 
 #include <fmt/core.h>
@@ -109,6 +111,15 @@ class StudyLoop {
     return config.runtime.clock == experiment::Clock::wall ? 1 : std::min(wanted, grant.threads);
   }
 
+  std::vector<Round> wanted_rounds(const experiment::ExperimentConfig& config) const {
+    constexpr Round kMostKept = 100'000;
+    std::vector<Round> wanted(options_.keeps_rounds ? std::min(config.rounds, kMostKept) : 0);
+    std::iota(wanted.begin(), wanted.end(), Round{1});
+    for (const Round round : study_.wanted_rounds())
+      if (wanted.empty() || round > wanted.back()) wanted.push_back(round);
+    return wanted;
+  }
+
   // Returns nullopt if the trial was interrupted.
   std::optional<TrialRecord> run_trial(std::uint64_t index, const RunGrant& grant) const {
     const Trial trial = study_.trial(index);
@@ -127,7 +138,7 @@ class StudyLoop {
       std::optional<ProcessMeter> meter;
       if (grant.is_alone) meter.emplace();
       const experiment::RunResult result = experiment::simulate(config, {.stop = options_.stop,
-                                                                         .wanted_rounds = study_.wanted_rounds(),
+                                                                         .wanted_rounds = wanted_rounds(config),
                                                                          .target_accuracy = options_.target_accuracy,
                                                                          .inputs = options_.inputs,
                                                                          .data = is_measured ? nullptr : &data_});
@@ -144,6 +155,8 @@ class StudyLoop {
       record.values = study_.measure(trial, config, result);
       record.key_figures = experiment::key_figures_of(summary);
       record.notes = experiment::notes_of(result);
+      record.figures = study_.figures(trial, config, result);
+      for (experiment::KeyFigure& fact : facts_to_store(trial, config, result)) record.figures.push_back(std::move(fact));
     } catch (const UserError& error) {
       if (!records_failures) throw;
       record.failure = error.lines().front();

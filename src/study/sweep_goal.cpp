@@ -98,7 +98,7 @@ void Sweep::add_goal_metrics() {
     }
   }
   if (may_have_tree) add("tree/aggregators");
-  if (const std::string_view flop = objective_in_flop(config_.most.value_or(""), axes_); !flop.empty()) add(flop);
+  if (const std::string_view flop = objective_in_flop(*this); !flop.empty()) add(flop);
 }
 
 }  // namespace stakemine::study

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/experiment/judgement.hpp"
+#include "stakemine/study/sweep.hpp"
+#include "stakemine/tasks/timing_task.hpp"
 
 #include "experiment/summary/lost_work.hpp"
 
@@ -55,6 +57,16 @@ bool may_change_work_of_shard(const std::vector<std::string>& path) {
   if (path.empty() || path[0] != "task") return false;
   return path.size() == 1 || path[1] == "local_steps" || path[1] == "training" || path[1] == "scaling" ||
          (path[1].starts_with("shard_") && path[1] != "shard_size");
+}
+
+bool changes_number_of_miners(const std::vector<std::string>& path) {
+  return !path.empty() && path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities");
+}
+
+// More miners then make each shard smaller.
+bool divides_job_among_miners(const experiment::ExperimentConfig& config) {
+  const auto* const timing = config.task.options_as<tasks::TimingTask::Options>();
+  return timing != nullptr ? timing->scaling == tasks::Scaling::strong : config.task.name() == "learning";
 }
 
 bool waits_for_shared_link(const experiment::Summary& summary) {
@@ -186,18 +198,21 @@ ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths) {
     if (path.empty()) continue;
     // The mode decides how much a round assigns, so shares would hide the difference.
     if (path.size() > 1 && path[0] == "protocol" && path[1] == "mode") return fixed;
-    varies = varies || (path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities")) ||
+    varies = varies || changes_number_of_miners(path) ||
              (path[0] == "task" && (path.size() == 1 || path[1] == "placement" || path[1].starts_with("shards")));
   }
   return varies ? ProblemSize::varies : fixed;
 }
 
-std::string_view objective_in_flop(std::string_view objective, std::span<const config::Axis> axes) {
-  if (objective.starts_with('/')) objective.remove_prefix(1);
+std::string_view objective_in_flop(const Sweep& sweep) {
+  std::string objective = sweep.sweep_config().most.value_or("");
+  if (objective.starts_with('/')) objective.erase(0, 1);
   if (objective != "useful_rate" && objective != "useful_shards") return {};
-  for (const config::Axis& axis : axes)
+  for (const config::Axis& axis : sweep.axes())
     for (const config::Override& change : axis.points.front().changes)
-      if (may_change_work_of_shard(change.path)) return objective == "useful_rate" ? "useful_flop_rate" : "useful_flop";
+      if (may_change_work_of_shard(change.path) ||
+          (changes_number_of_miners(change.path) && divides_job_among_miners(sweep.config(sweep.valid_cell()))))
+        return objective == "useful_rate" ? "useful_flop_rate" : "useful_flop";
   return {};
 }
 

@@ -12,6 +12,8 @@
 
 namespace stakemine::study {
 
+class Sweep;
+
 /// A design may do this share less useful work than the one that does most.
 inline constexpr double kToleratedShortfall = 0.1;
 
@@ -82,7 +84,7 @@ enum class ProblemSize : std::uint8_t {
 
 /// The figure in flop that stands for an objective which counts useful shards, if an axis may change the work of a
 /// shard. Otherwise it is empty. A search must know that before its first run.
-[[nodiscard]] std::string_view objective_in_flop(std::string_view objective, std::span<const config::Axis> axes);
+[[nodiscard]] std::string_view objective_in_flop(const Sweep& sweep);
 
 /// The comparisons that these figures imply; none if one of them tells the quality of the result.
 /// \param figures the objective first.

@@ -66,9 +66,9 @@ def stored_number(folder: Path, figure: Finding) -> float:
         operands = {letter: stored_number(folder, place) for letter, place in figure["from"].items()}
         return float(eval(figure["formula"], {"__builtins__": {}}, operands))
     if "column" in figure:
-        return statistics.fmean(
-            float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]]
-        )
+        values = [float(row[figure["column"]]) for row in rows_of(folder, figure) if row[figure["column"]]]
+        weights = figure.get("weights", [1] * len(values))
+        return statistics.fmean(value * weight for value, weight in zip(values, weights, strict=True))
     found = read_json(folder / figure["file"])
     for token in figure["pointer"].split("/")[1:]:
         found = found[int(token) if isinstance(found, list) else token]

@@ -40,6 +40,19 @@ void write(const std::filesystem::path& file, std::initializer_list<TrialRecord>
   for (const TrialRecord& record : records) journal.append(record);
 }
 
+TEST(Journal, KeepsFiguresByName) {
+  const test::ScratchPath path;
+  TrialRecord record = example(0);
+  record.key_figures = {{"round_s", 2}};
+  record.figures = {{"regions/name=a b:c/lost_share", 0.25}, {"own", -1e-300}};
+  write(path.file(), {record});
+  const TrialRecord read = Journal::read(path.file()).records.at(0);
+  ASSERT_EQ(read.figures.size(), 2U);
+  EXPECT_EQ(read.figures[0].path, record.figures[0].path);
+  EXPECT_EQ(read.figures[1].value, -1e-300);
+  EXPECT_EQ(read.key_figures.size(), 1U);
+}
+
 TEST(Journal, ReturnsTheRecordsThatWereAppended) {
   const test::ScratchPath path;
   TrialRecord failed;

@@ -64,6 +64,20 @@ TEST(ScaleStudy, RunsSmallSizesMoreOften) {
   EXPECT_EQ(study.trial(4).seed, 7U);
 }
 
+TEST(ScaleStudy, ComputesTheUsersFigureOnlyForTheCurve) {
+  ScaleOptions options{.nodes = {7}, .threads = {1}, .repetitions = 1};
+  const ScaleStudy plain{network(R"([{"count": 10}])"), options};
+  options.figures.emplace_back("twice", [](const experiment::RunResult& run) { return 2 * static_cast<double>(run.summary.miners); });
+  const ScaleStudy study{plain.base(), options};
+  const experiment::RunResult result = experiment::simulate(study.config(0));
+  const std::vector<experiment::KeyFigure> figures = study.figures(study.trial(0), study.config(0), result);
+  ASSERT_EQ(figures.size(), 1U);
+  EXPECT_EQ(figures[0].path, "twice");
+  EXPECT_EQ(figures[0].value, 14);
+  EXPECT_TRUE(study.figures(study.trial(1), study.config(1), result).empty());
+  EXPECT_NE(study.identity(), plain.identity());
+}
+
 TEST(ScaleStudy, MeasuresAgreeWithAManualCalculation) {
   // Equal miners, one shard each of 1 Gflop at 1 Gflop/s. Latency is 20 ms; a message of 1 MB takes 80 ms on a link of
   // 100 Mbit/s, and 160 ms where 20 of them share the hub's 1 Gbit/s: 180 ms, 1 s of computing, and back the same way.

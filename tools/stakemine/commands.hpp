@@ -45,7 +45,7 @@ struct StudyArguments {
 struct ScaleArguments {
   std::string config;
   std::string nodes, threads;  ///< comma-separated
-  std::vector<std::string> sets;
+  std::vector<std::string> sets, metrics;
   std::optional<std::uint64_t> seed, rounds, repetitions;
   std::optional<double> target;
   bool no_advice = false, verbose = false;

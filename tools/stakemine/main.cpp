@@ -99,6 +99,9 @@ void add_scale(CLI::App& app, ScaleArguments& arguments) {
   scale.add_option_function<std::string>("--clock", set_clock, "virtual, or wall to measure rounds on real threads")
       ->type_name("virtual|wall");
   add_target(scale, arguments.target, "Rank the sizes by the time until the test accuracy reaches this value");
+  scale.add_option("--metric", arguments.metrics, "Add a figure of `stakemine list results` to the curve; may be repeated")
+      ->type_name("FIGURE")
+      ->allow_extra_args(false);
   scale.add_flag("--no-advice", arguments.no_advice, "Make only the curve, and try no changes of the config");
   scale.add_flag("--verbose", arguments.verbose, "Also print all changes and limits, and the cost of simulating");
   add_study(scale, arguments.study, "<config>-scale");

@@ -19,6 +19,7 @@ int scale_command(const ScaleArguments& arguments) {
       scale.threads.push_back(static_cast<std::uint32_t>(count));
   scale.target_accuracy = arguments.target;
   scale.seeks_advice = !arguments.no_advice;
+  scale.metrics = arguments.metrics;
   StudyTerminal terminal{arguments.study};
   report::ScaleJob job{config, scale, terminal.options()};
 

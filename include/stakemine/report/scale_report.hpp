@@ -49,6 +49,7 @@ struct ScaleReport {
   std::uint32_t cores = 0;
   /// [sizes] or empty: how the nodes are spread over regions or places, such as "8 in europe, 4 in asia".
   std::vector<std::string> places{};
+  std::vector<std::string> metrics{};  ///< the measures of `network` that the user has asked for
 };
 
 [[nodiscard]] ScaleReport make_scale_report(const study::ScaleStudy& study, std::vector<study::TrialRecord> records);

@@ -24,9 +24,15 @@ struct StudyResult {
   std::vector<study::TrialRecord> records;       ///< in ascending order of trials
   std::vector<study::MeasureSummary> summaries;  ///< [cells · measures]
   std::optional<std::uint64_t> baseline;         ///< index of a cell
+  /// [cells · measures] or empty: the same as `summaries`, but each rate is total work over total time.
+  std::vector<study::MeasureSummary> estimates{};
 
   [[nodiscard]] const study::MeasureSummary& summary(std::uint64_t cell, std::size_t measure) const {
     return summaries[cell * measures.size() + measure];
+  }
+  /// What tables and pages show.
+  [[nodiscard]] const study::MeasureSummary& estimate(std::uint64_t cell, std::size_t measure) const {
+    return estimates.empty() ? summary(cell, measure) : estimates[cell * measures.size() + measure];
   }
 };
 
@@ -36,7 +42,8 @@ void write_trials_csv(std::ostream& out, const StudyResult& study);
 
 /// One row per cell and measure: the axes, `measure`, `count`, `mean`, `median`, `deviation` and the 95 % intervals of
 /// the mean (`student_low`, `student_high`, `bootstrap_low`, `bootstrap_high`). With a baseline, also the paired
-/// differences from it and their intervals.
+/// differences from it and their intervals. With `estimates`, the last columns are `estimate`, `estimate_low` and
+/// `estimate_high`.
 void write_summary_csv(std::ostream& out, const StudyResult& study);
 
 /// One row per trial: the axes, repetition, `wall_s`, and, if trials ran one at a time, `cpu_s` and

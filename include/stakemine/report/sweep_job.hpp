@@ -6,6 +6,7 @@
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/study_job.hpp"
 #include "stakemine/report/sweep_report.hpp"
+#include "stakemine/study/own_figure.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -27,6 +28,8 @@ struct SweepOptions {
   /// Columns of the task's own table, results.csv, whose last values become metrics.
   std::vector<std::string> own_columns = {};
   study::StudyOptions::Failures failures = study::StudyOptions::Failures::record;
+  /// Further metrics. `metrics`, `require`, `least` and `most` of the sweep may name them.
+  std::vector<study::OwnFigure> figures = {};
 };
 
 struct SweepJobResult : StudyJobResult {

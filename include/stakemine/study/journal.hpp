@@ -34,7 +34,7 @@ struct StoredTrials {
 /// the checksum is XXH3. Each line is written with one system call; the file is synced to the disk once a second and at
 /// the end. In format 1, the identity is one hash, and the first line has no checksum. Not thread-safe.
 /// From format 8 on, the failure is followed by `<path>=<value>` for each key figure and `<topic>:<text>` for each note,
-/// each after a tab.
+/// each after a tab. Since 0.9.0, `@<value> <name>` follows in the same way for each of TrialRecord::figures.
 class Journal {
  public:
   /// Creates the file. \param identity the hashes of the study, its input files and the build, as one word

@@ -4,6 +4,7 @@
 
 #include "stakemine/statistics/fits.hpp"
 #include "stakemine/study/limits.hpp"
+#include "stakemine/study/own_figure.hpp"
 #include "stakemine/study/study.hpp"
 
 #include <array>
@@ -34,13 +35,17 @@ struct ScaleOptions {
   /// model is the target, if the config has one.
   std::optional<double> target_accuracy{};
   bool seeks_advice = true;  ///< false: the study has only its grid
+  /// Further columns of the curve. A ScaleJob takes the name of any metric of a sweep, such as "rewards/gini".
+  std::vector<std::string> metrics{};
+  std::vector<OwnFigure> figures{};  ///< further columns, behind those of `metrics`
 };
 
 /// Changes the counts of all groups proportionally to a total of `nodes`, rounded by largest remainder (Hamilton).
 /// \throws UserError if a group's lists have fewer values than it now has miners.
 void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes);
 
-/// The measures that `scale` stores for each trial, as indices into its values. Those of the search follow.
+/// The measures that `scale` stores for each trial, as indices into its values. Those of the search follow. All
+/// further figures are stored by name (TrialRecord::figures).
 enum class ScaleMeasure : std::size_t {
   round_time_s,  ///< mean over the rounds
   work_flop,     ///< per round
@@ -67,7 +72,7 @@ inline constexpr std::size_t kScaleMeasures = static_cast<std::size_t>(ScaleMeas
 /// attack baselines are not run.
 class ScaleStudy final : public Study {
  public:
-  /// Checks all sizes. \throws UserError if a size is not legal, or if the config uses the wall clock.
+  /// Checks all sizes. \throws UserError if a size is not legal.
   ScaleStudy(experiment::ExperimentConfig config, ScaleOptions options);
 
   struct Cell {
@@ -93,6 +98,10 @@ class ScaleStudy final : public Study {
   [[nodiscard]] Trial trial(std::uint64_t index) const override { return trials_[index]; }
   [[nodiscard]] experiment::ExperimentConfig config(std::uint64_t cell) const override;
   [[nodiscard]] std::vector<std::optional<double>> measure(const Trial& trial,
+                                                           const experiment::ExperimentConfig& config,
+                                                           const experiment::RunResult& result) const override;
+  /// Those of ScaleOptions::figures, for a trial of the grid.
+  [[nodiscard]] std::vector<experiment::KeyFigure> figures(const Trial& trial,
                                                            const experiment::ExperimentConfig& config,
                                                            const experiment::RunResult& result) const override;
 

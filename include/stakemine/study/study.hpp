@@ -59,6 +59,8 @@ struct TrialRecord {
   // Journals of releases before 0.8.0 have neither of these two.
   std::vector<experiment::KeyFigure> key_figures{};
   std::vector<experiment::RunNote> notes{};  ///< the run's warnings, and RunResult::inputs
+  /// Further values by name: those of Study::figures(), and facts about the run. Stored since 0.9.0.
+  std::vector<experiment::KeyFigure> figures{};
 };
 
 /// Defines the trials of a study, and the values that are stored for each. Const functions may be called from several
@@ -84,6 +86,12 @@ class Study {
                                                                    const experiment::RunResult& result) const = 0;
   /// Whether a cell is invalid, and the study goes on without it. Its trials then fail with the config's error.
   [[nodiscard]] virtual bool skips(std::uint64_t /*cell*/) const { return false; }
+  /// Further values to store for a finished run. They have names, so trials may differ in which of them they have.
+  [[nodiscard]] virtual std::vector<experiment::KeyFigure> figures(const Trial& /*trial*/,
+                                                                   const experiment::ExperimentConfig& /*config*/,
+                                                                   const experiment::RunResult& /*result*/) const {
+    return {};
+  }
 };
 
 class Journal;
@@ -118,6 +126,7 @@ struct StudyOptions {
   /// Whether the study reads neither the state nor a metric of a user's own work. With /task/costs, that work is then
   /// not computed.
   bool asks_only_times = false;
+  bool keeps_rounds = false;  ///< whether each result has all of its first 100,000 rounds, as an OwnFigure expects
 };
 
 /// Whether this part of the study contains the trial.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/changes.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/result_figures.hpp"
@@ -9,8 +10,9 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/answer/sweep_ranking.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/random_draws.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -98,15 +100,23 @@ void add_differing_columns(const std::vector<StoredRun>& runs, ResultTable& tabl
     add_if_different("rewards/gini");
 }
 
+// A config that cannot be read again, such as one with Python functions, may have random draws.
+bool depends_on_seed(const StoredRun& run) try {
+  return !run.config_text.empty() &&
+         study::has_random_draws(experiment::read_config_text(run.config_text, "config.json", run.directory));
+} catch (const UserError&) {
+  return true;
+}
+
 std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<RowRuns>& rows) {
   const std::vector<Judgement> judgements = common_judgements(runs);
   const bool by_time = judgements.front().measure == experiment::Measure::time;
   const ResultFigure figure = figure_of(path_of(judgements.front().measure));
   if (const auto differences = effective_differences(runs);
       differences.size() == 1 && differences.front().pointer == "/seed") {
-    std::vector<double> values;
+    std::vector<study::Observation> values;
     for (const Judgement& one : judgements)
-      values.push_back(one.outcome == experiment::Outcome::diverged ? std::nan("") : one.value.value_or(std::nan("")));
+      values.push_back({one.outcome == experiment::Outcome::diverged ? NAN : one.value.value_or(NAN), values.size()});
     return fmt::format("Mean {} of {}: {}.", figure.label, plural(runs.size(), "seed"),
                        mean_text(figure.path, values, runs.size()));
   }
@@ -121,9 +131,10 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<R
   std::vector<std::string> tied, undecided;
   for (const std::size_t run : std::span{order}.subspan(1)) {
     rivals.push_back(rows[run]);
-    if (std::abs(*judgements[run].value - *best.value) <= kLeastDifference * *best.value) {
+    if (std::abs(*judgements[run].value - *best.value) <= study::kLeastDifference * *best.value) {
       tied.push_back(rows[run].name);
-    } else if (!by_time && !is_clearly_better(best, judgements[run])) {
+    } else if (by_time ? depends_on_seed(runs[order.front()]) || depends_on_seed(runs[run])
+                       : !is_clearly_better(best, judgements[run])) {
       undecided.push_back(rows[run].name);
     }
   }
@@ -142,10 +153,14 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<R
 }  // namespace
 
 Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::string>& names) {
+  std::set<std::string> currencies;
+  for (const StoredRun& run : runs)
+    if (run.result.summary.cost) currencies.insert(run.result.summary.currency);
   std::vector<study::TrialRecord> records;
   for (const StoredRun& run : runs) {
     constexpr std::uint32_t kFirstWithDestroyedWork = 7;
     std::erase_if(records.emplace_back(record_of(run.result)).key_figures, [&](const auto& figure) {
+      if (figure.path == "cost/total") return currencies.size() > 1;  // Such costs cannot be compared.
       return figure.path == "destroyed_work" && run.manifest.results_version < kFirstWithDestroyedWork;
     });
   }
@@ -157,10 +172,12 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
   }
   ResultTable table{.topic = "runs"};
   table.add_column("run", {names.begin(), names.end()});
-  std::set<std::string> currencies;
-  for (const StoredRun& run : runs)
-    if (run.result.summary.cost) currencies.insert(run.result.summary.currency);
   add_key_columns(table, rows, {}, currencies.size() == 1 ? *currencies.begin() : "");
+  if (currencies.size() > 1)
+    table.add_column(figure_of("cost/total").label, runs, [](const StoredRun& run) {
+      const experiment::Summary& summary = run.result.summary;
+      return summary.cost ? with_currency(format_result("cost/total", summary.cost->total), "cost/total", summary.currency) : "";
+    });
   add_differing_columns(runs, table);
   table.add_column("folder", std::move(folders));
   Findings findings{plural(runs.size(), "run") + ", one seed each"};

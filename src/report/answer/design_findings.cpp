@@ -77,21 +77,16 @@ class DesignFindings {
                       study_->is_plan ? "plan.csv" : "sweep.csv", study_->metrics[metric]};
     for (const study::Requirement& one : goal_->requirements)
       if (!one.is_implied && one.figure.metric == metric) column.limit = one.condition.limit;
-    std::vector<double> values;
+    const std::vector<study::Observation> values = design.observations(metric);
     std::vector<std::uint64_t> rows;
-    for (const study::DesignRun& run : design.runs) {
-      rows.push_back(run.row);
-      if (metric < run.values.size() && run.values[metric]) values.push_back(run.values[metric].value_or(0));
-    }
+    for (const study::DesignRun& run : design.runs) rows.push_back(run.row);
     return column.cell(values, rows.size(), config::Value::make_object(), rows).of(study_->name_of(design));
   }
 
   [[nodiscard]] Place place_of(const study::Design& design) const {
     if (!is_rival(design)) return Place::set_aside;
     const auto candidate = [metric = goal_->objective.metric](const study::Design& one) {
-      Candidate made{.mean = one.mean(metric).value_or(0)};
-      for (const study::DesignRun& run : one.runs) made.means[run.seed] = run.values[metric].value_or(0);
-      return made;
+      return Candidate{.estimate = one.estimate(metric)};
     };
     return place_beside(candidate(chosen()), candidate(design));
   }
@@ -163,7 +158,7 @@ class DesignFindings {
                head_of_figure(goal_->objective.path), goal_->requirements.empty() ? "" : " within the conditions",
                so_far, study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
                mean(chosen(), goal_->objective.metric), rows_of(meeting).harms_of_first(asked_),
-               close_rivals(names[Place::tie], names[Place::undecided]));
+               close_rivals(names[Place::tie], names[Place::undecided], chosen().estimate(goal_->objective.metric)));
   }
 
   [[nodiscard]] Clause doubts_about(const study::Design& fresh) const {
@@ -182,7 +177,8 @@ class DesignFindings {
     if (const std::string fault = study_->fault_of(fresh); !fault.empty()) {
       add_evidence(findings_, refuted, fresh.runs.size(), "it " + fault);
     } else {
-      add_evidence(findings_, doubts.text.empty() ? held : undecided, fresh.runs.size(), doubts);
+      const bool is_single = fresh.estimate(goal_->objective.metric).rests_on_one_seed();
+      add_evidence(findings_, doubts.text.empty() && !is_single ? held : undecided, fresh.runs.size(), doubts);
     }
     if (!result.safer) return;
     const study::Design &safer = result.designs[*result.safer], &checked = result.safer_checks.back().design;
@@ -194,7 +190,7 @@ class DesignFindings {
 
   void add_facts() {
     constexpr FindingRank kRow = FindingRank::line;
-    if (!study::objective_in_flop(study_->sweep->sweep_config().most.value_or(""), study_->sweep->axes()).empty())
+    if (!study::objective_in_flop(*study_->sweep).empty())
       basis("measure", say("The shards of these designs may hold different work, so they are compared by `{}`.",
                            goal_->objective.path));
     if (const std::uint64_t aggregators = study_->chosen ? study_->aggregators() : 0; study_->chosen)

@@ -20,9 +20,10 @@ namespace {
 
 std::vector<study::Design> designs_of_cells(const SweepReport& report) {
   const study::Sweep& sweep = *report.sweep;
+  const std::vector<study::Pooling> poolings = study::poolings_of(sweep.sweep_config());
   std::vector<study::Design> cells;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
-    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell)});
+    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell), .poolings = poolings});
   std::uint64_t row = 0;
   for (const study::TrialRecord& record : report.result.records) {
     const study::Trial& trial = report.result.trials[record.trial];
@@ -35,7 +36,8 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
                              .values = record.values,
                              .row = row,
                              .key_figures = record.key_figures,
-                             .notes = record.notes});
+                             .notes = record.notes,
+                             .figures = record.figures});
       if (record.failure.empty()) {
         const TrialJudgement judgement = judgement_in(record.values, report.result.measures.size());
         design.runs.back().outcome = judgement.outcome;

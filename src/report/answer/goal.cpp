@@ -150,7 +150,7 @@ study::Goal read_goal(const study::Sweep& whole) {
   const study::SweepConfig& sweep = whole.sweep_config();
   study::Goal goal{.direction = sweep.least ? study::PlanGoal::least : study::PlanGoal::most,
                    .objective = goal_figure_of(sweep, sweep.least.value_or(sweep.most.value_or("")))};
-  if (const std::string_view flop = study::objective_in_flop(sweep.most.value_or(""), whole.axes()); !flop.empty())
+  if (const std::string_view flop = study::objective_in_flop(whole); !flop.empty())
     goal.objective = goal_figure_of(sweep, flop);
   if (goal.objective.path == "wall_time_s")
     throw UserError(place_of_objective(sweep) + ": wall_time_s is no result of the simulation; did you mean round_s?");

@@ -8,6 +8,7 @@
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"
 #include "report/answer/choice.hpp"
+#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -108,16 +109,24 @@ std::vector<double> key_values(const RowRuns& row, std::string_view path) {
   return values;
 }
 
-std::string mean_text(std::string_view path, std::span<const double> values, std::size_t runs) {
+std::string mean_text(std::string_view path, std::span<const study::Observation> values, std::size_t runs) {
   const bool is_target =
       path.ends_with("_to_target") || path.ends_with("_to_target_s") || path.starts_with("stop_when/");
   const auto finite =
-      static_cast<std::size_t>(std::ranges::count_if(values, [](double one) { return std::isfinite(one); }));
+      static_cast<std::size_t>(std::ranges::count_if(values, [](const auto& one) { return std::isfinite(one.value); }));
   if (values.empty()) return is_target && runs > 0 ? "not reached" : "";
-  if (finite == 0) return format_result(path, values.front());
+  if (finite == 0) return format_result(path, values.front().value);
   if (finite < runs) return fmt::format("{} in {} of {}", is_target ? "reached" : "known", finite, runs);
-  return format_estimate(path, statistics::mean(values),
-                         statistics::student_interval(values, range_of(figure_of(path).unit)));
+  const study::FigureEstimate found = study::estimate_figure(estimator_of(path), values);
+  return format_estimate(path, found.value, found.interval);
+}
+
+std::string key_text(const RowRuns& row, std::string_view path) {
+  std::vector<study::Observation> values;
+  for (const study::TrialRecord* run : row.runs)
+    for (const experiment::KeyFigure& figure : run->key_figures)
+      if (figure.path == path) values.push_back({figure.value, values.size(), study::facts_of(*run)});
+  return mean_text(path, values, row.runs.size());
 }
 
 void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::span<const std::string> shown,
@@ -125,7 +134,7 @@ void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::spa
   for (const std::string& path : key_paths(rows)) {
     if (std::ranges::count(shown, path) > 0) continue;
     table.add_column(with_currency(figure_of(path).label, path, currency), rows,
-                     [&](const RowRuns& row) { return mean_text(path, key_values(row, path), row.runs.size()); });
+                     [&](const RowRuns& row) { return key_text(row, path); });
   }
 }
 
@@ -136,7 +145,7 @@ std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::
     const auto harm = [&](const RowRuns& rival) {
       return clear_harm(figure, key_values(best, path), key_values(rival, path));
     };
-    const auto text = [&](const RowRuns& row) { return mean_text(path, key_values(row, path), row.runs.size()); };
+    const auto text = [&](const RowRuns& row) { return key_text(row, path); };
     const auto rival = std::ranges::max_element(rivals, {}, harm);
     if (path != measure && rival != rivals.end() && harm(*rival) > 0)
       harms.push_back(fmt::format("{} {} ({}: {})", figure.label, text(best), rival->name, text(*rival)));

@@ -5,12 +5,16 @@
 #include "stakemine/study/study.hpp"
 
 #include "report/answer/finding.hpp"
+#include "study/figure_estimate.hpp"
 
 #include <span>
 #include <string>
 #include <vector>
 
 namespace stakemine::report {
+
+/// Stands before "undecided" in a verdict.
+inline constexpr const char* kRestsOnOneSeed = "this rests on one seed, so it is ";
 
 /// The runs behind one row of a table: a size, a cell or a design, under its seeds.
 struct RowRuns {
@@ -26,9 +30,13 @@ struct RowRuns {
 /// The values of a key figure, in the order of the runs that have it.
 [[nodiscard]] std::vector<double> key_values(const RowRuns& row, std::string_view path);
 
-/// Writes a mean with its 95 % interval. If some runs lack a finite value, it counts the others instead, as in "reached
-/// in 1 of 3": a mean of the survivors would be too good. \param values those that the runs have.
-[[nodiscard]] std::string mean_text(std::string_view path, std::span<const double> values, std::size_t runs);
+/// Writes the estimate of a figure with its 95 % interval. If some runs lack a finite value, it counts the others
+/// instead, as in "reached in 1 of 3": a mean of the survivors would be too good. \param values those that the runs
+/// have.
+[[nodiscard]] std::string mean_text(std::string_view path, std::span<const study::Observation> values,
+                                    std::size_t runs);
+/// The same for a key figure.
+[[nodiscard]] std::string key_text(const RowRuns& row, std::string_view path);
 
 /// Appends a column for each key figure. \param rows [table.rows]. \param shown the paths that the table has already.
 void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::span<const std::string> shown = {},

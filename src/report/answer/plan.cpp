@@ -11,6 +11,7 @@
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/plan_endings.hpp"
+#include "study/plan_figures.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -81,9 +82,7 @@ class PlanFindings {
 
  private:
   [[nodiscard]] Clause mean(const PlanAttempt& attempt, std::size_t index) const {
-    std::vector<double> values;
-    for (const study::PlanRun& run : attempt.runs)
-      if (const auto value = value_of_plan_run(run, index)) values.push_back(*value);
+    const std::vector<study::Observation> values = study::observations_of(attempt, index);
     const MeanColumn column{paths_[index], report_->currency, "plan.csv",
                             index == 0 ? "figure" : fmt::format("figure_{}", index + 1), conditions_[index].limit};
     return column.cell(values, attempt.runs.size(), config::Value::make_object({{"value", attempt.number}}))

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/scale_curve.hpp"
 
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
-#include "report/answer/sweep_ranking.hpp"
 #include "report/answer/wait_words.hpp"
+#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/probes.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -58,9 +60,10 @@ Clause mean_of_size(const ScaleSize& size, const std::string& column) {
   const std::string path = path_of_scale_column(column);
   const study::MeasureSummary values = size.summary(column);
   if (values.count == 0 || values.count < size.runs())
-    return mean_text(path, std::vector<double>(values.count, values.mean), size.runs());
+    return mean_text(path, std::vector<study::Observation>(values.count, {values.mean}), size.runs());
   const config::Value row = config::Value::make_object({{"nodes", std::to_string(size.nodes())}, {"measure", column}});
-  return figure_in_table("summary.csv", "mean", row, values.mean, format_estimate(path, values.mean, values.student));
+  return figure_in_table("summary.csv", "estimate", row, values.mean,
+                         format_estimate(path, values.mean, values.student));
 }
 
 bool have_equal_seeds(const ScaleSizes& sizes) {
@@ -104,6 +107,9 @@ ResultTable curve_table(const ScaleReport& report) {
   for (const char* column : {kRoundColumn, "speed_up", "parallel_efficiency"}) add(column);
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
+  for (const std::string& column : report.metrics)
+    if (const std::string path = path_of_scale_column(column); std::ranges::count(shown, path) == 0)
+      add(column, with_currency(label_of_scale_column(column), path, report.currency));
   const std::vector<RowRuns> runs = runs_of_sizes(rows);
   for (const std::string& path : key_paths(runs))
     if (std::ranges::count(shown, path) == 0) add(path);
@@ -169,34 +175,32 @@ class CurveVerdict {
     return turns > 0 && ratio * turns / (turns + lost_turns) < 1;
   }
 
-  // One real time has no spread, so it shows no difference.
-  [[nodiscard]] bool is_clearly_above(const ScaleSize& more, const ScaleSize& less, const std::string& column) const {
-    if (!report_.is_in_real_time) return more.has_clearly_more(column, less);
-    const auto high = more.summary(column).student, low = less.summary(column).student;
-    return high && low && high->low > low->high;
-  }
-
   [[nodiscard]] Clause best_of(const ScaleSizes& sizes, const std::string& column, const std::string& measure) const {
     const bool is_time = column != "speed_up";
     const auto mean = [&](const ScaleSize& size) { return size.mean(column).value_or(0); };
-    const ScaleSize best = is_time ? std::ranges::min(sizes, {}, mean) : std::ranges::max(sizes, {}, mean);
+    const ScaleSize leader = is_time ? std::ranges::min(sizes, {}, mean) : std::ranges::max(sizes, {}, mean);
     ScaleSizes tied, few_seeds, few_rounds;
     for (const ScaleSize& size : sizes) {
-      if (size.nodes() == best.nodes()) continue;
-      const ScaleSize &more = is_time ? size : best, &less = is_time ? best : size;
-      if (mean(more) - mean(less) <= kLeastDifference * mean(more)) {
+      const ScaleSize &more = is_time ? size : leader, &less = is_time ? leader : size;
+      if (mean(more) - mean(less) <= study::kLeastDifference * mean(more)) {
         tied.push_back(size);
-      } else if (!is_clearly_above(more, less, column)) {
+      } else if (!study::is_clearly_more(more.estimate(column), less.estimate(column))) {
         few_seeds.push_back(size);
-      } else if (may_be_slower_by_start(size, best, mean(more) / mean(less))) {
+      } else if (may_be_slower_by_start(size, leader, mean(more) / mean(less))) {
         few_rounds.push_back(size);
       }
     }
+    const ScaleSize best = tied.empty() ? leader : tied.front();  // Further nodes gain nothing.
+    std::erase_if(tied, [&](const ScaleSize& size) { return size.nodes() == best.nodes(); });
     Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time ? "" : "speed-up ",
                          mean_of_size(best, column), harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
     if (report_.network_by_threads.size() > 1) verdict += say(" (threads: {})", report_.simulator.cells.front()[1]);
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
-    if (!few_seeds.empty()) verdict += say("; undecided against {} (use more `--repetitions`)", nodes_of(few_seeds));
+    const auto has_one_seed = [](const ScaleSize& size) { return size.runs() == 1; };
+    if (!few_seeds.empty())
+      verdict += say("; {}undecided against {} (use more `--repetitions`)",
+                     has_one_seed(leader) || std::ranges::all_of(few_seeds, has_one_seed) ? kRestsOnOneSeed : "",
+                     nodes_of(few_seeds));
     if (!few_rounds.empty()) verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));
     return verdict += ".";
   }
@@ -220,7 +224,7 @@ std::string start_warning(const ScaleReport& report, const ScaleSize& largest) {
 
 study::MeasureSummary ScaleSize::summary(std::string_view measure) const {
   const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
-  return place < sizes_->measures.size() ? sizes_->summary(index_, place) : study::MeasureSummary{};
+  return place < sizes_->measures.size() ? sizes_->estimate(index_, place) : study::MeasureSummary{};
 }
 
 std::optional<double> ScaleSize::mean(std::string_view measure) const {
@@ -228,24 +232,13 @@ std::optional<double> ScaleSize::mean(std::string_view measure) const {
   return values.count > 0 ? std::optional{values.mean} : std::nullopt;
 }
 
-bool ScaleSize::has_clearly_more(std::string_view measure, const ScaleSize& other) const {
-  if (!mean(measure) || !other.mean(measure) || mean(measure) <= other.mean(measure)) return false;
+study::FigureEstimate ScaleSize::estimate(const std::string& measure) const {
   const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
-  const auto by_seed = [&](const ScaleSize& size) {
-    Candidate values;
-    values.mean = size.mean(measure).value_or(0);
-    for (const study::TrialRecord& record : sizes_->records)
-      if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == size.index_ && record.values[place])
-        values.means[trial.seed] = *record.values[place];
-    return values;
-  };
-  const Candidate more = by_seed(*this), less = by_seed(other);
-  // The interval of few seeds is so wide that it would hide a difference which every run shows.
-  const auto is_above_all = [&](const auto& own) {
-    return std::ranges::all_of(less.means,
-                               [&](const auto& one) { return own.second > (1 + kLeastDifference) * one.second; });
-  };
-  return is_clearly_more(more, less) || std::ranges::all_of(more.means, is_above_all);
+  std::vector<study::Observation> runs;
+  for (const study::TrialRecord& record : sizes_->records)
+    if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == index_ && record.values[place])
+      runs.push_back({*record.values[place], trial.seed, facts_of_scale_run(*sizes_, record)});
+  return study::estimate_figure(estimator_of_scale_column(measure), runs);
 }
 
 RowRuns ScaleSize::row() const {
@@ -258,7 +251,34 @@ RowRuns ScaleSize::row() const {
 std::string path_of_scale_column(const std::string& column) {
   if (column == kRoundColumn) return "round_s";
   if (column == "test_auc") return "scores/auc";
+  if (column.starts_with("hub_utilisation_")) return "hub/" + column.substr(column.find('_') + 1);
+  if (column.starts_with(kOfSummary)) return column.substr(kOfSummary.size());
   return find_figure(column) != nullptr ? column : "rounds.csv/" + column;
+}
+
+// All elements of a list have the same label.
+std::string label_of_scale_column(const std::string& column) {
+  const ResultFigure* const figure = find_figure(path_of_scale_column(column));
+  return figure != nullptr && figure->path.find('*') == std::string::npos ? figure->label : column;
+}
+
+study::Estimator estimator_of_scale_column(const std::string& column) {
+  study::Estimator estimator = estimator_of(path_of_scale_column(column));
+  if (std::ranges::count(study::scale_measure_names(), column) + std::ranges::count(study::kProbeWaitColumns, column) >
+          0 ||
+      column == "rounds_to_target")
+    estimator.range.low = 0;
+  return estimator;
+}
+
+study::RunFacts facts_of_scale_run(const StudyResult& sizes, const study::TrialRecord& record) {
+  const auto value_of = [&](std::string_view column) {
+    return record.values.at(
+        static_cast<std::size_t>(std::ranges::find(sizes.measures, column) - sizes.measures.begin()));
+  };
+  study::RunFacts facts = study::facts_of(record);
+  facts.time_s = value_of("virtual_time_s").value_or(value_of(kRoundColumn).value_or(1));
+  return facts;
 }
 
 std::string target_words(const ScaleReport& report) {
@@ -296,6 +316,10 @@ Findings curve_findings(const ScaleReport& report) {
   if (sizes.size() < report.network.cells.size())
     findings.add("outcome", warning,
                  fmt::format("only {} of {} sizes have a result", sizes.size(), report.network.cells.size()));
+  for (const std::string& column : report.metrics)
+    if (!sizes.empty() &&
+        std::ranges::none_of(sizes, [&](const ScaleSize& size) { return size.mean(column).has_value(); }))
+      findings.add("metric", warning, fmt::format("no run has a finite value of `{}`", column));
   if (report.outgrows_trace)
     findings.add("trace", warning, "added miners never fail unless the trace of outages lists them");
   findings.add("curve", answer, CurveVerdict{report, sizes}.text());

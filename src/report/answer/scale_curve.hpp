@@ -25,8 +25,8 @@ class ScaleSize {
   [[nodiscard]] study::MeasureSummary summary(std::string_view measure) const;
   /// Absent if no run has the figure.
   [[nodiscard]] std::optional<double> mean(std::string_view measure) const;
-  /// Whether its mean is larger than the other's: by over 1 %, and either in all runs or with 95 % confidence.
-  [[nodiscard]] bool has_clearly_more(std::string_view measure, const ScaleSize& other) const;
+  /// From the runs that have the figure, which the study must have as a measure.
+  [[nodiscard]] study::FigureEstimate estimate(const std::string& measure) const;
   /// The number of its runs with a result.
   [[nodiscard]] std::uint64_t runs() const { return summary("round_time_s").count; }
   [[nodiscard]] bool always_reaches_target() const { return runs() > 0 && summary("time_to_target_s").count == runs(); }
@@ -37,8 +37,15 @@ class ScaleSize {
   std::size_t index_;
 };
 
+/// Begins the column of a metric if scale.csv has its name for another figure.
+inline constexpr std::string_view kOfSummary = "summary/";
 /// The path by which result_figures.hpp describes a column of scale.csv.
 [[nodiscard]] std::string path_of_scale_column(const std::string& column);
+/// The label of that description, or else the column's name.
+[[nodiscard]] std::string label_of_scale_column(const std::string& column);
+[[nodiscard]] study::Estimator estimator_of_scale_column(const std::string& column);
+/// \param record one of `sizes`.
+[[nodiscard]] study::RunFacts facts_of_scale_run(const StudyResult& sizes, const study::TrialRecord& record);
 [[nodiscard]] std::string limit_name(const study::LimitGain& gain);
 /// "93 %", or a condition in backticks. Requires a target.
 [[nodiscard]] std::string target_words(const ScaleReport& report);

@@ -74,27 +74,21 @@ class SweepFindings {
 
   // \param metric absent for the figure that replaces the first metric.
   [[nodiscard]] Clause mean(const Candidate& one, const Axes& axes, std::optional<std::size_t> metric) const {
-    std::vector<double> values;
-    std::map<std::uint64_t, std::vector<double>> by_seed;
+    std::vector<study::Observation> values;
     for (const std::uint64_t row : one.rows) {
       const study::TrialRecord& record = report_.result.records[row];
       const study::Trial& trial = report_.result.trials[record.trial];
       if (metric >= record.values.size()) continue;
-      if (const auto value = metric ? record.values[*metric] : judged_.trial(trial.cell, trial.repetition).value)
-        by_seed[trial.seed].push_back(values.emplace_back(*value));
-    }
-    std::size_t runs = one.rows.size();
-    if (values.size() == runs) {  // Only the seeds are a sample, and the other axes are not.
-      values.clear();
-      for (const auto& [seed, own] : by_seed) values.push_back(statistics::mean(own));
-      runs = values.size();
+      const JudgedSweep::Trial& judged = judged_.trial(trial.cell, trial.repetition);
+      if (const auto value = metric ? record.values[*metric] : judged.value)
+        values.push_back({*value, trial.seed, judged.facts, network_of_cell(sweep_, trial.cell)});
     }
     config::Value where = config::Value::make_object();
     for (const std::size_t axis : axes) where.set(report_.result.axes[axis], report_.result.cells[one.cell][axis]);
     MeanColumn column{judged_.figure().path, judged_.currency()};
     if (metric)
       column = {figure_path_of(metrics_[*metric]), judged_.currency(), "sweep.csv", report_.result.measures[*metric]};
-    return column.cell(values, runs, where, std::span{one.rows}.first(axes == all_axes_ ? 0 : one.rows.size()))
+    return column.cell(values, one.rows.size(), where, std::span{one.rows}.first(axes == all_axes_ ? 0 : one.rows.size()))
         .of(one.name);
   }
 
@@ -121,7 +115,7 @@ class SweepFindings {
       if (metric > 0 || rows.size() < 2 || (is_brief && !sweep_.sweep_config().baseline.is_object())) continue;
       table.add_column("to baseline", rows, [&](const Candidate& one) -> std::string {
         if (one.cell == result.baseline) return "baseline";
-        const study::MeasureSummary &own = result.summary(one.cell, 0),
+        const study::MeasureSummary &own = result.estimate(one.cell, 0),
                                     &base = result.summary(sweep_.baseline_cell(), 0);
         return std::min(own.count, base.count) < one.rows.size() ? "" : difference_to_baseline(shown.back(), own);
       });
@@ -154,13 +148,14 @@ class SweepFindings {
     const char* among = "";
     for (const Candidate& one : ranking.ranked) {
       names[one.place].push_back(one.name);
-      const bool looks_better = !one.means.empty() && (is_higher ? one.mean > best.mean : one.mean < best.mean);
+      const double own = one.estimate.value, of_best = best.estimate.value;
+      const bool looks_better = !one.estimate.by_seed.empty() && (is_higher ? own > of_best : own < of_best);
       if (!looks_better) continue;
       if (one.failures.lossy > 0) among = " with enough useful work";
       if (one.failures.lossy == 0 && *among == 0) among = " of those that fail least";
     }
     quoted_.insert(best.cell);
-    const std::string rivals = close_rivals(names[Place::tie], names[Place::undecided]);
+    const std::string rivals = close_rivals(names[Place::tie], names[Place::undecided], best.estimate);
     if (best.missing > 0 && best.failures.failed > 0)
       return say("Fewest failed runs: `{}`, which {}{}", best.name, best.failures.text(), rivals);
     return say("{} {}{}{}: `{}`{}, {}{}{}", is_higher ? "Highest" : "Lowest", measure_,
@@ -171,28 +166,34 @@ class SweepFindings {
   // The verdict of a sweep that chooses nothing.
   Clause range_verdict() {
     if (ranking_) return say("Nothing is ranked: {}.", ranking_->unfit);
-    std::optional<Candidate> least, most;
+    std::vector<Candidate> whole;
     FailedRuns all;
     for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell) {
-      const Candidate one = cell_candidate(judged_, cell);
+      Candidate one = cell_candidate(judged_, cell);
       std::uint64_t values = 0;
       for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition) {
         all.add(judged_.trial(cell, repetition));
         values += judged_.trial(cell, repetition).value ? 1 : 0;
       }
-      if (values == 0 || values < one.rows.size()) continue;
-      if (!least || one.mean < least->mean) least = one;
-      if (!most || one.mean >= most->mean) most = one;
+      if (values > 0 && values >= one.rows.size()) whole.push_back(std::move(one));
     }
+    // A cell that fails to do its work may have a short time or little traffic for that reason.
+    const auto has_failed = [](const Candidate& one) { return one.failures.failed > 0; };
+    const bool omits_cells = judged_.gains_from_loss() && !std::ranges::all_of(whole, has_failed) &&
+                             std::erase_if(whole, has_failed) > 0;
     if (failure_count(report_.result) == all.runs) return "No run was finished, so there is no result.";
     if (all.failed == all.runs) return say("Nothing is ranked: the network {}.", all.text());
-    const std::string name = capitalised(measure_), failures = all.failed > 0 ? "; the network " + all.text() : "";
-    if (!least || !most) return say("{}: no cell has a value under all seeds{}.", name, failures);
+    const std::string name = capitalised(measure_) + (omits_cells ? " of the cells that do their work" : "");
+    const std::string failures = all.failed > 0 ? "; the network " + all.text() : "";
+    if (whole.empty()) return say("{}: no cell has a value under all seeds{}.", name, failures);
+    const auto [least, most] = std::ranges::minmax_element(whole, {}, [](const Candidate& one) { return one.estimate.value; });
     quoted_ = {least->cell, most->cell};
     const auto end = [&](const Candidate& one) { return say("{} (`{}`)", measure_of(one, all_axes_), one.name); };
     if (least->cell == most->cell) return say("{}: {}{}.", name, end(*most), failures);
+    const bool is_single = most->estimate.rests_on_one_seed() || least->estimate.rests_on_one_seed();
+    const char* const doubt = is_single ? ", with no clear difference from one seed" : ", with no clear difference";
     return say("{}: from {} to {}{}{}.", name, end(*least), end(*most),
-               is_clearly_more(*most, *least) ? "" : ", with no clear difference", failures);
+               study::is_clearly_more(most->estimate, least->estimate) ? "" : doubt, failures);
   }
 
   void add_doubts(const Ranking& ranking, Findings& findings) const {

@@ -4,6 +4,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/verdicts.hpp"
+#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
@@ -58,21 +59,20 @@ Candidate candidate_in(const JudgedSweep& judged, std::uint64_t option, std::spa
   const study::Sweep& sweep = judged.sweep();
   Candidate one{.cell = option};
   std::set<std::pair<std::uint64_t, std::uint64_t>> counted;
-  std::map<std::uint64_t, std::vector<double>> by_seed;
+  std::vector<study::Observation> values;
   for (const std::uint64_t setting : settings) {
-    const std::uint64_t cell = setting + option, network = cell - cell_on_axes(sweep, cell, seed_axes(sweep));
+    const std::uint64_t cell = setting + option, network = network_of_cell(sweep, cell);
     for (std::uint64_t repetition = 0; repetition < judged.repetitions(); ++repetition) {
       const JudgedSweep::Trial& trial = judged.trial(cell, repetition);
       const std::uint64_t seed = sweep.trial(cell * judged.repetitions() + repetition).seed;
       if (!trial.has_record || !counted.emplace(network, seed).second) continue;
       one.failures.add(trial);
       one.rows.push_back(trial.row);
-      if (trial.value) by_seed[seed].push_back(*trial.value);
+      if (trial.value) values.push_back({*trial.value, seed, trial.facts, network});
       if (!trial.value || (trial.is_failed && judged.gains_from_loss())) ++one.missing;
     }
   }
-  for (const auto& [seed, values] : by_seed) one.mean += one.means[seed] = statistics::mean(values);
-  one.mean /= std::max(1.0, static_cast<double>(by_seed.size()));
+  one.estimate = study::estimate_figure(judged.estimator(), values);
   return one;
 }
 
@@ -85,14 +85,15 @@ std::vector<Candidate> ranked_options(const JudgedSweep& judged, std::span<const
                                       std::span<const std::uint64_t> settings) {
   std::vector<Candidate> ranked;
   for (const std::uint64_t option : options)
-    if (Candidate one = candidate_in(judged, option, settings); !one.means.empty() || one.failures.failed > 0)
+    if (Candidate one = candidate_in(judged, option, settings);
+        !one.estimate.by_seed.empty() || one.failures.failed > 0)
       ranked.push_back(std::move(one));
   const auto defects = [](const Candidate& one) {
     const auto runs = static_cast<double>(one.failures.runs);
     return std::pair{static_cast<double>(one.failures.failed) / runs, static_cast<double>(one.missing) / runs};
   };
   std::ranges::stable_sort(ranked, {}, [&](const Candidate& one) {
-    return std::pair{defects(one), judged.figure().better == Better::higher ? -one.mean : one.mean};
+    return std::pair{defects(one), judged.figure().better == Better::higher ? -one.estimate.value : one.estimate.value};
   });
   for (Candidate& one : ranked)
     one.place = defects(one) > defects(ranked.front()) ? Place::set_aside : place_beside(ranked.front(), one);
@@ -107,7 +108,8 @@ std::vector<std::string> exceptions_of(const JudgedSweep& judged, const Ranking&
     const std::vector<Candidate> local = ranked_options(judged, options, {&setting, 1});
     const auto own = std::ranges::find(local, ranking.best().cell, &Candidate::cell);
     if (own == local.end() || own->place < Place::worse || local.front().failures.failed > 0) continue;
-    if (own->place == Place::set_aside || std::abs(relative_lead(local.front().mean, own->mean)) > kLeastException)
+    if (own->place == Place::set_aside ||
+        std::abs(relative_lead(local.front().estimate.value, own->estimate.value)) > kLeastException)
       cells.push_back(judged.sweep().name(setting + local.front().cell));
   }
   return cells;
@@ -189,6 +191,7 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
     if (!record.failure.empty() || record.values.empty()) continue;
     trial.judgement = judgement_in(record.values, report.result.measures.size());
     trial.first_metric = record.values.front();
+    trial.facts = study::facts_of(record);
     trial.is_failed = stop < std::min(metrics.size(), record.values.size()) && record.values[stop] == 0.0;
     has_judgement = true;
     guess_does_well = guess_does_well && trial.judgement.measure == experiment::Measure::auc &&
@@ -209,6 +212,7 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target_ && !value));
   }
   if (figure_.path == "useful_rate" || figure_.path == "useful_shards") compare_flop(report);
+  estimator_ = estimator_of(figure_.path);
   std::vector<study::JudgedFigure> figures{{figure_.path}};
   if (stop < metrics.size()) figures.push_back({"stop_when/reached", stop});
   std::vector<config::Axis> choices;
@@ -305,6 +309,10 @@ FailedRuns failed_runs_of(const JudgedSweep& judged, std::uint64_t cell) {
   return failures;
 }
 
+std::uint64_t network_of_cell(const study::Sweep& sweep, std::uint64_t cell) {
+  return cell - cell_on_axes(sweep, cell, seed_axes(sweep));
+}
+
 Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell) {
   Candidate one = candidate_in(judged, cell, std::array<std::uint64_t, 1>{0});
   one.name = judged.sweep().name(cell);
@@ -320,25 +328,6 @@ std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const Candidat
   return rows;
 }
 
-// Runs that depend little on their seed would prove differences of a single test row without the least difference.
-// Ratios show a difference of positive values also if some are huge, which makes the interval of differences useless.
-bool is_clearly_more(const Candidate& more, const Candidate& less) {
-  std::vector<double> differences, logarithms;
-  for (const auto& [seed, value] : more.means) {
-    const auto other = less.means.find(seed);
-    if (other == less.means.end()) continue;
-    differences.push_back(value - other->second);
-    if (value > 0 && other->second > 0) logarithms.push_back(std::log(value) - std::log(other->second));
-  }
-  const auto is_positive = [](const std::vector<double>& sample) {
-    const auto interval = statistics::student_interval(sample);
-    return interval && interval->low > 0;
-  };
-  if (differences.empty() || statistics::mean(differences) <= kLeastDifference * std::abs(more.mean)) return false;
-  return differences.size() == 1 || is_positive(differences) ||
-         (logarithms.size() == differences.size() && is_positive(logarithms));
-}
-
 std::string_view name_of(Place place) {
   constexpr std::array<std::string_view, 5> kNames{"best", "tie", "undecided", "", ""};
   return kNames.at(static_cast<std::size_t>(place));
@@ -347,9 +336,10 @@ std::string_view name_of(Place place) {
 Place place_beside(const Candidate& best, const Candidate& other) {
   if (&best == &other) return Place::best;
   if (best.missing + other.missing > 0) return Place::undecided;  // The means are those of the survivors.
-  if (std::abs(relative_lead(best.mean, other.mean)) <= kLeastDifference) return Place::tie;
-  return (best.mean > other.mean ? is_clearly_more(best, other) : is_clearly_more(other, best)) ? Place::worse
-                                                                                                : Place::undecided;
+  const study::FigureEstimate &first = best.estimate, &second = other.estimate;
+  if (std::abs(relative_lead(first.value, second.value)) <= study::kLeastDifference) return Place::tie;
+  return study::is_clearly_more(first, second) || study::is_clearly_more(second, first) ? Place::worse
+                                                                                        : Place::undecided;
 }
 
 std::vector<const Candidate*> Ranking::to_confirm() const {
@@ -395,18 +385,20 @@ std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& repor
     return {missing, ""};
   if (best.failures.failed > ranking.best().failures.failed)
     return {refuted, fmt::format("`{}` {}", ranking.best().name, best.failures.text())};
+  if (best.estimate.rests_on_one_seed()) return {undecided, "use more seeds (`repetitions`)"};
   if (tested.size() == 1 && best.failures.failed > 0) return {undecided, "it " + best.failures.text()};
   if (tested.size() == 1) return {held, "none of its runs failed"};
   if (rival.failures.failed > best.failures.failed)
     return {held, fmt::format("`{}` {}", tested.back()->name, rival.failures.text())};
   const double sign = judged.figure().better == Better::higher ? 1 : -1;
   std::vector<double> leads;
-  for (const auto& [seed, value] : rival.means) {
-    const auto own = best.means.find(seed);
-    leads.push_back(own == best.means.end() ? NAN : sign * relative_lead(own->second, value));
+  for (const auto& [seed, value] : rival.estimate.by_seed) {
+    const auto own = best.estimate.by_seed.find(seed);
+    leads.push_back(own == best.estimate.by_seed.end() ? NAN : sign * relative_lead(own->second, value));
   }
   // Equal values are no lead.
-  const study::Evidence evidence = leads.empty() || best.mean == rival.mean ? refuted : study::evidence_of(leads);
+  const study::Evidence evidence =
+      leads.empty() || best.estimate.value == rival.estimate.value ? refuted : study::evidence_of(leads);
   return {evidence, fmt::format("its lead over `{}`{}", tested.back()->name,
                                 evidence == held ? "" : "; use more seeds (`repetitions`)")};
 }

@@ -34,6 +34,7 @@ class JudgedSweep {
     TrialJudgement judgement;
     std::optional<double> value;  ///< of the figure; absent if it is not finite or the run diverged
     std::optional<double> first_metric;
+    study::RunFacts facts;
   };
 
   /// \param report must outlive this.
@@ -43,6 +44,7 @@ class JudgedSweep {
   /// That of the first metric. If a constant answer does well by that, it is the measure that fits the task. If
   /// it counts shards that hold different work, it is the same in flop.
   [[nodiscard]] const ResultFigure& figure() const { return figure_; }
+  [[nodiscard]] const study::Estimator& estimator() const { return estimator_; }
   /// Says why the figure is not the first metric, as a sentence; empty if it is.
   [[nodiscard]] const std::string& replacement() const { return replacement_; }
   [[nodiscard]] const std::string& currency() const { return currency_; }
@@ -60,6 +62,7 @@ class JudgedSweep {
 
   const study::Sweep* sweep_;
   ResultFigure figure_;
+  study::Estimator estimator_;
   std::string replacement_;
   bool needs_target_ = false;
   std::vector<Trial> trials_;
@@ -86,7 +89,7 @@ struct FailedRuns {
 /// Says how an option compares with the best one.
 enum class Place : std::uint8_t {
   best,
-  tie,        ///< within kLeastDifference
+  tie,        ///< within study::kLeastDifference
   undecided,  ///< further away, but the seeds cannot separate the two
   worse,
   set_aside,  ///< it fails more often
@@ -99,19 +102,16 @@ struct Candidate {
   std::uint64_t cell = 0;  ///< the first one with these values
   std::string name{};
   FailedRuns failures{};
-  std::map<std::uint64_t, double> means{};  ///< of the figure, by seed
-  double mean = 0;
+  study::FigureEstimate estimate{};
   std::vector<std::uint64_t> rows{};  ///< of all its runs in sweep.csv
   std::uint64_t missing = 0;          ///< the runs that lack the figure, or whose failure may have improved it
   Place place = Place::worse;
 };
 
+/// The cell stands for all that differ from it only by an axis of seeds.
+[[nodiscard]] std::uint64_t network_of_cell(const study::Sweep& sweep, std::uint64_t cell);
 [[nodiscard]] Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell);
 [[nodiscard]] std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const Candidate> candidates);
-/// Two means that differ by at most this share are equal.
-inline constexpr double kLeastDifference = 0.01;
-/// Whether the first mean is larger with 95 % confidence, judged by runs with the same seeds, and by enough to matter.
-[[nodiscard]] bool is_clearly_more(const Candidate& more, const Candidate& less);
 [[nodiscard]] Place place_beside(const Candidate& best, const Candidate& other);
 
 /// Orders the combinations of the axes that the designer of a network chooses. The other axes are the *setting*.

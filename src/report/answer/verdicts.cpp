@@ -8,6 +8,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
 
@@ -57,17 +58,27 @@ std::string head_of_metric(const study::MetricConfig& metric) {
   return head_of_figure(figure_path_of(metric)) + (metric.round ? fmt::format(" in round {}", *metric.round) : "");
 }
 
-Clause MeanColumn::cell(std::span<const double> values, std::size_t runs, config::Value where,
+Clause MeanColumn::cell(std::span<const study::Observation> values, std::size_t runs, config::Value where,
                         std::span<const std::uint64_t> rows) const {
   std::string text = mean_text(path, values, runs);
   if (text.empty()) return "–";
-  if (values.size() < runs || !std::isfinite(statistics::mean(values))) return text;
-  const double mean = statistics::mean(values);
-  if (limit && text == format_result(path, mean)) text = format_beside_limit(path, mean, *limit);
+  const study::Estimator estimator = estimator_of(path);
+  const auto is_finite = [](const study::Observation& one) { return std::isfinite(one.value); };
+  if (values.size() < runs || !std::ranges::all_of(values, is_finite)) return text;
+  const study::FigureEstimate found = study::estimate_figure(estimator, values);
+  const double mean = found.value;
+  // Rounded to its margin, an estimate could seem to lie on the other side of its limit.
+  const std::optional<double> margin = margin_of(mean, found.interval);
+  if (limit && format_result(path, mean, margin) == format_result(path, *limit, margin))
+    text.replace(0, std::min(text.find(" ± "), text.find(" (")), format_beside_limit(path, mean, *limit));
   text = with_currency(std::move(text), path, currency);
   if (file.empty()) return text;
   ShownFigure shown = figure_in_table(file, column, std::move(where), mean, std::move(text));
   if (!rows.empty()) shown.place.set("rows", config::Value::Array(rows.begin(), rows.end()));
+  if (estimator.pooling == study::Pooling::rate) {
+    const std::vector<double> weights = study::weights_of(estimator.pooling, values);
+    shown.place.set("weights", config::Value::Array(weights.begin(), weights.end()));
+  }
   return shown;
 }
 
@@ -80,10 +91,12 @@ std::string names_or_count(const std::vector<std::string>& names, std::string_vi
   return list.size() <= kLongestList ? list : plural(names.size(), noun);
 }
 
-std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided) {
+std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided,
+                         const study::FigureEstimate& best) {
   std::string text = tied.empty() ? "" : "; tied within 1 % with " + names_or_count(tied, "other");
   if (!undecided.empty())
-    text += fmt::format("; undecided against {}: use more seeds (`repetitions`)", names_or_count(undecided, "other"));
+    text += fmt::format("; {}undecided against {}: use more seeds (`repetitions`)",
+                        best.by_seed.size() == 1 ? kRestsOnOneSeed : "", names_or_count(undecided, "other"));
   return text + '.';
 }
 

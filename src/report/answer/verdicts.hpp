@@ -30,6 +30,7 @@ class SearchRows {
       record.key_figures = run.key_figures;
       record.notes = run.notes;
       record.failure = run.failure;
+      if constexpr (requires { run.figures; }) record.figures = run.figures;
       rows_.back().runs.push_back(&record);
     }
   }
@@ -51,17 +52,18 @@ class SearchRows {
 struct MeanColumn {
   std::string path, currency;
   std::string file{}, column{};   ///< where its values are stored; empty if only the journal has them
-  std::optional<double> limit{};  ///< an exact mean gets the digits that tell it from this
+  std::optional<double> limit{};  ///< the estimate gets the digits that tell it from this
 
-  /// As mean_text(), with the place of the mean (ShownFigure).
-  [[nodiscard]] Clause cell(std::span<const double> values, std::size_t runs, config::Value where,
+  /// As mean_text(), with the place of the values (ShownFigure). That of a rate also has the "weights" of the rows.
+  [[nodiscard]] Clause cell(std::span<const study::Observation> values, std::size_t runs, config::Value where,
                             std::span<const std::uint64_t> rows = {}) const;
 };
 
 /// Lists the names, or counts them if the list would be long.
 [[nodiscard]] std::string names_or_count(const std::vector<std::string>& names, std::string_view noun);
 /// Ends a verdict with the rivals that are not clearly worse, and with its full stop.
-[[nodiscard]] std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided);
+[[nodiscard]] std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided,
+                                       const study::FigureEstimate& best);
 /// " (as in the config)" if these changes leave the base config as it is; else empty.
 [[nodiscard]] std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes);
 /// Adds what new seeds say about the verdict: a footnote, or a warning if they refute it. \param what may be empty.

@@ -36,7 +36,7 @@ std::optional<StoredScale> read_similar_study(const std::filesystem::path& folde
     return std::nullopt;
   study::ScaleOptions stored = read_scale_options(folder / "scale.json");
   if (stored.threads != options.threads || stored.repetitions != options.repetitions ||
-      stored.target_accuracy != options.target_accuracy)
+      stored.target_accuracy != options.target_accuracy || stored.metrics != options.metrics)
     return std::nullopt;
   StoredScale found{{config, std::move(stored)}, study::Journal::read(folder / kJournalName)};
   if (!has_all_hashes(found.trials, found.study.identity())) return std::nullopt;

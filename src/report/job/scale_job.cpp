@@ -4,12 +4,16 @@
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
+#include "report/answer/scale_curve.hpp"
+#include "report/job/own_figures.hpp"
 #include "report/job/scale_extension.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/summary_pointer.hpp"
+#include "report/store/work_metric_path.hpp"
 #include "report/text/scale_terminal.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -62,6 +66,7 @@ study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment:
     scale.cost = [](const experiment::Summary& summary) {
       return find_number(summary_document(summary), "cost/total").value;
     };
+  scale = with_figures_of_metrics(std::move(scale), config);
   if (job.out && job.start == StudyStart::resume)
     scale = with_stored_sizes(
         std::move(scale), config,
@@ -83,6 +88,11 @@ class CurveTrials final : public study::Study {
                                                            const experiment::ExperimentConfig& config,
                                                            const experiment::RunResult& result) const override {
     return study_->measure(trial, config, result);
+  }
+  [[nodiscard]] std::vector<experiment::KeyFigure> figures(const study::Trial& trial,
+                                                           const experiment::ExperimentConfig& config,
+                                                           const experiment::RunResult& result) const override {
+    return study_->figures(trial, config, result);
   }
 
  private:
@@ -147,6 +157,7 @@ void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEs
   const bool has_users_code = tasks::runs_users_code(study.base().task) ||
                               experiment::resolved_text(study.base()).find(config::kPythonMark) != std::string::npos;
   if (!has_users_code) trials.order = study::StudyOptions::Order::concurrent;
+  trials.keeps_rounds = false;
   trials.threads = study.threads().back();
   trials.memory_limit_bytes = study.base().runtime.memory_limit_bytes;
   AdviceProgress progress{options};
@@ -181,7 +192,11 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   trials.order = study::StudyOptions::Order::one_at_a_time;
   trials.stop = std::move(stop);
   trials.observer = &progress;
-  trials.asks_only_times = study_.threads().size() == 1;  // Threads are compared by their real work.
+  trials.keeps_rounds = std::ranges::any_of(study_.options().metrics, [](const std::string& column) {
+    return find_figure(path_of_scale_column(column)) == nullptr || !work_metric_in(column).empty();
+  });
+  // Threads are compared by their real work, and a figure of the user's may read its results.
+  trials.asks_only_times = study_.threads().size() == 1 && !trials.keeps_rounds;
   trials.inputs = &inputs_;
   const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials);
   ScaleJobResult result;

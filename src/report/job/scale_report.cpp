@@ -42,11 +42,6 @@ enum Cost : std::size_t { kWall, kCpu, kMemory, kMessageRate, kPerMinerRound, kT
 const std::vector<std::string> kCostNames{"wall_s", "cpu_s", "peak_memory_bytes", "messages_a_second",
                                           "ns_a_miner_and_round", "thread_speed_up"};
 
-std::optional<double> measure_of(const TrialRecord& record, study::ScaleMeasure measure) {
-  const auto place = static_cast<std::size_t>(measure);
-  return place < record.values.size() ? record.values[place] : std::nullopt;
-}
-
 std::vector<std::optional<double>> costs_of(const TrialRecord& record, double nodes, double configured_rounds) {
   std::vector<std::optional<double>> costs(kCosts);
   if (!record.failure.empty()) return costs;
@@ -55,54 +50,10 @@ std::vector<std::optional<double>> costs_of(const TrialRecord& record, double no
   costs[kWall] = wall_s;
   costs[kCpu] = record.cost.cpu_s;
   costs[kMemory] = record.cost.peak_memory_bytes;
-  if (const auto messages = measure_of(record, study::ScaleMeasure::messages); messages && wall_s > 0)
+  if (const auto messages = study::scale_figure(record, "messages"); messages && wall_s > 0)
     costs[kMessageRate] = *messages * rounds / wall_s;
   costs[kPerMinerRound] = 1e9 * wall_s / (nodes * rounds);
   return costs;
-}
-
-// The mean speed-up is the mean work divided by the mean round, so that the two agree. A mean of quotients would be
-// larger. Its intervals follow from how far each seed moves the logarithm of this quotient (the delta method).
-// An efficiency is averaged in the same way.
-void average_by_time(std::string_view column, StudyResult& result, std::span<const std::uint64_t> sizes,
-                     std::uint64_t seed) {
-  using study::ScaleMeasure;
-  const auto rate = static_cast<ScaleMeasure>(std::ranges::find(result.measures, column) - result.measures.begin());
-  const auto work_of = [&](const TrialRecord& record) {
-    return measure_of(record, rate).value_or(0) * measure_of(record, ScaleMeasure::round_time_s).value_or(0);
-  };
-  const auto summary = [&](std::uint64_t cell, ScaleMeasure measure) -> study::MeasureSummary& {
-    return result.summaries[cell * result.measures.size() + static_cast<std::size_t>(measure)];
-  };
-  std::vector<TrialRecord> effects = result.records;
-  std::erase_if(effects, [&](const TrialRecord& record) { return !measure_of(record, rate); });
-  std::vector<double> work(sizes.size());
-  for (const TrialRecord& record : effects) {
-    const std::uint64_t cell = result.trials[record.trial].cell;
-    work[cell] += work_of(record) / static_cast<double>(summary(cell, rate).count);
-  }
-  for (TrialRecord& record : effects) {
-    const std::uint64_t cell = result.trials[record.trial].cell;
-    record.values = {work_of(record) / work[cell] - measure_of(record, ScaleMeasure::round_time_s).value_or(0) /
-                                                        summary(cell, ScaleMeasure::round_time_s).mean};
-  }
-  const auto spread = study::summarise_cells(result.trials, effects, sizes.size(), 1, std::nullopt, seed);
-  for (std::uint64_t cell = 0; cell < sizes.size(); ++cell) {
-    if (summary(cell, rate).count < 2 || work[cell] <= 0) continue;
-    const auto replace = [&](study::MeasureSummary& measure, double mean) {
-      const auto around = [&](const std::optional<statistics::Interval>& log) -> std::optional<statistics::Interval> {
-        if (!log) return std::nullopt;
-        return statistics::Interval{mean * std::exp(log->low), mean * std::exp(log->high)};
-      };
-      measure.mean = mean;
-      measure.student = around(spread[cell].student);
-      measure.bootstrap = around(spread[cell].bootstrap);
-    };
-    const double mean_rate = work[cell] / summary(cell, ScaleMeasure::round_time_s).mean;
-    replace(summary(cell, rate), mean_rate);
-    if (rate == ScaleMeasure::speed_up)
-      replace(summary(cell, ScaleMeasure::efficiency), mean_rate / static_cast<double>(sizes[cell]));
-  }
 }
 
 // The columns that tell what is learned: the measure that fits the task, and then that of the target if it is another.
@@ -116,55 +67,63 @@ std::vector<std::string> quality_columns(const ScaleStudy& study, const std::vec
   return columns;
 }
 
-// Replaces the values that a trial keeps for the search by the columns behind those of ScaleMeasure.
-void add_figures_of_whole_runs(const ScaleStudy& study, StudyResult& result) {
-  const std::vector<std::string> qualities = quality_columns(study, result.records);
-  const std::string of_target = study::target_of(study).value_or(config::Condition{}).figure;
-  std::vector<std::string>& names = result.measures;
+// The columns of scale.csv: those that every study has, the key figures of its runs, and then the user's.
+std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::vector<TrialRecord>& records,
+                                          const std::vector<std::string>& qualities) {
+  std::vector<std::string> names(study::scale_measure_names().begin(), study::scale_measure_names().end());
   names.insert(names.end(), {"rounds", "virtual_time_s", "time_to_target_s"});
   names.insert(names.end(), qualities.begin(), qualities.end());
   names.insert(names.end(), {"rounds_to_target", "lost_share", "useful_shards", "useful_flop"});
   names.insert(names.end(), study::kProbeWaitColumns.begin(), study::kProbeWaitColumns.end());
   names.insert(names.end(), {"parallel_efficiency", "step_time_s"});
+  std::set<std::string> paths;
+  for (const std::string& name : names) paths.insert(path_of_scale_column(name));
+  for (const TrialRecord& record : records)
+    for (const experiment::KeyFigure& figure : record.key_figures)
+      if (paths.insert(figure.path).second) names.push_back(figure.path);
+  for (const std::string& name : study.options().metrics)
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  return names;
+}
+
+// Replaces the values of each record by those of the columns.
+void fill_columns(const ScaleStudy& study, StudyResult& result) {
+  const std::vector<std::string> qualities = quality_columns(study, result.records);
+  const std::string of_target = study::target_of(study).value_or(config::Condition{}).figure;
+  result.measures = columns_of_scale(study, result.records, qualities);
   for (TrialRecord& record : result.records) {
     const std::optional<study::Probe> run = study::probe_of(record);
-    std::vector<std::optional<double>>& values = record.values;
-    values.resize(study::kScaleMeasures);
-    if (run) {
-      values.insert(values.end(), {run->rounds, run->time_s, run->time_to_target_s});
-      for (const std::string& column : qualities) {
-        const bool is_judged = column == experiment::column_of(run->measure);
-        values.push_back(is_judged ? run->quality : column == of_target ? run->target_figure : std::nullopt);
-      }
-      values.insert(values.end(), {run->rounds_to_target, run->lost_share, run->useful_shards, run->useful_flop});
-      values.insert(values.end(), run->waits_s.begin(), run->waits_s.end());
-      values.insert(values.end(), {run->parallel_efficiency, run->step_time_s});
-    }
-    values.resize(names.size());
+    const auto value_of = [&](const std::string& column) {
+      if (!run || std::ranges::count(qualities, column) == 0) return study::scale_figure(record, column);
+      if (column == experiment::column_of(run->measure)) return run->quality;
+      return column == of_target ? run->target_figure : std::nullopt;
+    };
+    std::vector<std::optional<double>> values(result.measures.size());
+    std::ranges::transform(result.measures, values.begin(), value_of);
+    record.values = std::move(values);
   }
 }
 
-// Appends a column for each key figure that has none yet, such as cost/total.
-void add_key_measures(StudyResult& result) {
-  std::vector<std::string> paths;
-  for (const std::string& column : result.measures) paths.push_back(path_of_scale_column(column));
-  const std::size_t first = paths.size();
-  for (TrialRecord& record : result.records) {
-    for (const auto& [path, value] : record.key_figures) {
-      const auto place = static_cast<std::size_t>(std::ranges::find(paths, path) - paths.begin());
-      if (place == paths.size()) result.measures.push_back(paths.emplace_back(path));
-      record.values.resize(paths.size());
-      if (place >= first) record.values[place] = value;
-    }
-  }
-  for (TrialRecord& record : result.records) record.values.resize(paths.size());
+void summarise_sizes(StudyResult& result, std::uint64_t seed) {
+  std::vector<study::Estimator> estimators;
+  for (const std::string& column : result.measures) estimators.push_back(estimator_of_scale_column(column));
+  std::vector<study::RunFacts> facts;
+  for (const TrialRecord& record : result.records) facts.push_back(facts_of_scale_run(result, record));
+  study::CellSummaries sizes = study::summarise_figures(result.trials, result.records, facts, result.cells.size(),
+                                                        estimators, std::nullopt, seed);
+  result.summaries = std::move(sizes.means);
+  result.estimates = std::move(sizes.estimates);
+  // For these three rates, the released column `mean` is total work over total time too.
+  for (std::size_t i = 0; i < result.summaries.size(); ++i)
+    if (const std::string& name = result.measures[i % result.measures.size()];
+        name == "speed_up" || name == "efficiency" || name == "parallel_efficiency")
+      result.summaries[i] = result.estimates[i];
 }
 
 // Uses only the trials with the number of threads at this place of the list, renumbered.
 StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecord>& records, std::size_t place) {
   StudyResult result;
   result.axes = {"nodes"};
-  result.measures.assign(study::scale_measure_names().begin(), study::scale_measure_names().end());
   for (const std::uint64_t nodes : study.sizes()) result.cells.push_back({fmt::format("{}", nodes)});
   const std::uint64_t threads = study.threads().size();
   std::map<std::uint64_t, std::uint64_t> number;
@@ -181,12 +140,8 @@ StudyResult network_result(const ScaleStudy& study, const std::vector<TrialRecor
     result.records.push_back(record);
     result.records.back().trial = found->second;
   }
-  add_figures_of_whole_runs(study, result);
-  add_key_measures(result);
-  result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),
-                                            std::nullopt, study.base().seed);
-  for (const char* const column : {"speed_up", "parallel_efficiency"})
-    average_by_time(column, result, study.sizes(), study.base().seed);
+  fill_columns(study, result);
+  summarise_sizes(result, study.base().seed);
   return result;
 }
 
@@ -317,6 +272,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.seed = study.base().seed;
   report.target = study::target_of(study);
   report.seeks_advice = study.options().seeks_advice;
+  report.metrics = study.options().metrics;
   report.assumed_values = experiment::assumed_values_of_limits(study.base());
   report.fits = study::fit_scale(study, records);
   report.search = study::found_limits(study, records);
@@ -408,6 +364,7 @@ struct StoredOptions {
   std::optional<std::uint64_t> repetitions;
   std::optional<double> target;
   std::optional<bool> advice;
+  std::optional<std::vector<std::string>> metrics;
 
   static const config::ObjectDescription& description() {
     static const auto described =
@@ -421,6 +378,7 @@ struct StoredOptions {
             .field("target", &StoredOptions::target, "The test accuracy by whose time the sizes are ranked.",
                    {.range = config::between(0, 1)})
             .field("advice", &StoredOptions::advice, "Whether the study searches for advice. Default: true.")
+            .field("metrics", &StoredOptions::metrics, "The names of further columns.")
             .check([](const StoredOptions& options, const config::ReportError& report_error) {
               if (!are_distinct(options.nodes)) report_error("nodes", "expected at least one, each once");
               if (!are_distinct(options.threads)) report_error("threads", "expected at least one, each once");
@@ -436,7 +394,8 @@ void write_scale_options(std::ostream& out, const ScaleStudy& study) {
                        {study.threads().begin(), study.threads().end()},
                        study.options().repetitions,
  study.options().target_accuracy,
- study.options().seeks_advice ? std::nullopt : std::optional{false}};
+ study.options().seeks_advice ? std::nullopt : std::optional{false},
+                       study.options().metrics.empty() ? std::nullopt : std::optional{study.options().metrics}};
   config::JsonTextWriter json{out, config::Layout::indented};
   StoredOptions::description().write(&stored, json);
   out << '\n';
@@ -451,7 +410,8 @@ study::ScaleOptions read_scale_options(const std::filesystem::path& file) {
           .threads = std::move(stored.threads),
           .repetitions = stored.repetitions,
           .target_accuracy = stored.target,
-          .seeks_advice = stored.advice.value_or(true)};
+          .seeks_advice = stored.advice.value_or(true),
+          .metrics = stored.metrics.value_or(std::vector<std::string>{})};
 }
 
 void begin_scale_files(const StudyDirectory& directory, const ScaleStudy& study, std::string_view resolved_config,

@@ -8,6 +8,7 @@
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <set>
 #include <tuple>
@@ -43,6 +44,11 @@ std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, st
                  .after = *after};
 }
 
+// With one seed, a sweep still names the best value. The caveat of its advice says what that rests on.
+bool is_guess_against(const Ranking& ranking, const Candidate& rival) {
+  return rival.place == Place::undecided && ranking.seeds == 1;
+}
+
 // Returns the first pair in which the chosen value does better. A pair with finite numbers is preferred, and then one
 // that starts from the value of the baseline, and then one that has its other values too.
 std::optional<RunPair> telling_pair(const JudgedSweep& judged, const Ranking& ranking) {
@@ -50,7 +56,7 @@ std::optional<RunPair> telling_pair(const JudgedSweep& judged, const Ranking& ra
   const std::vector<std::uint64_t>& cells = ranking.settings;
   std::vector<std::uint64_t> rejected;
   for (const Candidate& one : ranking.ranked)
-    if (one.place >= Place::worse) rejected.push_back(one.cell);
+    if (one.place >= Place::worse || is_guess_against(ranking, one)) rejected.push_back(one.cell);
   const std::uint64_t own = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
   std::optional<RunPair> best;
   std::tuple<bool, bool, bool, bool> best_merit;
@@ -164,14 +170,16 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
   result.advice.after = pair->after;
   result.advice.details = config::Value::make_object({{"choice", chosen.name},
                                                       {"chosen_by", judged.figure().label},
-                                                      {"mean", chosen.mean},
-                                                      {"seeds", std::uint64_t{chosen.means.size()}}})
+                                                      {"mean", chosen.estimate.value},
+                                                      {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}})
                               .object();
   const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Evidence::refuted;
-  const Clause caveat =
-      join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
-                    chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : ""},
-                   "; ");
+  const bool is_guess =
+      std::ranges::any_of(ranking->ranked, [&](const Candidate& one) { return is_guess_against(*ranking, one); });
+  const Clause caveat = join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
+                                      chosen.failures.failed > 0 ? chosen.failures.text() : "",
+                                      is_refuted ? "refuted on new seeds" : "", is_guess ? "it rests on one seed" : ""},
+                                     "; ");
   if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat.text});
   return result;
 }

@@ -10,6 +10,7 @@
 #include "stakemine/report/stored_files.hpp"
 
 #include "report/answer/goal.hpp"
+#include "report/job/own_figures.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 #include "report/job/sweep_advice.hpp"
@@ -208,7 +209,8 @@ std::vector<std::string> usual_metrics() {
 SweepJob::SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions options)
     : how_(with_base(std::move(how), sweep)),
       options_(std::move(options)),
-      sweep_(with_work_metrics(std::move(sweep), how_.make_cell), how_.base, how_.make_cell),
+      sweep_(with_work_metrics(with_own_figures(std::move(sweep), how_.figures), how_.make_cell), how_.base,
+             how_.make_cell),
       metrics_(complete_metrics(sweep_, how_.own_columns)) {
   if (how_.part) {
     kept_runs_ = options_.out.value_or("");
@@ -228,7 +230,7 @@ void SweepJob::check_cells() {
     throw UserError(fmt::format(
         "{}: /axes: the grid has more than {} runs; expected fewer values or repetitions, or the command `plan`",
         sweep_.sweep_config().file, study::kMostTrials));
-  if (!how_.make_cell && !metrics_.need_attack_baselines()) sweep_.leave_out_attack_baselines();
+  if (!how_.make_cell && !metrics_.need_attack_baselines() && how_.figures.empty()) sweep_.leave_out_attack_baselines();
   inputs_ = {};
   estimates_.clear();
   if (!how_.make_cell) estimates_ = study::check_cells(sweep_, &inputs_, how_.part.value_or(study::Part{}));
@@ -279,7 +281,8 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   const std::vector<std::uint64_t> wanted = unchecked_trials(report);
   if (wanted.empty()) return true;
   if (how_.part && !how_.make_cell) estimates_ = study::estimate_cells(sweep_);
-  sweep_.measure_by(meter_of(metrics_, study::KeepRuns::none, {}, {}));
+  sweep_.measure_by(
+      with_own_figures(meter_of(metrics_, study::KeepRuns::none, {}, {}), sweep_.sweep_config(), how_.figures));
   RunCounter counter{options_, wanted.size(), 0, "new seeds, run"};
   trials.observer = &counter;
   return study::run_check(sweep_, wanted, estimates_, journal, std::move(trials));
@@ -301,8 +304,10 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
     if (how_.part || !directory.has("sweep.json")) write_definition(directory, sweep_, session.manifest());
   }
   const bool keeps_runs_here = !how_.part && definition.keep_runs != study::KeepRuns::none;
-  const study::Meter meter = meter_of(metrics_, definition.keep_runs,
-                                      keeps_runs_here ? session.shared_folder() : kept_runs_, session.manifest());
+  const study::Meter meter =
+      with_own_figures(meter_of(metrics_, definition.keep_runs, keeps_runs_here ? session.shared_folder() : kept_runs_,
+                                session.manifest()),
+                       definition, how_.figures);
   sweep_.measure_by(keeps_curves(sweep_) ? with_curves(meter) : meter);
 
   study::StudyOptions trials;
@@ -310,6 +315,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   trials.stop = std::move(stop);
   trials.target_accuracy = definition.target;
   trials.asks_only_times = definition.keep_runs == study::KeepRuns::none && are_only_times(definition.metrics);
+  trials.keeps_rounds = !how_.figures.empty();
   trials.inputs = &inputs_;
   trials.part = how_.part.value_or(study::Part{});
   // The record of a skipped cell says why the config refuses it.

@@ -13,6 +13,7 @@
 #include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
+#include "report/store/figure_table.hpp"
 #include "report/store/program_name.hpp"
 #include "study/sweep_check.hpp"
 
@@ -72,11 +73,15 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
                               std::vector<study::TrialRecord> records) {
   SweepReport report = report_without_summaries(sweep, std::move(metrics), std::move(records));
   StudyResult& result = report.result;
-  std::vector<statistics::Interval> ranges(result.measures.size(), range_of(FigureUnit::signed_number));
-  for (std::size_t i = 0; i < std::min(ranges.size(), sweep.sweep_config().metrics.size()); ++i)
-    ranges[i] = range_of(figure_of(figure_path_of(sweep.sweep_config().metrics[i])).unit);
-  result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), ranges, result.baseline,
-                                            sweep.first_seed());
+  std::vector<study::Estimator> estimators(result.measures.size());
+  for (std::size_t i = 0; i < std::min(estimators.size(), sweep.sweep_config().metrics.size()); ++i)
+    estimators[i] = estimator_of(figure_path_of(sweep.sweep_config().metrics[i]));
+  std::vector<study::RunFacts> facts(result.records.size());
+  std::ranges::transform(result.records, facts.begin(), study::facts_of<study::TrialRecord>);
+  study::CellSummaries cells = study::summarise_figures(result.trials, result.records, facts, result.cells.size(),
+                                                        estimators, result.baseline, sweep.first_seed());
+  result.summaries = std::move(cells.means);
+  result.estimates = std::move(cells.estimates);
   return report;
 }
 

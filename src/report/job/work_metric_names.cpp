@@ -79,7 +79,8 @@ std::string with_work_metric(const std::string& condition) {
 
 bool are_only_times(const std::vector<study::MetricConfig>& metrics) {
   return std::ranges::all_of(metrics, [](const study::MetricConfig& metric) {
-    return work_metric_in(metric.field).empty() && work_metric_in(metric.column).empty();
+    return work_metric_in(metric.field).empty() && work_metric_in(metric.column).empty() &&
+           own_figure_in(metric.field).empty();
   });
 }
 

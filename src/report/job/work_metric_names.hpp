@@ -17,7 +17,7 @@ namespace stakemine::report {
 /// The same for one condition, and the work of the program.
 [[nodiscard]] std::string with_work_metric(const std::string& condition);
 
-/// Whether none of them is a metric of the work.
+/// Whether none of them is a metric of the work, or a function that may read the work's state.
 [[nodiscard]] bool are_only_times(const std::vector<study::MetricConfig>& metrics);
 
 }  // namespace stakemine::report

@@ -105,6 +105,10 @@ function addNetwork() {
   const times = known(withLosses('round_time_s'));
   addNodeChart(id, {title: 'Duration of a round', measure: 'round_time_s', series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}],
     gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`});
+  for (const {measure, label} of data.metrics ?? []) {
+    const points = ofNetwork(measure);
+    if (known(points).length) addNodeChart(id, {title: capitalised(label), measure, gist: 'The bars are 95 % intervals over the seeds.', series: [{name: label, colour: 'run', points}]});
+  }
   if (data.is_in_real_time) return;  // Only virtual time tells the parts of a round apart.
   const causes = addPart('causes', 'Where the time goes');
   addParts(causes);

@@ -7,6 +7,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/key_figures.hpp"
@@ -27,9 +28,15 @@ namespace stakemine::report {
 namespace {
 
 // The columns of scale.csv that are compared, if a study has them.
-std::vector<std::string> curve_columns() {
+std::vector<std::string> curve_columns(const std::vector<std::string>& folders) {
   std::vector<std::string> columns{"time_to_target_s", "round_time_s", "speed_up", "parallel_efficiency", "test_auc"};
   columns.insert(columns.end(), experiment::kKeyPaths.begin(), experiment::kKeyPaths.end());
+  for (const std::string& folder : folders) {
+    const std::filesystem::path file = std::filesystem::path{folder} / "scale.json";
+    if (std::error_code ignored; !is_regular_file(file, ignored)) continue;
+    for (std::string& metric : read_scale_options(file).metrics)
+      if (std::ranges::count(columns, metric) == 0) columns.push_back(std::move(metric));
+  }
   return columns;
 }
 
@@ -49,12 +56,15 @@ StoredCurves read_curves(const std::filesystem::path& folder) {
     double value = 0;
     return table.parse(table.row()[table.column_index(column)], value) ? std::optional{value} : std::nullopt;
   };
+  const bool has_estimates = std::ranges::count(table.header(), "estimate") > 0;  // since 0.9.0
+  const std::string interval = has_estimates ? "estimate" : "student";
   StoredCurves curves;
   while (table.next()) {
     const double nodes = table.number(table.column_index("nodes"));
-    if (const std::optional<double> mean = number("mean"); mean && nodes >= 1 && nodes <= kMaximumMiners)
+    if (const std::optional<double> mean = number(has_estimates ? "estimate" : "mean");
+        mean && nodes >= 1 && nodes <= kMaximumMiners)
       curves[std::string{table.row()[table.column_index("measure")]}][static_cast<std::uint64_t>(nodes)] = {
-          number("count").value_or(0), *mean, number("student_low"), number("student_high")};
+          number("count").value_or(0), *mean, number(interval + "_low"), number(interval + "_high")};
   }
   // The mean of only those runs that reach the target would be too short.
   std::erase_if(curves["time_to_target_s"],
@@ -84,9 +94,9 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   ResultTable table{.topic = "curve"};
   table.add_column("nodes", rows, [](const auto& row) { return format_count(row.first); });
   table.add_column("study", rows, [&](const auto& row) { return names[row.second]; });
-  for (const std::string& column : curve_columns())
+  for (const std::string& column : curve_columns(folders))
     if (column != "speed_up")  // Each study has its own median miner.
-      table.add_column(figure_of(path_of_scale_column(column)).label, rows,
+      table.add_column(label_of_scale_column(column), rows,
                        [&](const auto& row) { return mean_on_curve(column, studies[row.second][column], row.first); });
   Findings findings{fmt::format("{} scaling studies (mean ± 95 % CI over the seeds of each)", studies.size())};
   findings.add(std::move(table));
@@ -132,9 +142,9 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
   if (std::set(names.begin(), names.end()).size() < names.size()) names = folders;
   write_whole_page(out, PageKind::scales, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of_curves(studies, names, folders));
-    members.objects("charts", curve_columns(), [&](const std::string& column) {
+    members.objects("charts", curve_columns(folders), [&](const std::string& column) {
       members.text("measure", column);
-      members.text("label", figure_of(path_of_scale_column(column)).label);
+      members.text("label", label_of_scale_column(column));
       members.objects("series", indices_below(studies.size()),
                       [&](std::size_t i) { write_curve(members, names[i], studies[i][column]); });
     });
@@ -148,7 +158,7 @@ std::vector<std::vector<std::string>> curve_differences(const std::filesystem::p
   for (StoredCurves* const study : {&first, &second})
     for (const auto& [nodes, round] : (*study)["round_time_s"]) sizes.insert(nodes);
   std::vector<std::vector<std::string>> rows;
-  for (const std::string& column : curve_columns()) {
+  for (const std::string& column : curve_columns({left.string(), right.string()})) {
     const StoredCurve &before = first[column], &after = second[column];
     for (const std::uint64_t nodes : sizes) {
       const bool has_both = before.contains(nodes) && after.contains(nodes);

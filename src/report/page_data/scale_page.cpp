@@ -27,7 +27,7 @@ void write_measures(JsonTextWriter& json, const StudyResult& study, std::uint64_
   for (std::size_t measure = 0; measure < study.measures.size(); ++measure) {
     std::vector<MeasureSummary> cells;
     for (std::uint64_t cell = first; cell < study.cells.size(); cell += step)
-      cells.push_back(study.summary(cell, measure));
+      cells.push_back(study.estimate(cell, measure));
     members.object(study.measures[measure], [&] {
       members.list("count", cells, [&](const MeasureSummary& s) { json.unsigned_integer(s.count); });
       members.column("mean", cells, [](const auto& s) { return s.count > 0 ? std::optional{s.mean} : std::nullopt; });
@@ -128,6 +128,10 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
       members.text("quality", report.quality);
       members.text("quality_label", quality_label(report));
     }
+    members.objects("metrics", report.metrics, [&](const std::string& column) {
+      members.text("measure", column);
+      members.text("label", label_of_scale_column(column));
+    });
     members.list("nodes", report.network.cells, [&](const auto& cell) { json.unsigned_integer(std::stoull(cell[0])); });
     json.key("network");
     write_measures(json, report.network, 0, 1);

@@ -86,9 +86,9 @@ void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown&
   PageMembers members{json};
   using Get = std::function<std::optional<double>(const MeasureSummary&)>;
   const auto column = [&](std::string_view name, const Get& get) {
-    const auto has = [&](std::uint64_t cell) { return get(result.summary(cell, measure)).has_value(); };
+    const auto has = [&](std::uint64_t cell) { return get(result.estimate(cell, measure)).has_value(); };
     if (std::ranges::none_of(shown.cells, has)) return;
-    members.list(name, shown.cells, [&](std::uint64_t cell) { write_short(json, get(result.summary(cell, measure))); });
+    members.list(name, shown.cells, [&](std::uint64_t cell) { write_short(json, get(result.estimate(cell, measure))); });
   };
   const auto interval = [&](const std::string& name,
                             const std::optional<statistics::Interval> MeasureSummary::*member) {

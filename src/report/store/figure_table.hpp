@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The table of result figures (result_figures.hpp). A new figure gets a row in summary_figures.cpp, in
 /// money_figures.cpp or, if it is a column of a CSV file, in column_figures.cpp. A stage may instead describe its
-/// column in its own row (protocol::Metric).
+/// column in its own row (protocol::Metric). A rate or a rare loss also gets its name in study::pooling_of().
 #pragma once
 
 #include "stakemine/report/result_figures.hpp"
+
+#include "study/figure_estimate.hpp"
 
 #include <initializer_list>
 #include <string>
@@ -41,6 +43,9 @@ class FigureTable {
  private:
   std::vector<ResultFigure> figures_;
 };
+
+/// How studies combine the seeds of this figure.
+[[nodiscard]] study::Estimator estimator_of(std::string_view path);
 
 void add_summary_figures(FigureTable& table);
 void add_money_figures(FigureTable& table);

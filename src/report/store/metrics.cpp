@@ -229,6 +229,7 @@ TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, st
 }
 
 void check_summary_number(const std::string& path, const std::string& place) {
+  if (!own_figure_in(path).empty()) return;
   const std::vector<std::string_view> legal(summary_patterns().begin(), summary_patterns().end());
   if (path.find('*') != std::string::npos || std::ranges::find(legal, pattern_of(path)) == legal.end())
     refuse_name(path, legal, place, "number of summary.json");

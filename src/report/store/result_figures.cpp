@@ -151,10 +151,14 @@ ResultFigure figure_of(std::string_view path) {
     return found;
   }
   return {.path = std::string{path},
-          .label = std::string{path},
+          .label = std::string{own_figure_in(path).empty() ? path : own_figure_in(path)},
           .unit = FigureUnit::signed_number,
           .better = Better::neither,
           .meaning = {}};
+}
+
+study::Estimator estimator_of(std::string_view path) {
+  return {study::pooling_of(path), range_of(figure_of(path).unit)};
 }
 
 std::string_view name_of(FigureUnit unit) {
@@ -201,6 +205,8 @@ std::string results_reference() {
       "- A sweep takes each path of `summary.json` as a metric, except `wall_time_s`, and each column of `rounds.csv`. "
       "For `*`, write an index from 0, or the element's name.\n"
       "- A sweep recommends an option only if its first metric has a better direction.\n"
+      "- A study takes the mean of a figure over the seeds, unless its meaning says otherwise "
+      "([how seeds combine](studies.md#how-seeds-combine)).\n"
       "- A run has only the figures that apply to it. `metrics/NAME` combines the column NAME over all rounds.\n"
       "- Shares and scores lie between 0 and 1; pages show shares and ratios in percent. Money is counted in units of "
       "1e-9 token. A flag counts as 0 or 1.\n";
@@ -211,8 +217,9 @@ std::string results_reference() {
     for (const ResultFigure& figure : result_figures()) {
       if (file_of(figure) != file || figure.path.starts_with(kCombinedColumns)) continue;
       const std::size_t name_begins = figure.path.starts_with(file) ? file.size() + 1 : 0;
-      text += fmt::format("| `{}` | {} | {} | {} | {} |\n", figure.path.substr(name_begins), figure.label,
-                          name_of(figure.unit), direction_of(figure.better), figure.meaning);
+      text += fmt::format("| `{}` | {} | {} | {} | {}{} |\n", figure.path.substr(name_begins), figure.label,
+                          name_of(figure.unit), direction_of(figure.better), figure.meaning,
+                          study::pooling_of(figure.path) == study::Pooling::rate ? " Seeds are weighted by time." : "");
     }
   }
   return text;

@@ -54,6 +54,7 @@ void write_summary_csv(std::ostream& out, const StudyResult& study) {
   if (study.baseline)
     columns.insert(columns.end(), {"pairs", "difference", "difference_student_low", "difference_student_high",
                                    "difference_bootstrap_low", "difference_bootstrap_high"});
+  if (!study.estimates.empty()) columns.insert(columns.end(), {"estimate", "estimate_low", "estimate_high"});
   head_with_axes(csv, study, columns);
   for (std::uint64_t cell = 0; cell < study.cells.size(); ++cell) {
     for (std::size_t measure = 0; measure < study.measures.size(); ++measure) {
@@ -72,6 +73,10 @@ void write_summary_csv(std::ostream& out, const StudyResult& study) {
         csv.cell(summary.difference);
         interval_cells(csv, summary.difference_student);
         interval_cells(csv, summary.difference_bootstrap);
+      }
+      if (!study.estimates.empty()) {
+        csv.cell(known ? std::optional{study.estimate(cell, measure).mean} : std::nullopt);
+        interval_cells(csv, study.estimate(cell, measure).student);
       }
       csv.end_row();
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Names the places in the results that hold the metrics of a user's own work.
+/// Names the places in the results that hold the metrics of a user's own work, and a user's own figures.
 #pragma once
 
 #include <string>
@@ -16,6 +16,14 @@ inline constexpr std::string_view kWorkMetrics = "own_work/metrics/";
   if (!path.starts_with(kWorkMetrics)) return {};
   path.remove_prefix(kWorkMetrics.size());
   return path.substr(0, path.find('/'));
+}
+
+/// Begins the field of a study::OwnFigure in a stored sweep.
+inline constexpr std::string_view kOwnFigures = "own/";
+
+/// The name of that figure; empty for the path of another one.
+[[nodiscard]] inline std::string_view own_figure_in(std::string_view path) {
+  return path.starts_with(kOwnFigures) ? path.substr(kOwnFigures.size()) : std::string_view{};
 }
 
 }  // namespace stakemine::report

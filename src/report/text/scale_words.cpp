@@ -21,7 +21,7 @@ std::optional<double> network_mean(const ScaleReport& report, std::uint64_t cell
   const std::uint64_t threads = report.simulator.cells.size() / report.network.cells.size();
   const StudyResult& network =
       report.network_by_threads.empty() ? report.network : report.network_by_threads[cell % threads];
-  const MeasureSummary& summary = network.summary(cell / threads, static_cast<std::size_t>(measure));
+  const MeasureSummary& summary = network.estimate(cell / threads, static_cast<std::size_t>(measure));
   return summary.count > 0 ? std::optional{summary.mean} : std::nullopt;
 }
 

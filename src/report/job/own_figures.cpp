@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/own_figures.hpp"
+
+#include "stakemine/config/condition.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/result_figures.hpp"
+
+#include "core/printable.hpp"
+#include "report/answer/goal.hpp"
+#include "report/answer/scale_curve.hpp"
+#include "report/job/work_metric_names.hpp"
+#include "report/store/work_metric_path.hpp"
+#include "study/probes.hpp"
+#include "tasks/own/work_metrics.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+bool is_taken_by_study(const std::string& name) {
+  constexpr std::array<std::string_view, 4> kColumns{"nodes", "repetition", "digest", "rounds_to_target"};
+  return find_figure(path_of_scale_column(name)) != nullptr || std::ranges::count(kColumns, name) > 0 ||
+         std::ranges::count(study::scale_measure_names(), name) > 0 ||
+         std::ranges::count(study::kProbeWaitColumns, name) > 0;
+}
+
+void check_names_of_figures(std::span<const study::OwnFigure> figures) {
+  std::set<std::string> names;
+  for (const study::OwnFigure& figure : figures) {
+    const std::string& name = figure.name();
+    if (!tasks::is_metric_name(name))
+      throw UserError(fmt::format(R"(your figure "{}": this name is not legal; expected a letter, and then letters, )"
+                                  "digits or _",
+                                  printable(name)));
+    if (is_taken_by_study(name) || !names.insert(name).second)
+      throw UserError(fmt::format(R"(your figure "{}": another column has this name; rename it)", name));
+  }
+}
+
+// Returns the name of a metric's column. `messages` and `bytes` are those of a round in scale.csv.
+std::string column_of_scale_metric(const std::string& name) {
+  const bool means_other =
+      std::ranges::count(study::scale_measure_names(), name) > 0 && study::pooling_of(name) != study::Pooling::rate;
+  return means_other ? std::string{kOfSummary} + name : name;
+}
+
+study::OwnFigure figure_of_metric(const std::string& name, const experiment::ExperimentConfig& config) {
+  study::SweepConfig sweep;
+  sweep.file = "--metric";
+  sweep.metrics.emplace_back().field = name;
+  sweep = with_work_metrics(std::move(sweep), [&](std::uint64_t /*cell*/) { return config; });
+  const std::string path = figure_path_of(sweep.metrics.front());
+  if (!path.starts_with("rounds.csv/")) check_summary_number(path, sweep.file);
+  const Metrics metrics{sweep};
+  std::string reason = why_unavailable(path, config);
+  if (metrics.need_attack_baselines())
+    reason = "needs the baselines of an attack, which only `run` and `sweep` simulate";
+  if (!reason.empty()) throw UserError(fmt::format(R"(--metric: "{}" {})", path, reason));
+  return {column_of_scale_metric(metrics.names().front()),
+          [metrics](const experiment::RunResult& result) { return metrics.measure(result).front(); }};
+}
+
+}  // namespace
+
+study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const study::OwnFigure> figures) {
+  check_names_of_figures(figures);
+  for (const study::OwnFigure& figure : figures) {
+    const std::string& name = figure.name();
+    const std::string path = std::string{kOwnFigures} + name;
+    const auto write_out = [&](std::string& text) {
+      if (config::figure_of_condition(text) == name) text.insert(text.find(name), kOwnFigures);
+    };
+    for (study::MetricConfig& metric : sweep.metrics) write_out(metric.field);
+    if (sweep.least) write_out(*sweep.least);
+    if (sweep.most) write_out(*sweep.most);
+    if (sweep.require) std::ranges::for_each(*sweep.require, write_out);
+    const auto listed = std::ranges::find(sweep.metrics, path, &study::MetricConfig::field);
+    study::MetricConfig& metric = listed != sweep.metrics.end() ? *listed : sweep.metrics.emplace_back();
+    metric.field = path;
+    if (metric.name.empty()) metric.name = name;
+  }
+  for (const study::MetricConfig& metric : sweep.metrics)
+    if (const std::string_view name = own_figure_in(metric.field);
+        !name.empty() && std::ranges::count(figures, name, &study::OwnFigure::name) == 0)
+      throw UserError(fmt::format(R"({}: /metrics: "{}" is a function of your program; run the sweep from there)",
+                                  sweep.file, name));
+  return sweep;
+}
+
+study::Meter with_own_figures(study::Meter meter, const study::SweepConfig& sweep,
+                              std::span<const study::OwnFigure> figures) {
+  return
+      [meter = std::move(meter), &metrics = sweep.metrics, figures](
+          const study::Trial& trial, const experiment::ExperimentConfig& config, const experiment::RunResult& result) {
+        std::vector<std::optional<double>> values = meter(trial, config, result);
+        for (std::size_t i = 0; i < metrics.size(); ++i)
+          for (const study::OwnFigure& figure : figures)
+            if (own_figure_in(metrics[i].field) == figure.name()) values[i] = figure.value(result, config);
+        return values;
+      };
+}
+
+study::ScaleOptions with_figures_of_metrics(study::ScaleOptions scale, const experiment::ExperimentConfig& config) {
+  check_names_of_figures(scale.figures);
+  const std::vector<study::OwnFigure> own = std::exchange(scale.figures, {});
+  const auto add = [&](const study::OwnFigure& figure) {
+    if (std::ranges::count(scale.metrics, figure.name()) > 0) return;
+    scale.metrics.push_back(figure.name());
+    scale.figures.push_back(figure);
+  };
+  for (const std::string& name : std::exchange(scale.metrics, {})) {
+    const auto found = std::ranges::find(own, name, &study::OwnFigure::name);
+    add(found != own.end() ? *found : figure_of_metric(name, config));
+  }
+  std::ranges::for_each(own, add);
+  return scale;
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Combines the values that a figure has under several seeds, and decides whether one estimate is clearly larger than
+/// another. All tables, conditions and confirmations of studies use these functions.
+#pragma once
+
+#include "stakemine/statistics/statistics.hpp"
+#include "stakemine/study/cell_summary.hpp"
+
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::study {
+
+/// Says how the seeds of a figure combine.
+enum class Pooling : std::uint8_t {
+  mean,
+  rate,  ///< total work over total time: the mean, weighted by the simulated time of each run
+  loss,  ///< the mean of a share that most runs underestimate, so its interval reaches further upwards
+};
+/// \param path as in the table of figures (report/result_figures.hpp), which publishes this rule.
+[[nodiscard]] Pooling pooling_of(std::string_view path);
+
+struct Estimator {
+  Pooling pooling = Pooling::mean;
+  /// The values that the figure can have. Intervals end there.
+  statistics::Interval range{-std::numeric_limits<double>::infinity(), std::numeric_limits<double>::infinity()};
+};
+
+/// What an estimate must know of a run, apart from the figure.
+struct RunFacts {
+  double time_s = 1;               ///< all runs weigh the same if their journal lacks the time
+  double assignments_at_risk = 0;  ///< those that a random fault could have struck
+  bool has_random_draws = false;   ///< known only for the first seed of a config
+};
+/// The facts that TrialRecord::figures keeps of a run.
+[[nodiscard]] std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial,
+                                                                const experiment::ExperimentConfig& config,
+                                                                const experiment::RunResult& result);
+/// \param values those of a run of a sweep or a plan, which end with its work (useful_work.hpp).
+[[nodiscard]] RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures,
+                                std::span<const std::optional<double>> values,
+                                std::span<const experiment::KeyFigure> stored_facts = {});
+/// The same for a TrialRecord or a DesignRun.
+template <class Run>
+[[nodiscard]] RunFacts facts_of(const Run& run) {
+  return facts_in(run.key_figures, run.values, run.figures);
+}
+
+/// The value of a figure in one run.
+struct Observation {
+  double value = 0;
+  std::uint64_t seed = 0;
+  RunFacts run{};
+  std::uint64_t setting = 0;  ///< runs of different configs are pooled separately, and the results averaged
+};
+
+/// The estimate for the runs of one setting. Equal values give exactly that value. \param runs at least one.
+[[nodiscard]] double pooled_value(Pooling pooling, std::span<const Observation> runs);
+/// [runs] how much each run counts. The weights of a setting have the mean 1.
+[[nodiscard]] std::vector<double> weights_of(Pooling pooling, std::span<const Observation> runs);
+/// [runs] numbers whose mean is the estimate, and whose spread gives its error, so that tests of means apply to them.
+/// They are the values themselves, except for a rate R: there they are R + weight · (value − R), the linearised ratio
+/// estimator (the delta method).
+[[nodiscard]] std::vector<double> linearised(Pooling pooling, std::span<const Observation> runs);
+
+struct FigureEstimate {
+  double value = 0;
+  std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
+  std::map<std::uint64_t, double> by_seed{};       ///< linearised, and averaged over the settings
+  bool has_random_draws = false;
+
+  [[nodiscard]] bool rests_on_one_seed() const { return has_random_draws && by_seed.size() == 1; }
+};
+/// \param runs have finite values.
+[[nodiscard]] FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Observation> runs);
+
+/// Two estimates that differ by at most this share are equal.
+inline constexpr double kLeastDifference = 0.01;
+/// Whether the first estimate is larger by over kLeastDifference, with 95 % confidence. Runs with the same seed are
+/// compared in pairs. A single pair decides only if neither config has random draws.
+[[nodiscard]] bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less);
+
+/// [cells · measures] each. They differ only for rates, whose `means` do not weigh the runs.
+struct CellSummaries {
+  std::vector<MeasureSummary> means, estimates;
+};
+/// As summarise_cells(). \param facts [records] \param estimators [measures]
+[[nodiscard]] CellSummaries summarise_figures(std::span<const Trial> trials, std::span<const TrialRecord> records,
+                                              std::span<const RunFacts> facts, std::uint64_t cell_count,
+                                              std::span<const Estimator> estimators,
+                                              std::optional<std::uint64_t> baseline, std::uint64_t seed);
+
+}  // namespace stakemine::study

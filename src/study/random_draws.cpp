@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/random_draws.hpp"
+
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/experiment/config.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <string_view>
+
+namespace stakemine::study {
+namespace {
+
+// The members of families that draw nothing themselves. The rules of allocation are judged separately.
+constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
+    {"synthetic",  "timing",     "constant",   "zipf",  "explicit", "csv",   "none",       "honest", "star",
+     "regions",    "graph",      "full_mesh",  "drawn", "window",   "trace", "polynomial", "hinge",  "hub",
+     "all_gather", "all_reduce", "tree",       "top_k", "quantize", "sign",  "cast",       "stake",  "power",
+     "capped",     "equal",      "collateral", "mean",  "work",     "weight"});
+
+// Looks at each member of a family that a config names.
+class RandomMemberFinder final : public config::JsonWriter {
+ public:
+  explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
+  [[nodiscard]] bool has_found() const { return has_found_; }
+
+  void key(std::string_view name) override { is_at_type_ = name == "type"; }
+  void string(std::string_view name) override {
+    if (is_at_type_ && name != allocation_rule_ && std::ranges::count(kMembersWithoutDraws, name) == 0)
+      has_found_ = true;
+  }
+  void begin_object() override {}
+  void end_object() override {}
+  void begin_array() override {}
+  void end_array() override {}
+  void null() override {}
+  void boolean(bool /*value*/) override {}
+  void integer(std::int64_t /*value*/) override {}
+  void unsigned_integer(std::uint64_t /*value*/) override {}
+  void number(double /*value*/) override {}
+
+ private:
+  std::string_view allocation_rule_;
+  bool is_at_type_ = false, has_found_ = false;
+};
+
+bool draws_faults(const network::FaultsConfig& faults) {
+  const auto is_uncertain = [](double rate) { return rate > 0 && rate < 1; };
+  const auto strikes_by_chance = [&](const auto& fault) {
+    return is_uncertain(fault.rate) || std::ranges::any_of(fault.windows, is_uncertain, &network::FaultWindow::rate);
+  };
+  return strikes_by_chance(faults.loss) || strikes_by_chance(faults.duplicates) || faults.reordering.rate > 0 ||
+         !faults.reordering.windows.empty() ||
+         std::ranges::any_of(faults.churn, is_uncertain, &network::ChurnConfig::share);
+}
+
+bool has_identical_miners(const experiment::ExperimentConfig& config) {
+  if (config.miners.size() != 1 || config.network.name() != "star" || config.faults.any()) return false;
+  const experiment::MinerGroup& group = config.miners.front();
+  return group.speed.is_constant() &&
+         std::ranges::all_of(std::array{&group.stake, &group.latency, &group.bandwidth, &group.upload, &group.download},
+                             [](const auto* quantity) { return !*quantity || (*quantity)->is_constant(); });
+}
+
+// These protocols choose by lot among equal stakes or simultaneous arrivals.
+bool draws_among_ties(const protocol::ProtocolConfig& protocol) {
+  return protocol.is_asynchronous() || protocol.quorum || protocol.over_provisioning > 0 ||
+         protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch;
+}
+
+// A random rule of allocation has nothing to draw if each miner's quota is a whole number of shards.
+bool has_whole_quotas(const experiment::ExperimentConfig& config, const tasks::SyntheticTask::Options& task) {
+  const stake::AllocationConfig allocation = config.allocation_or_default();
+  const bool by_stake = allocation.weighting.name() == "stake";
+  if ((!by_stake && allocation.weighting.name() != "equal") || allocation.speed != stake::SpeedSource::none ||
+      !config.faults.churn.empty() || config.incentives.compound)
+    return false;
+  const auto weight_of = [&](const experiment::MinerGroup& group) -> double {
+    if (!by_stake) return 1;
+    const config::Quantity stake = group.stake.value_or(1.0);
+    return stake.is_constant() ? stake.constant() / static_cast<double>(group.identities) : NAN;
+  };
+  double total = 0;
+  for (const experiment::MinerGroup& group : config.miners)
+    total += static_cast<double>(group.nodes()) * weight_of(group);
+  const auto shards =
+      static_cast<double>(task.shards.value_or(task.shards_per_miner.value_or(4) * config.miner_count()));
+  return std::ranges::all_of(config.miners, [&](const experiment::MinerGroup& group) {
+    const double quota = shards * weight_of(group) / total;
+    return quota == std::floor(quota);
+  });
+}
+
+}  // namespace
+
+bool has_random_draws(const experiment::ExperimentConfig& config) {
+  const stake::AllocationConfig allocation = config.allocation_or_default();
+  const auto takes_random_rows = [](const experiment::MinerGroup& group) { return group.rows.first_place.has_value(); };
+  if (config.runtime.clock == experiment::Clock::wall || config.privacy || !config.validators.empty() ||
+      draws_faults(config.faults) || std::ranges::any_of(config.miners, takes_random_rows))
+    return true;
+  RandomMemberFinder members{allocation.rule.name()};
+  experiment::write_config(config, members);
+  if (members.has_found()) return true;
+
+  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (task != nullptr && (task->work_distribution || task->size_distribution ||
+                          (task->shard_time_s && !task->shard_time_s->is_constant())))
+    return true;  // Miners get unequal shards in a random order.
+  if (has_identical_miners(config)) return false;
+  return draws_among_ties(config.protocol) ||
+         (task != nullptr && allocation.rule.make()->is_random() && !has_whole_quotas(config, *task));
+}
+
+}  // namespace stakemine::study

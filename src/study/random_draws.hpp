@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Whether the seed matters for a config. Runs that agree do not show this: a rare fault may have struck none of them.
+#pragma once
+
+namespace stakemine::experiment {
+struct ExperimentConfig;
+}
+
+namespace stakemine::study {
+
+/// False only if the config is known to give the same times and the same amounts of work under every seed. A feature
+/// that this function does not know, such as a user's own member of a family, counts as random. Draws that only choose
+/// among identical miners do not count. It takes as long as writing the config.
+[[nodiscard]] bool has_random_draws(const experiment::ExperimentConfig& config);
+
+}  // namespace stakemine::study
