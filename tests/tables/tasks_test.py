@@ -98,6 +98,21 @@ def joblog(command="sleep"):
     return JOBLOG.splitlines(keepends=True)[0] + "".join(rows)
 
 
+def aligned(rows, header=True):
+    """The output of sacct without -P."""
+    if header:
+        rows = [("JobID", "Elapsed", "State"), ("-" * 12, "-" * 10, "-" * 10), *rows]
+
+    def cut(cell, width):
+        return cell if len(cell) <= width else cell[: width - 1] + "+"
+
+    return "".join(f"{cut(row[0], 12):<12} " + "".join(f"{cut(c, 10):>10} " for c in row[1:]) + "\n" for row in rows)
+
+
+def array_of(jobs, steps=("", ".batch", ".extern")):
+    return [(f"41200577_{job}{step}", "00:10:00", "COMPLETED") for job in jobs for step in steps]
+
+
 class KnownFormats(Replayed):
     def test_parallel_escapes_nothing(self):
         for command in ('"./my tool" 1', "echo 'a\t1'", 'echo "', "a\0b", "a\nb", "a," * 20):
@@ -148,6 +163,70 @@ class KnownFormats(Replayed):
         ):
             self.assert_times(header + rows, [90, 0.25])
 
+    def test_nextflow_is_known_by_any_of_its_fields(self):
+        for more in ("workdir", "hostname", "a_later_field"):
+            rows = "".join(f"{i}\tfit\tCOMPLETED\t{ms}\t7\tx\n" for i, ms in enumerate((450, 60000)))
+            self.assert_times(f"task_id\tname\tstatus\trealtime\tpeak_rss\t{more}\n{rows}", [0.45, 60])
+
+    def test_scripts_and_environments_of_nextflow_escape_nothing(self):
+        script, env = '\n\t\tcut -f "1\t2" a\n\n5\n1\t2\t3\t4\t5\t6\t7\t8\n    ', "A=1\nB=x\ty\n"
+        cells = {"name": "fit (a)", "status": "COMPLETED", "script": script, "env": env, "workdir": "/w"}
+        for header in (
+            "task_id status realtime script env",
+            "task_id script status realtime env workdir",
+            "task_id env script status realtime",
+            "task_id name status realtime script workdir",
+            "name script status realtime",
+            "script status realtime",
+        ):
+            rows = (cells | {"task_id": str(i), "realtime": time} for i, time in enumerate(("2s", "1m 3s", "5s")))
+            lines = ["\t".join(row[name] for name in header.split()) for row in rows]
+            self.assert_times("\n".join([header.replace(" ", "\t"), *lines, ""]), [2, 63, 5])
+        self.assertIn('"soon" is not legal', self.refusal("task_id\tscript\trealtime\n1\ta\tsoon\n2\tb\t5s\n"))
+
+    def test_sacct_cuts_long_times_and_ids(self):
+        rows = [("7", "10-02:03:00", "COMPLETED"), ("8", "100-00:01:00", "TIMEOUT")]
+        self.assert_times(aligned(rows), [871380, 8640060])
+        for jobs in ((9, 10, 11), (99, 100, 101)):
+            self.assert_times(aligned(array_of(jobs)), [600] * 3)
+            self.assertNotIn("warning", self.said_by_run)
+        self.assertIn("sacct -X -P", self.refusal(aligned(array_of((999, 1000, 1001)))))
+        self.assert_times(aligned(array_of((999, 1000, 1001), steps=[""])), [600] * 3)
+
+    def test_sacct_without_states(self):
+        self.assert_times("JobID|Elapsed\n1|00:01:00\n2|00:00:07\n3_[1-4]|00:00:00\n", [60, 7])
+        self.assertIn("no column State", self.said_by_run)
+        self.assert_times("JobID|Elapsed|End\n1|00:01:00|2025-02-28T10:00:00\n2|00:00:07|Unknown\n", [60])
+        self.assertRegex(self.said_by_run, "^(?!.*no column State).*\nwarning: .*these are 1 of 2")
+
+    def test_the_steps_of_a_single_job_are_its_tasks(self):
+        steps = (("", 9), (".batch", 9), (".extern", 9), (".0", 2), (".1", 3), (".2", 1), (".3", 2))
+        text = "JobID|Elapsed|State\n" + "".join(f"5{step}|00:00:0{s}|COMPLETED\n" for step, s in steps)
+        self.assert_times(text, [2, 3, 1, 2])
+        self.assertIn("only one job", self.said_by_run)
+        more = "".join(f"5.{step}|00:00:01|COMPLETED\n" for step in range(4, 1200))
+        self.assert_times(text + more + "6|00:00:04|COMPLETED\n", [9, 4])
+        self.assertIn("each job counts as one task", self.said_by_run)
+
+    def test_sacct_without_a_header(self):
+        rows = [
+            ("7_1", "cpu", "00:10:00", "COMPLETED"),
+            ("7_1.batch", "", "00:10:00", "COMPLETED"),
+            ("7_2", "cpu", "00:02:00", "FAILED"),
+            ("7_3", "cpu", "00:01:00", "RUNNING"),
+        ]
+        for kept in (rows, rows[:1] + rows[2:]):
+            self.assert_times("".join("|".join(row) + "\n" for row in kept), [600, 120])
+            self.assert_times(aligned(kept, header=False), [600, 120])
+        self.assert_times("7|1-00:00:00|00:10:00\n8|1-00:00:00|00:02:00\n", [600, 120])
+        self.assertRegex(self.said, 'guess that the column "column_3".*--column.*"column_2"')
+
+    def test_snakemake_also_writes_json_lines(self):
+        for s in (1, 2):
+            Path(f"{s}.jsonl").write_text(json.dumps({"h:m:s": f"0:00:0{s}", "params": {}, "s": s + 0.25}) + "\n")
+        self.assertEqual(self.replay("1.jsonl"), [1.25])
+        self.assertEqual(self.replay("1.jsonl", "2.jsonl"), [1.25, 2.25])
+
     def test_snakemake_has_a_file_for_each_task(self):
         texts = {f"{s}.txt": f"s\th:m:s\tmax_rss\n{s}.25\t0:00:0{s}\tNA\n" for s in (1, 2, 3)}
         for name, text in texts.items():
@@ -169,6 +248,21 @@ class OtherTables(Replayed):
         ):
             self.assert_times(text, [5, 7], "--as=tasks")
 
+    def test_an_unclear_name_gives_a_proposal_and_a_warning(self):
+        for column, text in (
+            ("render_time", "frame,render_time,node\n1,5,a\n2,7,b\n"),
+            ("fit time", "name,size,fit time\na,1,5\nb,2,7\n"),
+            ("time", "id,time,fit_time\na,5,1\nb,7,2\n"),
+            ("cost", "id,host,cost\n1,a,5\n2,b,7\n"),
+            ("spent", "size,host,spent\n1,a,5s\n2,b,7s\n"),
+        ):
+            self.assert_times(text, [5, 7], "--as=tasks")
+            self.assertRegex(self.said, f'warning: log: it is a guess that the column "{column}".*--column')
+
+    def test_one_row_does_not_decide_the_unit(self):
+        rows = "".join(f"{i},1700000000,{1700000000 + end},5\n" for i, end in enumerate((5, 5, 90000)))
+        self.assert_times("task,start,end,duration\n" + rows, [5, 5, 5])
+
     def test_a_refusal_names_its_cause(self):
         for text, cause in (
             ("task,state,try_number\na,done,1\nb,done,2\n", '"task", "state" or "try_number"'),
@@ -177,6 +271,7 @@ class OtherTables(Replayed):
             ("task,start,end\na,0,500\nb,500,900\n", "--column end"),
             ("task,start,end\na,01/02/2025 10:00,01/02/2025 11:00\n", "write them like 2024-03-31"),
             ("task,seconds\n", "has no rows"),
+            ("frame,seconds\n1,\n2,\n", 'column "seconds"'),
             ('task,seconds\n"a,5\n', "never closed"),
             ("task,duration\na,PT5S\n", 'such as "PT5S"'),
             ('```json\n[{"seconds": 5}]\n```\n', "code fence"),
@@ -184,8 +279,9 @@ class OtherTables(Replayed):
             self.assertIn(cause, self.refusal(text))
 
     def test_the_printed_command_runs(self):
-        line = self.refusal("name;size;fit time\na;1;5\nb;2;7\n", "--format=separator=;")
-        self.assertEqual(self.replay(*shlex.split(line.partition("stakemine inspect")[2])), [5, 7])
+        line = self.refusal("name;size;fit cost\na;1;5\nb;2;7\n", "--format=separator=;")
+        words = shlex.split(line.partition("stakemine inspect")[2].replace("NAME", "'fit cost'"))
+        self.assertEqual(self.replay(*words), [5, 7])
         self.assertIn("Not used: name, size.", self.said)
         self.assertIn("The median is 6 s", self.said)
 

@@ -386,6 +386,9 @@ bool begins_like_json_table(const ByteSource& bytes) {
 TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list) {
   const std::string& path = bytes.path();
   const Value document = parse_json(list_of_json_lines(without_leading_comments(document_text(bytes))), path);
+  // A benchmark of Snakemake in JSON lines has a single object, unless the task was repeated.
+  if (!list && document.find("s") != nullptr && document.find("h:m:s") != nullptr)
+    return csv_of_objects(path, {document});
   const JsonRows finder{path};
   JsonParts lists, plain;
   finder.find_parts(document, "", is_list_of_objects, lists);

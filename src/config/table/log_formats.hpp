@@ -21,7 +21,7 @@ struct LogFormat {
   std::string_view name;
   char separator;
   std::string_view marks;     ///< Two of these identify the format.
-  std::string_view common{};  ///< One mark suffices if all other columns are among these.
+  std::string_view common{};  ///< One mark suffices if the other columns are among these.
   std::string_view durations;
   std::string_view unit = "s";  ///< of durations that are bare numbers
   std::string_view order{};     ///< These ascend in the order in which the tasks began.

@@ -73,6 +73,13 @@ std::optional<double> number_of_python(std::string_view text) {
   return is_number ? std::optional{number} : std::nullopt;
 }
 
+// Explorers of chains shorten amounts to "850K" or "1.2M".
+std::optional<double> factor_of_amount(std::string_view unit) {
+  if (unit == "k" || unit == "K") return 1e3;
+  if (unit == "M") return 1e6;
+  return unit == "B" ? std::optional{1e9} : std::nullopt;
+}
+
 // Beside "time_max", "time_min" is no number of minutes.
 std::string unit_of_column(const TableReader& table, std::size_t column, Dimension dimension) {
   const std::string& name = table.header()[column];
@@ -215,6 +222,9 @@ std::optional<double> QuantityCells::in_base(const NumberWithUnit& number) const
 
 std::optional<double> QuantityCells::duration_in(std::string_view text) const {
   if (dimension_ != Dimension::duration || text.empty()) return std::nullopt;
+  // sacct cuts a time of ten days or more, as in "10-02:03:+". The lost seconds are less than 0.01 % of it.
+  if (const std::size_t dash = text.find('-'); dash <= 3 && text.ends_with('+') && text.size() > dash + 6)
+    text = text.substr(0, dash + 6);
   return seconds_of_parts(text, in_base_unit(1, unit_, dimension_) == 3600.0 ? 60 : 1);
 }
 
@@ -222,7 +232,10 @@ std::optional<double> QuantityCells::value() {
   std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
   if (const auto number = cell ? std::nullopt : number_of_python(table_.text(column_))) cell = NumberWithUnit{*number};
   is_bare_ = cell && cell->unit.empty();
-  if (cell && !is_bare_ && dimension_ == Dimension::none) return table_.number(column_);
+  if (cell && !is_bare_ && dimension_ == Dimension::none) {
+    const std::optional<double> factor = factor_of_amount(cell->unit);
+    return factor ? cell->number * *factor : table_.number(column_);
+  }
   if (is_bare_ && std::exchange(must_tell_unit_, false))
     note_input(table_.path(),
                fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
@@ -264,6 +277,8 @@ std::vector<double> QuantityCells::sample() const {
     const WrittenNumber written = read_written_number(text);
     std::optional<double> number = table_.parse(column_, text);
     if (!number) number = number_of_python(text);
+    if (const auto factor = dimension_ == Dimension::none ? factor_of_amount(written.unit) : std::nullopt)
+      number = *factor * written.with_point.value_or(written.with_comma.value_or(0));
     if (!number && dimension_ != Dimension::none) number = written.with_point ? written.with_point : written.with_comma;
     if (number && dimension_ != Dimension::none) number = in_base({*number, written.unit});
     if (!number) number = duration_in(text);

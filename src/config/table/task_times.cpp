@@ -7,6 +7,7 @@
 #include "config/table/log_formats.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/quantity_column.hpp"
+#include "config/table/slurm_rows.hpp"
 
 #include <algorithm>
 #include <array>
@@ -31,16 +32,6 @@ std::optional<std::size_t> column_with_key(const TableReader& table, std::initia
   return std::nullopt;
 }
 
-// Slurm calls the steps of the job 17_2 "17_2.batch", "17_2.0" and so on.
-bool is_job_step(std::string_view id) {
-  const std::size_t end = id.find_first_not_of("0123456789_+");
-  return end > 0 && end != std::string_view::npos && id[end] == '.';
-}
-
-bool is_name_of_step(std::string_view name) {
-  return name == "batch" || name == "extern";
-}
-
 template <class Predicate>
 std::optional<std::size_t> column_with_cell(const TableReader& table, const Predicate& fits) {
   for (const std::vector<std::string>& row : table.sample())
@@ -57,17 +48,14 @@ bool is_unknown_time(std::string_view text) {
 // Decides which rows are tasks, and counts the others.
 class TaskRows {
  public:
-  TaskRows(const TableReader& table, std::size_t column, const CsvColumn::Options& options)
+  TaskRows(const TableReader& table, std::size_t column, const CsvColumn::Options& options, const TableRequest* whole)
       : table_(table),
         columns_(table),
+        steps_(table, columns_, whole),
         column_(column),
         start_(options.start_column ? table.column_index(*options.start_column) : column),
-        fills_gaps_(options.missing.has_value()) {
-    // In a table of only steps, these are the tasks.
-    has_jobs_ = !std::ranges::all_of(table.sample(), [&](const auto& row) {
-      return is_step([&](std::size_t one) -> std::string_view { return row[one]; });
-    });
-  }
+        end_(columns_.is_of_slurm ? column_with_key(table, {"end"}) : std::nullopt),
+        fills_gaps_(options.missing.has_value()) {}
 
   // The reader of the column skips the empty lines of a single column, and totals without a time.
   [[nodiscard]] bool is_skipped_by_reader() const {
@@ -75,6 +63,8 @@ class TaskRows {
   }
 
   bool is_left_out() {
+    if (steps_.leaves_out_row()) return true;
+    ++rows_;
     LineList* const reason = reason_to_leave_out();
     if (reason != nullptr) {
       reason->add(table_.line());
@@ -86,12 +76,21 @@ class TaskRows {
 
   void report() const {
     const std::string& path = table_.path();
-    if (steps_.size() > 0) note_input(path, fmt::format("job steps are no tasks, and are left out: {}", steps_.text()));
-    if (may_have_hidden_steps_)
+    constexpr std::uint64_t kOneIn = 10;
+    steps_.report();
+    if (columns_.is_of_slurm && !columns_.state && !end_)
       warn_of_input(path,
-                    "without a whole JobID, steps of srun look like jobs, and count as tasks; sacct -X omits them");
-    if (unfinished_.size() > 0)
-      note_input(path, fmt::format("tasks that never ran or have not ended are left out: {}", unfinished_.text()));
+                    "it has no column State, so a job that still runs counts with its time so far; add State to "
+                    "the fields of sacct");
+    if (unfinished_.size() > 0) {
+      const std::string line = "tasks that never ran or have not ended are left out: " + unfinished_.text();
+      if (kOneIn * unfinished_.size() > rows_) {
+        warn_of_input(path, fmt::format("{}; these are {} of {}, so the whole job may take much longer", line,
+                                        unfinished_.size(), rows_));
+      } else {
+        note_input(path, line);
+      }
+    }
     if (gaps_.size() > 0)
       warn_of_input(path, fmt::format(R"(column "{}": rows without a time are left out: {})",
                                       shown_text(table_.header()[column_]), gaps_.text()));
@@ -102,16 +101,6 @@ class TaskRows {
   }
 
  private:
-  // Without -P, sacct ends a text that is too long with "+".
-  template <class Cells>
-  bool is_step(const Cells& cell) {
-    if (columns_.job && is_job_step(cell(*columns_.job))) return true;
-    if (!columns_.is_of_slurm || (columns_.job && !cell(*columns_.job).ends_with('+'))) return false;
-    if (columns_.only_of_jobs) return cell(*columns_.only_of_jobs).empty();
-    may_have_hidden_steps_ = true;
-    return columns_.job_name && is_name_of_step(cell(*columns_.job_name));
-  }
-
   [[nodiscard]] bool is_in_state(std::initializer_list<std::string_view> states) const {
     const std::string key = columns_.state ? name_key(table_.text(*columns_.state)) : "";
     return std::ranges::any_of(states, [&](std::string_view state) { return key.starts_with(state); });
@@ -124,12 +113,18 @@ class TaskRows {
             table_.text(*columns_.exit_code).find_first_of("123456789") != std::string_view::npos);
   }
 
+  // Slurm lists the waiting jobs of an array in one row, such as 17_[3-9].
+  [[nodiscard]] bool lacks_end() const {
+    if (columns_.state || !columns_.is_of_slurm) return false;
+    return (end_ && table_.text(*end_) == "Unknown") ||
+           (columns_.job && table_.text(*columns_.job).find('[') != std::string_view::npos);
+  }
+
   LineList* reason_to_leave_out() {
     const std::string_view time = table_.text(column_);
-    if (has_jobs_ && is_step([&](std::size_t one) { return table_.text(one); })) return &steps_;
     const bool took_no_time = table_.text(start_).find_first_of("123456789") == std::string_view::npos;
     if (is_in_state({"pending", "running", "processing", "suspended", "queued"}) ||
-        (took_no_time && is_in_state({"cancel"})))
+        (took_no_time && is_in_state({"cancel"})) || lacks_end())
       return &unfinished_;
     const bool lacks_time = is_unknown_time(time) || is_unknown_time(table_.text(start_));
     return lacks_time && !is_skipped_by_reader() && !fills_gaps_ ? &gaps_ : nullptr;
@@ -137,9 +132,12 @@ class TaskRows {
 
   const TableReader& table_;
   TaskRowColumns columns_;
-  std::size_t column_, start_;  // They are equal for a column of durations.
-  bool fills_gaps_, has_jobs_ = true, may_have_hidden_steps_ = false;
-  LineList steps_, unfinished_, gaps_, failed_;
+  JobSteps steps_;
+  std::size_t column_, start_;      // They are equal for a column of durations.
+  std::optional<std::size_t> end_;  // only of Slurm
+  bool fills_gaps_;
+  std::uint64_t rows_ = 0;  // that are no steps
+  LineList unfinished_, gaps_, failed_;
 };
 
 // Slurm lists resources as "cpu=4,mem=8G". A load in percent may be a little above 100 on one core.
@@ -170,10 +168,12 @@ constexpr std::array kUnmodelledFacts{
 // Collects the tasks of several files.
 class TaskLog {
  public:
+  explicit TaskLog(std::size_t files) : files_(files) {}
+
   void read(const std::string& path, CsvColumn::Options options) {
-    TableReader table{path,
-                      {.text = {.format = options.format.value_or(TableFormat{}), .column = options.column},
-                       .usual_separator = separator_}};
+    const TableRequest request{.text = {.format = options.format.value_or(TableFormat{}), .column = options.column},
+                               .usual_separator = separator_};
+    TableReader table{path, request};
     separator_ = table.separator();
     const std::size_t column = table.column_index(options.column), first = tasks_.size();
     if (!options.unit) options.unit = unit_in_log(table, column);
@@ -182,7 +182,7 @@ class TaskLog {
       order.emplace(table, table.column_index(*options.order_by), Dimension::duration, "");
     if (!options.order_by) warn_of_order(table);
     watch_columns(table);
-    TaskRows rows{table, column, options};
+    TaskRows rows{table, column, options, files_ == 1 && FileStamp::of(path).is_regular ? &request : nullptr};
     const FieldOptions cell{.dimension = Dimension::duration, .range = between(0, kLongestTask_s)};
     const std::vector<double> seconds = read_quantity_rows(table, column, options, cell, "shard_time", [&] {
       if (rows.is_left_out()) return true;
@@ -199,6 +199,7 @@ class TaskLog {
       throw UserError(
           fmt::format(R"({}: has no finished task with a time in the column "{}"; expected a row for each task)", path,
                       shown_text(options.column)));
+    warn_of_workflow(table, column, seconds.size());
   }
 
   [[nodiscard]] std::vector<double> ordered_times() {
@@ -223,6 +224,19 @@ class TaskLog {
             fmt::format(R"(its rows stand in the order in which the tasks ended; add "order_by": "{}")", name));
   }
 
+  void warn_of_workflow(const TableReader& table, std::size_t column, std::size_t tasks) {
+    using enum LogWriter;
+    const LogFormat* const log = log_format_of(table.header());
+    if (log == nullptr || (log->writer != nextflow && log->writer != snakemake)) return;
+    if (tasks * files_ > 1 && told_.insert(ColumnRole::task_dependencies).second)
+      warn_of_input(table.path(),
+                    "the dependencies of a workflow are not in its log, so it may take longer than simulated");
+    if (table.header()[column] == "duration" && told_.insert(ColumnRole::task_time).second)
+      warn_of_input(table.path(), fmt::format(R"(column "duration" includes the wait in the queue; {})", log->remedy));
+    if (log->writer == snakemake && tasks > 1 && told_.insert(ColumnRole::task).second)
+      warn_of_input(table.path(), "each row counts as a task; if repeat() measured a task several times, keep one row");
+  }
+
   void watch_columns(const TableReader& table) {
     watched_.clear();
     for (const UnmodelledFact& fact : kUnmodelledFacts)
@@ -237,6 +251,7 @@ class TaskLog {
                       fmt::format(R"(column "{}": {})", shown_text(table.header()[column]), fact->warning));
   }
 
+  std::size_t files_;
   std::vector<Task> tasks_;
   TableSeparator separator_ = TableSeparator::comma;  // Only a change from one file to the next gets a note.
   std::vector<std::pair<const UnmodelledFact*, std::size_t>> watched_;
@@ -274,17 +289,23 @@ TaskRowColumns::TaskRowColumns(const TableReader& table)
                 (job_name && column_with_key(table, {"elapsed", "elapsedraw"}) &&
                  job_name == column_with_cell(table, is_name_of_step));
   // With -n, sacct writes no header.
-  if (table.header().front() != "column_1" || (!job && table.separator() != TableSeparator::bar)) return;
+  const bool has_times = !times_of_headless_sacct(table).empty();
+  if (table.header().front() != "column_1" || (!job && !has_times && table.separator() != TableSeparator::bar)) return;
+  const auto has_long_id = [](const auto& row) {
+    return is_job_id(row.front()) && row.front().find_first_of("_.") != std::string::npos;
+  };
+  if (!job && has_times && std::ranges::any_of(table.sample(), has_long_id)) job = 0;
   job_name = column_with_cell(table, is_name_of_step);
-  state = column_with_cell(table, [](std::string_view cell) { return cell == "COMPLETED" || cell == "RUNNING"; });
-  is_of_slurm = job || job_name || state;
+  state = column_with_cell(
+      table, [](std::string_view cell) { return cell == "COMPLETED" || cell == "RUNNING" || cell == "FAILED"; });
+  is_of_slurm = job || job_name || state || has_times;
 }
 
 std::vector<double> read_task_times(const CsvColumn::Options& options) {
-  TaskLog log;
   CsvColumn::Options of_each = options;
   const std::vector<InputFile> more =
       std::exchange(of_each.more_paths, std::nullopt).value_or(std::vector<InputFile>{});
+  TaskLog log{1 + more.size()};
   log.read(options.path.path, of_each);
   for (const InputFile& file : more) log.read(file.path, of_each);
   return log.ordered_times();

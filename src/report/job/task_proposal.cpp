@@ -7,6 +7,7 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/log_formats.hpp"
+#include "config/table/slurm_rows.hpp"
 #include "config/table/task_times.hpp"
 #include "core/printable.hpp"
 #include "report/job/proposal.hpp"
@@ -35,7 +36,8 @@ class TaskColumns {
       if (has_durations(match.column)) candidates_.push_back(match);
     // Nextflow's "time" is a limit.
     if (log_ != nullptr && log_->writer == config::LogWriter::nextflow) candidates_.clear();
-    const Column found = options.column.empty() ? find_time() : table.column_index(options.column);
+    Column found = options.column.empty() ? find_time() : table.column_index(options.column);
+    if (!found) found = guess_time();
     if (!found) refuse(options);
     time = *found;
     if (found == ended_) start = began_;
@@ -44,16 +46,14 @@ class TaskColumns {
       if (!order && first_instant(column)) order = column;
   }
 
-  // Warns if nothing states it.
-  [[nodiscard]] std::string unit() const {
-    if (const auto known = config::unit_in_log(table_, time)) return *known;
+  // Nothing if it must be guessed.
+  [[nodiscard]] std::optional<std::string> stated_unit() const {
+    if (auto known = config::unit_in_log(table_, time)) return known;
     if (!cells(time).unit().empty()) return cells(time).unit();
-    if (!cells(time).sample_lacks_unit()) return "s";
-    std::string guess{start ? guessed_unit_of_times(first_instant(time).value_or(0), 0) : "s"};
-    warn_of_input(table_.path(),
-                  fmt::format(R"(column "{}" states no unit, so "{}" is a guess; check "unit" in the config)",
-                              config::shown_text(table_.header()[time]), guess));
-    return guess;
+    return cells(time).sample_lacks_unit() ? std::nullopt : std::optional<std::string>{"s"};
+  }
+  [[nodiscard]] std::string likely_unit() const {
+    return std::string{start ? guessed_unit_of_times(usual_instant(time), 0) : "s"};
   }
 
   std::size_t time = 0;  // It has the durations, or the ends if there is a `start`.
@@ -75,6 +75,13 @@ class TaskColumns {
     return std::nullopt;
   }
 
+  [[nodiscard]] double usual_instant(std::size_t column) const {
+    std::vector<double> instants;
+    for (const auto& row : table_.sample())
+      if (const auto instant = config::sampled_time(row[column])) instants.push_back(*instant);
+    return config::median_of(std::move(instants));
+  }
+
   [[nodiscard]] Column instants_for(ColumnRole role) const {
     const Column column = config::column_for(table_.header(), role);
     return column && first_instant(*column) ? column : std::nullopt;
@@ -91,15 +98,17 @@ class TaskColumns {
   [[nodiscard]] bool dates_contradict(std::size_t column) const {
     constexpr double kMostRatio = 30;
     if (!ended_ || !began_ || !cells(column).sample_lacks_unit()) return false;
-    double stated = 0, measured_s = 0;
+    std::vector<double> ratios;
     for (const auto& row : table_.sample()) {
       const auto from = config::sampled_time(row[*began_]), to = config::sampled_time(row[*ended_]);
-      if (!from || !to || *from < kLeastDate_s || *to < *from) continue;
-      stated += table_.parse(column, row[column]).value_or(0);
-      measured_s +=
-          config::in_base_unit(*to - *from, guessed_unit_of_times(*from, *to), config::Dimension::duration).value_or(0);
+      const std::optional<double> stated = table_.parse(column, row[column]);
+      if (!stated || !from || !to || *from < kLeastDate_s || *to <= *from) continue;
+      ratios.push_back(*stated /
+                       config::in_base_unit(*to - *from, guessed_unit_of_times(*from, *to), config::Dimension::duration)
+                           .value_or(1));
     }
-    return measured_s > 0 && (stated > kMostRatio * measured_s || measured_s > kMostRatio * stated);
+    const double ratio = config::median_of(ratios);
+    return !ratios.empty() && (ratio > kMostRatio || kMostRatio * ratio < 1);
   }
 
   // Beside other times, "time" and nested keys such as "limits.walltime" may mean anything.
@@ -117,34 +126,71 @@ class TaskColumns {
       if (is_usual && !is_vague(column)) return dates_contradict(column) ? ended_ : column;
     // Small numbers in "start" and "end" may be a range of rows, or the days of a spreadsheet.
     if (ended_ && (!cells(*ended_).sample_lacks_unit() || first_instant(*ended_) >= kLeastDate_s)) return ended_;
+    if (const auto clocks = config::times_of_headless_sacct(table_); clocks.size() == 1) return clocks.front();
     const std::size_t columns = table_.header().size();
-    for (std::size_t column = 0; column < columns && columns <= 2 && log_ == nullptr; ++column)
+    for (std::size_t column = 0; column < columns && columns <= 2 && log_ == nullptr && !has_bad_durations(); ++column)
       if (has_durations(column) && !config::speaks_against(table_.header()[column], ColumnRole::task_time) &&
           (columns == 1 || cells(1 - column).sample().empty() || table_.header()[1 - column] == "key"))
         return column;
     return std::nullopt;
   }
 
+  // A column is named like durations, but is empty or has other cells.
+  [[nodiscard]] bool has_bad_durations() const {
+    return candidates_.empty() && config::usual_column_for(table_.header(), ColumnRole::task_time).has_value();
+  }
+
+  // The columns of quantities that no name marks as something else. Those with units come before bare numbers.
+  [[nodiscard]] std::vector<std::size_t> unnamed_times() const {
+    constexpr std::string_view kCounters = "number num no nr index idx count attempt attempts try tries retry retries";
+    const std::vector<std::string>& names = table_.header();
+    std::vector<std::size_t> columns;
+    for (std::size_t column = 0; column < names.size() && log_ == nullptr && !has_bad_durations(); ++column) {
+      const auto counts = [&](const std::string& word) {
+        return std::ranges::count(config::listed_keys(kCounters), config::name_key(word)) > 0;
+      };
+      if (has_durations(column) && !config::speaks_against(names[column], ColumnRole::task_time) &&
+          std::ranges::none_of(config::words_of_name(names[column]), counts))
+        columns.push_back(column);
+    }
+    for (const ColumnRole role : {ColumnRole::name, ColumnRole::task})
+      for (const config::ColumnMatch& match : config::columns_for(names, role))
+        if (match.is_usual || columns.size() > 1) std::erase(columns, match.column);
+    if (columns.size() > 1) std::erase_if(columns, [&](std::size_t one) { return cells(one).sample_lacks_unit(); });
+    return columns.size() == 1 ? columns : std::vector<std::size_t>{};
+  }
+
+  // No name is clear, so it takes the most likely column, and warns.
+  [[nodiscard]] Column guess_time() const {
+    std::vector<std::size_t> likely = config::times_of_headless_sacct(table_);
+    for (const config::ColumnMatch& match : candidates_) likely.push_back(match.column);
+    if (likely.empty()) likely = unnamed_times();
+    if (likely.empty()) return std::nullopt;
+    const auto name_of = [&](std::size_t place) { return config::shown_text(table_.header()[likely[place]]); };
+    warn_of_input(table_.path(),
+                  fmt::format(R"(it is a guess that the column "{}" has the durations of the tasks; --column names )"
+                              "another{}",
+                              name_of(0), likely.size() > 1 ? fmt::format(R"(, such as "{}")", name_of(1)) : ""));
+    return likely.front();
+  }
+
   [[noreturn]] void refuse(const InspectOptions& options) const {
     if (const Column end = config::column_for(table_.header(), ColumnRole::task_end);
-        end && !ended_ && candidates_.empty() && config::column_for(table_.header(), ColumnRole::task_start))
+        end && !ended_ && config::column_for(table_.header(), ColumnRole::task_start))
       throw UserError(fmt::format(
           R"({}: has starts and ends such as "{}", which are not read; write them like 2024-03-31 14:05:00, or name the durations with --column)",
           options.file, config::shown_text(table_.sample()[0][*end])));
-    if (log_ != nullptr && candidates_.empty() && !ended_)
+    if (log_ != nullptr && !ended_)
       throw UserError(
           fmt::format("{}: is {} without the durations of its tasks; {}", options.file, log_->name, log_->remedy));
-    const auto clear = std::ranges::find_if(candidates_, [&](const auto& one) { return !is_vague(one.column); });
-    Column likely = ended_;
-    if (!candidates_.empty()) likely = (clear != candidates_.end() ? *clear : candidates_.front()).column;
     std::string cause = "no column's name says clearly that it has the durations of the tasks";
     const Column named = table_.header().size() == 1 && !has_durations(0)
                              ? 0
                              : config::usual_column_for(table_.header(), ColumnRole::task_time);
-    if (named && !likely)
+    if (named && !ended_)
       cause = fmt::format(R"(column "{}" has cells such as "{}", which are not read as durations)",
                           config::shown_text(table_.header()[*named]), config::shown_text(table_.sample()[0][*named]));
-    ask_for_column(table_, options, "tasks", cause, likely);
+    ask_for_column(table_, options, "tasks", cause, ended_);
   }
 
   const config::TableReader& table_;
@@ -152,19 +198,6 @@ class TaskColumns {
   Column began_, ended_;
   std::vector<config::ColumnMatch> candidates_;
 };
-
-void warn_of_workflow(const config::LogFormat& log, const InspectOptions& options, const std::string& column,
-                      std::size_t tasks) {
-  using enum config::LogWriter;
-  if (log.writer != nextflow && log.writer != snakemake) return;
-  if (tasks > 1)
-    warn_of_input(options.file,
-                  "the dependencies of a workflow are not in its log, so it may take longer than simulated");
-  if (column == "duration")
-    warn_of_input(options.file, fmt::format(R"(column "duration" includes the wait in the queue; {})", log.remedy));
-  if (log.writer == snakemake && tasks > 1 + options.more_files.size())
-    warn_of_input(options.file, "each row counts as a task; if repeat() measured a task several times, keep one row");
-}
 
 }  // namespace
 
@@ -178,7 +211,7 @@ Inspection propose_tasks(const InspectOptions& options) {
                                   .values = nullptr,
                                   .format = options.format,
                                   .order_by = columns.order ? names[*columns.order] : ""};
-  const std::string unit = columns.unit();
+  const std::string unit = columns.stated_unit().value_or(columns.likely_unit());
   if (unit != "s") file.unit = unit;  // Without a unit, the reader warns of times such as 1:30.
   config::Value times = config::Value::make_object({{"type", "csv"}});
   const config::Value place = section_of_file(options.file, options.format);
@@ -196,7 +229,11 @@ Inspection propose_tasks(const InspectOptions& options) {
   std::ranges::sort(seconds);
   const std::size_t tasks = seconds.size();
   const config::LogFormat* const log = config::log_format_of(names);
-  if (log != nullptr) warn_of_workflow(*log, options, file.column, tasks);
+  const double median_s = (seconds[(tasks - 1) / 2] + seconds[tasks / 2]) / 2;
+  if (!columns.stated_unit())
+    warn_of_guessed_unit(options.file, fmt::format(R"(column "{}")", config::shown_text(file.column)), "the median",
+                         median_s / config::in_base_unit(1, unit, config::Dimension::duration).value_or(1),
+                         {unit, unit == "s" ? "ms" : "s"}, config::Dimension::duration);
 
   const config::TaskRowColumns rows{table};
   std::set<std::size_t> used{columns.time};
@@ -212,8 +249,8 @@ Inspection propose_tasks(const InspectOptions& options) {
       log != nullptr ? log->name : "a table", plural(tasks, "task"), name_of(columns.time),
       columns.start ? " minus " + name_of(*columns.start) : "",
       columns.order ? name_of(*columns.order) : "as the rows stand", unused_columns(table, used),
-      format_duration(std::accumulate(seconds.begin(), seconds.end(), 0.0)),
-      format_duration((seconds[(tasks - 1) / 2] + seconds[tasks / 2]) / 2), format_duration(seconds.back()));
+      format_duration(std::accumulate(seconds.begin(), seconds.end(), 0.0)), format_duration(median_s),
+      format_duration(seconds.back()));
   return proposal_of(
       text,
       {{"rounds", "1"},
