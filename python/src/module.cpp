@@ -290,6 +290,17 @@ PYBIND11_MODULE(_core, module) {
   module.attr("most_runs") = study::kMostTrials;
   module.def("count_miners", &count_miners);
   module.def("files_of", &files_of);
+  module.def("group_names", [](const std::string& file) {
+    const config::Value document = config::parse_json_file(file);
+    const config::Value* const groups = document.find("miners");
+    std::vector<std::string> names;
+    if (groups == nullptr || !groups->is_array()) return names;
+    for (const config::Value& group : groups->array()) {
+      const config::Value* const name = group.find("name");
+      names.push_back(name != nullptr && name->is_string() ? name->string() : "group" + std::to_string(names.size()));
+    }
+    return names;
+  });
   module.def("find_config", [](const std::string& name, const std::string& installed) {
     return config::find_config(name, config::shipped_folder(installed));
   });

@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _graphs, _learning, _shard_work, _task_object, _tree_rule
+from . import _core, _graphs, _learning, _shard_work, _spellings, _task_object, _tree_rule
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -37,12 +37,15 @@ class Request:
                     self.functions["/task"] = _task_object.parts(value)
                     continue
                 value = _task_object.option(pointer, value)
+            # Functions are filed under the index of their group.
+            has_functions = self.functions or callable(value) or isinstance(value, collections.abc.Mapping)
+            filed = _spellings.place_of(pointer, self.file or config, changes) if has_functions else pointer
             for place in list(self.functions):
                 if place in _learning.PLACES and pointer.startswith(f"{place}/"):
                     raise ConfigError([f"{pointer}: {self.functions[place]!r} has no such option; remove it, or replace {place}"])
-                if f"{place}/".startswith(f"{pointer}/") or pointer == f"{place}/type":
+                if f"{place}/".startswith(f"{filed}/") or filed == f"{place}/type":
                     del self.functions[place]
-            self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+            self.changes.append(f"{pointer}={to_json(value, filed if filed.startswith('/miners/') else pointer, self.functions)}")
         if "/aggregation" in self.functions and _learning.section_of(self.file or config, changes, "exchange").get("type") in ("tree", "gossip"):
             self.functions["/aggregation"] = _tree_rule.without_state(self.functions["/aggregation"])
         self.objects = {"": config, **changes} if self.functions else {}
@@ -118,9 +121,10 @@ def _plain(value, pointer, functions):
     if functions is not None and pointer == _learning.MODEL and callable(value):
         raise ConfigError([f"{pointer}: a function or a module is not legal here; expected stakemine.TorchModel(module)"])
     if functions is not None and callable(value):
+        usual = "/".join(map(_spellings.usual_key, pointer.split("/")))
         for place, stand_in in _PLACES.items():
-            if re.fullmatch(place, pointer):
-                functions[pointer.removesuffix("/type")] = value
+            if re.fullmatch(place, usual):
+                functions[usual.removesuffix("/type")] = value
                 return stand_in
         raise ConfigError(
             [f"{pointer}: a function is not legal here; expected one at /aggregation, /incentives/reward, /miners/N/behavior, "

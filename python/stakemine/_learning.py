@@ -10,6 +10,7 @@ from typing import Any
 
 from ._arrays import Arrays, CheckedArrays
 from ._errors import ConfigError
+from ._spellings import usual_key
 from ._torch_model import TorchModel
 
 MODEL, DATA = "/task/model", "/task/data"
@@ -34,7 +35,8 @@ def section_of(config: Any, changes: Mapping[str, Any], name: str) -> dict[str, 
         if key is None:
             keys = _section(value)
         else:
-            keys[key] = value if inner is None else {**_section(keys.get(key)), inner: value}
+            key = usual_key(key)
+            keys |= _section({key: value if inner is None else {**_section(keys.get(key)), inner: value}})
     return {key: value for key, value in keys.items() if value is not None}
 
 
@@ -78,8 +80,12 @@ def prepare(objects: dict[str, Any], task: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _section(value: Any) -> dict[str, Any]:
-    """A name alone is short for a section with this type."""
-    return {"type": value} if isinstance(value, str) else dict(value) if isinstance(value, Mapping) else {}
+    """A name alone is short for a section with this type. Keys and types get their usual spelling."""
+    given = {"type": value} if isinstance(value, str) else value if isinstance(value, Mapping) else {}
+    keys = {usual_key(str(key)): item for key, item in given.items()}
+    if isinstance(keys.get("type"), str):
+        keys["type"] = usual_key(keys["type"])
+    return keys
 
 
 def _placement(arrays: CheckedArrays, task: Mapping[str, Any]) -> dict[str, Any]:

@@ -31,7 +31,7 @@ def inspect(
     miners: str | None = None,
     format: Mapping[str, Any] | None = None,
     describe: bool = False,
-    kind: Literal["nodes", "links", "pings", "trace", "tasks", "data"] | None = None,
+    kind: Literal["nodes", "links", "pings", "trace", "tasks", "weights", "data"] | None = None,
     column: str | None = None,
 ) -> dict[str, Any]:
     """A config that uses a file, as `stakemine inspect` proposes it. Its doubts are warnings.

@@ -7,6 +7,7 @@
 #include "stakemine/config/schema.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/spellings.hpp"
 #include "config/unit_hints.hpp"
 
 #include <algorithm>
@@ -82,8 +83,8 @@ void report_missing(const Value& value, Reader& reader) {
 }  // namespace
 
 void read_bool(bool& out, const Value& value, Reader& reader) {
-  if (value.is_bool()) {
-    out = value.boolean();
+  if (const Value plain = unquoted(value); plain.is_bool()) {
+    out = plain.boolean();
   } else {
     reader.error(value, fmt::format("{} is not legal; expected true or false", shown(value)));
   }
@@ -95,10 +96,17 @@ void read_number(double& out, const Value& value, const FieldOptions& options, R
   if (value.is_number()) number = value.number();
   if (value.is_string() && resolved.dimension != Dimension::none)
     number = parse_quantity(value.string(), resolved.dimension);
+  // A speed of "1 GFLOP" can only be meant per second.
+  if (!number && value.is_string() && resolved.dimension == Dimension::speed)
+    number = parse_quantity(value.string(), Dimension::work);
+  if (!number && value.is_string())
+    if (const Value plain = unquoted(value, resolved.dimension); plain.is_number())
+      return read_number(out, plain, options, reader);
   if (!number || !resolved.range.contains(*number)) {
     std::string message = fmt::format("{} is not legal; expected {}", shown(value), legal_text(resolved));
     const auto units = unit_names(resolved.dimension);
     if (!number && value.is_string() && !units.empty()) message += fmt::format(" (units: {})", fmt::join(units, ", "));
+    if (!number && value.is_string()) message += both_meanings(value.string(), resolved.dimension);
     reader.error(value, message);
     return;
   }
@@ -144,6 +152,8 @@ std::string number_text(const FieldOptions& options) {
 
 std::optional<std::uint64_t> read_integer(const Value& value, std::uint64_t maximum, const FieldOptions& options,
                                           Reader& reader) {
+  if (value.is_string())
+    if (const Value plain = unquoted(value); plain.is_number()) return read_integer(plain, maximum, options, reader);
   std::optional<std::uint64_t> number;
   if (value.is_unsigned_integer()) {
     number = value.unsigned_integer();
@@ -152,7 +162,8 @@ std::optional<std::uint64_t> read_integer(const Value& value, std::uint64_t maxi
     if (real >= 0 && real < 0x1p53 && real == std::floor(real)) number = static_cast<std::uint64_t>(real);
   }
   if (number && *number <= maximum && options.range.contains(static_cast<double>(*number))) return number;
-  reader.error(value, fmt::format("{} is not legal; expected {}", shown(value), integer_text(maximum, options)));
+  reader.error(value, fmt::format("{} is not legal; expected {}", shown(value), integer_text(maximum, options)) +
+                          (value.is_string() ? both_meanings(value.string(), Dimension::none) : ""));
   return std::nullopt;
 }
 
@@ -209,10 +220,7 @@ void write_input_file(const InputFile& value, JsonWriter& writer) {
 }
 
 std::optional<std::size_t> read_name(const Value& value, std::span<const std::string_view> legal, Reader& reader) {
-  if (value.is_string()) {
-    const auto found = std::ranges::find(legal, value.string());
-    if (found != legal.end()) return static_cast<std::size_t>(found - legal.begin());
-  }
+  if (const auto found = value.is_string() ? find_spelling(legal, value.string()) : std::nullopt) return found;
   if (value.is_string() && value.string().ends_with(kPythonMark)) {
     reader.error(value, fmt::format("{} was written in Python; run this config with the Python module, where it is",
                                     shown(value)));

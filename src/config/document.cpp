@@ -5,12 +5,13 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/nearest_name.hpp"
 
+#include "config/spellings.hpp"
 #include "config/stress_file.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 
@@ -25,16 +26,26 @@ std::string pointer_text(const std::vector<std::string>& path, std::size_t token
   return text;
 }
 
-std::optional<std::size_t> list_index(std::string_view token) {
-  std::size_t index = 0;
-  const auto [end, error] = std::from_chars(token.data(), token.data() + token.size(), index);
-  if (error != std::errc{} || end != token.data() + token.size()) return std::nullopt;
-  return index;
-}
-
 [[noreturn]] void no_such_element(const Override& change, std::size_t depth, std::size_t size) {
   throw UserError(fmt::format("--set {}: no such element; the list has {} (numbered from 0)",
                               pointer_text(change.path, depth + 1), size));
+}
+
+std::size_t element_for(const Value::Array& list, const Override& change, std::size_t depth) {
+  const std::string& token = change.path[depth];
+  const std::vector<std::size_t> found = elements_named(list, depth > 0 ? change.path[depth - 1] : "", token);
+  if (found.size() == 1) return found.front();
+  const std::string place = pointer_text(change.path, depth + 1);
+  if (!found.empty())
+    throw UserError(fmt::format("--set {}: the elements {} and {} both have this name; write the number instead", place,
+                                found[0], found[1]));
+  std::vector<std::string_view> names;
+  for (const Value& element : list)
+    if (const Value* const name = element.find("name"); name != nullptr && name->is_string())
+      names.emplace_back(name->string());
+  if (names.empty() || list_index(token)) no_such_element(change, depth, list.size());
+  throw UserError(fmt::format("--set {}: no such element; expected a number from 0 to {}, or the name {}", place,
+                              list.size() - 1, quoted_list(names)));
 }
 
 // Reads the long lists of the root element by element, and counts their elements.
@@ -43,7 +54,7 @@ class ListReader final : public ElementSink {
   ListReader(const std::vector<Override>& overrides, const ObjectDescription& description, void* object, Reader& reader)
       : overrides_(overrides), description_(description), object_(object), reader_(reader) {
     for (const Override& change : overrides)
-      if (change.path.size() == 1) {
+      if (change.path.size() == 1 || !list_index(change.path[1])) {  // A name is sought in the whole list.
         replaced_.insert(change.path.front());
       } else if (const auto index = list_index(change.path[1])) {
         by_element_[*index].push_back(&change);
@@ -143,11 +154,9 @@ Override Override::parse(std::string_view text) {
 void apply_override(Value& root, const Override& change, std::size_t from) {
   Value* place = &root;
   for (std::size_t depth = from; depth < change.path.size(); ++depth) {
-    const std::string& token = change.path[depth];
+    const std::string token = key_in(*place, change.path[depth]);
     if (place->is_array()) {
-      const auto index = list_index(token);
-      if (!index || *index >= place->array().size()) no_such_element(change, depth, place->array().size());
-      place = &place->array()[*index];
+      place = &place->array()[element_for(place->array(), change, depth)];
       continue;
     }
     if (!place->is_object()) {

@@ -6,6 +6,7 @@
 
 #include "config/quoted.hpp"
 #include "config/required_text.hpp"
+#include "config/spellings.hpp"
 #include "config/synonyms.hpp"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
   const auto has_word = [&](std::string_view name) {
     return fmt::format("_{}_", name).find(fmt::format("_{}_", value.string())) != std::string::npos;
   };
-  if (!value.is_string() || family.index_of(value.string()) < family.size()) return read_name(value, names, reader);
+  if (!value.is_string() || find_spelling(names, value.string())) return read_name(value, names, reader);
   const std::vector<std::string> synonyms = synonyms_of(value.string());
   auto meant = std::find_first_of(names.begin(), names.end(), synonyms.begin(), synonyms.end());
   if (meant == names.end()) meant = std::ranges::find_if(names, has_word);

@@ -4,6 +4,7 @@
 #include "stakemine/config/text_file.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
 
 #include "config/json_mistakes.hpp"
 #include "config/pointer_token.hpp"
@@ -235,6 +236,17 @@ class FileBuffer final : public std::streambuf {
   std::uint64_t offset_ = 0;
 };
 
+// Commands read a config several times, but a pipe gives its text only once.
+const std::string& text_of_standard_input() {
+  static const std::string text = [] {
+    const ByteSource bytes{"/dev/stdin", ByteSource::Pipes::buffer, usable_memory_bytes() / 4};
+    std::string whole(static_cast<std::size_t>(bytes.size().value_or(0)), '\0');
+    whole.resize(bytes.read(0, whole));
+    return whole;
+  }();
+  return text;
+}
+
 enum class Comments { refuse, skip };
 
 Value parse_stream(std::istream& in, const std::string& source_name, ElementSink* sink, Comments comments) {
@@ -258,6 +270,10 @@ Value parse_json(std::string_view text, const std::string& source, ElementSink* 
 
 Value parse_json_file(const std::string& path, ElementSink* sink) {
   std::error_code ignored;
+  if (path == "-" && !std::filesystem::exists(path, ignored)) {
+    std::istringstream in{text_of_standard_input()};
+    return parse_stream(in, path, sink, Comments::skip);
+  }
   if (std::filesystem::is_directory(path, ignored)) throw UserError(fmt::format("{}: is a folder, not a file", path));
   if (::access(path.c_str(), R_OK) != 0) throw UserError(fmt::format("{}: no such file, or it can't be read", path));
   FileBuffer buffer{path};

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/json.hpp"
 
+#include "config/spellings.hpp"
+
 #include <algorithm>
 #include <string>
 
@@ -39,7 +41,8 @@ const Entry* entry_of(const Field& field, const Value& object) {
   const Entry* found = nullptr;
   if (!object.is_object()) return found;
   for (const Entry& entry : object.object())
-    if (entry.key == field.name() || has_old_key(field, entry.key)) found = &entry;
+    if (entry.key == field.name() || has_old_key(field, entry.key) || is_other_spelling(entry.key, field.name()))
+      found = &entry;
   return found;
 }
 
@@ -49,8 +52,13 @@ void read_entry(const Field& field, const Entry& entry, const Value& source, voi
   if (const Value* old = old_name.key.empty() ? nullptr : source.find(old_name.key);
       old != nullptr && source.find(field.name()) != nullptr && entry.value.line != 0)
     reader.error_at(old_name.key, *old, fmt::format("is the old name of \"{}\"; keep one of the two", field.name()));
-  const auto step = reader.enter(entry.key);
-  if (entry.key == field.name()) return field.read(object, entry.value, reader);
+  for (const Entry& other : source.object())
+    if (&other != &entry && entry.value.line != 0 && is_other_spelling(other.key, entry.key))
+      reader.error_at(other.key, other.value, fmt::format("means the same as \"{}\"; keep one of the two", entry.key));
+  // Errors and hints use the field's own spelling.
+  const bool is_old = has_old_key(field, entry.key);
+  const auto step = reader.enter(is_old ? entry.key : field.name());
+  if (!is_old) return field.read(object, entry.value, reader);
   Value translated = entry.value;
   translate_texts(translated, old_name);
   field.read(object, translated, reader);
@@ -58,7 +66,8 @@ void read_entry(const Field& field, const Entry& entry, const Value& source, voi
 
 bool is_old_key(const ObjectDescription& description, std::string_view key) {
   return std::ranges::any_of(description.fields(), [&](const auto& field) {
-    return has_old_key(*field, key) || (field->options().is_deprecated && field->name() == key);
+    return has_old_key(*field, key) || is_other_spelling(key, field->name()) ||
+           (field->options().is_deprecated && field->name() == key);
   });
 }
 

@@ -15,7 +15,7 @@ namespace stakemine::config {
 /// Reads the entry into the struct, and translates the texts of an old name. \param source the object with the entry.
 void read_entry(const Field& field, const Entry& entry, const Value& source, void* object, Reader& reader);
 
-/// Whether a struct accepts the key for configs of an earlier release only.
+/// Whether a struct accepts the key only for configs of an earlier release, or as another spelling.
 [[nodiscard]] bool is_old_key(const ObjectDescription& description, std::string_view key);
 
 /// Whether the resolved config has the field.

@@ -7,7 +7,10 @@
 #include "stakemine/core/error.hpp"
 
 #include "config/quoted.hpp"
+#include "config/spellings.hpp"
 #include "config/table/quantity_column.hpp"
+
+#include <array>
 
 #include <fmt/core.h>
 
@@ -91,7 +94,8 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
     return;
   }
   const Value* const type = is_name ? &value : value.find("type");
-  if (!resolved.may_follow_stake && type != nullptr && type->is_string() && type->string() == "by_stake") {
+  if (!resolved.may_follow_stake && type != nullptr && type->is_string() &&
+      find_spelling(std::array<std::string_view, 1>{"by_stake"}, type->string())) {
     reader.error(value, R"("by_stake" is legal only for the speed, bandwidth, upload, download and capacity of a )"
                         "group in /miners; expected a number or another distribution");
     return;

@@ -5,6 +5,7 @@
 #include "stakemine/config/description.hpp"
 
 #include "config/quoted.hpp"
+#include "config/spellings.hpp"
 
 #include <optional>
 #include <string>
@@ -30,9 +31,9 @@ class SpelledNumber final : public Field {
 
   void read(void* object, const Value& value, Reader& reader) const override {
     T& own = *static_cast<T*>(object);
-    if (spelling_.has_word != nullptr) own.*spelling_.has_word = value.is_string();
-    if (!value.is_string()) return Codec<Number>::read(own.*member_, value, options(), reader);
-    const std::optional<double> number = spelling_.parse(value.string());
+    const std::optional<double> number = value.is_string() ? spelling_.parse(value.string()) : std::nullopt;
+    if (spelling_.has_word != nullptr) own.*spelling_.has_word = number.has_value();
+    if (!number && !unquoted(value).is_string()) return Codec<Number>::read(own.*member_, value, options(), reader);
     if (number && options().range.contains(*number))
       return Codec<Number>::read(own.*member_, Value{*number}, options(), reader);
     constexpr std::size_t kLongestShown = 60;

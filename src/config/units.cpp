@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/units.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/table_units.hpp"
 #include "stakemine/core/assert.hpp"
 
@@ -11,6 +12,7 @@
 #include <charconv>
 #include <cmath>
 #include <span>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -87,18 +89,29 @@ double number_in_unit(double value, const Unit& unit) {
   return unit.scale >= 1 ? value / unit.scale : value * std::round(1 / unit.scale);
 }
 
+// Reads the other spellings of a unit, such as "sec", "mbps" or "GFLOP", unless they have two meanings.
+std::optional<double> scale_by_spelling(double number, std::string_view unit, Dimension dimension) {
+  const std::string key = spelling_key(unit);
+  if (dimension == Dimension::share && key == "percent") return scale_by_unit(number, "%", dimension);
+  using Word = std::pair<std::string_view, std::string_view>;
+  for (const auto& [word, symbol] : {Word{"byte", "B"}, Word{"kilobyte", "kB"}, Word{"megabyte", "MB"},
+                                     Word{"gigabyte", "GB"}, Word{"terabyte", "TB"}})
+    if (key == word || key == std::string{word} + "s") return scale_by_unit(number, symbol, dimension);
+  // Who writes "mb/s" does not mind the case of letters, which tells bits from bytes. "3D" is no duration.
+  const bool lacks_case = unit.find_first_of("mgt") == 0 && unit.substr(1).starts_with("b/s");
+  return lacks_case || unit.size() < 2 ? std::nullopt : in_base_unit(number, unit, dimension);
+}
+
 }  // namespace
 
 std::optional<double> parse_quantity(std::string_view text, Dimension dimension) {
+  text = trimmed(text);
   double number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc{} || !std::isfinite(number)) return std::nullopt;
-  std::string_view unit{end, static_cast<std::size_t>(text.data() + text.size() - end)};
-  if (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
-  const bool is_rate = dimension == Dimension::bandwidth || dimension == Dimension::speed;
-  // In a config, the case of a letter decides between bits and bytes, so "mbps" is refused.
-  const bool has_prefix = unit.find_first_of("kKMGTP") == 0;
-  return is_rate && has_prefix ? in_base_unit(number, unit, dimension) : scale_by_unit(number, unit, dimension);
+  const std::string_view unit = trimmed(text.substr(static_cast<std::size_t>(end - text.data())));
+  const std::optional<double> exact = scale_by_unit(number, unit, dimension);
+  return exact ? exact : scale_by_spelling(number, unit, dimension);
 }
 
 std::optional<double> scale_by_unit(double number, std::string_view unit, Dimension dimension) {

@@ -19,9 +19,17 @@ TEST(Units, ParsesNumbersWithUnits) {
   EXPECT_EQ(parse_quantity("20 %", Dimension::share), 0.2);
 }
 
+TEST(Units, ReadsSpellingsWithOneMeaning) {
+  for (const char* text : {"25  ms", "25ms ", " 25ms", "25MS", "25 msec", "0.025 seconds"})
+    EXPECT_EQ(parse_quantity(text, Dimension::duration), 0.025) << text;
+  EXPECT_EQ(parse_quantity("100 mbps", Dimension::bandwidth), 100e6);
+  EXPECT_EQ(parse_quantity("1 GFLOP", Dimension::work), 1e9);
+  EXPECT_FALSE(parse_quantity("100 mb/s", Dimension::bandwidth));
+  EXPECT_FALSE(parse_quantity("10KB", Dimension::size));
+}
+
 TEST(Units, RefusesOtherText) {
-  for (const char* text :
-       {"", "ms", "25", "25 m", "25  ms", "25ms ", " 25ms", "25MS", "1e400 s", "nan s", "inf s", "0x10 s"})
+  for (const char* text : {"", "ms", "25", "25 m", "3D", "1e400 s", "nan s", "inf s", "0x10 s"})
     EXPECT_FALSE(parse_quantity(text, Dimension::duration)) << text;
   EXPECT_FALSE(parse_quantity("25ms", Dimension::bandwidth));
   EXPECT_FALSE(parse_quantity("1 GB", Dimension::bandwidth));

@@ -444,7 +444,7 @@ TEST(WhatIfCommand, RefusesMistakesAndWritesNothing) {
   };
   refuse({"--vary", "/network/hub/bandwidth"}, "expected such as \"/network/hub/bandwidth=10 Mbit/s,1 Gbit/s\"");
   refuse({"--vary", "/network/hub/bandwidth=10 Mbit/s,,1 Gbit/s"}, "has an empty value");
-  refuse({"--vary", "/network/hub/bandwidth=10 mbps"}, "/network/hub/bandwidth: ");
+  refuse({"--vary", "/network/hub/bandwidth=10 mb/s"}, "/network/hub/bandwidth: ");
   refuse({"--vary", "/rounds=1,2", "--target", "95"}, "expected a test accuracy above 0 and up to 1");
   refuse({"--vary", "/rounds=1,2", "--seeds", "0"}, "--seeds: 0 is not legal");
 }

@@ -25,7 +25,8 @@ void check_predictions_file(const std::filesystem::path& file) {
 
 int predict_command(const PredictArguments& arguments) {
   if (!arguments.out.empty()) check_predictions_file(arguments.out);
-  const learning::NewRows rows{.file = arguments.file,
+  const bool is_piped = arguments.file == "-" && !std::filesystem::exists(arguments.file);
+  const learning::NewRows rows{.file = is_piped ? "/dev/stdin" : arguments.file,
                                .format = config::parse_table_format(arguments.format),
                                .date_order = report::parse_date_order(arguments.date_order)};
   const report::PredictionTable table =

@@ -7,6 +7,7 @@
 #include "stakemine/learning/external_model.hpp"
 #include "stakemine/learning/row_block.hpp"
 
+#include "config/spellings.hpp"
 #include "learning/training/draw_rows.hpp"
 
 #include <algorithm>
@@ -26,7 +27,7 @@ void Codec<ClientCount>::read(ClientCount& out, const Value& value, const FieldO
     number.remove_suffix(1);
     out.percent = parse_quantity(number, Dimension::none);
     if (out.percent > 0 && out.percent <= 100) return;
-  } else if (value.is_number() && (value.number() <= 0 || value.number() >= 1)) {
+  } else if (const Value plain = unquoted(value); plain.is_number() && (plain.number() <= 0 || plain.number() >= 1)) {
     out = read_integer(value, std::numeric_limits<std::uint64_t>::max(), options, reader);
     return;
   }

@@ -10,6 +10,7 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "config/spellings.hpp"
 #include "experiment/summary/input_notes.hpp"
 #include "experiment/summary/result_warnings.hpp"
 #include "report/answer/key_columns.hpp"
@@ -31,13 +32,14 @@ namespace {
 
 const config::Value* value_at(const config::Value& document, const std::vector<std::string>& path) {
   const config::Value* found = &document;
+  std::string key;
   for (const std::string& token : path) {
     if (found->is_array()) {
-      const auto& items = found->array();
-      const auto index = static_cast<std::size_t>(std::strtoull(token.c_str(), nullptr, 10));
-      found = index < items.size() ? &items[index] : nullptr;
+      const std::vector<std::size_t> named = config::elements_named(found->array(), key, token);
+      found = named.empty() ? nullptr : &found->array()[named.front()];
     } else {
-      found = found->find(token);
+      key = config::key_in(*found, token);
+      found = found->find(key);
     }
     if (found == nullptr) return nullptr;
   }
