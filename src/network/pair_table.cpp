@@ -298,12 +298,6 @@ double PairTable::median() const {
   return config::median_of(std::move(means)) / (is_round_trip_ ? 2 : 1);
 }
 
-double PairTable::largest() const {
-  double most = 0;
-  for (const Entry& entry : entries_) most = std::fmax(most, entry.value);
-  return most;
-}
-
 std::vector<std::string> PairTable::region_names() const {
   std::vector<const NameUses::value_type*> ordered(names_.size());
   for (const NameUses::value_type& entry : names_) ordered[entry.second.name] = &entry;

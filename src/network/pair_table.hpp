@@ -32,8 +32,6 @@ class PairTable {
   /// As RegionMatrix::rows_for().
   [[nodiscard]] RegionMatrix::Rows rows_for(std::span<const std::string> regions, double neutral) const;
   [[nodiscard]] double median() const;
-  /// The largest legal value, as the file has it; 0 if there is none.
-  [[nodiscard]] double largest() const;
 
   /// The regions that the table names, each in its first spelling, in the order of the file.
   [[nodiscard]] std::vector<std::string> region_names() const;

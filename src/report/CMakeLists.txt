@@ -78,6 +78,7 @@ stakemine_module(NAME report
     job/task_proposal.cpp
     job/topology_proposal.cpp
     job/trace_proposal.cpp
+    job/weight_proposal.cpp
     job/whatif.cpp
     job/whatif_job.cpp
     job/work_metric_names.cpp

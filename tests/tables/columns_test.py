@@ -11,7 +11,7 @@ from table_files import HEADER, TIMING, InFolder, column_of, patients, write_csv
 
 PLACES = ("alder", "birch", "cedar", "elm", "fir")
 RTT = dict(zip(itertools.combinations(PLACES, 2), (20, 120, 150, 180, 95, 125, 150, 60, 90, 70), strict=True))
-KINDS = "--as nodes|links|pings|trace|tasks|data"
+KINDS = "--as nodes|links|pings|trace|tasks|weights|data"
 
 
 def pings(values=RTT):

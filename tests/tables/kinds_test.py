@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """`inspect` tells the kinds of files apart, and its config uses their values."""
 
+import itertools
+import json
 import unittest
 from pathlib import Path
 
@@ -14,6 +16,61 @@ class Proposals(InFolder):
         config, said = self.inspect(name)
         self.run_config(config)
         return config, said
+
+
+class ShippedFiles(Proposals):
+    def test_each_is_recognised(self):
+        kinds = {
+            "digits.csv": "data to learn from",
+            "hospitals.csv": "a list of nodes",
+            "islands.gml": "the links",
+            "subnet-validators.csv": "a list of nodes",
+            "subnet-weights.csv": "the weights",
+            "task-times.csv": "the times of tasks",
+            "wdbc-deciles.libsvm": "data to learn from",
+            "wdbc.csv": "data to learn from",
+        }
+        folder = Path(__file__).resolve().parents[2] / "configs" / "data"
+        for name in {path.name for path in folder.iterdir()} - {"README.md", "pbc3.csv"}:  # The last one is fetched.
+            with self.subTest(name):
+                config, said = self.inspect(str(folder / name))
+                self.assertIn("taken for " + kinds[name], said)
+                Path("config.json").write_text(json.dumps(config))
+                self.command("validate", "config.json")
+
+    def test_stakes_make_a_list_of_nodes(self):
+        for first, names in (("site", ["a", "b", "c"]), ("university", ["a", "b", "c"]), ("uid", ["4", "5", "6"])):
+            rows = "".join(f"{name},{stake},0.5,{i}\n" for i, (name, stake) in enumerate(zip(names, ("1.2M", "850K", 7))))
+            self.run_file(f"{first},stake,trust,rank\n{rows}")
+            self.assertEqual(column_of("run/miners.csv", "stake", float), [1.2e6, 850e3, 7])
+            self.assertEqual(column_of("run/miners.csv", "name"), names)
+
+    def test_a_column_of_validators_has_stakes(self):
+        Path("a.csv").write_text("moniker,rank,vp\na,1,50\nb,2,30\n")
+        self.assertEqual(self.inspect("a.csv", "--column=vp")[0]["miners"][0]["table"]["stake"], {"column": "vp"})
+
+
+class Units(Proposals):
+    def unit_of_pings(self, names, values):
+        pairs = zip(itertools.combinations(names.split(), 2), values, strict=True)
+        config, said = self.run_file("from,to,rtt\n" + "".join(f"{a},{b},{value}\n" for (a, b), value in pairs))
+        return config["network"]["latency"]["unit"], said
+
+    def test_small_pings_get_both_readings(self):
+        for last in (0.3, 3.4, 900):
+            values = [0.25] * 5 + [last]
+            unit, said = self.unit_of_pings("Oslo Lima Perth Accra", values)
+            self.assertEqual(unit, "s")
+            self.assertRegex(said, 'warning: .* the median is then 250 ms, but 250 µs if the file means "ms"')
+            unit, said = self.unit_of_pings("node1 node2 node3 node4", values)
+            self.assertEqual(unit, "ms")
+            self.assertRegex(said, 'warning: .* the median is then 250 µs, but 250 ms if the file means "s"')
+
+    def test_one_time_does_not_decide_the_unit_of_a_trace(self):
+        for last in (950, 9_000_000):
+            config, said = self.run_file(f"miner,down_from,up_at\n0,10,90\n1,200,260\n2,700,{last}\n")
+            self.assertEqual(config["faults"]["churn"][0]["unit"], "s")
+            self.assertIn('if the file means "ms"', said)
 
 
 class Layouts(Proposals):

@@ -15,12 +15,13 @@ namespace stakemine::report {
 
 /// What the rows of a file are.
 enum class FileKind : std::uint8_t {
-  nodes,  ///< miners, with their stakes, speeds or links
-  links,  ///< the cables of a topology
-  pings,  ///< measurements from end to end: a list of pairs, or a matrix
-  trace,  ///< outages, or events of miners that join and leave
-  tasks,  ///< tasks, with their durations
-  data,   ///< examples to learn from
+  nodes,    ///< miners, with their stakes, speeds or links
+  links,    ///< the cables of a topology
+  pings,    ///< measurements from end to end: a list of pairs, or a matrix
+  trace,    ///< outages, or events of miners that join and leave
+  tasks,    ///< tasks, with their durations
+  data,     ///< examples to learn from
+  weights,  ///< the weights that validators gave to miners
 };
 
 /// Reads the value of `--as`; nothing if it is empty. \throws UserError

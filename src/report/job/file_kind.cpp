@@ -5,6 +5,7 @@
 #include "config/graph/graph_file.hpp"
 #include "config/table/column_roles.hpp"
 #include "config/table/log_formats.hpp"
+#include "config/table/slurm_rows.hpp"
 #include "config/table/task_times.hpp"
 #include "network/outage/trace_table.hpp"
 #include "network/outage/trace_words.hpp"
@@ -23,12 +24,14 @@ struct KindOfFile {
   FileKind kind;
   std::string_view name, words;
 };
-constexpr std::array kKindsOfFiles{KindOfFile{FileKind::nodes, "nodes", "a list of nodes"},
-                                   KindOfFile{FileKind::links, "links", "the links of a topology"},
-                                   KindOfFile{FileKind::pings, "pings", "pings or other measurements between places"},
-                                   KindOfFile{FileKind::trace, "trace", "a trace of outages"},
-                                   KindOfFile{FileKind::tasks, "tasks", "the times of tasks"},
-                                   KindOfFile{FileKind::data, "data", "data to learn from"}};
+constexpr std::array kKindsOfFiles{
+    KindOfFile{FileKind::nodes, "nodes", "a list of nodes"},
+    KindOfFile{FileKind::links, "links", "the links of a topology"},
+    KindOfFile{FileKind::pings, "pings", "pings or other measurements between places"},
+    KindOfFile{FileKind::trace, "trace", "a trace of outages"},
+    KindOfFile{FileKind::tasks, "tasks", "the times of tasks"},
+    KindOfFile{FileKind::weights, "weights", "the weights that validators gave to miners"},
+    KindOfFile{FileKind::data, "data", "data to learn from"}};
 
 std::string names_of_kinds() {
   std::string names;
@@ -93,6 +96,29 @@ bool looks_like_tasks(const config::TableReader& table) {
   return header.size() == 1 || (header.size() == 2 && config::column_for(header, name));
 }
 
+bool looks_like_weights(const config::TableReader& table) {
+  const auto has_numbers = [&](std::string_view name) {
+    const auto column = std::ranges::find(table.header(), name, config::name_key);
+    const auto index = static_cast<std::size_t>(column - table.header().begin());
+    return column != table.header().end() && !table.sample().empty() && table.parse(index, table.sample()[0][index]);
+  };
+  return table.header().size() == 3 && has_numbers("validator") && has_numbers("miner") && has_numbers("weight");
+}
+
+// In a list of validators, --column chooses the stakes.
+bool names_stakes(const config::TableReader& table, const std::string& column) {
+  using enum config::ColumnRole;
+  if (column.empty() || config::column_for({&column, 1}, task_time) || config::column_for(table.header(), task))
+    return false;
+  const auto speaks_of_chain = [](std::string_view name) {
+    const std::string key = config::name_key(name);
+    return std::ranges::any_of(config::listed_keys("validator moniker delegator stake hotkey pubkey address"),
+                               [&](std::string_view word) { return key.find(word) != std::string::npos; });
+  };
+  return speaks_of_chain(table.path().substr(table.path().rfind('/') + 1)) ||
+         std::ranges::any_of(table.header(), speaks_of_chain);
+}
+
 }  // namespace
 
 std::optional<FileKind> parse_file_kind(std::string_view name) {
@@ -110,10 +136,12 @@ std::string guess_in_words(FileKind kind) {
 FileKind guess_file_kind(const InspectOptions& options) {
   if (options.more_files.empty() && config::is_graph_document(options.file, options.format)) return FileKind::links;
   const config::TableReader table = open_head(options.file, options.format);
+  if (!config::times_of_headless_sacct(table).empty()) return FileKind::tasks;
   if (config::log_format_of(table.header()) != nullptr &&
       !config::column_for(table.header(), config::ColumnRole::label))
     return FileKind::tasks;
   if (!options.more_files.empty()) return options.column.empty() ? FileKind::data : FileKind::tasks;
+  if (looks_like_weights(table)) return FileKind::weights;
   if (looks_like_trace(table)) return FileKind::trace;
   if (config::looks_like_edge_list(table)) {
     // A small matrix below a row of IP addresses looks like links without a header.
@@ -122,7 +150,7 @@ FileKind guess_file_kind(const InspectOptions& options) {
     return is_matrix || looks_like_pings(options) ? FileKind::pings : FileKind::links;
   }
   if (looks_like_matrix(table, options.format)) return FileKind::pings;
-  if (looks_like_nodes(table)) return FileKind::nodes;
+  if (looks_like_nodes(table) || names_stakes(table, options.column)) return FileKind::nodes;
   return !options.column.empty() || looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
 }
 

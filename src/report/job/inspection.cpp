@@ -301,6 +301,8 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
       return propose_trace(options);
     case FileKind::tasks:
       return propose_tasks(options);
+    case FileKind::weights:
+      return propose_weights(options);
     case FileKind::data:
       break;
   }
@@ -318,6 +320,8 @@ Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try 
 }  // namespace
 
 Inspection inspect(const InspectOptions& options) {
+  if (options.file == "-" && !std::filesystem::exists(options.file))
+    throw UserError("-: the proposed config must name its file, so save standard input as one, and inspect that");
   const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data;
   if (!options.label.empty() || !options.miners.empty()) {
     if (!may_be_data) throw UserError("--as: --label and --miners are only for data; remove them, or write --as data");

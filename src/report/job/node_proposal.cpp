@@ -60,7 +60,7 @@ class NodeColumns {
              has_word_of(table_.header()[*name], {"host", "hostname", "node", "nodename", "machine", "server", "sn"});
     if (is_stake_guessed) return name && columns <= (has_addresses_ ? kSomeColumns : 2) && is_stake_plausible_;
     if (lacks_header() && name && !sure_.empty() && columns <= sure_.size() + 2) return true;
-    if (has_sure_stake_) return name || columns <= kFewColumns;
+    if (has_sure_stake_) return name || columns <= kFewColumns || !quantities.empty() || !ends_with_outcome();
     if (has_usual_name_ && (stake || !sure_.empty())) return true;
     const bool has_both_directions = sure_.contains(ColumnRole::upload) && sure_.contains(ColumnRole::download);
     return columns <= kSomeColumns && (has_both_directions || (name && sure_.contains(ColumnRole::bandwidth)));
@@ -79,6 +79,13 @@ class NodeColumns {
 
  private:
   [[nodiscard]] bool lacks_header() const { return table_.header().front() == "column_1"; }
+
+  // A table of bets also has stakes, and its last column says which were won.
+  [[nodiscard]] bool ends_with_outcome() const {
+    std::set<std::string_view> texts;
+    for (const auto& row : table_.sample()) texts.insert(row.back());
+    return texts.size() == 2 && table_.sample().size() > 2;
+  }
 
   [[nodiscard]] bool has_bandwidth() const {
     return quantities.contains(ColumnRole::bandwidth) || quantities.contains(ColumnRole::upload) ||
@@ -221,6 +228,8 @@ class NodeColumns {
     for (std::size_t column = 0; column < header.size() && !name; ++column)
       if (has_addresses_in(column) || (lacks_header() && has_distinct_texts(column))) name = column;
     if (!name) name = ip;
+    const bool may_be_name = has_sure_stake_ && config::column_for(header, ColumnRole::place) != 0U;
+    if (!name && may_be_name && (has_distinct_texts(0) || config::name_key(header.front()) == "uid")) name = 0;
   }
 
   const config::TableReader& table_;
@@ -240,7 +249,7 @@ class MinerProposal {
       add("place", table_.column_index(place->string()), config::Value{*place}, "");
     for (const NodeQuantity& quantity : kNodeQuantities)
       if (const auto found = columns.quantities.find(quantity.role); found != columns.quantities.end())
-        add_quantity(quantity, found->second);
+        add_quantity(quantity, found->second, columns.processors);
     if (columns.stake) add_stake(*columns.stake, columns.largest_in(*columns.stake));
     made_.description += unused_columns(table_, used_);
     for (const NodeQuantity& quantity : kNodeQuantities)
@@ -315,7 +324,7 @@ class MinerProposal {
     return value;
   }
 
-  void add_quantity(const NodeQuantity& quantity, std::size_t column) {
+  void add_quantity(const NodeQuantity& quantity, std::size_t column, std::optional<std::size_t> processors) {
     const config::Dimension dimension = config::dimension_of(quantity.role);
     const config::QuantityCells cells{table_, column, dimension};
     config::CsvColumn::Options options = options_of(column);
@@ -323,10 +332,14 @@ class MinerProposal {
     if (cells.sample_lacks_unit()) {
       const bool is_of_shadow =
           format_.list == "nodes" && options.column.starts_with("bandwidth") && quantity.role != ColumnRole::bandwidth;
-      options.unit = is_of_shadow
-                         ? "KiB/s"
-                         : guessed_unit(config::median_of(cells.sample()), std::ranges::max(cells.sample()), dimension);
-      if (config::name_key(options.column) == "cpumilli") options.unit = "Mflop/s";
+      if (is_of_shadow) {
+        options.unit = "KiB/s";
+      } else if (column == processors) {  // tell_of_guesses() warns of it.
+        options.unit = config::name_key(options.column) == "cpumilli" ? "Mflop/s" : "Gflop/s";
+      } else {
+        options.unit = guess_unit(table_.path(), fmt::format(R"(column "{}")", config::shown_text(options.column)),
+                                  config::median_of(cells.sample()), dimension);
+      }
       remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
     }
     const bool is_latency = quantity.role == ColumnRole::latency;

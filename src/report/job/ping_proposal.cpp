@@ -38,6 +38,18 @@ bool speaks_of_bandwidth(const std::string& title) {
          !config::unit_in_name(title, config::Dimension::bandwidth).empty();
 }
 
+// The machines of a cluster have private addresses, or one name with numbers, such as node1 and node2.
+Distances distances_of(const std::vector<std::string>& names) {
+  const auto stem_of = [](const std::string& name) { return name.substr(0, name.find_first_of("0123456789")); };
+  const auto is_machine = [&](const std::string& name) {
+    const std::string stem = config::name_key(stem_of(name));
+    const bool is_host = stem == "node" || stem == "host" || stem == "worker" || stem == "compute" || stem == "gpu" ||
+                         stem == "cn" || stem == "rack";
+    return name.starts_with("10.") || name.starts_with("192.168.") || (is_host && stem_of(name) != name);
+  };
+  return std::ranges::all_of(names, is_machine) ? Distances::within_cluster : Distances::unknown;
+}
+
 // The columns of a list of pairs.
 struct PairColumns {
   explicit PairColumns(const config::TableReader& table)
@@ -78,7 +90,10 @@ class MeasuredValues {
       bare.unit = config::base_unit(dimension);
       bare.round_trip = false;
       const network::PairTable numbers{bare, cell};
-      file_.unit = guessed_unit(numbers.median(), numbers.largest(), dimension);
+      const std::string subject =
+          file_.columns ? fmt::format(R"(column "{}")", config::shown_text(file_.columns->back())) : "the matrix";
+      file_.unit =
+          guess_unit(file_.path.path, subject, numbers.median(), dimension, distances_of(numbers.region_names()));
       is_unit_guessed_ = true;
     }
     file_.table = std::make_shared<const network::PairTable>(file_, cell);

@@ -3,14 +3,19 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/config/table_units.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
+#include "stakemine/report/wording.hpp"
 
+#include "config/known_units.hpp"
 #include "config/table/json_table.hpp"
 #include "core/printable.hpp"
 #include "core/shell_words.hpp"
 #include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include <fmt/core.h>
 
@@ -87,12 +92,36 @@ std::string_view guessed_unit_of_times(double first, double last) {
   return "ns";
 }
 
-std::string guessed_unit(double number, double largest, config::Dimension dimension) {
-  constexpr double kLongestPing_s = 3;
-  if (dimension == config::Dimension::bandwidth) return number < 1e5 ? "Mbit/s" : "bit/s";
-  if (dimension == config::Dimension::speed) return number < 1e6 ? "Gflop/s" : "flop/s";
-  if (number > 0 && number < 1 && largest < kLongestPing_s) return "s";
-  return number < 5000 ? "ms" : "us";
+void warn_of_guessed_unit(const std::string& file, std::string_view subject, std::string_view example, double number,
+                          const UnitGuess& guess, config::Dimension dimension) {
+  const auto reading = [&](std::string_view unit) {
+    const double value = config::in_base_unit(number, unit, dimension).value_or(0);
+    if (dimension == config::Dimension::duration) return format_duration(value);
+    return config::format_rounded_quantity(std::strtod(fmt::format("{:.3g}", value).c_str(), nullptr), dimension);
+  };
+  warn_of_input(file,
+                fmt::format(R"({} states no unit, so "{}" is a guess: {} is then {}, but {} if the file means )"
+                            R"("{}"; check "unit" in the config)",
+                            subject, guess.unit, example, reading(guess.unit), reading(guess.other), guess.other));
+}
+
+std::string guess_unit(const std::string& file, std::string_view subject, double median, config::Dimension dimension,
+                       Distances distances) {
+  constexpr double kShortestPing_ms = 0.02, kLongestPing_ms = 5000;
+  UnitGuess guess{"us", "ms"};
+  if (dimension == config::Dimension::bandwidth) {
+    guess = median < 1e5 ? UnitGuess{"Mbit/s", median < 1000 ? "Gbit/s" : "kbit/s"} : UnitGuess{"bit/s", "kbit/s"};
+  } else if (dimension == config::Dimension::speed) {
+    guess = median < 1e6 ? UnitGuess{"Gflop/s", "Tflop/s"} : UnitGuess{"flop/s", "Mflop/s"};
+  } else if (median > 0 && median < 1) {
+    // The same numbers are milliseconds within a cluster, and seconds between cities.
+    guess = distances == Distances::within_cluster && median >= kShortestPing_ms ? UnitGuess{"ms", "s"}
+                                                                                 : UnitGuess{"s", "ms"};
+  } else if (median < kLongestPing_ms) {
+    return "ms";  // Every common tool prints such pings in milliseconds.
+  }
+  warn_of_guessed_unit(file, subject, "the median", median, guess, dimension);
+  return std::string{guess.unit};
 }
 
 std::optional<std::size_t> column_with_units(const config::TableReader& table, config::Dimension dimension) {

@@ -31,6 +31,7 @@ enum class LinksAre : std::uint8_t { cables, paths };
 [[nodiscard]] Inspection propose_pings(const InspectOptions& options);
 [[nodiscard]] Inspection propose_trace(const InspectOptions& options);
 [[nodiscard]] Inspection propose_tasks(const InspectOptions& options);
+[[nodiscard]] Inspection propose_weights(const InspectOptions& options);
 
 [[nodiscard]] bool looks_like_nodes(const config::TableReader& table);
 /// Whether rows and columns have the same names, or the values form a square with a distinct diagonal.
@@ -60,8 +61,16 @@ struct ListedMiners {
                                  std::optional<std::size_t> likely = {});
 /// An object with "path" and "format".
 [[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format);
-/// The likely unit of latencies, bandwidths or speeds with this median and this maximum.
-[[nodiscard]] std::string guessed_unit(double number, double largest, config::Dimension dimension);
+struct UnitGuess {
+  std::string_view unit, other;  ///< the most likely one, and the next
+};
+/// Gives both readings of a number. \param subject such as a column. \param example such as "the median".
+void warn_of_guessed_unit(const std::string& file, std::string_view subject, std::string_view example, double number,
+                          const UnitGuess& guess, config::Dimension dimension);
+enum class Distances : std::uint8_t { unknown, within_cluster };
+/// The likely unit of latencies, bandwidths or speeds with this median. Warns if another one is plausible too.
+[[nodiscard]] std::string guess_unit(const std::string& file, std::string_view subject, double median,
+                                     config::Dimension dimension, Distances distances = Distances::unknown);
 inline constexpr double kLeastDate_s = 3.15e8;  ///< ten years
 /// The likely unit of points in time.
 [[nodiscard]] std::string_view guessed_unit_of_times(double first, double last);

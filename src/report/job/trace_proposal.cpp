@@ -15,14 +15,29 @@
 namespace stakemine::report {
 namespace {
 
+// The first and the last time of a trace whose times are shifted, without a single time that is far from all others.
+std::pair<double, double> usual_period(const network::Trace& trace) {
+  constexpr std::size_t kFewestTimes = 5;
+  constexpr double kFar = 10;
+  std::vector<double> times;
+  for (const network::TracedOutage& one : trace.outages)
+    for (const VirtualTime time : {one.outage.from, one.outage.until})
+      if (time != kNever) times.push_back(trace.first_s + seconds(time));
+  if (times.size() < kFewestTimes) return {trace.first_s, trace.last_s};
+  std::ranges::sort(times);
+  const double second = times[1], second_last = times[times.size() - 2];
+  return {second >= kLeastDate_s ? second : trace.first_s,
+          trace.last_s > kFar * second_last ? second_last : trace.last_s};
+}
+
 // Machines do not come back within a second, so a short trace of many such outages counts in days.
-bool seems_to_count_days(const network::Trace& trace) {
+bool seems_to_count_days(const network::Trace& trace, double last) {
   constexpr std::size_t kManyOutages = 20;
   constexpr double kMostDays = 2000;
   std::vector<double> lengths;
   for (const network::TracedOutage& one : trace.outages)
     if (one.outage.until != kNever) lengths.push_back(seconds(one.outage.until - one.outage.from));
-  return lengths.size() >= kManyOutages && trace.last_s < kMostDays && config::median_of(lengths) < 1;
+  return lengths.size() >= kManyOutages && last < kMostDays && config::median_of(lengths) < 1;
 }
 
 struct TraceLabels {
@@ -60,7 +75,15 @@ Inspection propose_trace(const InspectOptions& options) {
   for (const config::Entry& entry : place.object()) section.set(entry.key, entry.value);
   std::string guesses;
   if (config::QuantityCells{table, columns.time, config::Dimension::duration}.sample_lacks_unit()) {
-    file.unit = seems_to_count_days(trace) ? "d" : guessed_unit_of_times(trace.first_s, trace.last_s);
+    const auto [first, last] = usual_period(trace);
+    const std::string_view unit = seems_to_count_days(trace, last) ? "d" : guessed_unit_of_times(first, last);
+    file.unit = unit;
+    // Only one unit puts times since 1970 into these decades.
+    if (first < kLeastDate_s)
+      warn_of_guessed_unit(options.file,
+                           fmt::format(R"(column "{}")", config::shown_text(table.header()[columns.time])),
+                           "the length of the trace", trace.last_s - trace.first_s, {unit, unit == "s" ? "ms" : "s"},
+                           config::Dimension::duration);
     section.set("unit", *file.unit);
     trace = network::read_trace(file);
     guesses += fmt::format("The unit \"{}\" is a guess. A column with a name such as \"{}_hours\" states its unit.\n",

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Proposes a subnet whose validators give the weights of a table.
+#include "stakemine/config/json.hpp"
+#include "stakemine/consensus/recorded_rater.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "core/printable.hpp"
+#include "report/job/proposal.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+
+Inspection propose_weights(const InspectOptions& options) {
+  consensus::RecordedRater::Options file;
+  file.path = config::InputFile{options.file, options.file};
+  file.format = options.format;
+  const auto rows = consensus::RecordedRater::load(file);
+  std::uint64_t validators = 0, miners = 0;
+  for (const consensus::RecordedWeight& row : *rows) {
+    validators = std::max(validators, std::uint64_t{row.validator} + 1);
+    miners = std::max(miners, std::uint64_t{row.miner} + 1);
+  }
+  config::Value behavior = config::Value::make_object({{"type", "recorded"}});
+  const config::Value place = section_of_file(options.file, options.format);
+  for (const config::Entry& entry : place.object()) behavior.set(entry.key, entry.value);
+  return proposal_of(
+      fmt::format("{}: {} that {} gave to {}\nThe validators have equal stakes here; \"stake\" in their group sets "
+                  "the real ones. The task is an example.\n",
+                  printable(options.file), plural(rows->size(), "weight"), plural(validators, "validator"),
+                  plural(miners, "miner")),
+      {{"rounds", "1"},
+       {"task", R"("synthetic")"},
+       {"miners", fmt::format(R"([{{"count": {}}}])", miners)},
+       {"validators", fmt::format(R"([{{"count": {}, "behavior": {}}}])", validators, config::to_json(behavior))},
+       {"consensus", R"("yuma")"},
+       {"incentives", R"({"reward": "consensus"})"}});
+}
+
+}  // namespace stakemine::report
