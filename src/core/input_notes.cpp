@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/input_notes.hpp"
 
+#include "core/input_warnings.hpp"
 #include "core/printable.hpp"
 
 #include <mutex>
@@ -20,6 +21,11 @@ InputListeners& input_listeners() {
   return listeners;
 }
 
+InputWarnings*& innermost_warnings() {
+  thread_local InputWarnings* innermost = nullptr;
+  return innermost;
+}
+
 // Texts of the file must not break the line or steer the terminal.
 std::string input_line(std::string_view kind, std::string_view file, std::string_view what) {
   std::string line{kind};
@@ -34,7 +40,24 @@ void note_input(std::string_view file, std::string_view what) {
 }
 
 void warn_of_input(std::string_view file, std::string_view what) {
+  if (InputWarnings* const scope = InputWarnings::current()) scope->add(file, what);
   InputListener::tell_all(input_line("warning", file, what));
+}
+
+InputWarnings::InputWarnings(InputWarnings* outer)
+    : outer_(outer), before_(std::exchange(innermost_warnings(), this)) {}
+
+InputWarnings::~InputWarnings() {
+  innermost_warnings() = before_;
+}
+
+InputWarnings* InputWarnings::current() {
+  return innermost_warnings();
+}
+
+void InputWarnings::add(std::string_view file, std::string_view what) {
+  const std::scoped_lock lock{input_listeners().mutex};
+  for (InputWarnings* scope = this; scope != nullptr; scope = scope->outer_) scope->list_.emplace(file, what);
 }
 
 InputListener::InputListener(std::function<void(const std::string&)> receive) : receive_(std::move(receive)) {

@@ -4,7 +4,9 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/input_notes.hpp"
 
+#include "core/input_warnings.hpp"
 #include "tasks/known_losses.hpp"
 
 #include <utility>
@@ -34,11 +36,14 @@ learning::Dataset LoadedData::load(const config::Choice<learning::DataSource>& s
   lock.unlock();
   std::unique_lock reading{rows.reading};
   if (!rows.kept) {
+    const InputWarnings warnings;
     learning::DataSource::Raw read = reader->read(request);
     if (!can_keep(read.data)) return reader->prepare(std::move(read), request);
     rows.kept = std::move(read);
+    rows.warnings = warnings.list();
   }
   reading.unlock();
+  for (const auto& [file, what] : rows.warnings) warn_of_input(file, what);  // Each run of these rows has them.
   return reader->prepare(*rows.kept, request);
 }
 

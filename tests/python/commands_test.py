@@ -55,6 +55,36 @@ class InFolder(unittest.TestCase):
         self.assertEqual(sorted(os.listdir()), before)
 
 
+class Inputs(InFolder):
+    CONFIG = {
+        "seed": 1,
+        "rounds": 2,
+        "task": {"type": "learning", "data": "make_blobs", "placement": "iid"},
+        "miners": [{"name": "europe", "count": 2}, {"name": "asia", "count": 2}],
+        "report": {"attack_baselines": False},
+    }
+
+    def test_a_warning_about_an_input_is_in_the_result(self):
+        with self.assertWarnsRegex(RuntimeWarning, "speed has no unit"):
+            run = sm.run(self.CONFIG, set={"/miners/asia/speed": 2})
+        self.assertIn("/miners/1/speed has no unit", run.summary["warnings"][0])
+        with self.assertWarnsRegex(RuntimeWarning, "speed has no unit"):
+            sm.sweep(self.CONFIG, {"/miners/asia/speed": [2, 2e9]}, seeds=1, out="sweep")
+        self.assertIn("speed has no unit", pathlib.Path("sweep/findings.json").read_text())
+
+    def test_a_function_finds_its_group_by_name(self):
+        def opposite(miner):
+            return -15 * miner.visible_mean
+
+        pathlib.Path("c.json").write_text("// A comment\n" + json.dumps(self.CONFIG))
+        flipped = sm.run(self.CONFIG, set={"/miners/1/behavior": {"type": "sign_flip", "scale": 15}}).digest
+        for config in (self.CONFIG, "c.json"):
+            self.assertEqual(sm.run(config, set={"/miners/asia/behaviour": opposite}).digest, flipped)
+        attacked = self.CONFIG | {"miners": [{"count": 2}, {"name": "asia", "count": 2, "behaviour": opposite}]}
+        self.assertEqual(sm.run(attacked).digest, flipped)
+        self.assertEqual(sm.run(attacked, set={"/miners/asia/behavior": "honest"}).digest, sm.run(self.CONFIG).digest)
+
+
 class Tables(InFolder):
     def train(self, rows, label="outcome"):
         rows.to_csv("rows.csv", index=False)

@@ -4,6 +4,7 @@
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
+#include "stakemine/early_warnings.hpp"
 #include "stakemine/help_command.hpp"
 #include "stakemine/help_layout.hpp"
 #include "stakemine/option_kinds.hpp"
@@ -258,7 +259,7 @@ void add_inspect(CLI::App& app, InspectArguments& arguments) {
       ->required()
       ->type_name("FILE");
   inspect.add_option("--as", arguments.kind, "What the rows of the file are (default: guessed)")
-      ->type_name("nodes|links|pings|trace|tasks|data");
+      ->type_name("nodes|links|pings|trace|tasks|weights|data");
   inspect.add_option("--column", arguments.column, "The column of durations, stakes or pings (default: by its name)")
       ->type_name("NAME");
   inspect.add_option("--label", arguments.label, "The column to predict (default: guessed from names and values)")
@@ -448,6 +449,9 @@ int dispatch(int argc, char** argv) {
   }
   const CLI::App* const chosen = app.get_subcommands().front();
   if (simulates_in_one_process(*chosen)) refuse_launched_copies(chosen->get_name());
+  std::optional<WarningsOnce> once;
+  for (const char* const with_result : {"run", "scale", "sweep", "plan", "incentives", "stress"})
+    if (chosen->get_name() == with_result) once.emplace();
   return commands.at(chosen)();
 }
 
@@ -478,7 +482,7 @@ int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
   tools::explain_termination_without_memory();
-  const stakemine::InputListener notes{tools::print_note};
+  const stakemine::InputListener notes{tools::print_input_line};
   try {
     tools::filter_standard_streams();
     return tools::check_output(tools::dispatch(argc, argv));

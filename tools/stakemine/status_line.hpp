@@ -2,6 +2,7 @@
 /// Progress on standard error that also moves while the work reports nothing.
 #pragma once
 
+#include "stakemine/early_warnings.hpp"
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/report/progress.hpp"
 
@@ -33,8 +34,10 @@ class StatusLine {
    public:
     explicit Timer(StatusLine& line) : line_(line) {
       if (line.style_.form != report::ProgressStyle::Form::bar) return;
-      ticker_.emplace(std::chrono::milliseconds{250},
-                      [&line] { line.update([](report::Progress& progress) { progress.tick(); }); });
+      ticker_.emplace(std::chrono::milliseconds{250}, [&line] {
+        WarningsOnce::print_if_late();
+        line.update([](report::Progress& progress) { progress.tick(); });
+      });
     }
     Timer(const Timer&) = delete;
     Timer& operator=(const Timer&) = delete;

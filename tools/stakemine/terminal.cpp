@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/terminal.hpp"
 
+#include "stakemine/early_warnings.hpp"
 #include "stakemine/report/progress.hpp"
 
 #include "core/printable.hpp"
@@ -120,6 +121,7 @@ void filter_standard_streams() {
 }
 
 void print_result(std::string_view text, std::FILE* stream) {
+  WarningsOnce::see_result(text);
   const int descriptor = ::fileno(stream);
   // mpirun gives its ranks a terminal as standard output, even if its own goes to a file.
   const bool has_colour = report::ProgressStyle::detect(descriptor).color && ::isatty(STDERR_FILENO) == 1;

@@ -142,6 +142,9 @@ struct ExperimentConfig {
   std::optional<PricesConfig> prices{};  ///< the section "prices"; absent: the summary has no cost
   /// Not a field: the pointers of the fields that the user wrote (config::Reader::written). The others are defaults.
   std::vector<std::string> written{};
+  /// Not a field: the doubts about the config's values and files that arose while it was read. Each run repeats them
+  /// in Summary::warnings.
+  std::vector<std::string> input_warnings{};
 
   static const config::ObjectDescription& description();
   [[nodiscard]] stake::AllocationConfig allocation_or_default() const {

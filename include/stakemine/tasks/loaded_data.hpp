@@ -8,7 +8,9 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 
 namespace stakemine::tasks {
 
@@ -31,6 +33,7 @@ class LoadedData {
   struct Rows {
     std::mutex reading;
     std::optional<learning::DataSource::Raw> kept;  ///< never changes after it is set
+    std::set<std::pair<std::string, std::string>> warnings;  ///< of reading `kept`, with their files
   };
   [[nodiscard]] bool can_keep(const learning::Dataset& data);
 

@@ -13,6 +13,7 @@
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/conflict_advice.hpp"
 #include "experiment/config/conflicts.hpp"
+#include "experiment/config/indexed_edits.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/config/outside_behaviors.hpp"
 #include "experiment/config/own_work_reading.hpp"
@@ -20,6 +21,7 @@
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
 #include "experiment/run/listed_nodes.hpp"
+#include "experiment/summary/input_notes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -163,6 +165,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
                            const std::shared_ptr<const tasks::ShardCode>& work = tasks::WorkScope::current()) {
   ExperimentConfig config;
   config.file = name;
+  const InputWarnings warnings;
   config::Reader reader{name, directory};
   read_with_work(work, config, reader, read);
   if (reader.error_count() == 0 && check != SectionCheck::by_reader)
@@ -175,6 +178,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   reader.throw_if_errors();
   config.files = std::move(reader.files);
   config.written = std::move(reader.written);
+  config.input_warnings = with_input_warnings({}, warnings, config);
   return config;
 }
 
@@ -432,6 +436,7 @@ ExperimentConfig read_config_value(const config::Value& document, const std::str
 
 ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<config::Override>& edits) {
   if (edits.empty()) return config;
+  if (const auto indexed = indexed_edits(config, edits)) return edit_config(config, *indexed);
   ExperimentConfig rest = config;
   if (std::exchange(rest.aggregation.share_is_assumed, false)) rest.aggregation.byzantine_share.reset();
   // complete() never assumes equal weights if miners hold the data. What it assumes is kept only if they still do.
@@ -461,6 +466,7 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   edited.files = joined_files(config.files, std::move(edited.files));
   // The reader has seen the resolved config, which names every field.
   edited.written = config.written;
+  edited.input_warnings = input_warnings_after(edits, config, edited);
   for (const config::Override& edit : edits) edited.written.push_back(config::pointer_of(edit.path));
   return edited;
 }

@@ -183,6 +183,7 @@ std::optional<Round> last_compared_round(const ExperimentConfig& config, const S
 
 void run_and_compare(const ExperimentConfig& config, const SimulateOptions& options, RunResult& result) {
   const auto began = SteadyClock::now();
+  const InputWarnings warnings;
   std::shared_ptr<tasks::Task> task = config.task.make();
   refuse_if_too_large_for(*options.ranks, config, *task);
   const Network network = build_network(config, std::move(task));
@@ -194,6 +195,8 @@ void run_and_compare(const ExperimentConfig& config, const SimulateOptions& opti
   result = run_once(network, shared, kMainRun);
   report_model(network, result);
   name_missing_miners(network, result);
+  const std::vector<std::string> of_inputs = with_input_warnings(config.input_warnings, warnings, config);
+  result.summary.warnings.insert(result.summary.warnings.begin(), of_inputs.begin(), of_inputs.end());
 
   const auto baselines_began = SteadyClock::now();
   const SimulateOptions quiet{.stop = options.stop,

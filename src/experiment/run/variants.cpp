@@ -10,6 +10,7 @@
 #include "experiment/run/listed_nodes.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/run_stop.hpp"
+#include "experiment/summary/input_notes.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -127,10 +128,18 @@ RunResult SeedRuns::run(ExperimentConfig& varied, const std::string& name) {
   STAKEMINE_ASSERT(options_.spool == nullptr, "a spool stores the rounds of a single run");
   varied.seed = seed_;
   const bool shares_data = has_data_of(config_, varied);
-  if (shares_data && task_ == nullptr) task_ = load_task(config_, seed_, options_);
+  const InputWarnings warnings;
+  if (shares_data && task_ == nullptr) {
+    task_ = load_task(config_, seed_, options_);
+    data_warnings_ = with_input_warnings(config_.input_warnings, warnings, config_);
+  }
   const Network network = build_network(varied, shares_data ? task_ : varied.task.make());
   RunResult result = run_once(network, options_, name);
   if (result.summary.interrupted) throw Interrupted{};
+  std::vector<std::string> of_inputs = with_input_warnings(varied.input_warnings, warnings, varied);
+  for (const std::string& warning : data_warnings_)
+    if (shares_data && std::ranges::count(of_inputs, warning) == 0) of_inputs.push_back(warning);
+  result.summary.warnings.insert(result.summary.warnings.begin(), of_inputs.begin(), of_inputs.end());
   return result;
 }
 

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/input_notes.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "core/printable.hpp"
 #include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include <fmt/core.h>
 
@@ -47,7 +50,45 @@ std::string defaults_of_time(const ExperimentConfig& config) {
   return list;
 }
 
+// A result does not depend on the place of its inputs, so it names a file's folder only beside a namesake.
+std::string name_in_result(const std::filesystem::path& file, const ExperimentConfig& config) {
+  const auto is_namesake = [&](const config::NamedFile& named) {
+    const std::filesystem::path other{named.file.path};
+    return other.filename() == file.filename() &&
+           absolute(other).lexically_normal() != absolute(file).lexically_normal();
+  };
+  const bool needs_folder = std::ranges::any_of(config.files, is_namesake);
+  return (needs_folder ? file.parent_path().filename() / file.filename() : file.filename()).string();
+}
+
 }  // namespace
+
+std::vector<std::string> with_input_warnings(std::vector<std::string> known, const InputWarnings& found,
+                                             const ExperimentConfig& config) {
+  constexpr std::size_t kMostWarnings = 50;  // A study stores them for each run.
+  for (const auto& [file, what] : found.list()) {
+    if (known.size() == kMostWarnings)
+      known.emplace_back("the inputs have more warnings than these; `stakemine validate` prints all");
+    if (known.size() > kMostWarnings) break;
+    std::string warning = printable(file == config.file ? what : name_in_result(file, config) + ": " + what);
+    if (std::ranges::count(known, warning) == 0) known.push_back(std::move(warning));
+  }
+  return known;
+}
+
+// A resolved config has some numbers without the units that the user wrote. Their warnings begin with a pointer.
+std::vector<std::string> input_warnings_after(const std::vector<config::Override>& edits,
+                                              const ExperimentConfig& config, const ExperimentConfig& edited) {
+  std::vector<std::string> all = config.input_warnings;
+  for (const std::string& warning : edited.input_warnings) {
+    const auto is_cause = [&](const config::Override& edit) {
+      return warning.starts_with(config::pointer_of(edit.path));
+    };
+    if ((!warning.starts_with('/') || std::ranges::any_of(edits, is_cause)) && std::ranges::count(all, warning) == 0)
+      all.push_back(warning);
+  }
+  return all;
+}
 
 std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
   std::string list;

@@ -4,6 +4,7 @@
 #include "stakemine/config/units.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "core/printable.hpp"
 #include "experiment/summary/unpaid_miners.hpp"
 
 #include <algorithm>
@@ -13,6 +14,11 @@
 
 namespace stakemine::experiment {
 namespace {
+
+// The reader of the rows gives this warning. Runs of earlier releases have only the figure.
+bool is_about_copies(const std::string& warning) {
+  return warning.find("copies of training rows") != std::string::npos;
+}
 
 // Each test is a member, and all() is their table.
 class ResultWarnings {
@@ -29,7 +35,7 @@ class ResultWarnings {
     if (summary_.rounds == 0) return std::move(notes_);
     check_updates();
     if (summary_.own_work) check_own_work(*summary_.own_work);
-    for (const std::string& warning : summary_.warnings) add("warning", warning);
+    for (const std::string& warning : summary_.warnings) add(is_about_copies(warning) ? "copies" : "warning", warning);
     if (summary_.test_rows) check_test_rows(*summary_.test_rows);
     check_idle_attackers();
     if (summary_.attack && judgement_.measure != Measure::time) check_attack(*summary_.attack);
@@ -81,7 +87,8 @@ class ResultWarnings {
     constexpr double kNotableCopies = 0.02;
     if (lacks_test_rows(judgement_) && judgement_.guess >= 1.0)
       add("outcome", "all test rows have one class, so they cannot show whether the model learned");
-    if (rows.copies > kNotableCopies * static_cast<double>(rows.count))
+    if (rows.copies > kNotableCopies * static_cast<double>(rows.count) &&
+        std::ranges::none_of(summary_.warnings, is_about_copies))
       add("copies", fmt::format("copies of training rows make up {:.0f} of the {} test rows, so the scores may be too "
                                 "good",
                                 rows.copies.value_or(0), rows.count));
@@ -114,9 +121,10 @@ class ResultWarnings {
         statistics::share_interval(*summary_.test_accuracy, rows.independent(rows.effective_for_accuracy));
     if (accuracy.low <= rows.most_frequent_class &&
         std::min(scores.figures.sensitivity, scores.figures.specificity) < kMostRows)
-      add("threshold", fmt::format("the sensitivity is {:.1f} % and the specificity {:.1f} %; for another balance, set "
-                                   "/task/threshold, or give `stakemine predict` a threshold",
-                                   100 * scores.figures.sensitivity, 100 * scores.figures.specificity));
+      add("threshold",
+          fmt::format(R"(the sensitivity is {:.1f} % and the specificity {:.1f} % for the class "{}"; for another )"
+                      "balance, set /task/threshold, or give `stakemine predict` a threshold",
+                      100 * scores.figures.sensitivity, 100 * scores.figures.specificity, printable(scores.positive)));
   }
 
   void check_idle_attackers() {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "core/input_warnings.hpp"
 #include "learning/data/csv_rows.hpp"
 
 #include "stakemine/config/csv_parts.hpp"
@@ -255,7 +256,9 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
   fields = allocate_rows(whole.path(), static_cast<std::size_t>(parts.rows()), load.columns.features.size(),
                          load.memory_bytes);
   std::vector<CsvRows> read(parts.count());
+  InputWarnings* const of_caller = InputWarnings::current();
   const auto read_part = [&](std::size_t part) {
+    const InputWarnings of_part{of_caller};
     auto row = static_cast<std::size_t>(parts.first_row(part));
     const auto row_of = [&] {
       if (row == parts.first_row(part + 1)) throw UserError("changed while it was read");

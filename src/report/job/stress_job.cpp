@@ -6,6 +6,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/config_warnings.hpp"
+#include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/output_file.hpp"
 #include "stakemine/report/run_place.hpp"
@@ -137,11 +138,24 @@ class NetworkSubject final : public StressSubject {
         .title = network_.config.description_text, .load = "network", .seed = network_.config.seed, .cells = {}};
     report.runs_users_code = tasks::runs_users_code(network_.config.task);
     report.without_effect = experiment::inputs_without_effect(network_.config, experiment::Clock::wall);
-    report.warnings = experiment::config_warnings(network_.config);
+    report.warnings = input_warnings();
+    for (std::string& warning : experiment::config_warnings(network_.config))
+      report.warnings.push_back(std::move(warning));
     return report;
   }
 
  private:
+  // The cells keep no summaries of their runs, so the files are read once more.
+  [[nodiscard]] std::vector<std::string> input_warnings() const {
+    const experiment::ExperimentConfig& config = network_.config;
+    const InputWarnings warnings;
+    try {
+      if (!config.files.empty() && !tasks::runs_users_code(config.task)) experiment::check_data(config);
+    } catch (const UserError&) {  // The first cell reports it, if it also concerns that cell's size.
+    }
+    return experiment::with_input_warnings(config.input_warnings, warnings, config);
+  }
+
   stress::NetworkStress network_;
   std::map<std::uint64_t, stress::WorkCheck> checks_;  // of a user's own work, by the number of nodes
 };

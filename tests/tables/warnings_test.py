@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A warning about an input stays with every result that depends on this input."""
+
+import json
+import subprocess
+import unittest
+from pathlib import Path
+
+from table_files import HEADER, PROGRAM, InFolder, patients, regions_config, write_csv
+
+TRACE = "task_id\thash\trealtime\t%cpu\n1\ta/1\t2ms\t390%\n2\ta/2\t3ms\t390%\n3\ta/3\t-\t-\n"
+OF_TRACE = ("dependencies of a workflow", "tasks used several cores", "rows without a time")
+SMALL = {"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 2}]}
+
+
+def learning(path):
+    data = {"type": "csv", "path": path, "label": "outcome", "ignore": ["hospital"]}
+    return SMALL | {"task": {"type": "learning", "data": data, "placement": "iid"}}
+
+
+def write_patients_with_total(path):
+    rows = patients(40)
+    return write_csv(path, [HEADER, *rows, ["Total", sum(r[1] for r in rows), sum(r[2] for r in rows), "ill"]])
+
+
+class Results(InFolder):
+    def warnings_of(self, command, config, *words):
+        """Returns the warnings of the findings, which the terminal and the page must have too."""
+        Path("c.json").write_text(json.dumps(config))
+        self.printed = subprocess.run(
+            [PROGRAM, command, "c.json", "--out=out", "--force", *words],
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
+            check=True,
+        ).stdout
+        findings = json.loads(Path("out/findings.json").read_text())
+        return [finding["clause"] for finding in findings if finding["rank"] == "warning"]
+
+    def assert_shown_once(self, phrases, command, config, *words):
+        with self.subTest(command):
+            warnings = self.warnings_of(command, config, *words)
+            for phrase in phrases:
+                self.assertEqual(sum(phrase in warning for warning in warnings), 1, (phrase, warnings))
+                self.assertEqual(" ".join(self.printed.split()).count(phrase), 1, self.printed)
+                self.assertIn(phrase, Path("out/report.html").read_text())
+            subprocess.run(["rm", "-r", "out"], check=True)
+
+    def test_every_command_has_those_of_a_log_and_of_data(self):
+        Path("trace.txt").write_text(TRACE)
+        of_log = self.inspect("trace.txt")[0]
+        of_data = learning(write_patients_with_total("rows.csv"))
+        for config, phrases in ((of_log, OF_TRACE), (of_data, ["looks like a total"])):
+            Path("base.json").write_text(json.dumps(config))
+            sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [1, 2]}], "repetitions": 2}
+            self.assert_shown_once(phrases, "run", config, "--threads=1")
+            self.assert_shown_once(phrases, "sweep", sweep)
+            self.assert_shown_once(phrases, "scale", config, "--nodes=1,2", "--repetitions=1", "--no-advice")
+            plan = ("--least", "/miners/0/count=1,2", "--require", "virtual_time_s <= 100", "--seeds=1")
+            self.assert_shown_once(phrases, "plan", config, *plan)
+            self.assert_shown_once(phrases, "stress", config, "--duration=0.1", "--threads=1")
+        self.assert_shown_once(OF_TRACE, "incentives", of_log)
+
+    def test_a_study_names_the_cells_that_have_one(self):
+        write_csv("clean.csv", [HEADER, *patients(40)])
+        Path("base.json").write_text(json.dumps(learning(write_patients_with_total("total.csv"))))
+        axes = [{"pointer": "/task/data/path", "values": ["total.csv", "clean.csv"]}]
+        warnings = self.warnings_of("sweep", {"base": "base.json", "axes": axes, "repetitions": 3})
+        (warning,) = (one for one in warnings if "looks like a total" in one)
+        self.assertRegex(warning, r"^total.csv: .*\[`path = total.csv`\]$")
+
+    def test_the_summary_has_them_wherever_the_files_are(self):
+        Path("far").mkdir()
+        for path in ("pings.csv", "far/pings.csv"):
+            Path(path).write_text("rtt,Oslo,Lima\nOslo,0,0\nLima,0,0\n")
+            config = regions_config({"path": path, "unit": "ms"}, ("Oslo", "Lima"))
+            config["miners"][0]["speed"] = 2
+            self.assertIn("has no unit", self.run_config(config).stderr)
+            first, second = self.summary()["warnings"][:2]
+            self.assertRegex(first, "^/miners/0/speed has no unit")
+            self.assertRegex(second, "^pings.csv: the only latency")
+        Path("run/report.html").unlink()
+        self.command("report", "run")
+        self.assertIn("the only latency", Path("run/report.html").read_text())
+
+    def test_a_terminal_gets_them_without_a_result(self):
+        self.warnings_of("run", SMALL | {"miners": [{"speed": 2}]}, "--quiet")
+        self.assertEqual(self.printed.count("has no unit"), 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
