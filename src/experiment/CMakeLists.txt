@@ -75,7 +75,7 @@ stakemine_module(NAME experiment
     config/node_table.cpp
     run/listed_nodes.cpp
     summary/design_effect.cpp
-    summary/places.cpp
+    summary/places.cpp summary/shared_links.cpp
     summary/approximation_warnings.cpp summary/round_warnings.cpp
     config/check_conflicts.cpp config/conflict_advice.cpp config/leaders.cpp run/common_grid.cpp
     run/coordinator_machine.cpp summary/coordinator_load.cpp

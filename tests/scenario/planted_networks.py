@@ -235,6 +235,10 @@ PLANTED = FEW_PLANTED | {
     "rounds its part up": TIMING | tree(aggregators=3) | protocol(quorum=4),
     "retransmissions would add": PLAIN | faults(loss={"rate": 0.5, "retransmit": {}}) | protocol(deadline=999),
     "stay in step": PLAIN | protocol(dispatch={}) | network(hub={"upload": 4e7}),
+    "lost packets": PLAIN
+    | {"task": PLAIN["task"] | {"result_size": "1 MB"}}
+    | miners(3, latency="0.2 s")
+    | network(hub={"download": 1e7}),
     # These warnings are about validators.
     "validators of equal stake": PLAIN | yuma(permits=2),
     "ratings counted although": TIMING

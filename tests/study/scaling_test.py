@@ -340,6 +340,17 @@ class EqualMiners(Case):
         for change in (NOISE, "/protocol/dispatch=null", "/network/hub/bandwidth=100 Gbit/s"):
             self.assertNotIn("stay in step", " ".join(self.plain(IN_STEP, "--set", change).get("warnings", [])))
 
+    def test_a_run_warns_behind_any_shared_link(self):
+        places = [{"name": "home", "share": 0}, {"name": "away", "share": 1}]
+        bus = {"name": "bus", "from": "home", "to": "away", "bandwidth": "1 Gbit/s", "sharing": "shared"}
+        for name, network in {
+            "bus": {"type": "graph", "nodes": places, "links": [bus]},
+            "downlink of away": {"type": "regions", "regions": [places[0], places[1] | {"downlink": "1 Gbit/s"}]},
+        }.items():
+            config = IN_STEP | {"network": IN_STEP["network"] | network | {"hub": {"bandwidth": "100 Gbit/s"}}}
+            self.assertRegex(" ".join(self.plain(config)["warnings"]), f'"{name}" is full for 51 % .* stay in step')
+            self.assertNotIn("stay in step", " ".join(self.plain(config, "--set", NOISE).get("warnings", [])))
+
     def test_studies_try_their_answer_with_noise(self):
         self.assertRegex(self.scale(IN_STEP, "21"), "5 % of noise .* 21 nodes: 27 min 20 s → 18 min")
         self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))

@@ -35,6 +35,12 @@ struct Network {
 [[nodiscard]] std::unique_ptr<protocol::Workload> build_workload(const Network& network,
                                                                  const SimulateOptions& options);
 
+/// A link that miners share, and the time that its bytes need at its full bandwidth.
+struct LinkLoad {
+  std::string name{};
+  double busy_s = 0;
+};
+
 /// The outcome of one run, from which the reports are made.
 struct NetworkRun : protocol::RunOutcome {
   Clock clock = Clock::simulated;
@@ -60,6 +66,8 @@ struct NetworkRun : protocol::RunOutcome {
   std::optional<LengthReport> lengths;         ///< as in the summary
   double absent_s = 0;                         ///< with prices: the sum of the times for which miners had left
   std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them
+  LinkLoad busiest_link, upload_link;                           ///< the busiest with all messages, and with uploads
+  std::vector<std::pair<MinerIndex, double>> upload_latencies_s;  ///< of a sample of the miners behind `upload_link`
 };
 /// [miners + validators] the region or place of each; empty if the network has none.
 [[nodiscard]] std::vector<std::uint32_t> places_of_nodes(const Network& network);

@@ -31,6 +31,7 @@
 #include "experiment/run/wall_run.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/places.hpp"
+#include "experiment/summary/shared_links.hpp"
 #include "network/changing_hub.hpp"
 
 #include <algorithm>
@@ -368,6 +369,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     if (run.report.interrupted() && fault_of_work(*parts.workload).empty()) keeper.restore_latest(run.report);
     run.hub = links->traffic();
     keep_bytes_of_nodes(*links, run);
+    keep_busiest_links(network, *links, run);
     links.reset();  // The summary needs the memory.
   }
   const Interruptible to_the_end{nullptr};

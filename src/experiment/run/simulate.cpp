@@ -19,6 +19,7 @@
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/input_notes.hpp"
 #include "experiment/summary/places.hpp"
+#include "experiment/summary/shared_links.hpp"
 #include "experiment/summary/wait_causes.hpp"
 
 #include <algorithm>
@@ -138,6 +139,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   if (options.spool != nullptr) result.all_rounds = rounds_of(*options.spool, run.faults_by_request);
   result.timeline = times.take(result.summary);
   result.summary.waits = report_waits(times, network, run, result);
+  warn_of_shared_links(network, run, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   result.inputs = input_notes_of(network.config);
   return result;

@@ -4,7 +4,6 @@
 #include "stakemine/aggregation/rules.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
-#include "experiment/summary/equal_miners.hpp"
 #include "experiment/summary/round_warnings.hpp"
 #include "experiment/summary/validator_warnings.hpp"
 #include "protocol/as_model_workload.hpp"
@@ -127,7 +126,6 @@ void add_approximation_warnings(const Network& network, const NetworkRun& run, c
   warnings.push_back(tie_at_last_permit(network));
   warnings.push_back(last_round_without_scores(run, workload));
   warnings.push_back(unseen_infinities(network, run, workload));
-  warnings.push_back(miners_in_step(network, run, workload));
   add_round_warnings(network, run, warnings);
 }
 

@@ -5,23 +5,18 @@
 
 #include "stakemine/config/document.hpp"
 
-#include <string>
 #include <vector>
-
-namespace stakemine::protocol {
-class Workload;
-}  // namespace stakemine::protocol
 
 namespace stakemine::experiment {
 
 struct ExperimentConfig;
-struct Network;
-struct NetworkRun;
 struct Summary;
 
 /// Whether miners work at their own pace, and those of each group have one speed that never varies.
 [[nodiscard]] bool may_stay_in_step(const ExperimentConfig& config);
-/// Whether the miners of this run may have waited for each other on a link, in step.
+/// The share of the run's critical path in which transfers waited for each other, on any shared link.
+[[nodiscard]] double shared_link_wait(const Summary& summary);
+/// Whether the miners of this run may have waited for each other on a link, in step. Runs and studies both ask this.
 [[nodiscard]] bool shares_a_link(const Summary& summary);
 /// The changes that give the speed of every miner 5 % of noise.
 [[nodiscard]] std::vector<config::Override> speed_noise(const ExperimentConfig& config);
@@ -31,9 +26,5 @@ inline constexpr double kToleratedNoiseEffect = 0.1;
 inline constexpr const char* kEqualMinersInStep = "Exactly equal miners stay in step, which real ones do not.";
 inline constexpr const char* kHowToAddNoise =
     R"(To model that, give the miners `"slowdown": {"type": "lognormal", "sigma": 0.05}`.)";
-
-/// A warning if the hub's link is full and idle in turns because the miners stay in step; else empty.
-[[nodiscard]] std::string miners_in_step(const Network& network, const NetworkRun& run,
-                                         const protocol::Workload& workload);
 
 }  // namespace stakemine::experiment
