@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/confirmation.hpp"
 
+#include "stakemine/experiment/config.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <vector>
 
 namespace stakemine::study {
 
@@ -14,6 +16,28 @@ Evidence evidence_of(std::span<const double> margins) {
     return Evidence::refuted;
   const auto interval = statistics::student_interval(margins);
   return interval && interval->low < 0 ? Evidence::undecided : Evidence::held;
+}
+
+Evidence evidence_despite_rare_losses(std::span<const double> margins, std::optional<double> worst_miss) {
+  constexpr std::size_t kSeedsWithoutLoss = 160;  // They show a fault that strikes 2 % of the runs, with 96 %.
+  if (const Evidence evidence = evidence_of(margins); evidence != Evidence::held) return evidence;
+  const auto [least, most] = std::ranges::minmax(margins);
+  if (!worst_miss || most == 0)
+    return least < most || margins.size() >= kSeedsWithoutLoss ? Evidence::held : Evidence::undecided;
+  std::vector<double> with_miss{margins.begin(), margins.end()};
+  with_miss.push_back(*worst_miss);
+  return std::max(Evidence::undecided, evidence_of(with_miss));
+}
+
+bool has_rare_faults(const experiment::ExperimentConfig& config) {
+  const network::FaultsConfig& faults = config.faults;
+  const auto is_drawn = [](const auto& outages) {
+    return outages.process.name() != "window" && outages.process.name() != "trace";
+  };
+  const auto straggles = [](const auto& group) { return group.slowdown.name() == "share_of_rounds"; };
+  return faults.concern_messages() || std::ranges::any_of(faults.churn, is_drawn) ||
+         std::ranges::any_of(faults.partitions, is_drawn) || std::ranges::any_of(faults.hub_outage, is_drawn) ||
+         std::ranges::any_of(config.miners, straggles);
 }
 
 Evidence confirm(SeedRange seeds, std::uint64_t most_seeds, const std::function<Evidence(SeedRange)>& test,

@@ -4,7 +4,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
+
+namespace stakemine::experiment {
+struct ExperimentConfig;
+}
 
 namespace stakemine::study {
 
@@ -28,6 +33,15 @@ enum class Evidence : std::uint8_t {
 /// \param margins [seeds] by how much the claim holds; negative where it fails. Every seed counts: a margin that is not
 /// finite stands for a run without a result, and refutes the claim. A single seed decides alone.
 [[nodiscard]] Evidence evidence_of(std::span<const double> margins);
+
+/// As evidence_of(), but allows for a loss that is too rare to have struck these seeds. The claim must also hold if one
+/// further seed misses by `worst_miss`. For seeds without any loss, this is close to the rule of three (Hanley and
+/// Lippman-Hand 1983). If no miss is known, or the claim allows none, seeds that agree decide only if they are 160.
+/// \param worst_miss the lowest negative margin that chance has caused in a similar run.
+[[nodiscard]] Evidence evidence_despite_rare_losses(std::span<const double> margins, std::optional<double> worst_miss);
+
+/// Whether faults or stragglers strike by chance, so that most runs may have none.
+[[nodiscard]] bool has_rare_faults(const experiment::ExperimentConfig& config);
 
 /// Tests a candidate on `seeds`, and doubles them up to `most_seeds` while it is undecided. Unless it holds, `retreat`
 /// may replace it by a safer one and return true. The seeds so far have chosen that one, so it gets the next ones.

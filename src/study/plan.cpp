@@ -11,13 +11,16 @@
 #include "study/batch/batch.hpp"
 #include "study/confirmation.hpp"
 #include "study/goal.hpp"
+#include "study/plan_check.hpp"
 #include "study/plan_endings.hpp"
 #include "study/plan_figures.hpp"
 #include "study/search_runs.hpp"
+#include "study/time_limits.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/core.h>
@@ -44,12 +47,41 @@ config::AxisConfig axis_of_plan(const PlanConfig& plan) {
   return axis;
 }
 
-RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, const config::Value& value,
-                        SeedRange seeds) {
-  RunRequest request{[&subject, value] { return subject.config(value); }};
+double with_digits(double number, std::uint64_t digits) {
+  return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);
+}
+
+// The search tries only round values, so its answer needs no rounding. A value must stay between its neighbours.
+config::Value rounded_between(const PlanConfig& plan, const config::Value& value, const config::Value& one,
+                              const config::Value& other) {
+  if (!plan.digits || plan.whole) return value;
+  const double exact = config::number_in_base_unit(value), round = with_digits(exact, *plan.digits);
+  const auto [low, high] = std::minmax({config::number_in_base_unit(one), config::number_in_base_unit(other)});
+  return round != exact && low < round && round < high ? config::value_like(round, value) : value;
+}
+
+std::optional<config::Value> middle_of(const PlanConfig& plan, const config::Value& one, const config::Value& other) {
+  const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), one, other);
+  return middle ? std::optional{rounded_between(plan, *middle, one, other)} : std::nullopt;
+}
+
+// Moves a time limit as far as the slower hardware moves all times, and rounds it to two digits on the safe side.
+double with_margin(PlanGoal goal, double limit_s) {
+  const double exact = goal == PlanGoal::least ? limit_s / kSlowerSpeed : limit_s * kSlowerSpeed;
+  const double step = std::pow(10, std::floor(std::log10(exact)) - 1);
+  return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
+}
+
+RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, const config::Value& value, SeedRange seeds,
+                        Hardware hardware = Hardware::as_described) {
+  const bool is_slower = hardware == Hardware::slower;
+  RunRequest request{[&subject, value, is_slower] {
+    return is_slower ? on_slower_hardware(subject.config(value)) : subject.config(value);
+  }};
   for (std::uint64_t k = seeds.first; k < seeds.end(); ++k)
     request.runs.push_back(
-        {search_trial_number(fmt::format("{} {}", config::to_json(value), k)), {0, k, plan.first_seed + k}});
+        {search_trial_number(fmt::format("{} {}{}", config::to_json(value), k, is_slower ? " slower" : "")),
+         {0, k, plan.first_seed + k}});
   return request;
 }
 
@@ -109,7 +141,7 @@ std::vector<config::Value> next_middles(const PlanConfig& plan, const config::Va
   std::vector<Ends> step{{one, other}};
   while (!step.empty() && middles.size() + step.size() <= most)
     for (const auto& [meets, fails] : std::exchange(step, {})) {
-      const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), meets, fails);
+      const std::optional<config::Value> middle = middle_of(plan, meets, fails);
       if (!middle || ends_bisection(plan, config::number_in_base_unit(meets), config::number_in_base_unit(fails)))
         continue;
       middles.push_back(*middle);
@@ -144,7 +176,7 @@ class PlanSearch {
     } else {
       bisect(*success, *std::prev(success));
     }
-    if (result_.meets && result_.wanted.empty()) check(*result_.meets);
+    if (result_.meets && result_.wanted.empty() && plan_.checks_answer) check(*result_.meets);
     return std::move(result_);
   }
 
@@ -189,62 +221,63 @@ class PlanSearch {
     one.meets = misses_of(one) == 0;
   }
 
-  [[nodiscard]] Evidence evidence_for(const PlanAttempt& one) const {
-    if (!one.meets) return Evidence::refuted;
+  [[nodiscard]] std::vector<std::vector<double>> margins_of(const PlanAttempt& one) const {
+    std::vector<std::vector<double>> all(conditions_.size());
     for (std::size_t i = 0; i < conditions_.size(); ++i) {
+      if (!mean_of(one, i)) continue;
       const double side = config::is_upper_limit(conditions_[i]) ? -1 : 1;
       std::vector<double> margins;
       for (const double value : linearised(pooling_of(conditions_[i].figure), observations_of(one, i)))
         margins.push_back(side * (value - conditions_[i].limit));
-      if (evidence_of(margins) == Evidence::undecided) return Evidence::undecided;
+      all[i] = std::move(margins);
     }
-    return Evidence::held;
+    return all;
   }
 
-  // Values beyond the answer, up to the next that fails. Each is half as far from it as the one before.
-  [[nodiscard]] std::vector<config::Value> safer_values(const PlanAttempt& answer) const {
+  // The values of the check. The first is the next of the nine values that fails, or else the end of the range. Each
+  // further one is half as far from the answer. For a time limit, they approach the limit with its margin instead.
+  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const CheckRules& rules) const {
     constexpr std::size_t kMostValues = 7;
-    std::vector<config::Value> values;
+    const auto is_beyond = [&](double number, double other) {
+      return plan_.goal == PlanGoal::least ? number > other : number < other;
+    };
+    std::vector<config::Value> values, nearest{answer.value};
     for (const PlanAttempt& one : std::span{result_.attempts}.first(first_values(plan_).size())) {
-      if (plan_.goal == PlanGoal::least ? one.number <= answer.number : one.number >= answer.number) continue;
+      if (!is_beyond(one.number, answer.number)) continue;
       values = {one.value};
       if (!one.meets) break;
     }
+    if (!values.empty() && !rules.is_before_0_9 && is_time_limit_field(plan_.pointer)) {
+      const double limit_s = with_margin(plan_.goal, answer.number);
+      if (is_beyond(config::number_in_base_unit(values.front()), limit_s))
+        nearest.insert(nearest.begin(), config::value_like(limit_s, answer.value));
+    }
     while (!values.empty() && values.size() < kMostValues) {
-      const std::vector<config::Value> middle = next_middles(plan_, answer.value, values.back(), 1);
+      const std::vector<config::Value> middle = next_middles(plan_, nearest.front(), values.back(), 1);
       if (middle.empty()) break;
       values.push_back(middle.front());
     }
+    values.insert(values.end(), nearest.begin(), nearest.end());
     return values;
   }
 
-  // New seeds tell nothing if all seeds agree. The runs of releases without this check have no useful work.
   void check(const PlanAttempt& answer) {
-    const PlanRun& first = answer.runs.front();
-    const auto agrees = [&](const PlanRun& run) {
-      return run.figure == first.figure && run.further_figures == first.further_figures;
+    const std::uint64_t number = search_trial_number("check of " + config::to_json(answer.value));
+    if (runs_.find(number) == nullptr && subject_.config) {
+      TrialRecord record;
+      record.trial = number;
+      record.values = CheckRules::of(subject_.config(answer.value), answer).for_journal();
+      runs_.store(record, {});
+    }
+    const TrialRecord* const stored = runs_.find(number);
+    const CheckRules rules =
+        stored != nullptr ? CheckRules::from_journal(stored->values) : CheckRules{.is_before_0_9 = !plan_.digits};
+    const auto measure_on = [this](const config::Value& value, SeedRange seeds, Hardware hardware) {
+      return measure(value, seeds, {}, hardware);
     };
-    result_.is_confirmed = plan_.seeds > 1 && std::ranges::all_of(answer.runs, agrees);
-    if (result_.is_confirmed || !work_in(first.further_figures)) return;
-    std::vector<config::Value> values = safer_values(answer);
-    values.push_back(answer.value);
-    std::optional<PlanAttempt> last, held;
-    const auto test = [&](SeedRange seeds) {
-      last = measure(values.back(), seeds);
-      if (last && last->number == answer.number) result_.check = last;
-      return last ? evidence_for(*last) : Evidence::missing;
-    };
-    const auto retreat = [&] {
-      if (!held && last->meets) held = last;  // If no value holds with its interval, the mean must do.
-      values.pop_back();
-      return !values.empty();
-    };
-    const Evidence evidence = confirm({plan_.seeds, plan_.seeds}, kMostNewSeeds, test, retreat);
-    if (evidence == Evidence::held) held = last;
-    if (evidence != Evidence::missing) {
-      if (held && held->number != answer.number) result_.safer = held;
-      result_.is_confirmed = evidence == Evidence::held && !result_.safer && plan_.seeds > 1;
-    } else if (result_.check && first.key_figures.empty()) {  // Before 0.8.0, a plan ended after its first check.
+    const auto margins = [this](const PlanAttempt& one) { return margins_of(one); };
+    if (check_answer(plan_, rules, {measure_on, margins, values_to_check(answer, rules)}, result_)) return;
+    if (rules.is_before_0_9) {  // Such a plan may have ended without a check, or after the first one.
       result_.wanted.clear();
       result_.early_runs.clear();
     } else {
@@ -260,8 +293,9 @@ class PlanSearch {
   }
 
   std::optional<PlanAttempt> measure(const config::Value& value, SeedRange seeds,
-                                     std::span<const config::Value> ahead = {}) {
-    std::vector requests{plan_request(plan_, subject_, value, seeds)};
+                                     std::span<const config::Value> ahead = {},
+                                     Hardware hardware = Hardware::as_described) {
+    std::vector requests{plan_request(plan_, subject_, value, seeds, hardware)};
     for (const config::Value& later : ahead)
       requests.emplace_back(plan_request(plan_, subject_, later, seeds)).is_ahead = true;
     runs_.prepare(requests);
@@ -274,6 +308,7 @@ class PlanSearch {
         known.push_back({made.number, trial.repetition, plan_run_of(*record)});
     if (known.size() < seeds.count) {
       result_.wanted.push_back(value);
+      if (hardware == Hardware::slower) return std::nullopt;
       result_.early_runs.insert(result_.early_runs.end(), known.begin(), known.end());
       return std::nullopt;
     }
@@ -344,10 +379,9 @@ class PlanSearch {
   }
 
   void bisect(PlanAttempt meets, PlanAttempt fails) {
-    const config::AxisConfig axis = axis_of_plan(plan_);
     for (int step = 0; !ends_bisection(plan_, meets.number, fails.number); ++step) {
       const std::optional<config::Value> middle =
-          step < kMostBisections ? config::halfway(axis, meets.value, fails.value) : far_middle(meets, fails);
+          step < kMostBisections ? middle_of(plan_, meets.value, fails.value) : far_middle(meets, fails);
       result_.gave_up = step >= 2 * kMostBisections || (!middle && step >= kMostBisections);
       if (!middle || result_.gave_up) break;
       if (!attempt(*middle, next_middles(plan_, meets.value, fails.value, width_ / plan_.seeds))) break;
@@ -392,7 +426,9 @@ std::string PlanAttempt::failure() const {
 
 NamedHash identity_of(const PlanConfig& plan) {
   config::ValueBuilder builder;
-  PlanConfig::description().write(&plan, builder);
+  PlanConfig question = plan;
+  question.digits.reset();  // The number of a run covers its value.
+  PlanConfig::description().write(&question, builder);
   return {"range, condition and seeds", fmt::format("{:016x}", hash_text(config::to_json(builder.take())))};
 }
 
@@ -408,7 +444,9 @@ const config::ObjectDescription& PlanConfig::description() {
           .field("also_require", &PlanConfig::also_require, "Further conditions.")
           .field("seeds", &PlanConfig::seeds, "Number of runs with each value.",
                  {.range = config::between(1, kMostPlanSeeds)})
-          .field("first_seed", &PlanConfig::first_seed, "The seed of the first of them.");
+          .field("first_seed", &PlanConfig::first_seed, "The seed of the first of them.")
+          .field("digits", &PlanConfig::digits, "Number of digits of the values between the ends.",
+                 {.range = config::between(3, 6)});
   return described;
 }
 
@@ -418,6 +456,8 @@ std::vector<config::Value> first_values(const PlanConfig& plan) {
     if (const config::Value& value = point.changes.front().value;
         values.empty() || config::number_in_base_unit(values.back()) != config::number_in_base_unit(value))
       values.push_back(value);
+  for (std::size_t i = 1; i + 1 < values.size(); ++i)
+    values[i] = rounded_between(plan, values[i], values[i - 1], values[i + 1]);
   if (plan.goal == PlanGoal::most) std::ranges::reverse(values);
   return values;
 }

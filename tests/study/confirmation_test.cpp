@@ -18,6 +18,20 @@ TEST(Confirmation, CountsEverySeed) {
   EXPECT_EQ(of({5, 6, 7, NAN}), Evidence::refuted);
 }
 
+TEST(Confirmation, NeedsManySeedsToRuleOutARareLoss) {
+  const auto of_equal = [](std::size_t seeds, double margin, std::optional<double> worst_miss) {
+    return evidence_despite_rare_losses(std::vector(seeds, margin), worst_miss);
+  };
+  // A fault loses 2 %, and the limit is 0.1 %. By the rule of three, 60 seeds without a fault are enough.
+  EXPECT_EQ(of_equal(50, 0.001, -0.019), Evidence::undecided);
+  EXPECT_EQ(of_equal(70, 0.001, -0.019), Evidence::held);
+  EXPECT_EQ(of_equal(320, 0.0001, -0.0199), Evidence::undecided);
+  EXPECT_EQ(of_equal(80, 0.001, std::nullopt), Evidence::undecided);
+  EXPECT_EQ(of_equal(80, 0, -0.02), Evidence::undecided);
+  EXPECT_EQ(of_equal(160, 0, -0.02), Evidence::held);
+  EXPECT_EQ(of_equal(160, -0.001, -0.02), Evidence::refuted);
+}
+
 TEST(Confirmation, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
   using Ranges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
   Ranges tested;

@@ -10,6 +10,8 @@ PARETO = {"type": "pareto", "minimum": 5, "alpha": 1.5}
 TASK = {"type": "synthetic", "shards": 256, "shard_time": 0.2}
 JOB = {"seed": 1, "rounds": 1, "task": TASK, "miners": [{}]}
 NOISY = JOB | {"miners": [{"count": 8, "speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]}
+STEADY = {"seed": 1, "rounds": 2, "task": TASK | {"shards": 24, "shard_time": 1}, "miners": [{"count": 6}]}
+CRASHING = STEADY | {"protocol": {"deadline": 15}, "faults": {"churn": [{"type": "exponential", "up": 60, "down": 5}]}}
 SCATTERED = {
     "rounds": 4,
     "task": {"type": "synthetic", "shards": 64, "shard_work": "1 Gflop"},
@@ -153,6 +155,49 @@ class Plans(Case):
     def test_a_value_with_room_needs_no_safer_one(self):
         plan = self.plan(NOISY, "network.json", "--least=/miners/0/count=8,16", "--require=round_s <= 60")
         self.assertEqual((plan["confirmed"], "safer" in plan), (True, False))
+
+    def test_seeds_without_a_fault_do_not_confirm_a_value(self):
+        plan = self.plan(CRASHING, "network.json", "--least=/faults/churn/0/up=10,1e7", "--require=lost_share <= 0.2%")
+        self.assertEqual((plan["meets"]["mean"], plan["confirmed"]), (0, False))
+        # A miner is hit if it crashes within its 4 s of work, or is still down from a crash in the 5 s before.
+        self.assertLess((4 + 5) / plan["safer"]["value"], 0.002)
+        self.assertGreater(4 / plan["meets"]["value"], 0.002)
+
+    def test_a_loss_that_the_budget_cannot_rule_out_is_not_confirmed(self):
+        plan = self.plan(CRASHING, "network.json", "--least=/faults/churn/0/up=10,1e7", "--require=lost_share <= 1e-6")
+        self.assertEqual((plan["confirmed"], "safer" in plan, plan["unconfirmed"]["mean"]), (False, False, 0))
+        self.assertIn("too few to rule out a rare loss", plan["answer"])
+
+    def test_a_design_without_an_observed_fault_is_not_confirmed(self):
+        axes = [{"pointer": "/faults/churn/0/up", "values": [10, 1e6]}]
+        goal = {"least": "round_s", "require": ["lost_share <= 1e-6"]}
+        self.write("designs.json", {"base": "network.json", "repetitions": 3, "axes": axes} | goal)
+        self.plan(CRASHING, "designs.json")
+        self.assertIn("Not confirmed on 3 new seeds", self.text("out/findings.json"))
+
+    def test_a_config_without_random_draws_needs_no_new_seeds(self):
+        plan = self.plan(STEADY, "network.json", "--least=/miners/0/speed=1e8,1e10", "--require=round_s <= 3")
+        self.assertEqual((plan["confirmed"], "check" in plan), (True, False))
+        self.assertEqual(plan["meets"]["value"], float(f"{plan['meets']['value']:.3g}"))
+
+    def test_a_time_limit_gets_a_margin(self):
+        # The miners compute for 4 s, and their updates then fill the shared link for 6 s.
+        link = {"bandwidth": "1 Gbit/s", "latency": 0}
+        shared = [{"name": "home", "share": 0}, {"name": "away", "share": 1, "uplink": "8 Mbit/s"}]
+        for network in ({"hub": {"bandwidth": "8 Mbit/s"}}, {"type": "regions", "regions": shared}):
+            task = STEADY["task"] | {"shard_size": 0, "result_size": "1 MB"}
+            config = STEADY | {"task": task, "network": network | {"link": link}}
+            plan = self.plan(config, "network.json", "--least=/protocol/deadline=1,100", "--require=lost_share <= 1%")
+            self.assertEqual([plan[key]["value"] for key in ("meets", "safer")], [10.1, 12])
+            self.assertEqual((plan["confirmed"], plan["slower"]["mean"]), (False, 1))
+            self.assertIn("Safer: 12, which held with links and computers that are 15 % slower", plan["answer"])
+            page = self.text("out/report.html")
+            self.call("report", "out")
+            self.assertEqual(self.text("out/report.html"), page)
+            conditions = ("--require=round_s <= 60", "--require=lost_share <= 1%")
+            plan = self.plan(config, "network.json", "--least=/protocol/deadline=50,100", *conditions)
+            self.assertTrue(plan["confirmed"])
+            self.assertAlmostEqual(plan["slower"]["mean"], 10 / 0.85, delta=0.01)
 
 
 if __name__ == "__main__":

@@ -39,6 +39,9 @@ struct PlanConfig {
   std::uint64_t first_seed = 0;
   std::optional<std::vector<std::string>> also_require{};  ///< further conditions, as the user wrote them
   std::vector<config::Condition> further_conditions{};     ///< the same, parsed; not a field of the document
+  /// Values between the ends are rounded to so many digits, unless the field takes only whole numbers. Absent: six.
+  std::optional<std::uint64_t> digits{};
+  bool checks_answer = true;  ///< false: the search ends without new seeds; not a field of the document
 
   static const config::ObjectDescription& description();
 };
@@ -104,10 +107,16 @@ struct PlanResult {
   bool compares_work = false;  ///< whether the conditions imply one on useful work
   std::optional<PlanAttempt> check{};  ///< the value of `meets` under the next seeds, which the search has not used
   bool implies_stop = false;           ///< whether the runs must reach their `stop_when`, though no condition says so
-  /// Whether `meets` holds under new seeds, with its 95 % interval. If `check` leaves a doubt, more seeds decide.
+  /// Whether `meets` holds under new seeds, with its 95 % interval and with an allowance for rare losses. A config
+  /// without random draws needs no new seeds. A time limit must also hold on slower hardware.
   bool is_confirmed = false;
-  /// Otherwise the nearest value that held, with its runs under further new seeds; absent if none was found.
+  /// Otherwise the nearest value that passed the same test, with the runs of that test; absent if none was found.
   std::optional<PlanAttempt> safer{};
+  /// If the field is a time limit: the value of `meets` with links and computers that are 15 % slower.
+  std::optional<PlanAttempt> slower{};
+  /// If no value passed the test: one whose mean held there. It may be the value of `meets`.
+  std::optional<PlanAttempt> unconfirmed{};
+  bool lacks_seeds = false;  ///< whether all seeds of `unconfirmed` agree, but are too few to rule out a rare loss
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.

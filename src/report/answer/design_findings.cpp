@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The result of a sweep file with a goal: its best designs, the check of the chosen one, and what each condition
 /// costs.
+#include "stakemine/core/error.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
@@ -8,6 +9,7 @@
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/time_limits.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -161,10 +163,21 @@ class DesignFindings {
                close_rivals(names[Place::tie], names[Place::undecided], chosen().estimate(goal_->objective.metric)));
   }
 
+  // Seeds that agree prove little if faults strike by chance, because all of them may have escaped.
+  [[nodiscard]] bool may_hide_rare_loss(const study::Requirement& requirement, const study::Design& fresh) const try {
+    if (requirement.is_implied || !fresh.mean(requirement.figure.metric)) return false;
+    const auto value_of = [&](const study::DesignRun& run) { return run.values[requirement.figure.metric]; };
+    return std::ranges::count(fresh.runs, value_of(fresh.runs.front()), value_of) == std::ssize(fresh.runs) &&
+           study::has_rare_faults(study_->sweep->config_with(fresh.changes));
+  } catch (const UserError&) {  // A file of the config may be gone.
+    return false;
+  }
+
   [[nodiscard]] Clause doubts_about(const study::Design& fresh) const {
     std::vector<Clause> doubts;
     for (const study::Requirement& one : goal_->requirements)
-      if (study::may_hold_by_chance(one, fresh)) doubts.push_back(say("`{}` may hold only by chance", one.text));
+      if (study::may_hold_by_chance(one, fresh) || may_hide_rare_loss(one, fresh))
+        doubts.push_back(say("`{}` may hold only by chance", one.text));
     return join_clauses(doubts, "; ");
   }
 
@@ -180,6 +193,10 @@ class DesignFindings {
       const bool is_single = fresh.estimate(goal_->objective.metric).rests_on_one_seed();
       add_evidence(findings_, doubts.text.empty() && !is_single ? held : undecided, fresh.runs.size(), doubts);
     }
+    for (const config::Override& change : chosen().changes)
+      if (const std::string pointer = config::pointer_of(change.path); study::is_time_limit_field(pointer))
+        basis("margin", say("`{}` was not tested {}; a plan of this one field finds its margin.", pointer,
+                            study::kOnSlowerHardware));
     if (!result.safer) return;
     const study::Design &safer = result.designs[*result.safer], &checked = result.safer_checks.back().design;
     findings_.add(

@@ -12,6 +12,7 @@
 #include "report/text/judgement_words.hpp"
 #include "study/plan_endings.hpp"
 #include "study/plan_figures.hpp"
+#include "study/time_limits.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -152,23 +153,51 @@ class PlanFindings {
                figures_of(*meets), std::move(meeting).harms_of_first(paths_));
   }
 
+  // The figures that miss their limits.
+  [[nodiscard]] Clause misses_of(const PlanAttempt& attempt) const {
+    std::vector<Clause> misses{other_miss_of(attempt)};
+    for (std::size_t i = 0; i <= attempt.further_means.size(); ++i)
+      if (const auto value = i == 0 ? attempt.mean : attempt.further_means[i - 1];
+          value && !conditions_[i].holds(*value))
+        misses.push_back(
+            say("{} {}", head_of_figure(paths_[i]), format_beside_limit(paths_[i], *value, conditions_[i].limit)));
+    return join_clauses(misses, "; ");
+  }
+
+  // "on 20 new seeds with links and computers that are 15 % slower"
+  [[nodiscard]] Clause test_of(const PlanAttempt& attempt) const {
+    return join_clauses({result_->check ? "on " + plural(attempt.runs.size(), "new seed") : "",
+                         result_->slower ? study::kOnSlowerHardware : ""},
+                        " ");
+  }
+
   void add_check() {
     using enum study::Evidence;
-    const auto &check = result_->check, &safer = result_->safer;
+    const auto &check = result_->check, &slower = result_->slower, &unconfirmed = result_->unconfirmed;
+    const auto add = [&](FindingRank rank, Clause clause) { findings_.add("check", rank, std::move(clause)); };
     if (result_->is_confirmed)
-      return findings_.add("check", FindingRank::basis, check ? "Confirmed on new seeds." : "All seeds agree.");
-    if (!check) return add_evidence(findings_, missing, 0, "");
-    std::vector<Clause> doubts{check->meets ? "it may hold only by chance" : other_miss_of(*check)};
-    for (std::size_t i = 0; i <= check->further_means.size(); ++i)
-      if (const auto value = i == 0 ? check->mean : check->further_means[i - 1]; value && !conditions_[i].holds(*value))
-        doubts.push_back(
-            say("{} {}", head_of_figure(paths_[i]), format_beside_limit(paths_[i], *value, conditions_[i].limit)));
-    if (!safer && !check->meets) doubts.emplace_back("no safer value was found in the range");
-    add_evidence(findings_, check->meets ? undecided : refuted, check->runs.size(), join_clauses(doubts, "; "));
-    if (safer)
-      findings_.add("check", FindingRank::answer,
-                    say("Safer: {}, which held on {} with {}.", value_of_attempt(safer->value),
-                        plural(safer->runs.size(), "new seed"), figures_of(*safer).text));
+      return add(FindingRank::basis, slower  ? say("Confirmed {}.", test_of(*slower))
+                                     : check ? "Confirmed on new seeds."
+                                             : "The config has no random draws, so other seeds give the same answer.");
+    if (!check && !slower) return add_evidence(findings_, missing, 0, "");
+    const char* const doubt =
+        result_->lacks_seeds ? "these seeds are too few to rule out a rare loss" : "it may hold only by chance";
+    const bool is_refuted = check && !check->meets, lacks_margin = slower && !slower->meets;
+    const bool has_other = unconfirmed && unconfirmed->number != result_->meets->number;
+    if (is_refuted) add_evidence(findings_, refuted, check->runs.size(), misses_of(*check));
+    if (lacks_margin) add(FindingRank::answer, say("No margin: {}, {}.", study::kOnSlowerHardware, misses_of(*slower)));
+    if (!is_refuted && !lacks_margin)
+      add(FindingRank::basis, say("Not confirmed {}: {}.", test_of(slower ? *slower : *check),
+                                  has_other ? "it may hold only by chance" : doubt));
+    if (const auto& safer = result_->safer) {
+      add(FindingRank::answer, say("Safer: {}, which held {}: {}.", value_of_attempt(safer->value), test_of(*safer),
+                                   figures_of(*safer).text));
+    } else if (has_other) {
+      add(FindingRank::answer, say("{} meets the conditions {}, but is not confirmed: {}.",
+                                   value_of_attempt(unconfirmed->value), test_of(*unconfirmed), doubt));
+    } else if (is_refuted || lacks_margin) {
+      add(FindingRank::answer, "No safer value was found in the range.");
+    }
   }
 
   void add_warnings() {

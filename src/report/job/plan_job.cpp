@@ -62,7 +62,8 @@ study::PlanConfig checked_plan(const PlanQuestion& question) {
                          .from = with_unit_of(from, to),
                          .to = with_unit_of(to, from),
                          .require = question.require,
-                         .seeds = question.seeds};
+                         .seeds = question.seeds,
+                         .digits = 3};  // The search ends at a difference of 1 %.
   const std::vector<config::AxisPoint> ends = axis_of_ends({plan.from, plan.to}).points;
   const std::optional<double> low = ends.front().number, high = ends.back().number;
   if (!low || !high || *low >= *high)
@@ -117,7 +118,9 @@ std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& repor
     return study::with_overrides(config, experiment::speed_noise(config));
   };
   study::Journal journal = study::Journal::in_memory();
-  study::PlanResult noisy = study::run_plan(report.plan, report.condition, subject, journal, trials);
+  study::PlanConfig plan = report.plan;
+  plan.checks_answer = false;
+  study::PlanResult noisy = study::run_plan(plan, report.condition, subject, journal, trials);
   const bool stays = noisy.meets && std::abs(noisy.meets->number - answer->number) <=
                                         experiment::kToleratedNoiseEffect * std::abs(answer->number);
   if (stays || noisy.outcome == study::PlanOutcome::unfinished) return std::nullopt;

@@ -80,6 +80,8 @@ void write_plan_summary(std::ostream& out, const PlanReport& report) {
   write_end_of_bracket(json, "fails", report.result.fails);
   write_end_of_bracket(json, "check", report.result.check);
   write_end_of_bracket(json, "safer", report.result.safer);
+  write_end_of_bracket(json, "slower", report.result.slower);
+  write_end_of_bracket(json, "unconfirmed", report.result.unconfirmed);
   members.flag("confirmed", report.result.is_confirmed);
   members.flag("monotonic", report.result.monotonic);
   members.text("pointer", report.plan.pointer);
