@@ -12,6 +12,7 @@ set_source_files_properties(store/csv_writer.cpp store/miners_file.cpp PROPERTIE
 
 stakemine_module(NAME report
   SOURCES
+    answer/change_names.cpp
     answer/choice.cpp
     answer/comparison.cpp
     answer/design_findings.cpp
@@ -134,15 +135,18 @@ stakemine_module(NAME report
     store/trace_events.cpp
     store/waits_file.cpp
     text/closing_summary.cpp
+    text/column_unit.cpp
     text/incentives_words.cpp
     text/journal_damage.cpp
     text/judgement_words.cpp
+    text/plain_number.cpp
     text/progress.cpp
     text/result_text.cpp
     text/scale_terminal.cpp
     text/scale_words.cpp
     text/stress_words.cpp
     text/table.cpp
+    text/text_width.cpp
     text/wording.cpp
   DEPENDS core config engine experiment statistics study game stress
   PRIVATE_LIBRARIES fmt::fmt)

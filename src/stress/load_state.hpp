@@ -59,6 +59,8 @@ class LoadState {
   [[nodiscard]] const MessageBook& messages() const noexcept { return messages_; }
   [[nodiscard]] WaitingBook& waiting() noexcept { return waiting_; }
   [[nodiscard]] const WaitingBook& waiting() const noexcept { return waiting_; }
+  /// The messages with which actor 0 has started the others so far.
+  [[nodiscard]] std::uint64_t woken() const noexcept { return woken_; }
   [[nodiscard]] std::uint64_t result() const;
   [[nodiscard]] std::uint64_t moves() const;
 

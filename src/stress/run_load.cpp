@@ -148,13 +148,17 @@ void close_interrupted(LoadRun& load_run, StressCell& cell) {
 }
 
 // Stops a run that outlasts its time. It does so only while messages arrive, since it would else hide a stuck engine.
-std::function<void(std::uint64_t, double)> tick_until_limit(const StressOptions& options, double duration_s,
-                                                            std::stop_source stop) {
-  return [&options, duration_s, stop = std::move(stop), began_ns = now_ns(), seen = std::uint64_t{0}](
+std::function<void(std::uint64_t, double)> tick_until_limit(const StressOptions& options, const LoadRun& load_run,
+                                                            double duration_s, std::stop_source stop) {
+  return [&options, &load_run, duration_s, stop = std::move(stop), began_ns = now_ns(), seen = std::uint64_t{0}](
              std::uint64_t messages, double ticked_s) mutable {
     const double elapsed_s = seconds(Duration{now_ns() - began_ns}), longest_s = TimeLimit::longest_s(duration_s);
     // The speed of a round that was cut is not that of the load.
-    if (options.tick && elapsed_s < (duration_s + longest_s) / 2) options.tick(messages, ticked_s);
+    if (elapsed_s < (duration_s + longest_s) / 2) {
+      if (options.tick) options.tick(messages, ticked_s);
+      const std::uint64_t counted = load_run.progress();
+      if (options.progress) options.progress({counted, elapsed_s, counted, elapsed_s, load_run.counts_timers()});
+    }
     if (std::exchange(seen, messages) != messages && elapsed_s > longest_s) stop.request_stop();
   };
 }
@@ -203,14 +207,16 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   const std::stop_callback forward{options.stop, [&stop] { stop.request_stop(); }};
   StressOptions limited = options;
   limited.stop = stop.get_token();
-  limited.tick = tick_until_limit(options, seconds(request.duration), stop);
+  limited.tick = tick_until_limit(options, *load_run, seconds(request.duration), stop);
   const Watchdog watchdog{limited, load_run->verdicts(), [&] { return load_run->latencies().count(); }};
   const engine::RuntimeOptions runtime = runtime_of(config, watchdog.stop());
   const engine::RunReport report = wall_runtime(runtime, options)->run(load_run->program());
   cell.threads = report.threads;
   meter.report(cell);
   cell.elapsed_s = seconds(report.end_time);
-  cell.messages = report.totals.delivered + report.totals.timers;
+  cell.messages = load_run->progress();
+  cell.counts_timers = load_run->counts_timers();
+  cell.offered_a_second = load_run->offered_rate();
   cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;
   const bool is_stopped = report.interrupted() && !watchdog.stuck();
   cell.interrupted = is_stopped && options.stop.stop_requested();

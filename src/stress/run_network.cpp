@@ -16,6 +16,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <mutex>
 #include <string>
 #include <utility>
 
@@ -30,13 +31,21 @@ class RoundClock final : public protocol::RoundObserver {
   void round_finished(const protocol::RoundRecord& round) override {
     const double duration_s = round["duration_s"].value_or(0);
     latencies_.record(0, duration_from_seconds(duration_s).count());
+    const std::scoped_lock lock{mutex_};
     total_s_ += duration_s;
     deepest_queue_ = std::max(deepest_queue_.value_or(0), round.waits.deepest_queue);
     messages_ += static_cast<std::uint64_t>(round["messages"].value_or(0));
   }
   [[nodiscard]] std::uint64_t messages() const { return messages_; }
   [[nodiscard]] std::optional<std::uint64_t> deepest_queue() const { return deepest_queue_; }
+  // Another thread may call this during a run.
+  [[nodiscard]] StressProgress progress(std::uint64_t all_messages, double elapsed_s) const {
+    const std::scoped_lock lock{mutex_};
+    return {all_messages, elapsed_s, messages_, total_s_};
+  }
   void report(StressCell& cell) const {
+    cell.timed_messages = messages_;
+    cell.timed_s = total_s_;
     if (total_s_ > 0) cell.messages_a_second = static_cast<double>(messages_) / total_s_;
     const Histogram measured = latencies_.sum();
     cell.latencies = measured.count();
@@ -51,6 +60,7 @@ class RoundClock final : public protocol::RoundObserver {
 
  private:
   LatencyRecorder latencies_{1};
+  mutable std::mutex mutex_;  // keeps total_s_ in step with messages_
   double total_s_ = 0;
   std::optional<std::uint64_t> deepest_queue_;
   std::atomic<std::uint64_t> messages_{0};
@@ -139,8 +149,14 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   StressOptions limited = options;
   limited.stop = limit.stop();
   constexpr Duration kTick = std::chrono::milliseconds{100};
+  RoundClock measured, disturbed, others, simulated;
+  const auto tick = [&](std::uint64_t count, double elapsed_s) {
+    if (options.tick) options.tick(count, elapsed_s);
+    if (options.progress) options.progress(measured.progress(count, elapsed_s));
+  };
   std::optional<engine::Ticker> preparing;
-  if (options.tick) preparing.emplace(kTick, [&, waited = Duration{}]() mutable { options.tick(0, seconds(waited += kTick)); });
+  if (options.tick || options.progress)
+    preparing.emplace(kTick, [&, waited = Duration{}]() mutable { tick(0, seconds(waited += kTick)); });
   NetworkTrials trials{without_simulated_time(whole), limited, verdicts, kShareOfSimulation * limit.left_s()};
   whole.rounds = std::max<Round>(1, trials.most_rounds());
   StressCell cell;
@@ -157,11 +173,11 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
     check_first_rounds(whole, {.stop = limited.stop, .observers = {&first_rounds}, .data = &trials.data()}, of_simulations);
   preparing.reset();
 
-  RoundClock measured, disturbed, others, simulated;
   const auto messages = [&] { return measured.messages() + disturbed.messages() + others.messages(); };
   UsageMeter meter;
   const double simulation_s = trials.simulated().summary.wall_time_s;
   StressOptions patient = limited;  // A round may take as long as the whole simulation did.
+  patient.tick = tick;
   patient.patience += duration_from_seconds(4 * simulation_s);
   const Watchdog watchdog{patient, verdicts, messages, [&, seen = std::uint64_t{0}]() mutable {
                             // A WorkGuard judges the calls of a user's code.

@@ -52,6 +52,7 @@ class Volleys final : public LoadActors {
   struct State {
     std::uint64_t round = 1, to_send = 0, outstanding = 0;
     std::uint64_t draws = 0;
+    std::int64_t due_ns = 0;  ///< when the next volley of a steady load should begin
     bool away = false, done = false;
   };
 
@@ -73,6 +74,7 @@ class Volleys final : public LoadActors {
         if (message.origin == engine::Origin::timer) return wake_rest(context, now_ns);
         if (load_state().receive(message, now_ns) == nullptr) return;
         if (plan_.stay) schedule_presence_change(context, now_ns);
+        state_[message.target].due_ns = now_ns;
         return next_volley(context, now_ns);
       case kTick:
         return next_volley(context, now_ns);
@@ -125,7 +127,11 @@ class Volleys final : public LoadActors {
       context.set_timer(Duration{kRetryAfterNs}, kRetry, {});
       return;
     }
-    if (plan_.gap) context.set_timer(std::min(*plan_.gap, load_state().time_for_timers(now_ns)), kTick, {});
+    if (!plan_.gap) return;
+    // The schedule is fixed, so that a late timer does not lower the offered rate.
+    state.due_ns += plan_.gap->count();
+    const Duration wait = std::max(Duration{}, Duration{state.due_ns - now_ns});
+    context.set_timer(std::min(wait, load_state().time_for_timers(now_ns)), kTick, {});
   }
 
   void schedule_presence_change(engine::Context& context, std::int64_t now_ns) {
@@ -148,7 +154,15 @@ class VolleyRun final : public BasicLoadRun {
       : BasicLoadRun(request, channels_of(request.actors, plan.partner)), volleys_(load_state(), plan) {
     load_state().waiting().expect(plan.size,
                                   plan.partner == Partner::first ? Waiting::Excess::none : Waiting::Excess::cycle);
+    if (plan.gap > Duration{}) offered_rate_ = static_cast<double>(request.actors * plan.size) / seconds(*plan.gap);
   }
+
+  // The messages that start the actors are no part of a steady load.
+  [[nodiscard]] std::uint64_t progress() const override {
+    const std::uint64_t woken = offered_rate_ ? load_state().woken() : 0;
+    return std::max(latencies().count(), woken) - woken;
+  }
+  [[nodiscard]] std::optional<double> offered_rate() const override { return offered_rate_; }
 
   [[nodiscard]] engine::Program program() override {
     engine::Program program;
@@ -158,6 +172,7 @@ class VolleyRun final : public BasicLoadRun {
 
  private:
   Volleys volleys_;
+  std::optional<double> offered_rate_;
 };
 
 }  // namespace

@@ -87,6 +87,11 @@ class Lengths(unittest.TestCase):
     def test_the_readme_is_short(self) -> None:
         self.assertLessEqual(words(ROOT / "README.md"), README_WORDS)
 
+    def test_the_printed_examples_of_the_readme_fit_80_columns(self) -> None:
+        blocks = re.findall(r"```text\n(.*?)```", (ROOT / "README.md").read_text(encoding="utf-8"), re.DOTALL)
+        self.assertTrue(blocks)
+        self.assertEqual([line for block in blocks for line in block.splitlines() if len(line) > 80], [])
+
     def test_a_module_only_points_to_the_manual(self) -> None:
         for page in (ROOT / "include").rglob("*.md"):
             with self.subTest(page=str(page)):

@@ -32,7 +32,7 @@ class BrokenExample(Exception):
 
 def run(commands: str, folder: Path, program: Path) -> list[str]:
     environment = {**os.environ, "PATH": f"{program.parent}{os.pathsep}{os.environ['PATH']}"}
-    environment |= {"PYTHONPATH": str(ROOT / "docs/examples"), "PYTHONDONTWRITEBYTECODE": "1"}
+    environment |= {"PYTHONPATH": str(ROOT / "docs/examples"), "PYTHONDONTWRITEBYTECODE": "1", "COLUMNS": "80"}
     done = subprocess.run(
         ["bash", "-e", "-c", commands],
         cwd=folder,

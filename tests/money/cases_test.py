@@ -231,7 +231,7 @@ class Identities(unittest.TestCase):
         self.assertAlmostEqual(rest, 0, delta=0.05)
         self.assertAlmostEqual(gains["pay_from_machines"]["gain"], gains["pay"]["gain"] - rest)
         shown = f"{100 * gains['pay_from_machines']['gain']:.1f} %"
-        self.assertRegex(separate.answer, f"more machines b 4 .*{shown} Gains")
+        self.assertRegex(separate.answer, f"extra machines b 4 .*{shown} Gains")
 
     def test_first_registrations_are_in_the_ledger(self) -> None:
         miners = [group("a", 4, work_cost=1), group("poor", 1, 31)]

@@ -88,7 +88,7 @@ TEST(RunAnswer, StatesTheAccuracyWithoutAttack) {
 }
 
 TEST(RunAnswer, SaysThatNothingWasLearned) {
-  EXPECT_THAT(printed(honest_result(0.53)), ContainsRegex("no better than a guess.*accuracy 53.0 %.*a guess 50.0 %"));
+  EXPECT_THAT(printed(honest_result(0.53)), ContainsRegex("no better than a guess.*accuracy 53.0 %.*majority-class baseline 50.0 %"));
   experiment::RunResult result = honest_result(0.53);
   result.summary.train_loss = std::numeric_limits<double>::infinity();
   EXPECT_THAT(answer_of(result).text, StartsWith("The training diverged"));

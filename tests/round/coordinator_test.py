@@ -246,12 +246,12 @@ class Studies(unittest.TestCase):
     def test_scale_advises_larger_chunks(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 640}, "protocol": STEALING | {"message_time": 1}}
         text = said("scale", "--nodes", "10", "--repetitions", "1", **fields)
-        self.assertRegex(text, "Bottleneck.*time per message[^-]*--set /protocol/dispatch/chunk=")
+        self.assertRegex(text, "Bottleneck.*time per message.* 1 chunks of .* 1 --set /protocol/dispatch/chunk=")
 
     def test_scale_advises_stealing_with_its_price(self) -> None:
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
         text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
-        self.assertRegex(text, "Bottleneck.*pay moved[^-]*--set /protocol/dispatch/chunk=")
+        self.assertRegex(text, "Bottleneck.*by stake.* chunks of .*--set /protocol/dispatch/chunk=")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}

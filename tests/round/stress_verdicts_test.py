@@ -82,6 +82,39 @@ class StressVerdicts(unittest.TestCase):
         self.assertGreater(refused, 0)
         self.assertRegex(text, f"sent again .* 0 {refused:,} .*no message lost: held")
 
+    def steady(self, gap, *words):
+        load = {"load": {"type": "full_mailbox", "size": 1, "gap": gap}, "actors": 100}
+        (self.folder / "steady.json").write_text(json.dumps(load))
+        return self.said("stress", "steady.json", *words, "--out", "out", "--force"), self.summary("out")["cells"][0]
+
+    def test_a_steady_load_counts_no_timers_and_shows_what_it_offered(self):
+        text, cell = self.steady("10 ms", "--messages", "2000")
+        self.assertEqual((cell["messages"], cell["offered_a_second"]), (2000, 10000))
+        self.assertLessEqual(cell["messages_a_second"], 10000)
+        self.assertRegex(text, "offered achieved .* 10,000 ")
+        self.assertEqual("fell behind" in text, cell["messages_a_second"] < 9000)
+        self.assertIn("the load fell behind", self.steady("1 ns", "--messages", "2000")[0])
+
+    def test_a_pattern_of_timers_shows_their_rate(self):
+        text = self.said("stress", "stress/timers", "--nodes", "10", "--messages", "2000", "--fail-if", "rate < 1")
+        self.assertRegex(text, "timers/s.* held for 2,000 timers")
+        self.assertNotIn("messages/s", text)
+
+    def test_the_chart_has_the_rate_of_the_table(self):
+        for config in ("stress/questions", "stress/cancel-storm", self.network(miners=[{"count": 2000}])):
+            self.said("stress", config, "--duration", "1", "--threads", "1", "--out", "out", "--force")
+            cell = self.summary("out")["cells"][0]
+            # The whole is a weighted mean of its parts, apart from the last one. A slow machine may have few parts.
+            if len(rates := [part["messages_a_second"] for part in cell["course"]]) > 4:
+                self.assertTrue(min(rates) / 2 <= cell["messages_a_second"] <= 2 * max(rates), (config, cell))
+        self.assertAlmostEqual(cell["messages_a_second"] * cell["timed_s"], cell["timed_messages"], delta=1)
+
+    def test_bounds_of_mailboxes_are_shown_only_if_they_were_set(self):
+        words = ("stress", "stress/many-to-one", *LOAD[1:], "--fail-if", "max_queue_depth > 1e6")
+        self.assertNotIn("capacity", self.said(*words))
+        self.assertIn("capacity", self.said(*words, "--verbose"))
+        self.assertIn("capacity", self.said(*words, "--set", "/runtime/mailbox/capacity=100000"))
+
     def test_a_rate_may_have_its_unit(self):
         for rate in ("1e15/s", "1,000,000,000,000 messages per second"):
             self.assertIn("The test failed on", self.said("stress", *LOAD, "--fail-if", f"rate < {rate}", status=1))

@@ -166,7 +166,7 @@ class RealThreads(unittest.TestCase):
 
     def test_stress_says_what_it_has_checked(self):
         text = said("stress", "faulty-star", "--messages", "1", "--verbose")
-        self.assertRegex(text, r"real time of a round.* exercised .*\d duplicates.*no message duplicated: held")
+        self.assertRegex(text, r"round time.* timed .* exercised .*\d duplicates.*no message duplicated: held")
         self.assertNotIn("left out", text)
         text = said("stress", "stake-mine-demo", "--messages", "1", "--verbose")
         self.assertRegex(text, "not exercised [a-z, ]*duplicates")

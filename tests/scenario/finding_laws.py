@@ -41,6 +41,8 @@ def written_number(text: str) -> tuple[float, float]:
         factor = UNITS.get(unit, 1)
         value += float(number.replace(",", "")) * factor
         step = 10.0 ** (int(exponent or 0) - len(decimals)) * factor
+        if unit in UNITS and unit != "%" and (whole := re.fullmatch(r"\d\d\d*?(0+)", number.replace(",", ""))):
+            step *= 10 ** len(whole[1])  # A column has one unit, so 10.1 min may stand there as 610 s.
     if "%" not in text and (margin := text.partition(" ± ")[2]):
         step = max(step, written_number(margin)[0] / 2)  # A mean is rounded to the first digit of its margin.
     return value, step
@@ -181,11 +183,11 @@ def answers_the_question(summary: Finding, findings: list[Finding]) -> list[str]
 
 def readable(text: str) -> list[str]:
     """Law 5, for what a terminal shows: short lines, shares within their limits, and nothing that says nothing."""
-    broken = [f"too long: {line}" for line in text.splitlines() if len(line) > 120 and not line.startswith("  report")]
+    broken = [f"too long: {line}" for line in text.splitlines() if len(line) > 80 and not line.startswith("  report")]
     for share, margin in re.findall(r"(?<![-+\d.])([\d.]+) % ± ([\d.]+)", text):
         if not float(margin) <= float(share) <= 100 + 1e-9 - float(margin):
             broken.append(f"{share} % ± {margin} leaves the range")
     empty = re.findall(
-        r"at most\s+0\s|\b0 (?:shards|duplicates|retransmissions)|\de\+0\d|\d\n\s*(?:ms|s|min|%)[ .,;]", text
+        r"at most\s+0\s|\b0 (?:shards|duplicates|retransmissions)|\de[-+]0\d|\d\n\s*(?:ms|s|min|%)[ .,;]", text
     )
     return broken + [f"says nothing, or is hard to read: {found!r}" for found in empty]

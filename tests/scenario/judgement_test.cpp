@@ -147,7 +147,7 @@ TEST_F(Judged, ARareOutcomeIsJudgedByItsAuc) {
 
 TEST_F(Judged, ARegressionIsComparedWithPredictingTheMean) {
   EXPECT_THAT(run({kNumbers, "/task/training/learning_rate=3"}),
-              AllOf(HasSubstr("The training diverged"), ContainsRegex("a guess [0-9]")));
+              AllOf(HasSubstr("The training diverged"), ContainsRegex("baseline[ \n]+[0-9]")));
   EXPECT_THAT(run({kNumbers, attackers(2, R"({"type": "sign_flip", "scale": 10})")}),
               HasSubstr(": `trimmed_mean` with byzantine_share 0.167, error "));
   EXPECT_LT(replayed_advice()["after"], 2);

@@ -4,6 +4,7 @@
 
 import contextlib
 import csv
+import fcntl
 import json
 import os
 import pty
@@ -11,9 +12,11 @@ import random
 import re
 import shlex
 import shutil
+import struct
 import subprocess
 import sys
 import tempfile
+import termios
 import unittest
 from pathlib import Path
 
@@ -67,10 +70,9 @@ class Results(unittest.TestCase):
     def write(self, config, name="net.json"):
         (self.folder / name).write_text(json.dumps(config))
 
-    def call(self, line):
-        done = subprocess.run(
-            [PROGRAM, *shlex.split(line)], cwd=self.folder, capture_output=True, encoding="utf-8", check=False
-        )
+    def call(self, line, columns=""):
+        words, env = [PROGRAM, *shlex.split(line)], os.environ | {"COLUMNS": columns}
+        done = subprocess.run(words, cwd=self.folder, env=env, capture_output=True, encoding="utf-8", check=False)
         self.assertIn(done.returncode, (0, 1), done.stderr)
         return done.stdout + done.stderr
 
@@ -211,25 +213,80 @@ class Results(unittest.TestCase):
         old, new = (row[table["heads"].index("destroyed work")] for row in table["rows"])
         self.assertEqual(("%" in old, "%" in new), (False, True))
 
-    def test_only_a_terminal_gets_colour(self):
-        def on_terminal(**variables):
-            reader, writer = pty.openpty()
-            command, environment = [PROGRAM, "run", "net.json"], {"TERM": "xterm", **variables}
-            shown = b""
-            with subprocess.Popen(command, cwd=self.folder, stdout=writer, stderr=writer, env=environment) as run:
-                os.close(writer)
-                # The output of a terminal ends with the error EIO.
-                with open(reader, "rb", buffering=0) as terminal, contextlib.suppress(OSError):
-                    while part := terminal.read(4096):
-                        shown += part
-            self.assertEqual(run.returncode, 0, shown)
-            return shown
+    def on_terminal(self, line, columns=0, **variables):
+        reader, writer = pty.openpty()
+        fcntl.ioctl(writer, termios.TIOCSWINSZ, struct.pack("4H", 24, columns, 0, 0))
+        command, environment = [PROGRAM, *shlex.split(line)], {"TERM": "xterm", **variables}
+        shown = b""
+        with subprocess.Popen(command, cwd=self.folder, stdout=writer, stderr=writer, env=environment) as run:
+            os.close(writer)
+            # The output of a terminal ends with the error EIO.
+            with open(reader, "rb", buffering=0) as terminal, contextlib.suppress(OSError):
+                while part := terminal.read(4096):
+                    shown += part
+        self.assertEqual(run.returncode, 0, shown)
+        return shown.decode()
 
+    def test_only_a_terminal_gets_colour(self):
         self.write(PLAIN)
-        self.assertIn(b"\x1b[1m", on_terminal())
+        self.assertIn("\x1b[1m", self.on_terminal("run net.json"))
         # A slow run draws a progress bar, which erases its line with an escape sequence that is no colour.
-        self.assertNotRegex(on_terminal(NO_COLOR="1"), rb"\x1b\[[0-9;]*m")
+        self.assertNotRegex(self.on_terminal("run net.json", NO_COLOR="1"), r"\x1b\[[0-9;]*m")
         self.assertNotIn("\x1b", self.call("run net.json"))
+
+    def test_every_command_fits_the_terminal_and_ends_with_its_report(self):
+        self.write(PLAIN | {"prices": {"miner_hour": 1}})
+        axis = {"pointer": "/network/hub/bandwidth", "values": ["1 Mbit/s", "10 Gbit/s"]}
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 2, "metrics": ["round_s"]}, "sweep.json")
+        for line in (
+            "run net.json --verbose --out a",
+            "run net.json --set /network/link/latency=1s --out b",
+            "report a b",
+            "scale net.json --nodes 2,40 --repetitions 2 --verbose",
+            "sweep sweep.json",
+            "plan net.json --least /network/hub/bandwidth=1e9,1e10 --require 'rounds >= 1' --seeds 1",
+            "whatif net.json --vary /rounds=1,2 --seeds 1",
+            "stress net.json --messages 1",
+            "stress stress/slow-consumer --messages 1",
+        ):
+            lines = self.on_terminal(line, 80, TERM="dumb").splitlines()
+            self.assertRegex(lines[-1], r"^  report       \S+\.html$", line)
+            # Progress and estimates are single lines, which only the terminal wraps.
+            results = [one for one in lines if one.startswith(("  ", "warning:"))]
+            self.assertEqual([one for one in results if len(one) > 80], [], line)
+
+    def test_the_width_is_that_of_columns_or_of_the_terminal(self):
+        def widest(text):
+            return max(map(len, text.splitlines()))
+
+        self.write(PLAIN | {"description": "word " * 50})
+        line = "run net.json --verbose"
+        self.assertIn(widest(self.call(line)), range(75, 81))
+        self.assertIn(widest(self.call(line, "120")), range(115, 121))
+        self.assertIn(widest(self.on_terminal(line, 140, TERM="dumb")), range(135, 141))
+        self.assertIn(widest(self.on_terminal(line, 140, TERM="dumb", COLUMNS="90")), range(85, 91))
+
+    def test_a_closed_pipe_ends_a_command_quietly(self):
+        self.write(PLAIN)
+        reader, writer = os.pipe()
+        os.close(reader)
+        self.addCleanup(os.close, writer)
+        for line in ("list", "schema", "run net.json --out out"):
+            words = [PROGRAM, *line.split()]
+            done = subprocess.run(words, cwd=self.folder, stdout=writer, stderr=subprocess.PIPE, text=True, check=False)
+            self.assertEqual((done.returncode, "pipe" in done.stderr), (0, False), line)
+        self.assertTrue((self.folder / "out/report.html").exists())
+
+    def test_comparisons_of_times_have_their_ratio(self):
+        self.write({"seed": 1, "rounds": 1, "task": {"type": "timing", "step_time": "500 s"}, "miners": [{"count": 2}]})
+        self.call("run net.json --out a")
+        self.call("run net.json --set /task/step_time=1500s --out b")
+        axis = {"pointer": "/miners/0/speed", "values": [3e9, 1e9]}
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 1, "metrics": ["round_s"]}, "sweep.json")
+        for line in ("report a b", "sweep sweep.json"):
+            table = next(part for part in self.parts(line) if "rows" in part)
+            self.assertEqual([row[2] for row in table["rows"]], ["1.00×", "3.0×"], table)
+            self.assertEqual(len({row[1].split()[-1] for row in table["rows"]}), 1, table)
 
     def test_a_named_bottleneck_gains_what_was_said(self):
         def rate(change=""):

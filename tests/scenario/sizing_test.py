@@ -113,7 +113,7 @@ class Figures(Case):
         self.assertAlmostEqual(run["lost_share"], lost / (lost + arrived))
         self.assertAlmostEqual(run["lost_share"], 1 - 0.6**2, delta=0.05)  # Both messages must arrive.
         text = self.call("scale", "lossy.json", "--nodes", "20", "--repetitions", "1", "--out", "scale")
-        self.assertRegex(text, r"seeds change [\d.]+× [\d.]+ % → 0 % [^×]*--set /faults/loss/rate=0")
+        self.assertRegex(text, r"no message loss [\d.]+× [\d.]+ % → 0 % .*--set /faults/loss/rate=0")
 
 
 class Goal(Case):
@@ -374,7 +374,7 @@ class Scale(Case):
         miners = [{"count": 30, "background": 0.5}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertRegex(text, r"50.0 % computing .* seeds change [\d.]+× 50.0 % \d")
+        self.assertRegex(text, r"50.0 % computing .* 1 no background load [\d.]+× 50.0 % \d")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]

@@ -79,7 +79,7 @@ TEST_F(Stress, ReportsCoresAndSpeedOverTimeAndLeavesOutWhatANetworkDoesNotMeasur
   EXPECT_TRUE(load["cells"][0].contains("mailboxes"));
   const Outcome outcome = stress("stake-mine-demo.json", {"--messages", "100", "--force"});
   ASSERT_EQ(outcome.status, 0) << outcome.err;
-  EXPECT_THAT(outcome.out, testing::Not(HasSubstr("moves"))) << "what was not measured has no column";
+  EXPECT_THAT(outcome.out, testing::Not(HasSubstr("migrations"))) << "what was not measured has no column";
   const json network = json::parse(read_file(folder_ / "s" / "summary.json"));
   EXPECT_FALSE(network["cells"][0].contains("mailboxes"));
 }

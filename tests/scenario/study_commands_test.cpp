@@ -85,8 +85,8 @@ TEST_F(Scale, WritesTablesAndPage) {
   EXPECT_EQ(rows[19].at("nodes"), "1000");
   EXPECT_EQ(rows[19].at("seed"), "11");
   EXPECT_EQ(rows_of(folder_ / "s" / "times.csv").size(), 40U) << "each trial runs with one thread and with two";
-  // The printed table has a line for each size and number of threads below a head of two lines.
-  EXPECT_THAT(outcome.out, HasSubstr("    1,000       2 "));
+  // The printed table has a line for each size and number of threads.
+  EXPECT_THAT(outcome.out, testing::ContainsRegex("\n +1,000 +2 "));
   EXPECT_THAT(outcome.out, HasSubstr("Bottleneck at 1,000 nodes: unequal stake"));
   EXPECT_THAT(outcome.out, HasSubstr("weak scaling"));
   EXPECT_THAT(outcome.err, HasSubstr("report.html"));

@@ -81,7 +81,7 @@ class Case(StudyCase):
 class Curve(Case):
     def test_a_target_may_be_a_percentage(self):
         share, percentage = (self.scale(LEARNING, "2", "--no-advice", "--target", x, out=x) for x in ("0.57", "57%"))
-        self.assertEqual(share.split("Page:")[0], percentage.split("Page:")[0])
+        self.assertEqual(share.split(" table ")[0], percentage.split(" table ")[0])
         self.assertEqual(self.read("0.57/scale.json"), self.read("57%/scale.json"))
         share, percentage = (self.plain(LEARNING, "--target", x)["time_to_target_s"] for x in ("0.57", "57 %"))
         self.assertEqual(share, percentage)
@@ -94,7 +94,7 @@ class Curve(Case):
     def test_a_fixed_job_names_its_fastest_size(self):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
         self.assertIn("Fastest: 100 nodes, 203 ms.", text)
-        self.assertEqual(self.curve("round time"), ["1.01 s", "203 ms", "2 s"])
+        self.assertEqual(self.curve("round time"), ["1.01 s", "0.203 s", "2 s"])
         self.assertEqual(len(self.journal()), 3)
         self.assertEqual(self.read("out/advice.json"), [])
 
@@ -142,8 +142,9 @@ class Curve(Case):
         done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
         lines = done.stdout.splitlines()
         self.assertLessEqual(len(lines), 30)
-        self.assertLessEqual(max(map(len, lines)), 100)
-        self.assertEqual(len(re.findall(r"^ +[\d.]+× ", done.stdout, re.MULTILINE)), 3)
+        self.assertLessEqual(max(map(len, lines)), 80)
+        self.assertEqual(re.findall(r"^  (\d)  \S.* [\d.]+× ", done.stdout, re.MULTILINE), ["1", "2", "3"])
+        self.assertEqual(re.findall(r"^  (\d)  --set /", done.stdout, re.MULTILINE), ["1", "2", "3"])
 
     def test_real_times_have_their_spread(self):
         network = BUSY | {"protocol": {}}
@@ -220,7 +221,7 @@ class Advice(Case):
     def test_a_deadline_that_fewer_nodes_miss_says_so(self):
         lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": {"loss": {"rate": 0.02}}}
         text = self.scale(JOB | lossy, "5,10,100")
-        self.assertRegex(text, r"/protocol/deadline=.* It loses over a tenth of the work with 10 nodes")
+        self.assertRegex(text, r"/protocol/deadline=.* loses? over a tenth of the work with 10 nodes")
 
     def test_a_larger_job_is_not_the_first_advice(self):
         self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")
@@ -352,7 +353,7 @@ class EqualMiners(Case):
             self.assertNotIn("stay in step", " ".join(self.plain(config, "--set", NOISE).get("warnings", [])))
 
     def test_studies_try_their_answer_with_noise(self):
-        self.assertRegex(self.scale(IN_STEP, "21"), "5 % of noise .* 21 nodes: 27 min 20 s → 18 min")
+        self.assertRegex(self.scale(IN_STEP, "21"), "5 % of noise .* 21 nodes: 27.3 min → 18")
         self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))
         plan = ("plan", "network.json", "--least", "/miners/0/count=1,200", "--require", "round_s <= 20 min")
         noisy = re.search(r"`: (\d+),", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]
@@ -376,7 +377,10 @@ class Folders(Case):
         (self.folder / "both").mkdir()
         self.call("report", "busy", "idle", "--out", "both/report.html")
         data = self.page_data("both")
-        self.assertEqual(data["answer"], "Round time at 100 nodes: 203 ms in `busy` and 102 ms in `idle`.")
+        self.assertEqual(data["answer"], "Round time at 100 nodes: 203 ms in `busy` and 102 ms in `idle` (0.50×).")
+        self.assertEqual([row["ratio to first"] for row in self.table("curve", "both")][2:4], ["1.00×", "0.50×"])
+        self.assertNotIn("lost work", self.table("curve", "both")[0])
+        self.assertEqual([row["setting"] for row in self.table("settings", "both")], ["/protocol/message_time"])
         rounds = next(chart for chart in data["charts"] if chart["measure"] == "round_time_s")
         self.assertEqual(
             [[point["x"] for point in one["points"]] for one in rounds["series"]], [[10, 100, 200], [10, 100]]

@@ -49,7 +49,12 @@ RunningProgram::RunningProgram(const std::vector<std::string>& arguments, const 
   std::vector<char*> argv;
   for (std::string& word : words) argv.push_back(word.data());
   argv.push_back(nullptr);
-  if (posix_spawn(&process_, program.c_str(), &actions, nullptr, argv.data(), environ) != 0) {
+  // These tests search for phrases, so the lines must break alike in every terminal. The first of two equal names counts.
+  std::string columns = "COLUMNS=100";
+  std::vector<char*> variables{columns.data()};
+  for (char** variable = environ; *variable != nullptr; ++variable) variables.push_back(*variable);
+  variables.push_back(nullptr);
+  if (posix_spawn(&process_, program.c_str(), &actions, nullptr, argv.data(), variables.data()) != 0) {
     ADD_FAILURE() << "could not start " << program;
     process_ = 0;
   }

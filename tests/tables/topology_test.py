@@ -114,7 +114,7 @@ class Topologies(InFolder):
             said = self.command("scale", "c.json", "--nodes=40", "--repetitions=1", "--verbose").stdout
             self.assertIn("Bottleneck at 40 nodes: the graph's links (10× ", said)
             for limit in ("latency", "the coordinator's link", "the nodes' links"):
-                self.assertRegex(said, f"\n  {limit} +1.00×")
+                self.assertRegex(said, rf"\n +\d+  {limit} +1.00×")
         self.assertIn('the link "cable"', said)
 
 

@@ -9,6 +9,8 @@
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "report/text/table.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -141,6 +143,11 @@ void StudyTerminal::show(const report::StudyProgress& progress) {
     if (progress.what.empty()) return;
     progress.share ? line.step(*progress.share, progress.what) : line.note(progress.what);
   });
+}
+
+void print_files_of_study(const std::filesystem::path& folder, const char* table) {
+  std::fputs(('\n' + report::path_line("table", (folder / table).string())).c_str(), stderr);
+  print_report_line(folder);
 }
 
 int end_study(const report::StudyJobResult& result) {

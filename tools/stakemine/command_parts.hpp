@@ -80,6 +80,9 @@ class StudyTerminal {
   std::optional<engine::InterruptHandler> handler_;
 };
 
+/// Prints the last lines of a study: the paths of this table and of the page.
+void print_files_of_study(const std::filesystem::path& folder, const char* table);
+
 /// Prints the problems of a study, and how to continue it if it was interrupted. \return the exit status.
 [[nodiscard]] int end_study(const report::StudyJobResult& result);
 /// The same with another line for an interrupted study.

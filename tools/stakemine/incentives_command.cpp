@@ -6,8 +6,6 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/terminal.hpp"
 
-#include "core/printable.hpp"
-
 #include <iostream>
 
 #include <fmt/core.h>
@@ -23,11 +21,12 @@ int incentives_command(const IncentivesArguments& arguments) {
   const report::IncentivesJobResult done = terminal.run(job);
   if (done.report && arguments.json && arguments.study.reports)
     print_json([&](std::ostream& out) { report::write_incentives_json(out, *done.report); });
-  if (done.report && !arguments.study.quiet)
-    fmt::print(stderr, "  tried        {} in {}, {} on {}\n  report       {}/report.html\n",
+  if (done.report && !arguments.study.quiet) {
+    fmt::print(stderr, "  tried        {} in {}, {} on {}\n",
                report::plural(done.report->deviations.size(), "deviation"), report::plural(done.report->runs, "run"),
-               report::format_duration(done.wall_s), report::plural(done.threads, "thread"),
-               printable(done.directory.string()));
+               report::format_duration(done.wall_s), report::plural(done.threads, "thread"));
+    print_report_line(done.directory);
+  }
   return end_study(done);
 }
 

@@ -478,13 +478,14 @@ int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_
   platform::fit_heaps_to_address_limit();
   tools::further_plug_in() = mpi_plug_in;
   if (argc > 0 && tasks::WorkScope::current() != nullptr) report::program_name() = argv[0];
-  // A closed pipe and a limit on file sizes must be reported as write errors instead of killing the process.
+  // A closed pipe must not end a study halfway, and a limit on file sizes must be reported as a write error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
   tools::explain_termination_without_memory();
   const stakemine::InputListener notes{tools::print_input_line};
   try {
     tools::filter_standard_streams();
+    tools::fit_results_to_terminal();
     return tools::check_output(tools::dispatch(argc, argv));
   } catch (const std::exception& error) {
     tools::print_error(error);

@@ -8,7 +8,6 @@
 #include "stakemine/report/sizing_job.hpp"
 #include "stakemine/terminal.hpp"
 
-#include "core/printable.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/text/result_text.hpp"
@@ -17,11 +16,6 @@
 
 namespace stakemine::tools {
 namespace {
-
-void print_plan(const std::string& text, const report::StudyJobResult& done) {
-  print_result(text);
-  fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/plan.csv\n", printable(done.directory.string()));
-}
 
 // The options change the sweep file, and --require adds to its conditions.
 study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
@@ -52,8 +46,9 @@ int plan_sweep_file(const PlanArguments& arguments) {
                          .verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief},
                         terminal.options()};
   const report::SizingJobResult done = terminal.run(job);
-  if (!arguments.study.quiet) print_plan(done.text, done);
+  if (!arguments.study.quiet) print_result(done.text);
   if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
+  if (!arguments.study.quiet) print_files_of_study(done.directory, "plan.csv");
   const int status = end_study(done);
   return status == kDone && done.outcome == study::PlanOutcome::out_of_reach ? kFailed : status;
 }
@@ -81,8 +76,9 @@ int plan_command(const PlanArguments& arguments) {
        .also_require = {arguments.require.begin() + 1, arguments.require.end()}},
       terminal.options()};
   const report::PlanJobResult done = terminal.run(job);
-  if (!arguments.study.quiet) print_plan(report::result_text(report::findings_of(done.report)), done);
+  if (!arguments.study.quiet) print_result(report::result_text(report::findings_of(done.report)));
   if (!arguments.study.quiet && done.report.assumes_work) advise_profile(arguments.config, arguments.sets);
+  if (!arguments.study.quiet) print_files_of_study(done.directory, "plan.csv");
   const int status = end_study(done);
   return status == kDone && !done.report.result.meets ? kFailed : status;
 }

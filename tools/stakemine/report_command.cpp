@@ -21,9 +21,8 @@ int report_command(const ReportArguments& arguments) {
                                                                 .command_line = arguments.command_line,
                                                                 .notify = print_note,
                                                                 .runs_scripts = figures.has_value()});
-  // Scripts read the path from the standard output.
   if (arguments.directories.size() > 1) print_result(report::comparison_text(page), stderr);
-  std::cout << printable(page.string()) << '\n';
+  print_page(page);
   if (!figures) return kDone;
   std::stop_source interrupt;
   const engine::InterruptHandler handler{interrupt};

@@ -124,9 +124,10 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
     } else if (!arguments.quiet) {
       const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
       print_result(printable(std::filesystem::path{config.file}.stem().string()) + ": " +
-                   report::closing_summary(done.result, done.directory, verbosity));
+                   report::closing_summary(done.result, {}, verbosity));
       if (!arguments.verbose) print_left_out(config);
       advise_profile(config);
+      print_report_line(done.directory, stdout);
     }
   }
   if (cost != nullptr && !arguments.quiet && !interrupted) std::fputs(cost->describe(done.result).c_str(), stderr);

@@ -4,10 +4,7 @@
 #include "stakemine/profile_command.hpp"
 #include "stakemine/report/scale_job.hpp"
 
-#include "core/printable.hpp"
 #include "report/text/scale_terminal.hpp"
-
-#include <fmt/core.h>
 
 namespace stakemine::tools {
 
@@ -27,8 +24,8 @@ int scale_command(const ScaleArguments& arguments) {
   if (!arguments.study.quiet) {
     if (arguments.verbose) std::fputs(report::details_text(done.report).c_str(), stdout);
     std::fflush(stdout);
-    fmt::print(stderr, "\nPage: {}/report.html\n", printable(done.directory.string()));
     advise_profile(config);
+    print_files_of_study(done.directory, "scale.csv");
   }
   return end_study(done);
 }

@@ -62,8 +62,9 @@ int stress_command(const StressArguments& arguments) {
     const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
     if (shows_table) print_result(report::stress_text(done.report, verbosity));
     if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
-    if (!arguments.quiet) print_note("report  " + (done.directory / "report.html").string());
     for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);
+    if (shows_table) std::fputc('\n', stderr);
+    if (!arguments.quiet) print_report_line(done.directory);
   };
   options.before_exit = show;
   report::StressJob job{input, std::move(options)};

@@ -6,7 +6,6 @@
 #include "stakemine/report/sweep_job.hpp"
 #include "stakemine/terminal.hpp"
 
-#include "core/printable.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/store/program_name.hpp"
 #include "report/text/result_text.hpp"
@@ -35,8 +34,8 @@ int sweep_command(const SweepArguments& arguments) {
   if (!arguments.study.quiet) {
     print_result(report::result_text(report::findings_of(*done.report),
                                      arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief));
-    fmt::print(stderr, "\nPage: {0}/report.html\nTable: {0}/sweep.csv\n", printable(done.directory.string()));
     advise_profile(arguments.sweep, arguments.sets);
+    print_files_of_study(done.directory, "sweep.csv");
   }
   return end_study(done);
 }

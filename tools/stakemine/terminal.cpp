@@ -5,11 +5,13 @@
 #include "stakemine/report/progress.hpp"
 
 #include "core/printable.hpp"
+#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <iostream>
 #include <new>
 #include <optional>
@@ -19,6 +21,7 @@
 #include <utility>
 
 #include <fmt/core.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 namespace stakemine::tools {
@@ -66,7 +69,7 @@ class FilteredStream final : public std::streambuf {
   // Returns 0 after an error, as fopencookie(3) demands.
   static ssize_t write_text(void* stream, const char* text, std::size_t size) {
     auto& self = *static_cast<FilteredStream*>(stream);
-    if (self.pass_on({text, size})) return static_cast<ssize_t>(size);
+    if (self.pass_on({text, size}) || errno == EPIPE) return static_cast<ssize_t>(size);
     self.error_ = errno;
     return 0;
   }
@@ -118,6 +121,24 @@ void filter_standard_streams() {
   std::cout.rdbuf(&filtered_output());
   std::cerr.rdbuf(&filtered_errors());
   std::clog.rdbuf(&filtered_errors());
+}
+
+void fit_results_to_terminal() {
+  constexpr long kNarrowest = 40, kWidest = 1000;
+  const char* const variable = std::getenv("COLUMNS");
+  long columns = variable == nullptr ? 0 : std::strtol(variable, nullptr, 10);
+  if (winsize size{}; columns <= 0 && ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0) columns = size.ws_col;
+  if (columns > 0) report::terminal_width() = static_cast<std::size_t>(std::clamp(columns, kNarrowest, kWidest));
+}
+
+void print_report_line(const std::filesystem::path& folder, std::FILE* stream) {
+  (void)std::fflush(stdout);
+  (void)std::fputs(report::path_line("report", (folder / "report.html").string()).c_str(), stream);
+}
+
+void print_page(const std::filesystem::path& page) {
+  std::cout << (::isatty(STDOUT_FILENO) == 1 ? report::path_line("report", page.string())
+                                             : printable(page.string()) + '\n');
 }
 
 void print_result(std::string_view text, std::FILE* stream) {

@@ -2,10 +2,7 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/report/whatif_job.hpp"
-
-#include "core/printable.hpp"
-
-#include <fmt/core.h>
+#include "stakemine/terminal.hpp"
 
 namespace stakemine::tools {
 
@@ -23,7 +20,7 @@ int whatif_command(const WhatIfArguments& arguments) {
   std::fputs(job.plan().c_str(), stderr);
 
   const report::StudyJobResult done = terminal.run(job);
-  if (done.is_complete) fmt::print("{}\n", printable(job.page().string()));
+  if (done.is_complete) print_page(job.page());
   return end_study(done, "Interrupted: nothing was written. The same command starts again.\n");
 }
 

@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 namespace stakemine::stress {
 
@@ -63,6 +64,12 @@ class LoadRun {
   [[nodiscard]] virtual std::uint64_t senders() const = 0;
   /// To be called after the run.
   [[nodiscard]] virtual Waiting waiting() const { return {}; }
+  /// The messages that were delivered so far, from which the rate follows. Any thread may call it during the run.
+  [[nodiscard]] virtual std::uint64_t progress() const { return latencies().count(); }
+  /// Whether progress() counts the timers that fired or were cancelled instead.
+  [[nodiscard]] virtual bool counts_timers() const { return false; }
+  /// The messages per second of a load that sends on a schedule; absent if it sends as fast as it can.
+  [[nodiscard]] virtual std::optional<double> offered_rate() const { return std::nullopt; }
 };
 
 /// Immutable and thread-safe.
@@ -73,7 +80,7 @@ class Load {
 
   /// \throws UserError if the load does not support this number of actors.
   [[nodiscard]] std::unique_ptr<LoadRun> build(const LoadRequest& request) const;
-  /// The number of messages and timers in one round, from which the number of rounds follows.
+  /// The number of messages in one round, or of timers for a load of timers, from which the number of rounds follows.
   [[nodiscard]] std::uint64_t messages_a_round(std::uint32_t actors) const;
   /// Whether the load continues if messages are refused or dropped.
   [[nodiscard]] virtual bool tolerates_losses() const { return bears_losses(); }

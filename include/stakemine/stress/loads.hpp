@@ -95,7 +95,7 @@ class FullMailbox final : public Load {
  private:
   [[nodiscard]] std::unique_ptr<LoadRun> do_build(const LoadRequest& request) const override;
   [[nodiscard]] std::uint64_t do_messages_a_round(std::uint64_t actors) const override {
-    return actors * (options_.size + 1);
+    return actors * options_.size;
   }
   Options options_;
 };

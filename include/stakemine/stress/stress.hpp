@@ -71,7 +71,7 @@ struct Repetition {
 struct StressCell {
   std::uint64_t nodes = 0, threads = 0;
   double elapsed_s = 0;
-  std::uint64_t messages = 0;  ///< delivered messages, including responses and timers
+  std::uint64_t messages = 0;  ///< delivered messages, including responses; but see `counts_timers`
   double messages_a_second = 0;
   std::vector<SpeedAt> course;  ///< the speed over time; empty if the run was too short
   std::uint64_t latencies = 0;  ///< number of measured latencies
@@ -103,6 +103,11 @@ struct StressCell {
   std::optional<std::uint64_t> deepest_queue{};
   /// Estimates the CPU time that its threads were ready to use but did not get, up to one core for each of `threads`.
   double missing_cpu_s = 0;
+  bool counts_timers = false;  ///< whether `messages` and all rates count the timers of a load of timers
+  std::optional<double> offered_a_second{};  ///< the messages per second that a steady load tries to send
+  /// Of a network: the messages and the real time of the rounds that give its rate. Other runs are only checked.
+  std::uint64_t timed_messages = 0;
+  double timed_s = 0;
 
   /// `deepest_queue`, or for a load the most messages in one mailbox.
   [[nodiscard]] std::optional<std::uint64_t> deepest() const { return queues ? queues->deepest : deepest_queue; }
@@ -111,6 +116,15 @@ struct StressCell {
   [[nodiscard]] bool checked_nothing() const { return is_out_of_time && messages == 0 && clean(); }
   /// The share of the wanted CPU time that the test got; absent unless it is so low that the rate misleads.
   [[nodiscard]] std::optional<double> low_cpu_share() const;
+};
+
+/// What a test has done so far. Its rate is `timed_messages` / `timed_s`, like that of its StressCell.
+struct StressProgress {
+  std::uint64_t messages = 0;
+  double elapsed_s = 0;
+  std::uint64_t timed_messages = 0;
+  double timed_s = 0;
+  bool counts_timers = false;
 };
 
 struct StressOptions {
@@ -125,6 +139,8 @@ struct StressOptions {
   std::optional<engine::ChaosOptions> chaos;
   /// Receives a line about the checks of a user's own work, ten times per second. May be null.
   std::function<void(const std::string& line)> show_check{};
+  /// Called ten times per second on another thread. May be null.
+  std::function<void(const StressProgress& progress)> progress{};
 };
 
 /// Runs a load with `config.actors` actors on `config.runtime.threads` threads. Before that, it runs a short version

@@ -4,6 +4,8 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/text/plain_number.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -28,33 +30,30 @@ FigureUnit unit_to_write(std::string_view path, double value) {
   return path.ends_with("test_accuracy") && value > 1 ? FigureUnit::number : figure_of(path).unit;
 }
 
-std::string with_unit(FigureUnit unit, double value) {
-  constexpr double kLargestCount = 1e18;
-  if (!std::isfinite(value)) return std::isnan(value) ? "not a number" : "infinite";
-  if (unit == FigureUnit::seconds) return format_duration(value);
-  if (constexpr double kRoundingError = 1e-7; unit == FigureUnit::score && std::abs(value) < kRoundingError) return "0";
-  if (value < 0 || value > kLargestCount) return format_significant(value);
-  const auto whole = static_cast<std::uint64_t>(std::llround(value));
-  if (unit == FigureUnit::bytes) return format_bytes(whole);
-  constexpr std::uint64_t kLargestWithoutExponent = 999'999'999'999;
-  const bool is_whole = unit == FigureUnit::count ? whole >= 100 : whole >= 1000 && whole <= kLargestWithoutExponent;
-  return is_whole ? format_count(whole) : format_significant(value);
-}
-
-double first_digit_of(double number) {
-  return std::pow(10, std::floor(std::log10(number)));
-}
-
-double rounded_to(double number, double digit) {
-  return digit > 0 ? std::round(number / digit) * digit : number;
-}
-
 // A duration and its margin are written in one unit. Returns its seconds and its name.
 std::pair<double, const char*> unit_of_duration(double seconds) {
   for (const auto& unit : {std::pair{86400.0, " d"}, {3600.0, " h"}, {60.0, " min"}})
     if (seconds >= 10 * unit.first) return unit;
   if (seconds >= 1) return {1, " s"};
   return seconds >= 1e-3 ? std::pair{1e-3, " ms"} : std::pair{1e-6, " µs"};
+}
+
+std::string with_unit(FigureUnit unit, double value) {
+  constexpr double kLargestCount = 1e18;
+  if (!std::isfinite(value)) return std::isnan(value) ? "not a number" : "infinite";
+  if (unit == FigureUnit::seconds) {
+    const auto [size, name] = unit_of_duration(value);
+    return value < 1 ? format_duration(value) : plain_number(value / size) + name;
+  }
+  if (constexpr double kRoundingError = 1e-7; unit == FigureUnit::score && std::abs(value) < kRoundingError) return "0";
+  if (value < 0 || value > kLargestCount) return plain_number(value);
+  const auto whole = static_cast<std::uint64_t>(std::llround(value));
+  if (unit == FigureUnit::bytes) return format_bytes(whole);
+  return unit == FigureUnit::count && whole >= 100 ? format_count(whole) : plain_number(value);
+}
+
+double rounded_to(double number, double digit) {
+  return digit > 0 ? std::round(number / digit) * digit : number;
 }
 
 // Whether value ± margin, exact and as it is written, stays among the values that the figure can have.
@@ -83,8 +82,9 @@ std::string format_result(std::string_view path, double value, std::optional<dou
   const bool is_time = unit == FigureUnit::seconds;
   const auto scale = is_time ? unit_of_duration(std::abs(value)) : std::pair{1.0, ""};
   const auto written = [&](double number, double precision) {
-    const double rounded = rounded_to(number / scale.first, first_digit_of(precision / scale.first));
-    return with_unit(is_time ? FigureUnit::number : unit, rounded) + scale.second;
+    const double digit = first_digit_of(precision / scale.first);
+    if (unit == FigureUnit::bytes) return with_unit(unit, rounded_to(number, digit));
+    return plain_number(number / scale.first, digit) + scale.second;
   };
   return written(value, std::min(*margin, std::abs(value) / 10)) + " ± " + written(*margin, *margin);
 }
@@ -112,6 +112,12 @@ std::string format_beside_limit(std::string_view path, double value, double limi
   int decimals = 0;
   while (decimals < kMostDecimals && std::abs(value - limit) * factor < std::pow(10, -decimals)) ++decimals;
   return fmt::format("{:.{}f}{}", factor * value, decimals, suffix);
+}
+
+std::string factor_text(double factor) {
+  if (!std::isfinite(factor) || factor <= 0) return format_significant(factor) + "×";
+  const double digit = factor >= 9.95 ? 1 : factor >= 2 ? 0.1 : std::min(0.01, first_digit_of(factor) / 10);
+  return plain_number(factor, digit) + "×";
 }
 
 config::Dimension dimension_of_figure(std::string_view path) {

@@ -23,6 +23,8 @@ namespace stakemine::report {
                                           const std::optional<statistics::Interval>& interval);
 /// The same for a value that the reader compares with a limit. It has the digits that tell the two apart.
 [[nodiscard]] std::string format_beside_limit(std::string_view path, double value, double limit);
+/// A ratio: "0.042×", "1.25×", "6.9×", "14×".
+[[nodiscard]] std::string factor_text(double factor);
 /// The dimension in which users write a limit of this figure.
 [[nodiscard]] config::Dimension dimension_of_figure(std::string_view path);
 /// A number of summary.json.

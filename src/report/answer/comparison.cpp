@@ -178,6 +178,13 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
       const experiment::Summary& summary = run.result.summary;
       return summary.cost ? with_currency(format_result("cost/total", summary.cost->total), "cost/total", summary.currency) : "";
     });
+  std::vector<std::optional<double>> ratios;
+  const std::vector<double> first_s = key_values(rows.front(), "round_s");
+  for (const RowRuns& row : rows) {
+    const std::vector<double> own_s = key_values(row, "round_s");
+    ratios.push_back(own_s.empty() || first_s.empty() ? std::nullopt : std::optional{own_s.front() / first_s.front()});
+  }
+  table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
   add_differing_columns(runs, table);
   table.add_column("folder", std::move(folders));
   Findings findings{plural(runs.size(), "run") + ", one seed each"};

@@ -6,6 +6,8 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
 
+#include "report/answer/choice.hpp"
+#include "report/text/column_unit.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
@@ -13,6 +15,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <iterator>
 #include <ostream>
 
 namespace stakemine::report {
@@ -34,6 +37,19 @@ void write_shown_figure(config::JsonWriter& json, const ShownFigure& figure) {
     json.value(entry.value);
   }
   json.end_object();
+}
+
+void give_columns_one_unit(ResultTable& table) {
+  TextRows texts;
+  for (const std::vector<Clause>& row : table.rows)
+    std::ranges::transform(row, std::back_inserter(texts.emplace_back()), &Clause::text);
+  const std::vector<ColumnUnit> units = units_of_columns(texts);
+  for (std::vector<Clause>& row : table.rows)
+    for (std::size_t column = 0; column < row.size(); ++column) {
+      const std::string before = std::exchange(row[column].text, units[column].convert(row[column].text));
+      if (before == row[column].text) continue;
+      for (ShownFigure& figure : row[column].figures) figure.text = units[column].convert(figure.text);
+    }
 }
 
 }  // namespace
@@ -109,6 +125,17 @@ void ResultTable::add_column(std::string head, std::vector<Clause> cells) {
   for (std::size_t row = 0; row < rows.size(); ++row) rows[row].push_back(std::move(cells[row]));
 }
 
+void ResultTable::add_ratios(std::string_view beside, std::string head, std::span<const std::optional<double>> ratios) {
+  const auto text_of = [](const std::optional<double>& ratio) {
+    return ratio && std::isfinite(*ratio) && *ratio > 0 ? factor_text(*ratio) : "";
+  };
+  const auto says_nothing = [](const std::string& text) { return text.empty() || text == factor_text(1); };
+  const std::ptrdiff_t place = std::ranges::find(heads, beside) - heads.begin() + 1;
+  if (place > std::ssize(heads) || std::ranges::all_of(ratios, says_nothing, text_of)) return;
+  heads.insert(heads.begin() + place, std::move(head));
+  for (std::size_t row = 0; row < rows.size(); ++row) rows[row].insert(rows[row].begin() + place, text_of(ratios[row]));
+}
+
 void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label) {
   if (clause.empty()) return;
   const bool is_row = rank == FindingRank::card || rank >= FindingRank::line;
@@ -118,7 +145,9 @@ void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std:
 
 void Findings::add(ResultTable table, FindingRank rank) {
   if (table.rows.empty()) return;
+  give_columns_one_unit(table);
   ResultPart& part = parts_.emplace_back(ResultPart{table.topic, rank, std::move(table.caption), "", table.heads});
+  part.has_commands = table.has_commands;
   for (const std::vector<Clause>& row : table.rows) {
     std::vector<std::string>& texts = part.rows.emplace_back();
     std::vector<Clause> cells;
@@ -178,9 +207,30 @@ void Findings::write_parts(config::JsonWriter& json) const {
     object.set("heads", list_of(part.heads));
     object.set("numbers", std::move(numbers));
     object.set("rows", std::move(rows));
+    if (part.has_commands) object.set("has_commands", true);
   }
-  json.value(
-      config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}, {"text", result_text(*this)}}));
+  const std::string text = result_text(title_, parts_, Verbosity::brief, kStandardWidth);
+  json.value(config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}, {"text", text}}));
+}
+
+std::vector<ResultPart> read_result_parts(const config::Value& parts) {
+  const auto texts_of = [](const config::Value& list) {
+    std::vector<std::string> texts;
+    for (const config::Value& text : list.array()) texts.push_back(text.string());
+    return texts;
+  };
+  std::vector<ResultPart> read;
+  for (const config::Value& object : parts.array()) {
+    ResultPart& part = read.emplace_back(ResultPart{object.find("topic")->string(), FindingRank::answer,
+                                                    object.find("text")->string(), object.find("label")->string()});
+    while (name_of_rank(part.rank) != object.find("rank")->string())
+      part.rank = static_cast<FindingRank>(static_cast<int>(part.rank) + 1);
+    if (object.find("rows") == nullptr) continue;
+    part.heads = texts_of(*object.find("heads"));
+    for (const config::Value& row : object.find("rows")->array()) part.rows.push_back(texts_of(row));
+    part.has_commands = object.find("has_commands") != nullptr;
+  }
+  return read;
 }
 
 void Findings::write(config::JsonWriter& json) const {

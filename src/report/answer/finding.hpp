@@ -10,6 +10,8 @@
 #include <cstdint>
 #include <initializer_list>
 #include <iosfwd>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -87,12 +89,13 @@ struct Finding {
   Clause clause;
 };
 
-/// A table is built column by column. The first column names the rows.
+/// A table is built column by column. The first column names the rows. A result gives each further column one unit.
 struct ResultTable {
   std::string topic;
   std::string caption{};  ///< names the sample, unless the title does
   std::vector<std::string> heads{};
   std::vector<std::vector<Clause>> rows{};
+  bool has_commands = false;  ///< see add_commands()
 
   /// Appends a column with a cell for each item, unless all its cells are empty.
   template <class Items, class CellOf>
@@ -102,6 +105,15 @@ struct ResultTable {
     add_column(std::move(head), std::move(cells));
   }
   void add_column(std::string head, std::vector<Clause> cells);
+  /// Appends the last column, "change". The rows are then drawn with numbers, and these commands below the table.
+  template <class Items, class CommandOf>
+  void add_commands(const Items& items, const CommandOf& command_of) {
+    const std::size_t before = heads.size();
+    add_column("change", items, command_of);
+    has_commands = heads.size() > before;
+  }
+  /// Inserts a column with a ratio for each row after the column `beside`, unless all ratios are 1 or absent.
+  void add_ratios(std::string_view beside, std::string head, std::span<const std::optional<double>> ratios);
 };
 
 /// Holds one item to draw: a table, a row with a label, or a line of text.
@@ -112,9 +124,13 @@ struct ResultPart {
   std::string label{};
   std::vector<std::string> heads{};
   std::vector<std::vector<std::string>> rows{};
+  bool has_commands = false;  ///< as in ResultTable
 
   [[nodiscard]] bool is_table() const { return !rows.empty(); }
 };
+
+/// Reads the member "parts" of the object that Findings::write_parts() wrote in this release.
+[[nodiscard]] std::vector<ResultPart> read_result_parts(const config::Value& parts);
 
 /// The row with this topic begins the last paragraph of a run.
 inline constexpr std::string_view kRoundsTopic = "rounds";
@@ -144,7 +160,7 @@ class Findings {
   void write(config::JsonWriter& json) const;
   /// Writes findings.json.
   void write_file(std::ostream& out) const;
-  /// Writes the object that page/result.js draws. Its member "text" is the result as a terminal shows it.
+  /// Writes the object that page/result.js draws. Its member "text" is the result in 80 columns.
   void write_parts(config::JsonWriter& json) const;
 
  private:

@@ -19,6 +19,12 @@
 namespace stakemine::report {
 namespace {
 
+// Names the model that gives every row the same answer.
+const char* name_of_guess(experiment::Measure measure) {
+  if (measure == experiment::Measure::auc) return "chance level";
+  return path_of(measure) == std::string_view{"test_accuracy"} ? "majority-class baseline" : "mean-predictor baseline";
+}
+
 // Says what a key figure must be read with.
 Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
@@ -37,7 +43,7 @@ Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
     notes.push_back(say("95 % CI {} to {}", run.at("judgement/low", format_result(path, interval->low)),
                         run.at("judgement/high", format_result(path, interval->high))));
   notes.push_back(run.labelled("test_rows/", {"count", "groups"}));
-  if (judgement.guess) notes.push_back(say("a guess {}", run.at("judgement/guess", format_result(path, *judgement.guess))));
+  if (judgement.guess) notes.push_back(say("{} {}", name_of_guess(judgement.measure), run.at("judgement/guess", format_result(path, *judgement.guess))));
   return join_clauses(notes, ", ");
 }
 

@@ -89,19 +89,21 @@ ResultTable shares_table(const JudgedRun& run) {
       return row.index < miners.behavior_names.size() ? miners.behavior_names[row.index] : "";
     });
   for (std::size_t column = 0; column < kHeads.size(); ++column) {
-    table.add_column(kHeads.at(column), rows, [&](const ShareHolder& row) -> Clause {
-      if (column == 1 && miners.shards_done.empty()) return {};
-      if (all.amounts.at(column) <= 0) return "none";
-      const double share = row.amounts.at(column) / all.amounts.at(column);
-      if (row.index == kOthers) return format_percent(share);
-      if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kHeads.at(column)); run.number(path))
-        return run.at(path);
-      config::Value own = config::Value::make_object();
-      const Clause mean = figure_in_table("miners.csv", columns.at(column), own, 0, "");
-      own.set(by_group ? "group" : "miner", by_group ? miners.group_names[row.index] : std::to_string(row.index));
-      return derived_figure(format_percent(share), share, fmt::format("a * {} / (b * {})", row.miners, all.miners),
-                            {figure_in_table("miners.csv", columns.at(column), own, 0, ""), mean});
-    });
+    table.add_column(
+        column == 0 && run.summary.money.stakes_moved ? "initial stake" : kHeads.at(column), rows,
+        [&](const ShareHolder& row) -> Clause {
+          if (column == 1 && miners.shards_done.empty()) return {};
+          if (all.amounts.at(column) <= 0) return "none";
+          const double share = row.amounts.at(column) / all.amounts.at(column);
+          if (row.index == kOthers) return format_percent(share);
+          if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kHeads.at(column)); run.number(path))
+            return run.at(path);
+          config::Value own = config::Value::make_object();
+          const Clause mean = figure_in_table("miners.csv", columns.at(column), own, 0, "");
+          own.set(by_group ? "group" : "miner", by_group ? miners.group_names[row.index] : std::to_string(row.index));
+          return derived_figure(format_percent(share), share, fmt::format("a * {} / (b * {})", row.miners, all.miners),
+                                {figure_in_table("miners.csv", columns.at(column), own, 0, ""), mean});
+        });
   }
   return table;
 }
@@ -133,7 +135,7 @@ void add_pay_tables(const JudgedRun& run, Findings& findings) {
                          {"work gained", "work/gain"},
                          {"pay gained", "pay/gain"},
                          {"standard error", "pay/standard_error"},
-                         {"pay from more machines", "pay_from_machines/gain"}}));
+                         {"pay gained by extra machines", "pay_from_machines/gain"}}));
   if (!run.summary.splitting.empty())
     findings.add(
         "splitting", FindingRank::basis,

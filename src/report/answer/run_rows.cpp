@@ -66,7 +66,9 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
   const FindingRank of_time = line_if(!run.has_model() && !run.is_about_pay());
   if (summary.waits) add_wait_rows(run, *summary.waits, findings);
   findings.add("time", of_time, run.at("parallel_efficiency"), "parallel efficiency");
-  if (summary.speed_up) findings.add("speed-up", of_time, say("{} over the median miner", run.at("speed_up")));
+  if (constexpr double kLeastSpeedUp = 0.01; summary.speed_up)
+    findings.add("speed-up", *summary.speed_up < kLeastSpeedUp ? detail : of_time,
+                 say("{} over the median miner", run.at("speed_up")));
   if (run.number("lost_share") > 0.0)
     findings.add("losses", line, run.labelled("outcomes/", {}, {"late", "down", "lost", "rejected", "not_needed"}));
   findings.add(
@@ -182,13 +184,17 @@ void add_money_rows(const JudgedRun& run, Findings& findings) {
   if (run.number("ledger/vesting") > 0.0)
     findings.add("vesting", line, run.labelled("ledger/", {"vesting", "paid"}, {"fees"}));
   findings.add("delegators", line, run.labelled("delegation/", {"earned", "commission"}, {"slashed"}));
-  for (const std::string topic : {"stake", "rewards"})
-    if (run.number(topic + "/nakamoto") > 0.0)
+  const bool has_moved = run.summary.money.stakes_moved;
+  for (const auto& [path, label] : {std::pair{"stake", has_moved ? "initial stake" : "stake"},
+                                    {has_moved ? "stake_at_end" : "", "final stake"},
+                                    {"rewards", "rewards"}})
+    if (const std::string topic = path; !topic.empty() && run.number(topic + "/nakamoto") > 0.0)
       findings.add(
           topic, line_if(run.is_about_pay()),
           say("Gini coefficient {}, Nakamoto coefficient {}",
               run.at(topic + "/gini", fmt::format("{:.2f}", std::abs(run.number(topic + "/gini").value_or(0)))),
-              run.at(topic + "/nakamoto")));
+              run.at(topic + "/nakamoto")),
+          label);
 }
 
 }  // namespace
@@ -203,9 +209,11 @@ void add_feature_rows(const JudgedRun& run, Findings& findings) {
   findings.add("not modelled", FindingRank::detail,
                join_clauses({summary.not_modelled.begin(), summary.not_modelled.end()}, "; "));
   findings.add("description", FindingRank::detail, summary.description);
-  findings.add(run.list(
-      "regions", "regions",
-      {{"region", "name"}, {"miners", "miners"}, {"response time", "response_s"}, {"lost work", "lost_share"}}));
+  // A region's shards may be lost although the run loses none.
+  const char* const lost = run.number("faults/reassigned_shards") > 0.0 ? "lost before reassignment" : "lost work";
+  findings.add(
+      run.list("regions", "regions",
+               {{"region", "name"}, {"miners", "miners"}, {"response time", "response_s"}, {lost, "lost_share"}}));
   findings.add(run.list("tree", "tree/by_level",
                         {{"aggregators of a level", "aggregators"},
                          {"link use to children", "utilisation_to_children"},

@@ -6,6 +6,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/equal_miners.hpp"
+#include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
@@ -13,6 +14,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <set>
 
 #include <fmt/core.h>
@@ -23,14 +25,11 @@ namespace {
 using study::SizedRemedy;
 using study::SizeLimits;
 
-std::string factor_text(double factor) {
-  return (factor >= 9.95 ? format_result("speed_up", std::round(factor)) : fmt::format("{:.{}f}", factor, factor < 2 ? 2 : 1)) + "×";
-}
-
 std::string factor_with_interval(const study::SpeedFactor& factor) {
   const auto& interval = factor.interval;
   if (!interval || factor_text(interval->low) == factor_text(interval->high)) return factor_text(factor.value);
-  return fmt::format("{} ({} to {})", factor_text(factor.value), factor_text(interval->low), factor_text(interval->high));
+  const auto number = [](double end) { return factor_text(end).substr(0, factor_text(end).find("×")); };
+  return fmt::format("{} ({} to {})", factor_text(factor.value), number(interval->low), number(interval->high));
 }
 
 std::string change_text(const std::vector<config::Override>& set, std::string_view whole_list) {
@@ -52,26 +51,59 @@ std::string lost_work_of_change(const study::Remedy& remedy) {
   return before_and_after("lost_share", check.lost_share) + (varies ? ", up to " + format_percent(check.worst_lost_share) : "");
 }
 
+std::string new_seeds_of_change(const SizedRemedy& row) {
+  const auto& check = row.remedy->check;
+  return check ? format_count(check->new_seeds) + (check->is_confirmed ? "" : ", not confirmed") : "";
+}
+
+// Names the size and the sample, unless they differ between the rows and so need columns.
+std::string advice_caption(std::span<const SizedRemedy> rows, bool has_one_size, bool has_one_sample) {
+  std::string text = has_one_size ? "advice for " + plural(rows.front().nodes, "node") : "advice for each size";
+  const bool has_interval = std::ranges::any_of(rows, [](const SizedRemedy& row) { return row.remedy->factor && row.remedy->factor->interval; });
+  text += has_interval ? ": gain in speed (95 % CI)" : ": gain in speed";
+  const auto& check = rows.front().remedy->check;
+  if (!has_one_sample || !check) return text;
+  if (check->new_seeds == 0) return text + ", not confirmed on new seeds";
+  return fmt::format("{}, {}confirmed on {}", text, check->is_confirmed ? "" : "not ", plural(check->new_seeds, "new seed"));
+}
+
+double gain_of_change(const SizedRemedy& row) {
+  return row.remedy->factor ? row.remedy->factor->value : 0;
+}
+
 ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows, FindingRank rank) {
   using study::AdviceCheck;
   ResultTable table{.topic = rank == FindingRank::line ? "limit" : "sizes"};
-  if (rank == FindingRank::detail) table.caption = "all changes, for each size";
+  if (rows.empty()) return table;
+  const bool has_one_size = !report.target && rank == FindingRank::line;
+  const bool has_one_sample = std::ranges::adjacent_find(rows, std::not_equal_to{}, new_seeds_of_change) == rows.end();
+  table.caption = advice_caption(rows, has_one_size, has_one_sample);
   const auto add = [&](std::string head, const auto& cell_of) {
     table.add_column(std::move(head), rows, [&](const SizedRemedy& row) { return cell_of(*row.remedy); });
   };
   const auto add_checked = [&](std::string head, const auto& cell_of) {
     add(std::move(head), [&](const study::Remedy& one) { return one.check ? cell_of(*one.check) : ""; });
   };
-  if (report.target || rank == FindingRank::detail)
+  // The first option may ask for less than one with a larger gain.
+  const bool marks_first = has_one_size && !std::ranges::is_sorted(rows, std::greater{}, gain_of_change);
+  table.add_column("option", rows, [&](const SizedRemedy& row) {
+    return name_of_change(row.remedy->set) + (marks_first && &row == rows.data() ? " (try first)" : "");
+  });
+  if (!has_one_size)
     table.add_column("nodes", rows, [](const SizedRemedy& row) { return format_count(row.nodes); });
   add("gain", [](const study::Remedy& one) { return one.factor ? factor_with_interval(*one.factor) : "–"; });
   if (report.target)
     add_checked("time to " + target_words(report), [](const AdviceCheck& check) {
-      if (check.time_to_target_s) return format_duration(*check.time_to_target_s);
+      if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
       return fmt::format("reached in {} of {}", check.reached, std::max<std::uint64_t>(1, check.new_seeds));
     });
   add("lost work", lost_work_of_change);
-  add_checked("pay moved", [](const AdviceCheck& check) { return before_and_after("dispatch/pay_moved", check.pay_moved); });
+  const auto moves_pay = [](const SizedRemedy& row) {
+    const auto& check = row.remedy->check;
+    return check && check->pay_moved && format_percent(check->pay_moved->before) != format_percent(check->pay_moved->after);
+  };
+  if (std::ranges::any_of(rows, moves_pay))
+    add_checked("pay not by stake", [](const AdviceCheck& check) { return before_and_after("dispatch/pay_moved", check.pay_moved); });
   add(with_currency("cost", "cost/total", report.currency), [](const study::Remedy& one) {
     return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost);
   });
@@ -85,11 +117,9 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
       const auto harm = std::ranges::find(check.harms, path, &study::Harm::figure);
       return harm == check.harms.end() ? "" : before_and_after(path, harm->mean);
     });
-  add_checked("new seeds", [](const AdviceCheck& check) {
-    return format_count(check.new_seeds) + (check.is_confirmed ? "" : ", not confirmed");
-  });
+  if (!has_one_sample) table.add_column("new seeds", rows, new_seeds_of_change);
   if (rank == FindingRank::detail) add("relieves", [](const study::Remedy& one) { return listed_words(one.limits); });
-  add("change", [](const study::Remedy& one) { return change_text(one.set, kAdviceName); });
+  table.add_commands(rows, [](const SizedRemedy& row) { return change_text(row.remedy->set, kAdviceName); });
   return table;
 }
 
@@ -101,14 +131,24 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
   };
   if (const study::LimitGain* const most = study::bottleneck_of(report.limits)) {
     findings.add("limit", FindingRank::answer,
-                 say("Bottleneck at {}: {} ({} as fast without this limit).", nodes, limit_name(*most),
+                 say("Bottleneck at {}: {} ({} as fast without it).", nodes, limit_name(*most),
                      gain_of(*most, factor_text(most->factor.value))));
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed, under the seeds of the curve"};
   table.add_column("without", report.limits, limit_name);
   table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
-  table.add_column("change", report.limits, [](const study::LimitGain& gain) { return change_text(gain.set, "the page"); });
+  table.add_commands(report.limits, [](const study::LimitGain& gain) { return change_text(gain.set, "the page"); });
   findings.add(std::move(table), FindingRank::detail);
+}
+
+// Such as "Options 1 and 3 need further machines", for the caution "It needs further machines".
+std::string caution_of_options(const std::vector<std::string>& numbers, const std::string& caution) {
+  const bool is_one = numbers.size() == 1;
+  const std::string options = (is_one ? "Option " : "Options ") + listed_words(numbers);
+  for (const std::string verb : {" need", " lose"})
+    if (const std::string start = "It" + verb + "s "; caution.starts_with(start))
+      return fmt::format("{}{}{} {}", options, verb, is_one ? "s" : "", caution.substr(start.size()));
+  return options + ": " + caution;
 }
 
 void add_changes(const ScaleReport& report, Findings& findings) {
@@ -118,13 +158,14 @@ void add_changes(const ScaleReport& report, Findings& findings) {
   std::vector<SizedRemedy> first;
   for (const SizedRemedy& one : all)
     if (first.size() < kMostChanges && (report.target || one.nodes == largest.nodes)) first.push_back(one);
+  if (!report.target && !first.empty()) std::ranges::stable_sort(first.begin() + 1, first.end(), std::greater{}, gain_of_change);
   findings.add(advice_table(report, first, FindingRank::line));
   for (const SizedRemedy& one : first) {
     std::vector<std::string> rows;
     for (const SizedRemedy& other : first)
       if (other.remedy->caution == one.remedy->caution) rows.push_back(std::to_string(&other - first.data() + 1));
     if (!one.remedy->caution.empty() && rows.front() == std::to_string(&one - first.data() + 1))
-      findings.add("limit", FindingRank::basis, say("Change {}: {}", listed_words(rows), one.remedy->caution));
+      findings.add("limit", FindingRank::basis, caution_of_options(rows, one.remedy->caution));
   }
   if (!report.search.is_complete()) {
     findings.add("outcome", FindingRank::warning, "the search was interrupted, so there may be a better change");

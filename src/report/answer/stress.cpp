@@ -5,6 +5,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/text/plain_number.hpp"
 #include "report/text/stress_words.hpp"
 
 #include <algorithm>
@@ -18,6 +19,23 @@ namespace {
 Clause count_of_cell(const StressReport& report, const stress::StressCell& cell, std::string_view key, double value) {
   return figure_in_summary(fmt::format("cells/{}/{}", &cell - report.cells.data(), key), value,
                            format_count(static_cast<std::uint64_t>(std::llround(value))));
+}
+
+// What the rate counts.
+std::string counted_event(const StressReport& report) {
+  return std::ranges::any_of(report.cells, &stress::StressCell::counts_timers) ? "timer" : "message";
+}
+
+// What the percentiles measure.
+const char* measured_time(const StressReport& report) {
+  if (report.load == "network" || report.load == "questions") return "round time";
+  return counted_event(report) == "timer" ? "lateness" : "latency";
+}
+
+// Whether the user has chosen a capacity, or a mailbox has become full.
+bool has_notable_bounds(const stress::StressCell& cell) {
+  const std::uint64_t capacity = cell.queues->bounds->capacity;
+  return capacity != engine::MailboxOptions{}.capacity || cell.queues->deepest >= capacity;
 }
 
 // Empty unless the user's code explains everything that was violated.
@@ -58,7 +76,7 @@ std::string stress_verdict(const StressReport& report) {
   if (!report.failed_limits.empty()) return fmt::format("The test failed on {}.", report.failed_limits.front());
   const std::string end = early_end_of_test(report);
   if (checked == 0) return join_clauses({end, "Nothing was checked."}, " ").text;
-  return fmt::format("{} {} held for {}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, "message"));
+  return fmt::format("{} {} held for {}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, counted_event(report)));
 }
 
 void add_stress_tables(const StressReport& report, Findings& findings) {
@@ -70,28 +88,32 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
   };
   add("nodes", [](const StressCell& cell) { return format_count(cell.nodes); });
   add("threads", [](const StressCell& cell) { return format_count(cell.threads); });
-  ResultTable mailboxes = table, spread = table;
-  add("messages", [&](const StressCell& cell) { return count(cell, "messages", cell.messages); });
-  add("messages/s", [&](const StressCell& cell) { return count_of_cell(report, cell, "messages_a_second", cell.messages_a_second); });
-  const auto add_range = [&](const char* head, const char* path, const auto& values_of) {
+  ResultTable mailboxes = table, spread = table, totals = table;
+  const std::string events = counted_event(report) + "s";
+  totals.add_column(events, report.cells, [&](const StressCell& cell) { return count(cell, "messages", cell.messages); });
+  totals.add_column("duration", report.cells, [](const StressCell& cell) { return format_duration(cell.elapsed_s); });
+  add("offered messages/s", [&](const StressCell& cell) {
+    return cell.offered_a_second ? count_of_cell(report, cell, "offered_a_second", *cell.offered_a_second) : Clause{};
+  });
+  add((table.heads.size() > 2 ? "achieved " : "") + events + "/s", [&](const StressCell& cell) { return count_of_cell(report, cell, "messages_a_second", cell.messages_a_second); });
+  const auto add_range = [&](const std::string& head, const char* path, const auto& values_of) {
     spread.add_column(head, report.cells, [&](const StressCell& cell) {
       const std::vector<double> values = values_of(cell);
       return values.size() < 2 ? "" : format_result(path, std::ranges::min(values)) + " to " + format_result(path, std::ranges::max(values));
     });
   };
-  add_range("messages/s", "messages", repeated_rates);
+  add_range(events + "/s", "messages", repeated_rates);
   for (const auto& quantile : {std::pair{"p50", 0U}, {"p99", 2U}, {"p99.99", 4U}}) {
-    add(quantile.first, [&](const StressCell& cell) { return cell.latencies > 0 ? format_duration(cell.corrected_s.at(quantile.second)) : ""; });
-    add_range(quantile.first, "round_s", [&](const StressCell& cell) { return repeated_latencies_s(cell, quantile.second); });
+    const std::string head = fmt::format("{} {}", quantile.first, measured_time(report));
+    add(head, [&](const StressCell& cell) { return cell.latencies > 0 ? format_duration(cell.corrected_s.at(quantile.second)) : ""; });
+    add_range(head, "round_s", [&](const StressCell& cell) { return repeated_latencies_s(cell, quantile.second); });
   }
-  add("deepest", [](const StressCell& cell) { return cell.deepest() ? format_count(*cell.deepest()) : ""; });
-  add("moves", [](const StressCell& cell) { return cell.moves ? format_count(*cell.moves) : ""; });
-  add("invariants", state_of_cell);
+  add("max queue depth", [](const StressCell& cell) { return cell.deepest() ? format_count(*cell.deepest()) : ""; });
+  add("migrations", [](const StressCell& cell) { return cell.moves ? format_count(*cell.moves) : ""; });
+  if (std::ranges::any_of(report.cells, [](std::string_view state) { return state != "clean"; }, state_of_cell))
+    add("invariants", state_of_cell);
   findings.add(std::move(table));
-  findings.add("throughput", FindingRank::basis,
-               report.load == "network"
-                   ? "p50, p99: real time of a round. deepest: longest queue at the coordinator."
-                   : "p50, p99: latency of a message. deepest: fullest mailbox. moves: of actors between threads.");
+  findings.add(std::move(totals), FindingRank::detail);
   spread.topic = "spread";
   spread.caption = "range of the repetitions; the table above has their medians";
   if (spread.heads.size() > 2) findings.add(std::move(spread));
@@ -105,14 +127,14 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
     });
   };
   add_mailbox("capacity", "capacity", [](const auto& queues) { return queues.bounds->capacity; });
-  add_mailbox("mailbox bound", "mailbox_bound", [](const auto& queues) { return queues.bounds->mailbox_bound; });
-  add_mailbox("most for an actor", "most_for_one_actor", [](const auto& queues) { return queues.bounds->actor_most; });
-  add_mailbox("actor bound", "actor_bound", [](const auto& queues) {
+  add_mailbox("depth bound", "mailbox_bound", [](const auto& queues) { return queues.bounds->mailbox_bound; });
+  add_mailbox("max actor backlog", "most_for_one_actor", [](const auto& queues) { return queues.bounds->actor_most; });
+  add_mailbox("backlog bound", "actor_bound", [](const auto& queues) {
     return queues.bounds->actor_most ? std::optional{queues.bounds->actor_bound} : std::nullopt;
   });
   add_mailbox("dropped", "dropped", [](const auto& queues) { return queues.dropped; });
   add_mailbox("refused, sent again", "refused", [](const auto& queues) { return queues.refused; });
-  findings.add(std::move(mailboxes));
+  findings.add(std::move(mailboxes), std::ranges::any_of(report.cells, has_notable_bounds) ? FindingRank::line : FindingRank::detail);
 }
 
 // Says which events the runs of a network have provoked, and which they have not.
@@ -121,16 +143,25 @@ void add_coverage_rows(const StressReport& report, Findings& findings) {
   for (const stress::StressCell& cell : report.cells)
     if (cell.coverage) sum = sum_of_coverage(sum, *cell.coverage);
   if (sum.runs == 0) return;
+  std::uint64_t timed_messages = 0;
+  double timed_s = 0;
+  for (const stress::StressCell& cell : report.cells) {
+    timed_messages += cell.timed_messages;
+    timed_s += cell.timed_s;
+  }
+  if (timed_s > 0)
+    findings.add("throughput", FindingRank::line,
+                 say("{} in {} of real time; the rest of the test only checks", plural(timed_messages, "message"), format_duration(timed_s)), "timed");
   std::vector<Clause> met{plural(sum.runs, "run"), plural(sum.rounds, "round")}, missing;
-  for (const auto& [count, event] : {std::pair{sum.late, "late message"}, {sum.duplicates, "duplicate"}, {sum.overlapping, "overlapping computation"}})
+  for (const auto& [count, event] : {std::pair{sum.late, "late message"}, {sum.duplicates, "duplicate"}, {sum.overlapping, "parallel computation"}})
     (count > 0 ? met : missing).emplace_back(count > 0 ? plural(count, event) : fmt::format("{}s", event));
   findings.add("coverage", FindingRank::line, join_clauses(met, ", "), "exercised");
   findings.add("coverage", FindingRank::line, join_clauses(missing, ", "), "not exercised");
   if (sum.most_pace > 0)
     findings.add("coverage", FindingRank::line,
-                 fmt::format("{:.2g}{}, chosen by the test; set /runtime/delay_scale to compare speeds", sum.least_pace,
-                             sum.most_pace > sum.least_pace ? fmt::format(" to {:.2g}", sum.most_pace) : ""),
-                 "delay_scale");
+                 fmt::format("{}{} times those of the config, chosen by the test; set /runtime/delay_scale to compare speeds",
+                             plain_number(sum.least_pace), sum.most_pace > sum.least_pace ? " to " + plain_number(sum.most_pace) : ""),
+                 "delays");
 }
 
 void add_stress_warnings(const StressReport& report, Findings& findings) {
@@ -149,14 +180,19 @@ void add_stress_warnings(const StressReport& report, Findings& findings) {
     warn("unchecked", say("not checked: {}{}", join_clauses({parts.begin(), parts.end()}, "; "),
                           first(&StressCell::is_out_of_time) != nullptr ? "; a longer `--duration` checks more" : ""));
   if (const StressCell* const cell = first([](const StressCell& one) { return one.low_cpu_share().has_value(); }))
-    warn("cpu", say("the rate is too low: the threads got only {} of the CPU time that they asked for",
+    warn("cpu", say("the machine is busy or has too few cores: the threads got only {} of the CPU time that they asked for",
                     format_percent(cell->low_cpu_share().value_or(0))));
+  constexpr double kKeptUp = 0.9;
+  if (const StressCell* const cell = first([](const StressCell& one) { return !one.interrupted && one.messages_a_second < kKeptUp * one.offered_a_second.value_or(0); }))
+    warn("offered", say("the load fell behind: {} on {} achieved {} of the offered rate, so the latencies are those of a lower rate",
+                        plural(cell->nodes, "node"), plural(cell->threads, "thread"),
+                        format_percent(cell->messages_a_second / cell->offered_a_second.value_or(1))));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.rounding.empty(); }))
     warn("rounding", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));
   if (report.load == "network" && (has_kept_limit("p") || has_kept_limit("longest")))
     warn("limits", "`--fail-if` has judged real rounds on this machine; `run` gives the round time of your network");
-  if (has_kept_limit("deepest") && first([](const StressCell& cell) { return cell.deepest_queue != 0U; }) == nullptr)
-    warn("limits", "no message waited; a limit on `deepest` tests the coordinator only if /protocol/message_time is set");
+  if ((has_kept_limit("deepest") || has_kept_limit("max_queue_depth")) && first([](const StressCell& cell) { return cell.deepest_queue != 0U; }) == nullptr)
+    warn("limits", "no message waited; a limit on the queue's depth tests the coordinator only if /protocol/message_time is set");
   if (first([](const StressCell& cell) { return cell.queues && cell.queues->dropped > 0; }) != nullptr)
     warn("mailboxes", "full mailboxes dropped messages, as their policy allows");
   warn("mailboxes", describe_excess(report));

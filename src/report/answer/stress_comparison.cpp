@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <functional>
+#include <tuple>
 
 #include <fmt/core.h>
 
@@ -71,6 +71,21 @@ double undelivered_in(const config::Value& cell, std::string_view figure) {
   if (count == nullptr || !count->is_number()) return 0;
   const auto repetitions = static_cast<double>(repeated_figure_of(cell, {}).size());
   return std::ceil(std::clamp(count->number(), 0.0, 1e15) / std::max(1.0, repetitions));
+}
+
+ResultTable table_of_tests(std::span<const StoredStress> tests) {
+  ResultTable table{.topic = "invariants", .heads = {"test", "size", "rate", "p50", "p99", "outcome"}};
+  for (const StoredStress& test : tests)
+    for (const config::Value& cell : test.cells()) {
+      const auto time = [&](std::size_t quantile) {
+        const double time_s = speed_figure_of(cell, quantile);
+        return time_s > 0 ? format_duration(time_s) : "–";
+      };
+      const auto rate = static_cast<std::uint64_t>(std::llround(speed_figure_of(cell, {})));
+      table.rows.push_back(
+          {test.name, name_of_stored_cell(cell), format_count(rate) + "/s", time(0), time(2), test.verdict()});
+    }
+  return table;
 }
 
 }  // namespace
@@ -140,24 +155,24 @@ std::vector<StressChange> stress_changes(const StoredStress& before, const Store
 Findings findings_of(std::span<const StoredStress> tests) {
   const StoredStress& first = tests.front();
   Findings findings{fmt::format("{} stress tests, each compared with {}", tests.size(), first.name)};
-  ResultTable outcomes{.topic = "invariants"};
-  outcomes.add_column("test", tests, std::mem_fn(&StoredStress::name));
-  outcomes.add_column("outcome", tests, std::mem_fn(&StoredStress::verdict));
-  findings.add(std::move(outcomes));
+  findings.add(table_of_tests(tests));
   std::string verdict = "These tests have measured no rate with the same nodes and threads.";
-  std::pair largest{false, -1.0};  // A clear change comes before all others.
+  std::tuple largest{false, false, -1.0};  // A clear change comes first, and one within the spread last.
   for (const StoredStress& other : tests.subspan(1)) {
     ResultTable table{.topic = "spread",
-                      .caption = other.name,
-                      .heads = {"size", "figure", "before", "after", "change", "certainty"}};
+                      .caption = fmt::format("{} against {}", other.name, first.name),
+                      .heads = {"size", "figure", "baseline", "this test", "change", "significance"}};
     for (const StressChange& change : stress_changes(first, other)) {
       table.rows.push_back({change.cell, change.figure, change.text_of(change.before), change.text_of(change.after),
                             change.change(), change.certainty()});
-      const std::pair size{change.is_clear.value_or(false), std::abs(std::log(change.after / change.before))};
+      const bool is_noise = !change.is_clear.value_or(true) && !change.is_apart;
+      const std::tuple size{change.is_clear.value_or(false), !is_noise,
+                            std::abs(std::log(change.after / change.before))};
       if (change.figure != "rate" || size <= largest) continue;
       largest = size;
-      verdict = fmt::format("Change of the rate in `{}`: {} with {} ({}).", other.name, change.change(), change.cell,
-                            change.certainty());
+      verdict = is_noise ? "No rate differs by more than the spread of the repetitions."
+                         : fmt::format("Change of the rate in `{}`: {} with {} ({}).", other.name, change.change(),
+                                       change.cell, change.certainty());
     }
     findings.add(std::move(table));
   }

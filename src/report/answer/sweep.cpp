@@ -96,6 +96,18 @@ class SweepFindings {
     return mean(one, axes, judged_.replacement().empty() ? std::optional<std::size_t>{0} : std::nullopt);
   }
 
+  // Only times are compared by their ratio, and only if all runs of both rows have worked.
+  [[nodiscard]] std::vector<std::optional<double>> ratios_to_best(const std::vector<Candidate>& rows, bool is_averaged) const {
+    std::vector<std::optional<double>> ratios(rows.size());
+    const auto is_whole = [](const Candidate& one) { return !one.estimate.by_seed.empty() && one.missing == 0 && one.failures.failed == 0; };
+    if (!ranking_ || !ranking_->unfit.empty() || ranking_->is_averaged != is_averaged || !is_whole(ranking_->best()) ||
+        judged_.figure().unit != FigureUnit::seconds)
+      return ratios;
+    for (std::size_t row = 0; row < rows.size(); ++row)
+      if (is_whole(rows[row])) ratios[row] = rows[row].estimate.value / ranking_->best().estimate.value;
+    return ratios;
+  }
+
   [[nodiscard]] ResultTable table_of(const std::vector<Candidate>& rows, const Axes& axes, FindingRank rank) const {
     // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
     constexpr std::size_t kMostChosenMetrics = 10;
@@ -121,6 +133,7 @@ class SweepFindings {
       });
     }
     if (!is_averaged) add_key_columns(table, runs_of(report_, rows), shown, judged_.currency());
+    table.add_ratios(measure_, "ratio to best", ratios_to_best(rows, is_averaged));
     table.add_column("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
       return join_clauses({is_ranked ? name_of(one.place) : "", one.failures.failed > 0 ? one.failures.text() : ""},

@@ -13,6 +13,7 @@
 #include "report/answer/wait_words.hpp"
 #include "report/job/stored_history.hpp"
 #include "report/store/waits_file.hpp"
+#include "report/text/column_unit.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>
@@ -39,6 +40,9 @@ void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, d
       words += ": up to " + plural(waits.deepest_queue, "message");
     rows.push_back({format_duration(time_s), format_percent(time_s / whole_s), words});
   }
+  std::vector<std::string> times;
+  for (const std::vector<std::string>& row : rows) times.push_back(row.front());
+  for (const ColumnUnit unit{times}; std::vector<std::string> & row : rows) row.front() = unit.convert(row.front());
   if (!rows.empty()) out << '\n' << aligned_table({"time", "share", "waited for"}, rows);
 }
 
@@ -113,7 +117,8 @@ class ShownAssignments final : public protocol::HistoryObserver {
       return;
     }
     out << aligned_table(
-        {"round", "miner", "shards", "sent at", "receiving", "working", "sending", "in all", "outcome"}, table);
+        {"round", "miner", "shards", "sent at", "receiving", "working", "sending", "in all", "outcome"},
+        in_column_units(std::move(table)));
     if (count_ > shown.size())
       out << fmt::format("These are {} of {}; failed and long ones are preferred.\n", shown.size(),
                          plural(count_, "assignment"));

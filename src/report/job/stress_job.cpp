@@ -228,14 +228,12 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
 // Records the speed over time, in at most kMostParts parts of equal length.
 class SpeedCourse {
  public:
-  // Called in regular intervals. A run consists of several phases, each of which begins with 0 messages; the last one
-  // is the measured run.
-  void add(std::uint64_t messages, double elapsed_s) {
-    if (messages < messages_ || elapsed_s <= elapsed_s_) *this = {};
-    messages_ = messages;
-    elapsed_s_ = elapsed_s;
+  // Called in regular intervals. The time begins again with each phase of a test; the last one is the measured run.
+  void add(const stress::StressProgress& now) {
+    if (now.elapsed_s <= elapsed_s_) *this = {};
+    elapsed_s_ = now.elapsed_s;
     if (++calls_ % calls_a_part_ != 0) return;
-    marks_.push_back({elapsed_s, static_cast<double>(messages)});
+    marks_.push_back(now);
     if (marks_.size() < kMostParts) return;
     for (std::size_t i = 0; i < marks_.size() / 2; ++i) marks_[i] = marks_[2 * i + 1];
     marks_.resize(marks_.size() / 2);
@@ -243,9 +241,12 @@ class SpeedCourse {
   }
   [[nodiscard]] std::vector<stress::SpeedAt> take() const {
     std::vector<stress::SpeedAt> parts;
-    Mark before;
-    for (const Mark& mark : marks_) {
-      parts.push_back({mark.elapsed_s, (mark.messages - before.messages) / (mark.elapsed_s - before.elapsed_s)});
+    stress::StressProgress before;
+    for (const stress::StressProgress& mark : marks_) {
+      if (mark.timed_s <= before.timed_s || mark.timed_messages < before.timed_messages)
+        continue;  // Nothing was timed.
+      parts.push_back({mark.elapsed_s, static_cast<double>(mark.timed_messages - before.timed_messages) /
+                                           (mark.timed_s - before.timed_s)});
       before = mark;
     }
     return parts;
@@ -253,11 +254,8 @@ class SpeedCourse {
 
  private:
   static constexpr std::size_t kMostParts = 200;
-  struct Mark {
-    double elapsed_s = 0, messages = 0;
-  };
-  std::vector<Mark> marks_;
-  std::uint64_t messages_ = 0, calls_ = 0, calls_a_part_ = 1;
+  std::vector<stress::StressProgress> marks_;
+  std::uint64_t calls_ = 0, calls_a_part_ = 1;
   double elapsed_s_ = 0;
 };
 
@@ -285,13 +283,16 @@ struct StressJob::State {
                                             stress::StressOptions test) const {
     subject->resize(nodes, static_cast<std::uint32_t>(threads));
     SpeedCourse course;
-    test.tick = [&](std::uint64_t messages, double elapsed_s) {
-      course.add(messages, elapsed_s);
+    test.progress = [&](const stress::StressProgress& now) {
+      course.add(now);
       if (!options.progress || is_ending) return;
-      const double rate = elapsed_s > 0 ? static_cast<double>(messages) / elapsed_s : 0;
-      options.progress(fmt::format("{} on {}: {} messages, {} per second", plural(nodes, "node"),
-                                   plural(engine::worker_count(static_cast<unsigned>(threads)), "thread"),
-                                   format_count(messages), format_count(static_cast<std::uint64_t>(rate))));
+      std::string line = fmt::format("{} on {}: {}", plural(nodes, "node"),
+                                     plural(engine::worker_count(static_cast<unsigned>(threads)), "thread"),
+                                     plural(now.messages, now.counts_timers ? "timer" : "message"));
+      if (now.timed_s > 0)
+        line += ", " + format_count(static_cast<std::uint64_t>(static_cast<double>(now.timed_messages) / now.timed_s)) +
+                "/s";
+      options.progress(line);
     };
     stress::StressCell cell = subject->run(test);
     cell.course = course.take();

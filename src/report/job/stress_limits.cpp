@@ -42,6 +42,8 @@ constexpr std::array kStressFigures{
                  [](const StressCell& cell) { return cell.peak_memory_bytes > 0 ? std::optional{cell.peak_memory_bytes} : std::nullopt; }},
     StressFigure{"deepest", config::Dimension::none,
                  [](const StressCell& cell) { return std::optional<double>{cell.deepest()}; }},
+    StressFigure{"max_queue_depth", config::Dimension::none,
+                 [](const StressCell& cell) { return std::optional<double>{cell.deepest()}; }},
 };
 
 std::string stress_figure_text(const StressFigure& figure, double value) {
@@ -59,7 +61,7 @@ std::string without_unit_of_count(std::string text, const StressFigure& figure) 
     if (found != endings.end()) text.resize(text.size() - found->size());
   };
   if (figure.name == "rate") remove_one_of({"/s", "/ s", "/sec", "/second", "per second", "Hz"});
-  remove_one_of({"messages", "msgs", "msg"});
+  remove_one_of({"messages", "msgs", "msg", "timers"});
   for (std::size_t comma = text.find(','); comma != std::string::npos; comma = text.find(',', comma + 1))
     if (std::min(text.find_first_not_of("0123456789", comma + 1), text.size()) == comma + 4) text.erase(comma, 1);
   return text;

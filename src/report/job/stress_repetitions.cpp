@@ -22,6 +22,8 @@ stress::QueueFigures sum_of_queues(const stress::QueueFigures& a, const stress::
 void add_repetition(stress::StressCell& all, const stress::StressCell& test) {
   all.elapsed_s += test.elapsed_s;
   all.messages += test.messages;
+  all.timed_messages += test.timed_messages;
+  all.timed_s += test.timed_s;
   all.latencies += test.latencies;
   all.voluntary_switches += test.voluntary_switches;
   all.involuntary_switches += test.involuntary_switches;

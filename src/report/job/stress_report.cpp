@@ -102,6 +102,12 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
   members.number("elapsed_s", cell.elapsed_s);
   members.count("messages", cell.messages);
   members.number("messages_a_second", cell.messages_a_second);
+  if (cell.counts_timers) members.flag("counts_timers", true);
+  if (cell.offered_a_second) members.number("offered_a_second", *cell.offered_a_second);
+  if (cell.timed_s > 0) {
+    members.count("timed_messages", cell.timed_messages);
+    members.number("timed_s", cell.timed_s);
+  }
   // Figures that were not measured are left out, so that nobody takes them for 0.
   const auto measured = [&](const auto& quantiles) {
     return std::span{quantiles}.first(cell.latencies > 0 ? quantiles.size() : 0);
@@ -290,7 +296,8 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
               "least_p99.9_s",
               "most_p99.9_s",
               "least_p99.99_s",
-              "most_p99.99_s"});
+              "most_p99.99_s",
+              "offered_a_second"});
   for (const StressCell& cell : report.cells) {
     csv.cell(cell.nodes);
     csv.cell(cell.threads);
@@ -323,6 +330,7 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
     for (const std::optional<double>& end : spread_of(repeated_rates(cell))) csv.cell(end);
     for (std::size_t i = 0; i + 1 < kQuantiles.size(); ++i)
       for (const std::optional<double>& end : spread_of(repeated_latencies_s(cell, i))) csv.cell(end);
+    csv.cell(cell.offered_a_second);
     csv.end_row();
   }
 }

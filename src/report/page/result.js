@@ -11,13 +11,20 @@ const withNames = (text) => text.replace(kJoiningSpace, '\u00a0').split('`')
 // Arguments stay as they are, so that they can be copied.
 const resultCell = (text) => (text.startsWith('--set ') ? element('code', {}, text) : text);
 
+// The commands of a table stand below it, with the numbers of their rows.
+const commandList = (commands) => element('ol', {class: 'small'},
+    ...commands.map((command, i) => (command ? element('li', {value: String(i + 1)}, resultCell(command)) : null)));
+
 function resultNodes(parts) {
   const nodes = [];
-  for (const {topic, rank, label, text, heads, numbers, rows} of parts) {
+  for (const {topic, rank, label, text, heads, numbers, rows, has_commands: hasCommands} of parts) {
     const words = text.startsWith('--set ') ? [resultCell(text)] : withNames(text);
     if (rows) {
       const columns = heads.map((head, i) => ({head, number: numbers[i], cell: (row) => resultCell(row[i])}));
+      if (hasCommands) columns.pop();
+      if (hasCommands) columns.unshift({head: '#', cell: (row) => String(rows.indexOf(row) + 1)});
       nodes.push(table({caption: capitalised(text), label: text || `${topic}: ${heads[0]}`, rows, columns}));
+      if (hasCommands) nodes.push(commandList(rows.map((row) => row.at(-1))));
     } else if (label) {
       if (nodes.at(-1)?.tagName !== 'DL') nodes.push(element('dl', {class: 'facts'}));
       nodes.at(-1).append(element('dt', {}, label), element('dd', {}, ...words));

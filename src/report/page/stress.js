@@ -6,6 +6,8 @@ const {cells, invariants, quantiles} = data;
 const quantileName = (q) => q === 1 ? 'longest' : `p${significant(q * 100, 6)}`;
 const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 const rate = (x) => withPrefix(x, '/s');
+const timerCells = cells.filter((cell) => cell.counts_timers).length;
+const events = timerCells === 0 ? 'Messages' : timerCells === cells.length ? 'Timers' : 'Messages or timers';
 const isComparison = data.first_test !== undefined;
 const ofTest = (one) => (isComparison ? `${one.test}: ` : '');
 const label = (cell) => `${ofTest(cell)}${plural(cell.nodes, 'node')}, ${plural(cell.threads, 'thread')}`;
@@ -35,7 +37,7 @@ function addThroughput() {
     const drawn = series(value);
     addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: x, logX: true, writeX: axisCount, writeY: write, xTitle: (n) => plural(n, x.slice(0, -1)), ...more})});
   };
-  add('Messages per second', (cell) => cell.messages_a_second, rate, 'The rate of each test, in real time.');
+  add(`${events} per second`, (cell) => cell.messages_a_second, rate, 'The rate of each test, in real time.');
   const k = quantiles.indexOf(0.99);
   if (cells.every((cell) => cell.corrected_latency_s[k] > 0))
     add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, `The ${measuredTime}, corrected for coordinated omission.`, {logY: true});
@@ -43,7 +45,7 @@ function addThroughput() {
   if (!timed.length) return;
   const courses = timed.map((cell, i) => ({name: label(cell), colour: kStyles[i][0], dash: kStyles[i][1],
     points: cell.course.map((part) => ({x: part.elapsed_s, y: part.messages_a_second}))}));
-  addChart(id, {title: 'Messages per second over time', quantity: 'messages per second', gist: 'A falling curve means that work piles up.', key: lineKeys(courses),
+  addChart(id, {title: `${events} per second over time`, quantity: `${events.toLowerCase()} per second`, gist: 'It is the same rate as in the table. A falling curve means that work piles up.', key: lineKeys(courses),
     option: (colours) => pointsOption(colours, {series: courses, xName: 'seconds', writeX: (x) => significant(x), writeY: rate, xTitle: (x) => `after ${duration(x)}`})});
 }
 
@@ -54,18 +56,19 @@ function addTables() {
   const test = isComparison ? [{head: 'Test', by: (cell) => cell.test, cell: (cell) => cell.test}] : [];
   const spread = cells.some((cell) => cell.repetitions) ? [['Least rate', 'low'], ['Greatest rate', 'high']] : [];
   byId(id).append(sortableTable({caption: 'Runs (stress.csv)', rows: cells, rowClass: (cell) => (cell.clean ? '' : 'bad'), columns: [
-    ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false), column('Messages', (cell) => cell.messages, count),
-    column('Messages per second', (cell) => cell.messages_a_second, rate, false),
+    ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false), column(events, (cell) => cell.messages, count),
+    ...(cells.some((cell) => cell.offered_a_second) ? [column('Offered per second', (cell) => cell.offered_a_second, rate)] : []),
+    column(`${events} per second`, (cell) => cell.messages_a_second, rate, false),
     ...spread.map(([head, end]) => column(head, (cell) => spreadOf(cell, (one) => one.messages_a_second)[end], rate)),
     ...quantiles.map((q, i) => column(quantileName(q), (cell) => cell.corrected_latency_s[i], duration)),
     column('p99, uncorrected', (cell) => cell.latency_s[quantiles.indexOf(0.99)], duration)]}));
   byId(id).append(sortableTable({caption: 'Mailboxes, threads and memory', rows: cells, columns: [
     ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false),
-    column('Longest mailbox queue', (cell) => cell.mailboxes?.deepest ?? cell.deepest_queue, count, false), column('Median of the longest queues', (cell) => cell.mailboxes?.median_deepest, count), column('Sends that waited', (cell) => cell.mailboxes?.blocked, count),
+    column('Max queue depth', (cell) => cell.mailboxes?.deepest ?? cell.deepest_queue, count, false), column('Median of the max depths', (cell) => cell.mailboxes?.median_deepest, count), column('Sends that waited', (cell) => cell.mailboxes?.blocked, count),
     column('Messages refused', (cell) => cell.mailboxes?.refused, count), column('Messages dropped', (cell) => cell.mailboxes?.dropped, count), column('Messages above capacity', (cell) => cell.mailboxes?.overflowed, count),
-    column('Most for one actor', (cell) => cell.mailboxes?.most_for_one_actor, count), column('Bound for one actor', (cell) => cell.mailboxes?.actor_bound, count),
-    column('Bound for a mailbox', (cell) => cell.mailboxes?.mailbox_bound, count),
-    column('Moves between threads', (cell) => cell.moves, count), column('Voluntary context switches', (cell) => cell.voluntary_switches, count),
+    column('Max actor backlog', (cell) => cell.mailboxes?.most_for_one_actor, count), column('Backlog bound', (cell) => cell.mailboxes?.actor_bound, count),
+    column('Depth bound', (cell) => cell.mailboxes?.mailbox_bound, count),
+    column('Migrations between threads', (cell) => cell.moves, count), column('Voluntary context switches', (cell) => cell.voluntary_switches, count),
     column('Involuntary context switches', (cell) => cell.involuntary_switches, count), column('CPU time', (cell) => cell.cpu_s, duration), column('Peak memory', (cell) => cell.peak_memory_bytes, (x) => bytes(Math.round(x)))]}));
 }
 

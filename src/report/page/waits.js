@@ -60,7 +60,7 @@ function barOfMiner({miner, began_s: began, done_s: done, arrived_s: arrived, pa
 function addTimeline() {
   const {timeline} = data, slowest = summary.waits?.slowest;
   const rows = timeline?.rows.map((row) => barOfMiner(row, timeline.duration_s)) ?? [];
-  const gist = timeline ? [`${count(rows.length)} of ${plural(timeline.asked, 'miner')} with work;`,
+  const gist = timeline ? [`It shows ${count(rows.length)} of the ${plural(timeline.asked, 'miner')} that had work;`,
                            `${plural(timeline.arrived, 'update')} arrived in ${duration(timeline.duration_s)}.`] : [];
   if (slowest) {
     const {miner} = data.waits.rounds.find((row) => row.round === slowest.round);

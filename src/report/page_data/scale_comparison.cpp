@@ -2,10 +2,12 @@
 #include "report/page_data/scale_comparison.hpp"
 
 #include "stakemine/config/csv.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/answer.hpp"
+#include "stakemine/report/difference.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
@@ -16,6 +18,7 @@
 #include "report/page_data/page_json.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_notes.hpp"
+#include "report/text/column_unit.hpp"
 
 #include <algorithm>
 #include <map>
@@ -80,6 +83,38 @@ std::string mean_on_curve(const std::string& column, const StoredCurve& curve, s
   return format_estimate(path_of_scale_column(column), point.mean, interval);
 }
 
+// Whether all studies say only that a rare harm did not occur.
+bool is_absent_everywhere(std::vector<StoredCurves>& studies, const std::string& column) {
+  return std::ranges::all_of(studies, [&](StoredCurves& study) {
+    return std::ranges::all_of(study[column], [&](const auto& size) {
+      return experiment::is_absent_harm({column, size.second.mean});
+    });
+  });
+}
+
+ResultTable table_of_settings(const std::vector<std::string>& names, const std::vector<std::string>& folders) {
+  constexpr std::size_t kMostSettings = 6;
+  ResultTable table{.topic = "settings"};
+  std::vector<config::Value> configs;
+  for (const std::filesystem::path folder : folders) {
+    if (std::error_code ignored; !is_regular_file(folder / "config.json", ignored)) return table;
+    configs.push_back(config::parse_json_file(folder / "config.json"));
+  }
+  std::vector<const config::Value*> all(configs.size());
+  std::ranges::transform(configs, all.begin(), [](const config::Value& one) { return &one; });
+  std::vector<ConfigDifference> settings = config_differences(all);
+  std::erase_if(settings, [](const ConfigDifference& one) { return !one.changes_results; });
+  if (settings.size() > kMostSettings) {
+    table.caption = fmt::format("{} of {} settings that differ; `diff` lists all", kMostSettings, settings.size());
+    settings.resize(kMostSettings);
+  }
+  table.add_column("setting", settings, [](const ConfigDifference& one) { return one.pointer; });
+  for (std::size_t index = 0; index < names.size(); ++index)
+    table.add_column(names[index], settings,
+                     [&](const ConfigDifference& one) { return one.values[index].empty() ? "–" : one.values[index]; });
+  return table;
+}
+
 // The studies may have different jobs, so it ranks none of them.
 Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vector<std::string>& names,
                             const std::vector<std::string>& folders) {
@@ -95,20 +130,34 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   table.add_column("nodes", rows, [](const auto& row) { return format_count(row.first); });
   table.add_column("study", rows, [&](const auto& row) { return names[row.second]; });
   for (const std::string& column : curve_columns(folders))
-    if (column != "speed_up")  // Each study has its own median miner.
+    if (column != "speed_up" && !is_absent_everywhere(studies, column))  // Each study has its own median miner.
       table.add_column(label_of_scale_column(column), rows,
                        [&](const auto& row) { return mean_on_curve(column, studies[row.second][column], row.first); });
+  const auto ratio = [&](std::uint64_t nodes, std::size_t study) -> std::optional<double> {
+    const StoredCurve &first = studies.front()["round_time_s"], &own = studies[study]["round_time_s"];
+    if (!first.contains(nodes) || first.at(nodes).mean <= 0) return std::nullopt;
+    return own.at(nodes).mean / first.at(nodes).mean;
+  };
+  std::vector<std::optional<double>> ratios;
+  ratios.reserve(rows.size());
+  for (const auto& [nodes, study] : rows) ratios.push_back(ratio(nodes, study));
+  table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
   Findings findings{fmt::format("{} scaling studies (mean ± 95 % CI over the seeds of each)", studies.size())};
   findings.add(std::move(table));
+  findings.add(table_of_settings(names, folders));
   add_notes(findings, runs);
   std::string verdict = "These studies have no size in common.";
   for (const auto& [nodes, first] : studies.front()["round_time_s"]) {
     std::vector<std::string> times;
     for (std::size_t index = 0; rows.contains({nodes, index}); ++index)
-      times.push_back(fmt::format("{} in `{}`", mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes),
-                                  names[index]));
-    if (times.size() == studies.size())
-      verdict = fmt::format("Round time at {}: {}.", plural(nodes, "node"), listed_words(times));
+      times.push_back(mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes));
+    if (times.size() < studies.size()) continue;
+    const ColumnUnit unit{times};
+    for (std::size_t index = 0; index < times.size(); ++index) {
+      times[index] = fmt::format("{} in `{}`", unit.convert(times[index]), names[index]);
+      if (const auto own = ratio(nodes, index); own && index > 0) times[index] += " (" + factor_text(*own) + ")";
+    }
+    verdict = fmt::format("Round time at {}: {}.", plural(nodes, "node"), listed_words(times));
   }
   findings.add("curve", FindingRank::answer, verdict);
   return findings;

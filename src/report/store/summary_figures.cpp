@@ -67,7 +67,7 @@ void add_run_figures(FigureTable& table) {
                 {"value", "fitting measure", number, neither, "The figure that `judgement/measure` names."},
                 {"low", "lower end of the measure", score, neither, "Of its 95 % interval over the test rows."},
                 {"high", "upper end of the measure", score, neither, "Of the same interval."},
-                {"guess", "measure of a guess", number, neither, "Its value for a constant answer."},
+                {"guess", "baseline of the measure", number, neither, "Its value for a constant answer."},
             });
 }
 
@@ -90,9 +90,9 @@ void add_model_figures(FigureTable& table) {
           {"test_rows/effective_for_auc", "effective rows for the AUC", number, neither, "The same for the AUC."},
           {"test_rows/effective_for_risk", "effective rows for the risk", number, neither,
            "The same for the share of the positive class."},
-          {"test_rows/most_frequent_class", "accuracy of a guess", share, neither,
+          {"test_rows/most_frequent_class", "majority-class baseline", share, neither,
            "Share of the most frequent class among the test rows."},
-          {"test_rows/rmse_of_mean", "error of a guess", number, neither,
+          {"test_rows/rmse_of_mean", "mean-predictor baseline", number, neither,
            "Error of always predicting the mean of the training rows."},
       });
   table.add(

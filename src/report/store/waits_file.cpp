@@ -79,7 +79,7 @@ void add_wait_figures(FigureTable& table) {
            "For an update that could no longer come, or a leader that is down."},
           {"coordinator_s", "wait for the coordinator's work", seconds, lower, "Such as audits and merges."},
           {"votes_s", "wait for validators", seconds, lower, "For their ratings and votes."},
-          {"deepest_queue", "deepest queue", count, lower, "The most messages that waited for the coordinator."},
+          {"deepest_queue", "max queue depth", count, lower, "The most messages that waited for the coordinator."},
       });
   const FigureTable::Likeness of_run{.from = "waits.csv/", .whose = "", .remark = "over all rounds"};
   for (const std::string_view name : protocol::kWaitColumns) table.repeat("waits/", of_run, {name});

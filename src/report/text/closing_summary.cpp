@@ -3,7 +3,6 @@
 
 #include "stakemine/report/wording.hpp"
 
-#include "core/printable.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
@@ -34,8 +33,8 @@ std::string closing_summary(const RunResult& result, const std::filesystem::path
   Findings findings = findings_of(
       result, fmt::format("; took {} on {}", format_duration(summary.wall_time_s), plural(summary.threads, "thread")));
   findings.add("digest", FindingRank::line, fmt::format("{}, seed {}", summary.digest, summary.seed));
-  const std::string page = printable((run_directory / "report.html").string());  // A path is never wrapped.
-  return result_text(findings, verbosity) + (run_directory.empty() ? "" : "  report       " + page + '\n');
+  return result_text(findings, verbosity) +
+         (run_directory.empty() ? "" : path_line("report", (run_directory / "report.html").string()));
 }
 
 std::string closing_summary(const RunResult& result, const std::filesystem::path& run_directory) {

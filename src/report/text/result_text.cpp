@@ -3,7 +3,6 @@
 
 #include "core/printable.hpp"
 #include "report/text/table.hpp"
-#include "report/text/text_width.hpp"
 
 #include <algorithm>
 
@@ -19,21 +18,21 @@ bool continues_paragraph(const ResultPart& before, const ResultPart& part) {
   return before.label.empty() == part.label.empty() && (!part.label.empty() || before.rank == part.rank);
 }
 
-std::string paragraph_text(const ResultParts& parts) {
+std::string paragraph_text(const ResultParts& parts, std::size_t width) {
   constexpr std::size_t kShortestLabel = 11;
-  std::size_t width = kShortestLabel;
-  for (const ResultPart* part : parts) width = std::max(width, width_of_text(part->label));
+  std::size_t labels = kShortestLabel;
+  for (const ResultPart* part : parts) labels = std::max(labels, width_of_text(part->label));
   std::string text;
   for (const ResultPart* part : parts) {
     if (part->is_table()) {
-      text += table_text(*part);
+      text += table_text(*part, width);
     } else if (!part->label.empty()) {
-      const std::string gap(width + 2 - width_of_text(part->label), ' ');
-      text += wrapped_lines("  " + printable(part->label) + gap, part->text, width + 4);
+      const std::string gap(labels + 2 - width_of_text(part->label), ' ');
+      text += wrapped_lines("  " + printable(part->label) + gap, part->text, labels + 4, width);
     } else if (part->rank == FindingRank::answer) {
-      text += wrapped_lines("", part->text, 0);
+      text += wrapped_lines("", part->text, 0, width);
     } else {
-      text += wrapped_lines(part->rank == FindingRank::warning ? "warning: " : "  ", part->text, 2);
+      text += wrapped_lines(part->rank == FindingRank::warning ? "warning: " : "  ", part->text, 2, width);
     }
   }
   return text;
@@ -41,20 +40,40 @@ std::string paragraph_text(const ResultParts& parts) {
 
 }  // namespace
 
-std::string table_text(const ResultPart& table) {
-  return (table.text.empty() ? "" : wrapped_lines("  ", table.text, 2)) + aligned_table(table.heads, table.rows);
+std::string table_text(const ResultPart& table, std::size_t width) {
+  const std::string caption = table.text.empty() ? "" : wrapped_lines("  ", table.text, 2, width);
+  if (!table.has_commands) return caption + aligned_table(table.heads, table.rows, width);
+  std::vector<std::string> heads{"#"};
+  heads.insert(heads.end(), table.heads.begin(), table.heads.end() - 1);
+  TextRows rows;
+  std::string commands;
+  const std::size_t indent = std::to_string(table.rows.size()).size() + 4;
+  for (const std::vector<std::string>& row : table.rows) {
+    const std::string number = std::to_string(rows.size() + 1);
+    rows.emplace_back(row.begin(), row.end() - 1);
+    rows.back().insert(rows.back().begin(), number);
+    if (!row.back().empty())
+      commands +=
+          wrapped_lines(std::string(indent - 2 - number.size(), ' ') + number + "  ", row.back(), indent, width);
+  }
+  return caption + aligned_table(heads, rows, width) + '\n' + commands;
 }
 
 std::string result_text(const Findings& findings, Verbosity verbosity) {
+  return result_text(findings.title(), findings.parts(), verbosity, terminal_width());
+}
+
+std::string result_text(const std::string& title, std::span<const ResultPart> parts, Verbosity verbosity,
+                        std::size_t width) {
   std::vector<ResultParts> paragraphs;
-  for (const ResultPart& part : findings.parts()) {
+  for (const ResultPart& part : parts) {
     if (part.rank == FindingRank::story || (part.rank == FindingRank::detail && verbosity == Verbosity::brief))
       continue;
     if (paragraphs.empty() || !continues_paragraph(*paragraphs.back().back(), part)) paragraphs.emplace_back();
     paragraphs.back().push_back(&part);
   }
-  std::string text = findings.title().empty() ? "" : wrapped_lines("", findings.title(), 0);
-  for (const ResultParts& paragraph : paragraphs) text += (text.empty() ? "" : "\n") + paragraph_text(paragraph);
+  std::string text = title.empty() ? "" : wrapped_lines("", title, 0, width);
+  for (const ResultParts& paragraph : paragraphs) text += (text.empty() ? "" : "\n") + paragraph_text(paragraph, width);
   return text;
 }
 

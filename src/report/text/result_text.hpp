@@ -5,14 +5,18 @@
 #include "stakemine/report/closing_summary.hpp"
 
 #include "report/answer/finding.hpp"
+#include "report/text/text_width.hpp"
 
+#include <span>
 #include <string>
 
 namespace stakemine::report {
 
 /// Returns the title and the parts in their order. Only the title, verdicts and warnings begin at the left edge.
 [[nodiscard]] std::string result_text(const Findings& findings, Verbosity verbosity = Verbosity::brief);
-/// Returns one table with its caption.
-[[nodiscard]] std::string table_text(const ResultPart& table);
+[[nodiscard]] std::string result_text(const std::string& title, std::span<const ResultPart> parts, Verbosity verbosity,
+                                      std::size_t width);
+/// Returns one table with its caption and its commands.
+[[nodiscard]] std::string table_text(const ResultPart& table, std::size_t width = terminal_width());
 
 }  // namespace stakemine::report

@@ -5,6 +5,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/text/column_unit.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
 
@@ -41,8 +42,13 @@ std::string details_text(const ScaleReport& report) {
   std::string text;
   for (const ResultPart& part : advice.parts())
     if (part.rank == FindingRank::detail) text += '\n' + table_text(part);
-  text += '\n' + scale_table_head();
-  for (std::uint64_t cell = 0; cell < report.simulator.cells.size(); ++cell) text += scale_table_line(report, cell);
+  TextRows rows;
+  for (std::uint64_t cell = 0; cell < report.simulator.cells.size(); ++cell)
+    rows.push_back(simulator_row(report, cell));
+  text += '\n' + aligned_table({"nodes", "threads", "round time", "speed-up", "parallel efficiency", "hub utilisation",
+                                "messages per round", "bytes per round", "real time per run", "messages per second",
+                                "real time per miner and round", "peak memory"},
+                               in_column_units(std::move(rows)));
   for (const std::string& sentence : describe(report)) text += wrapped_lines("  ", sentence, 2);
   return text;
 }

@@ -5,6 +5,7 @@
 #include "stakemine/report/scale_report.hpp"
 
 #include <string>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -12,6 +13,8 @@ namespace stakemine::report {
 [[nodiscard]] std::string curve_text(const ScaleReport& report);
 /// The bottleneck and the best changes, after an empty line.
 [[nodiscard]] std::string advice_text(const ScaleReport& report);
+/// The cells of scale_table_line().
+[[nodiscard]] std::vector<std::string> simulator_row(const ScaleReport& report, std::uint64_t cell);
 /// All other changes and limits, and the cost of the simulator.
 [[nodiscard]] std::string details_text(const ScaleReport& report);
 

@@ -4,6 +4,8 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/text/plain_number.hpp"
+#include "report/text/scale_terminal.hpp"
 
 #include <cmath>
 
@@ -40,13 +42,6 @@ std::string as_count(double value) {
 std::string as_bytes(double value) {
   return format_bytes(static_cast<std::uint64_t>(std::llround(std::max(0.0, value))));
 }
-// Three digits, or a whole number; never a power of ten.
-std::string as_figure(double value) {
-  return value >= 999.5 ? as_count(value) : format_significant(value);
-}
-std::string as_rate(double value) {
-  return value >= 1e6 ? fmt::format("{:.3g} M/s", value / 1e6) : fmt::format("{:.3g} k/s", value / 1e3);
-}
 std::string as_nanoseconds(double value) {
   return format_duration(value * 1e-9);
 }
@@ -75,20 +70,25 @@ std::string scale_table_head() {
                      "and round", "memory");
 }
 
-std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
+std::vector<std::string> simulator_row(const ScaleReport& report, std::uint64_t cell) {
   const auto network = [&](ScaleMeasure measure) { return network_mean(report, cell, measure); };
   auto hub = network(ScaleMeasure::hub_utilisation_to_nodes);
   if (const auto back = network(ScaleMeasure::hub_utilisation_to_hub); hub && back) hub = std::max(*hub, *back);
   const ScaleSize size{report.network, cell * report.network.cells.size() / report.simulator.cells.size()};
   const auto& names = report.simulator.cells[cell];
   const MeasureSummary& wall_s = report.simulator.summary(cell, 0);
-  return fmt::format(fmt::runtime(kLine), as_count(std::stod(names[0])), names[1],
+  return {as_count(std::stod(names[0])), names[1],
                      words(network(ScaleMeasure::round_time_s), format_duration),
-                     words(network(ScaleMeasure::speed_up), as_figure),
+                     words(network(ScaleMeasure::speed_up), plain_number),
                      words(size.mean("parallel_efficiency"), format_percent), words(hub, format_percent),
                      words(network(ScaleMeasure::messages), as_count), words(network(ScaleMeasure::bytes), as_bytes),
-                     wall_s.count > 0 ? format_result("round_s", wall_s.mean, margin_of(wall_s.mean, wall_s.student)) : "–", words(cost_mean(report, cell, 3), as_rate),
-                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes));
+                     wall_s.count > 0 ? format_result("round_s", wall_s.mean, margin_of(wall_s.mean, wall_s.student)) : "–", words(cost_mean(report, cell, 3), as_count),
+                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes)};
+}
+
+std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
+  const std::vector<std::string> row = simulator_row(report, cell);
+  return fmt::format(fmt::runtime(kLine), row[0], row[1], row[2], row[3], row[4], row[5], row[6], row[7], row[8], row[9], row[10], row[11]);
 }
 
 std::vector<std::string> describe(const ScaleReport& report) {

@@ -2,25 +2,41 @@
 #include "report/text/table.hpp"
 
 #include "core/printable.hpp"
-#include "report/text/text_width.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <set>
+#include <sstream>
 #include <string_view>
 
 namespace stakemine::report {
 namespace {
 
-constexpr std::size_t kTerminalWidth = 100, kColumnGap = 2;
+constexpr std::size_t kColumnGap = 2, kAfterLabel = 15;
+
+std::string padded_label(const std::string& label) {
+  return ("  " + label).append(kAfterLabel - 2 - label.size(), ' ');
+}
 
 // Whether the text begins with a unit, and the text before it ends with a number.
 bool is_number_with_unit(std::string_view before, std::string_view after) {
-  constexpr std::array<std::string_view, 20> kUnits{"%",  "ns",    "µs",     "ms",     "s",      "min",   "h",
-                                                    "d",  "B",     "kB",     "MB",     "GB",     "TB",    "PB",
-                                                    "EB", "bytes", "kbit/s", "Mbit/s", "Gbit/s", "points"};
-  const std::string_view word = after.substr(0, after.find_first_of(" ,.;:)]`'"));
-  return !before.empty() && before.back() >= '0' && before.back() <= '9' && std::ranges::count(kUnits, word) > 0;
+  constexpr auto kUnits = std::to_array<std::string_view>({"%", "ns", "µs", "us", "ms", "s", "min", "h", "d", "B", "kB",
+                                                           "MB", "GB", "TB", "PB", "EB", "bytes", "points", "tokens"});
+  const std::string_view word = after.substr(0, after.find_first_of(" ,.;:)]`'\""));
+  const bool is_unit = std::ranges::count(kUnits, word) > 0 || word.ends_with("/s") || word.ends_with("flop");
+  return !before.empty() && before.back() >= '0' && before.back() <= '9' && is_unit;
+}
+
+// A name such as "10 parameter servers" or "8-bit quantisation" is no number, but "3 tokens" and "under 0.1 %" are.
+bool is_number_cell(std::string_view cell) {
+  constexpr std::size_t kLongestUnit = 7;
+  std::size_t letters = 0;
+  for (const char character : cell.substr(0, cell.find(", "))) {
+    letters = character >= 'a' && character <= 'z' ? letters + 1 : 0;
+    if (letters > kLongestUnit) return false;
+  }
+  return begins_with_number(cell) || (cell.ends_with('%') && (cell.starts_with("under ") || cell.starts_with("over ")));
 }
 
 // Whether the space is within a duration such as "6 min 27 s".
@@ -31,6 +47,18 @@ bool is_within_duration(std::string_view before, std::string_view after) {
          is_number_with_unit(after.substr(0, number), after.substr(number + 1));
 }
 
+// Whether the text ends with an option, or within the quotes of an option's value.
+bool awaits_value_of_option(std::string_view before, std::string_view after) {
+  const std::size_t option = before.find("--");
+  if (option > 1) return false;  // A bracket may come first.
+  const std::size_t space = before.find(' ');
+  if (space == std::string_view::npos)
+    return !after.starts_with('-') && before.find_first_of(",.;:)`", option) == std::string_view::npos;
+  const char quote = before[space + 1 < before.size() ? space + 1 : space];
+  return (quote == '\'' || quote == '"') && std::ranges::count(before, quote) % 2 == 1 &&
+         after.find(quote) != std::string_view::npos;
+}
+
 // The first space at which a line may end. An option stays with its value, so that it can be copied, a number with its
 // unit and its margin, and a short name in backticks whole.
 std::size_t first_break(std::string_view text) {
@@ -38,10 +66,11 @@ std::size_t first_break(std::string_view text) {
   std::size_t end = text.find(' ');
   for (; end != std::string_view::npos; end = text.find(' ', end + 1)) {
     const std::string_view before = text.substr(0, end), after = text.substr(end + 1);
-    const bool is_in_name = text.starts_with('`') && text.find('`', 1) > end && text.find('`', 1) <= kLongestName;
-    const bool is_joined = before.ends_with("--set") || before.ends_with(" ±") || before.ends_with("(±") ||
-                           after.starts_with("± ") || is_number_with_unit(before, after) ||
-                           is_within_duration(before, after);
+    const bool is_in_name =
+        before.find('`') <= 1 && std::ranges::count(before, '`') == 1 && text.find('`', end) <= kLongestName;
+    const bool is_joined = before.ends_with("--set") || awaits_value_of_option(before, after) ||
+                           before.ends_with(" ±") || before.ends_with("(±") || after.starts_with("± ") ||
+                           is_number_with_unit(before, after) || is_within_duration(before, after);
     if (!is_in_name && !is_joined) break;
   }
   return end;
@@ -50,13 +79,28 @@ std::size_t first_break(std::string_view text) {
 struct TextColumn {
   std::vector<std::string> cells;  // The first two are the lines of the head.
   bool is_number = false;
+  std::size_t limit = SIZE_MAX;  // A wider cell is wrapped.
 
-  [[nodiscard]] std::size_t width() const { return width_of_text(std::ranges::max(cells, {}, width_of_text)); }
+  [[nodiscard]] std::vector<std::string> lines_of(std::size_t row) const {
+    if (row < 2 || width_of_text(cells[row]) <= limit) return {cells[row]};
+    std::vector<std::string> lines;
+    std::istringstream wrapped{wrapped_lines("", cells[row], kColumnGap, limit)};
+    for (std::string line; std::getline(wrapped, line);) lines.push_back(line);
+    return lines;
+  }
+
+  [[nodiscard]] std::size_t width() const {
+    std::size_t most = 0;
+    for (std::size_t row = 0; row < cells.size(); ++row)
+      for (const std::string& line : lines_of(row)) most = std::max(most, width_of_text(line));
+    return most;
+  }
 
   // Breaks the head at the space that makes the column narrowest.
   void fold_head() {
     const std::string head = cells[1];
     for (std::size_t space = head.find(' '); space != std::string::npos; space = head.find(' ', space + 1)) {
+      if (is_number_with_unit(head.substr(0, space), head.substr(space + 1))) continue;
       TextColumn folded = *this;
       folded.cells[0] = head.substr(0, space);
       folded.cells[1] = head.substr(space + 1);
@@ -76,45 +120,49 @@ std::size_t width_of_columns(const std::vector<TextColumn>& columns) {
   return width;
 }
 
-std::string lines_of_columns(const std::vector<TextColumn>& columns) {
+// Wraps the texts as little as possible. If the table is too wide in any case, they only leave room for other columns.
+void wrap_texts(std::vector<TextColumn>& columns, std::size_t width) {
+  constexpr std::size_t kNarrowest = 22;
+  const auto fits_with = [&](std::size_t limit) {
+    for (TextColumn& column : columns)
+      if (!column.is_number && &column != &columns.back()) column.limit = limit;
+    return width_of_columns(columns) <= width;
+  };
+  const std::size_t least = fits_with(kNarrowest) ? kNarrowest : width / 2;
+  for (std::size_t limit = least == kNarrowest ? width : least; !fits_with(limit) && limit > least;) --limit;
+}
+
+std::string lines_of_columns(const std::vector<TextColumn>& columns, std::size_t width) {
   constexpr std::size_t kBelowRow = 6;
-  std::vector<std::string> lines(columns.front().cells.size()), below(lines.size());
-  for (const TextColumn& column : columns) {
-    const std::size_t width = column.width();
-    const bool can_move = &column == &columns.back() && !column.is_number;
-    for (std::size_t row = 0; row < lines.size(); ++row) {
-      const std::string &cell = column.cells[row], gap(width - width_of_text(cell), ' ');
-      lines[row].append(kColumnGap, ' ');
-      if (can_move && !cell.empty() && width_of_text(lines[row] + cell) > kTerminalWidth) {
-        below[row] = wrapped_lines(std::string(kBelowRow, ' '), cell, kBelowRow);
-      } else {
-        lines[row] += column.is_number ? gap + cell : cell + gap;
+  std::vector<std::size_t> widths(columns.size());
+  std::ranges::transform(columns, widths.begin(), &TextColumn::width);
+  std::string text;
+  for (std::size_t row = 0; row < columns.front().cells.size(); ++row) {
+    std::vector<std::string> lines;
+    std::string below;
+    for (std::size_t index = 0, left = kColumnGap; index < columns.size(); left += widths[index++] + kColumnGap) {
+      const TextColumn& column = columns[index];
+      const std::vector<std::string> own = column.lines_of(row);
+      if (index + 1 == columns.size() && !column.is_number && left + width_of_text(own.front()) > width) {
+        if (!own.front().empty())
+          below = wrapped_lines(std::string(kBelowRow, ' '), column.cells[row], kBelowRow, width);
+        continue;
+      }
+      lines.resize(std::max(lines.size(), own.size()));
+      for (std::size_t line = 0; line < own.size(); ++line) {
+        const std::size_t begin = left + (column.is_number ? widths[index] - width_of_text(own[line]) : 0);
+        if (!own[line].empty()) lines[line].append(begin - width_of_text(lines[line]), ' ').append(own[line]);
       }
     }
-  }
-  std::string text;
-  for (std::size_t row = 0; row < lines.size(); ++row) {
-    lines[row].erase(lines[row].find_last_not_of(' ') + 1);
-    text += lines[row] + (lines[row].empty() ? "" : "\n") + below[row];
+    for (const std::string& line : lines) text += line.empty() ? "" : line + '\n';
+    text += below;
   }
   return text;
 }
 
-// The number of leading columns that tell the rows apart, as far as they leave room for others.
-std::size_t naming_columns(const std::vector<TextColumn>& columns) {
-  std::vector<std::string> names = columns.front().cells;
-  std::size_t count = 1, width = columns.front().width();
-  for (; count < columns.size() && std::set(names.begin() + 2, names.end()).size() + 2 < names.size(); ++count) {
-    width += kColumnGap + columns[count].width();
-    if (2 * width > kTerminalWidth) break;
-    for (std::size_t row = 0; row < names.size(); ++row) names[row] += '\n' + columns[count].cells[row];
-  }
-  return count;
-}
-
 }  // namespace
 
-std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent) {
+std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent, std::size_t width) {
   // Arguments continue on the next line as in a shell, so that they can be pasted.
   const bool is_command = text.starts_with("--set ");
   const std::string safe = printable(text), line_end = is_command ? " \\\n" : "\n";
@@ -122,7 +170,7 @@ std::string wrapped_lines(const std::string& start, const std::string& text, std
   for (std::string_view rest = safe; !rest.empty();) {
     const std::string word{rest.substr(0, is_command ? rest.find(" --set ") : first_break(rest))};
     const bool is_first = rest.size() == safe.size();
-    if (!is_first && width_of_text(line + word) + line_end.size() > kTerminalWidth) {
+    if (!is_first && width_of_text(line + word) + line_end.size() > width) {
       lines += line + line_end;
       line.assign(indent, ' ');
     } else if (!is_first) {
@@ -135,40 +183,58 @@ std::string wrapped_lines(const std::string& start, const std::string& text, std
 }
 
 std::string labelled_lines(const std::string& label, const std::string& text) {
-  constexpr std::size_t kIndent = 15;
-  return wrapped_lines(("  " + label).append(kIndent - 2 - label.size(), ' '), text, kIndent);
+  return wrapped_lines(padded_label(label), text, kAfterLabel);
+}
+
+std::string path_line(const std::string& label, const std::string& path) {
+  return padded_label(label) + printable(path) + '\n';
+}
+
+bool begins_with_number(std::string_view cell) {
+  for (const std::string_view sign : {"+", "-", "−"})
+    if (cell.starts_with(sign)) cell.remove_prefix(sign.size());
+  return cell.find_first_of("0123456789") == 0;
 }
 
 bool is_number_column(const TextRows& rows, std::size_t column) {
   std::size_t numbers = 0, texts = 0;
-  for (const std::vector<std::string>& row : rows) {
-    const std::string& cell = row[column];
-    const std::size_t sign = cell.find_first_of("+-") == 0 ? 1 : 0;
-    if (!cell.empty()) ++(cell.find_first_of("0123456789") == sign || cell.ends_with('%') ? numbers : texts);
-  }
+  for (const std::vector<std::string>& row : rows)
+    if (const std::string& cell = row[column]; !cell.empty()) ++(is_number_cell(cell) ? numbers : texts);
   return numbers >= texts;
 }
 
-std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows) {
+std::size_t naming_columns(const TextRows& rows) {
+  std::vector<std::string> names(rows.size());
+  for (std::size_t column = 0; !rows.empty() && column < rows.front().size(); ++column) {
+    for (std::size_t row = 0; row < rows.size(); ++row) names[row] += rows[row][column] + '\n';
+    if (std::set(names.begin(), names.end()).size() == names.size()) return column + 1;
+  }
+  return 1;
+}
+
+std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
   if (rows.empty()) return {};
   std::vector<TextColumn> columns;
   for (std::size_t index = 0; index < rows.front().size(); ++index) {
     columns.push_back({{"", heads.empty() ? "" : printable(heads[index])}, is_number_column(rows, index)});
     for (const std::vector<std::string>& row : rows) columns.back().cells.push_back(printable(row[index]));
   }
-  if (width_of_columns(columns) > kTerminalWidth) std::ranges::for_each(columns, &TextColumn::fold_head);
+  if (width_of_columns(columns) > width) std::ranges::for_each(columns, &TextColumn::fold_head);
+  if (width_of_columns(columns) > width) wrap_texts(columns, width);
+  // Each part of a split table repeats the columns that name the rows, as far as they leave room for others.
+  std::vector<TextColumn> names = columns, shown;
+  names.resize(naming_columns(rows));
+  while (names.size() > 1 && 2 * width_of_columns(names) > width) names.pop_back();
   std::string text;
-  const std::size_t repeated = naming_columns(columns);
-  std::vector<TextColumn> shown;
   for (const TextColumn& column : columns) {
     shown.push_back(column);
-    if (heads.empty() || shown.size() <= repeated + 1 || width_of_columns(shown) <= kTerminalWidth) continue;
+    if (heads.empty() || shown.size() <= names.size() + 1 || width_of_columns(shown) <= width) continue;
     shown.pop_back();
-    text += lines_of_columns(shown) + '\n';
-    shown.resize(repeated);
+    text += lines_of_columns(shown, width) + '\n';
+    shown = names;
     shown.push_back(column);
   }
-  return text + lines_of_columns(shown);
+  return text + lines_of_columns(shown, width);
 }
 
 }  // namespace stakemine::report

@@ -2,26 +2,36 @@
 /// Lays out tables and paragraphs for a terminal. Each line ends with a line feed, and has no control character.
 #pragma once
 
+#include "report/text/text_width.hpp"
+
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::report {
 
 using TextRows = std::vector<std::vector<std::string>>;
 
-/// Wraps a text between words, into lines of at most 100 characters. \param start begins the first line. \param indent
-/// the number of spaces before each further line.
-[[nodiscard]] std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent);
+/// Wraps a text between words, but never within a number or an option. \param start begins the first line.
+/// \param indent the number of spaces before each further line.
+[[nodiscard]] std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent,
+                                        std::size_t width = terminal_width());
 /// The same after a label of at most twelve characters.
 [[nodiscard]] std::string labelled_lines(const std::string& label, const std::string& text);
+/// A path after such a label. It is never wrapped. With the label "report", this is the last line of every command.
+[[nodiscard]] std::string path_line(const std::string& label, const std::string& path);
 
 /// Aligns the columns: numbers to the right, and texts to the left. A table that is too wide gets heads of two lines,
-/// and then continues below with the columns that name its rows. A long text in the last column stands
-/// below its row. \param heads may be empty. \param rows have equal lengths.
-[[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows);
+/// then wraps its long texts, and then continues below with the columns that name its rows. A long text in the last
+/// column stands below its row. \param heads may be empty. \param rows have equal lengths.
+[[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows,
+                                        std::size_t width = terminal_width());
 
+[[nodiscard]] bool begins_with_number(std::string_view cell);
 /// Whether at least half of the filled cells of a column begin with a number.
 [[nodiscard]] bool is_number_column(const TextRows& rows, std::size_t column);
+/// The number of leading columns that tell the rows apart; 1 if they cannot be told apart.
+[[nodiscard]] std::size_t naming_columns(const TextRows& rows);
 
 }  // namespace stakemine::report

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Counts the characters of UTF-8 texts, for tables in a terminal.
+/// Measures texts and lines in the columns of a terminal.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
-#include <string>
+#include <string_view>
 
 namespace stakemine::report {
 
-[[nodiscard]] inline bool begins_character(char byte) {
-  return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U;
-}
+/// The width of a text that is stored, or that goes to no terminal.
+inline constexpr std::size_t kStandardWidth = 80;
 
-[[nodiscard]] inline std::size_t width_of_text(const std::string& text) {
-  return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
-}
+/// The width to which printed results are laid out. The program sets it once, before any thread starts.
+[[nodiscard]] std::size_t& terminal_width();
+
+/// The columns that a UTF-8 text fills. East Asian wide characters and emoji take two, and combining marks none.
+[[nodiscard]] std::size_t width_of_text(std::string_view text);
 
 }  // namespace stakemine::report

@@ -95,6 +95,10 @@ class QuestionsRun final : public BasicLoadRun {
     shards_.close(requester_.rounds());
   }
   [[nodiscard]] std::uint64_t senders() const override { return 1; }
+  // A latency is that of a whole round.
+  [[nodiscard]] std::uint64_t progress() const override {
+    return latencies().count() * 2 * (load_state().request().actors - 1);
+  }
 
  private:
   ShardBook shards_;

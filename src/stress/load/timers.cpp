@@ -143,6 +143,7 @@ class TimerRun final : public BasicLoadRun {
     load_state().verdicts().checked(Invariant::one_at_a_time, load_state().latencies().count());
     book_.close();
   }
+  [[nodiscard]] bool counts_timers() const override { return true; }
 
  private:
   TimerBook book_;

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/change_names.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/finding.hpp"
+#include "report/text/plain_number.hpp"
+
+#include <algorithm>
+#include <array>
+#include <vector>
+
+#include <fnmatch.h>
+
+namespace stakemine::report {
+namespace {
+
+struct ChangeName {
+  /// A pattern as in a shell, for "/pointer=value" without the indices of lists. The first row that matches is used.
+  const char* pattern = "";
+  const char* name = "";
+  const char* with_value = nullptr;  ///< is used if all such fields get the same value; "{} %" takes a share
+  const char* part_of = nullptr;     ///< the pattern of another field whose name covers this one
+};
+
+constexpr auto kChangeNames = std::to_array<ChangeName>({
+    {"/allocation/type=dhondt", "D'Hondt rounding"},
+    {"/allocation=dhondt", "D'Hondt rounding"},
+    {"/allocation/weighting=*_speed", "work by speed"},
+    {"/allocation/speed=*", "work by speed"},
+    {"/allocation/weighting=equal", "equal work", nullptr, "/allocation/speed=*"},
+    {"/task/shard_[ws]*", "finer shards"},
+    {"/task/*shards=*", "more shards", "{} shards", "/task/shard_[ws]*"},
+    {"/exchange/type=tree", "aggregation tree", nullptr, "/exchange/[af]*"},
+    {"/exchange/type=all_reduce", "ring all-reduce"},
+    {"/exchange/aggregators=*", "more aggregators", "tree of {} aggregators"},
+    {"/exchange/fan_in=*", "another fan-in", "tree with fan-in {}"},
+    {"/exchange/bandwidth=*", "faster aggregator links", "aggregator links of {}", "/exchange/type=tree"},
+    {"/exchange/wait=*", "aggregator timeout", "aggregator timeout of {}"},
+    {"/exchange/*compression=*\"bits\":*16*", "16-bit quantisation"},
+    {"/exchange/*compression=*\"bits\":*8*", "8-bit quantisation"},
+    {"/protocol/dispatch/queue=guided", "guided self-scheduling"},
+    {"/protocol/dispatch/chunk=1", "chunks of 1 shard", nullptr, "/protocol/dispatch/queue=guided"},
+    {"/protocol/dispatch/chunk=*", "chunks", "chunks of {} shards", "/protocol/dispatch/queue=guided"},
+    {"/protocol/dispatch/steal=*", "work stealing"},
+    {"/protocol/dispatch/backups=*", "backup tasks"},
+    {"/protocol/dispatch/prefetch=*", "prefetching", "prefetch depth {}"},
+    {"/protocol/dispatch/probe=*", "probing overdue miners"},
+    {"/protocol/dispatch/per_core=*", "a chunk for each core"},
+    {"/protocol/quorum=*", "quorum", "quorum of {} %"},
+    {"/protocol/deadline=*", "another deadline", "deadline of {}"},
+    {"/protocol/reassign=*", "reassigning lost work"},
+    {"/protocol/*copies=1", "no replication"},
+    {"/protocol/message_time=*", "faster coordinator", "{} for each message"},
+    {"/network/hub/servers=*", "more parameter servers", "{} parameter servers"},
+    {"/network/hub/*latency=*", "closer coordinator"},
+    {"/network/hub/*", "faster coordinator link", "coordinator link of {}"},
+    {"/network/tcp/slow_start=false", "no TCP slow start"},
+    {"/network/tcp/max_window=*", "larger TCP window", "TCP window of {}"},
+    {"/network/regions/*link=*", "faster region links", "region link of {}"},
+    {"/faults/loss/rate=0", "no message loss"},
+    {"/faults/churn=*", "less churn"},
+    {"/faults/*timeout=*", "shorter retry timeout", "retry timeout of {}"},
+    {"/faults/*", "fewer faults"},
+    {"/miners/speed/sigma=0", "speeds that follow stake"},
+    {"/miners/speed=*", "faster slow miners", "miners of {}"},
+    {"/miners/cores=*", "more cores"},
+    {"/miners/background=*", "no background load"},
+    {"/miners/slowdown=*", "no slowdowns"},
+    {"*/latency=*", "lower latency", "latency of {}"},
+    {"*/jitter=*", "less jitter"},
+    {"*/upload=*", "faster uploads", "upload of {}"},
+    {"*/download=*", "faster downloads", "download of {}"},
+    {"*/bandwidth=*", "faster links", "links of {}"},
+});
+
+struct ChangedField {
+  explicit ChangedField(const config::Override& change)
+      : value(change.value.is_string() ? change.value.string() : config::to_json(change.value)),
+        number(change.value.is_number() ? change.value.number() : 0),
+        // The scale of a distribution is named like the field that has the distribution.
+        has_plain_value((change.value.is_string() || change.value.is_number()) && change.path.back() != "value") {
+    for (const std::string& token : change.path)
+      if (token != "value" && token.find_first_not_of("0123456789") != std::string::npos)
+        assignment += "/" + (key = token);
+    assignment += "=" + value;
+    const auto* const found =
+        std::ranges::find_if(kChangeNames, [&](const ChangeName& one) { return matches(one.pattern); });
+    if (found != kChangeNames.end()) row = found;
+  }
+
+  [[nodiscard]] bool matches(const char* pattern) const { return ::fnmatch(pattern, assignment.c_str(), 0) == 0; }
+
+  // Such as "1 Gbit/s" for "1Gbit/s", and "20,000" for 20000.
+  [[nodiscard]] std::string shown_value() const {
+    const std::size_t unit = value.find_first_not_of("0123456789.e+-");
+    if (unit == std::string::npos) return plain_number(number);
+    return unit == 0 || value[unit] == ' ' ? value : value.substr(0, unit) + " " + value.substr(unit);
+  }
+
+  std::string value, key, assignment;
+  double number;
+  bool has_plain_value;
+  const ChangeName* row = nullptr;
+};
+
+std::string name_among(const ChangedField& field, const std::vector<ChangedField>& all) {
+  const bool shows_value =
+      field.has_plain_value && std::ranges::none_of(all, [&](const ChangedField& other) {
+        return other.row == field.row && (field.row != nullptr || other.key == field.key) && other.value != field.value;
+      });
+  if (field.row == nullptr) return shows_value ? field.key + " " + field.shown_value() : "another " + field.key;
+  const auto covers = [&](const ChangedField& other) { return other.matches(field.row->part_of); };
+  if (field.row->part_of != nullptr && std::ranges::any_of(all, covers)) return {};
+  if (field.row->with_value == nullptr || !shows_value) return field.row->name;
+  const std::string_view pattern = field.row->with_value;
+  return say(pattern, pattern.ends_with('%') ? plain_number(100 * field.number) : field.shown_value()).text;
+}
+
+}  // namespace
+
+std::string name_of_change(std::span<const config::Override> set) {
+  // A change may have a field for each of many groups. Its first fields tell what it is.
+  constexpr std::size_t kMostFields = 200, kMostNames = 3;
+  const std::span first = set.first(std::min(set.size(), kMostFields));
+  const std::vector<ChangedField> fields(first.begin(), first.end());
+  std::vector<Clause> names;
+  for (const ChangedField& field : fields)
+    if (std::string name = name_among(field, fields);
+        !name.empty() && std::ranges::count(names, name, &Clause::text) == 0)
+      names.emplace_back(std::move(name));
+  if (const std::size_t all = names.size(); all > kMostNames) {
+    names.resize(kMostNames - 1);
+    names.emplace_back(plural(all - names.size(), "more change"));
+  }
+  return join_clauses(names, " + ").text;
+}
+
+}  // namespace stakemine::report
