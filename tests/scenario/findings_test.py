@@ -111,9 +111,10 @@ class Commands(unittest.TestCase):
         options = [self.write(f"{name}.json", config), *arguments, "--out", "out", "--threads", "1"]
         shutil.rmtree(self.out, ignore_errors=True)
         self.text = self.program(name, *options, status=status).stdout
-        self.findings = laws.read_json(self.out / "findings.json")
+        stored = laws.read_json(self.out / "findings.json")
+        self.findings = [one for one in stored if one.get("shown", True)]
         self.answer = laws.answer_of(self.findings)
-        self.assertEqual(laws.own_figures(self.out, self.findings) + laws.readable(self.text), [])
+        self.assertEqual(laws.own_figures(self.out, stored) + laws.readable(self.text), [])
         shown = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]] + self.findings_of("warning")
         for text in shown:
             self.assertIn(text, " ".join(self.text.split()))

@@ -173,6 +173,14 @@ void Findings::answer_without_verdict(std::string_view topic, Clause key_figures
     all_.insert(all_.begin(), {std::string{topic}, FindingRank::answer, std::move(key_figures)});
 }
 
+void Findings::keep(std::string_view topic, FindingRank rank, Clause clause) {
+  const auto has_it = [&](const Finding& one) {
+    return one.topic == topic && (rank != FindingRank::card || one.rank == rank);
+  };
+  if (!clause.empty() && std::ranges::none_of(all_, has_it) && std::ranges::none_of(only_stored_, has_it))
+    only_stored_.push_back({std::string{topic}, rank, std::move(clause)});
+}
+
 std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> ranks) const {
   std::vector<std::string> selected;
   for (const Finding& finding : all_)
@@ -237,6 +245,7 @@ void Findings::write(config::JsonWriter& json) const {
   JsonMembers members{json};
   std::vector<Finding> ordered = all_;
   std::ranges::stable_partition(ordered, [](const Finding& one) { return one.rank == FindingRank::answer; });
+  ordered.insert(ordered.end(), only_stored_.begin(), only_stored_.end());
   json.begin_array();
   for (const Finding& finding : ordered) {
     json.begin_object();
@@ -247,6 +256,7 @@ void Findings::write(config::JsonWriter& json) const {
     json.begin_array();
     for (const ShownFigure& figure : finding.clause.figures) write_shown_figure(json, figure);
     json.end_array();
+    if (&finding >= ordered.data() + all_.size()) members.flag("shown", false);
     json.end_object();
   }
   json.end_array();

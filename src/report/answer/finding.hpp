@@ -147,6 +147,8 @@ class Findings {
   void add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note);
   /// Makes this the answer, unless the result has a verdict. It repeats the key figures, so it is no part.
   void answer_without_verdict(std::string_view topic, Clause key_figures);
+  /// Adds a record that is only stored, unless the result has this topic already. A card needs a card of its topic.
+  void keep(std::string_view topic, FindingRank rank, Clause clause);
 
   [[nodiscard]] const std::string& title() const { return title_; }
   [[nodiscard]] const std::vector<ResultPart>& parts() const { return parts_; }
@@ -156,7 +158,7 @@ class Findings {
   /// Its text has the verdicts, and its basis the warnings and footnotes.
   [[nodiscard]] Answer answer() const;
 
-  /// Writes a list with an object for each finding, the answer first.
+  /// Writes a list with an object for each finding, the answer first. Those that are only stored come last.
   void write(config::JsonWriter& json) const;
   /// Writes findings.json.
   void write_file(std::ostream& out) const;
@@ -167,6 +169,7 @@ class Findings {
   std::string title_;
   std::vector<ResultPart> parts_;
   std::vector<Finding> all_;
+  std::vector<Finding> only_stored_;
 };
 
 }  // namespace stakemine::report

@@ -9,6 +9,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/store/figure_topics.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -52,8 +53,7 @@ Clause add_key_rows(const JudgedRun& run, const RowRuns& row, Findings& findings
   std::vector<Clause> figures;
   for (const std::string& path : key_paths({&row, 1})) {
     const std::string label = figure_of(path).label;
-    // findings.json keeps its topics if a label changes.
-    const std::string topic = path == "round_s" ? "time of a round" : path == "test_rmse" ? "root mean squared error" : label;
+    const std::string topic = topic_of_key_figure(path);
     Clause value = run.at(path).empty() ? "not finite" : run.at(path);
     value.text = with_currency(value.text, path, run.summary.currency);
     findings.add_card(topic, label, value, note_of_key_figure(run, path));

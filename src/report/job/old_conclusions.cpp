@@ -76,6 +76,7 @@ config::Value answer_of_stored_findings(const std::string& file) {
   const config::Value::Array findings = stored_objects(file);
   std::string answer, basis;
   for (const config::Value& finding : findings) {
+    if (finding.find("shown") != nullptr) continue;
     std::string rank, clause;
     MembersReader read{finding, file};
     read("rank", rank);

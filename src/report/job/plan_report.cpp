@@ -10,8 +10,8 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "report/answer/choice.hpp"
-#include "report/answer/findings_of.hpp"
 #include "report/answer/goal.hpp"
+#include "report/answer/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 
 #include <algorithm>
@@ -139,7 +139,7 @@ void write_plan_files(const StudyDirectory& directory, const PlanReport& report,
   write("config.json", [&](std::ostream& out) { out << resolved_config; });
   write("plan.csv", [&](std::ostream& out) { write_plan_csv(out, report); });
   write("summary.json", [&](std::ostream& out) { write_plan_summary(out, report); });
-  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
+  write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
   conclude_study(directory, manifest,
                  [&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
 }

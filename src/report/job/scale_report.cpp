@@ -13,8 +13,8 @@
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"
-#include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/answer/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "study/probes.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -435,7 +435,7 @@ void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
   write("summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.network); });
   write("limits.csv", [&](std::ostream& out) { write_limits_csv(out, report); });
   for (NamedHash& file : write_scale_advice(directory, study, report.search)) whole.files.push_back(std::move(file));
-  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
+  write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
   write("fits.csv", [&](std::ostream& out) { write_scale_fits_csv(out, report.fits); });
   write("times.csv", [&](std::ostream& out) { write_times_csv(out, report.simulator); });
   write("times_summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.simulator); });

@@ -9,6 +9,7 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "report/answer/goal.hpp"
+#include "report/answer/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/page_data/design_page.hpp"
@@ -157,7 +158,7 @@ std::map<std::string, double> goal_figures_of(const study::Goal& goal, const stu
 
 void write_sizing_files(const StudyDirectory& directory, const DesignStudy& designs, Manifest manifest) {
   const study::Sweep& sweep = *designs.sweep;
-  const Findings findings = findings_of(designs);
+  const Findings findings = stored_findings(designs);
   const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
     manifest.files.push_back(directory.write(name, content));
   };

@@ -17,7 +17,7 @@
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
 #include "experiment/summary/input_notes.hpp"
-#include "report/answer/findings_of.hpp"
+#include "report/answer/stored_findings.hpp"
 #include "report/job/stress_limits.hpp"
 #include "report/job/stress_repetitions.hpp"
 #include "report/store/history_file.hpp"
@@ -219,7 +219,7 @@ void write_stress_files(const RunDirectory& directory, const StressJobResult& re
     for (const auto& [round, record] : failed.history) history.assignments_ended(round, {&record, 1});
     if (!failed.history.empty()) write("history.csv", [&](std::ostream& out) { history.write(out); });
   }
-  write(kFindingsName, [&](std::ostream& out) { findings_of(result.report).write_file(out); });
+  write(kFindingsName, [&](std::ostream& out) { stored_findings(result.report).write_file(out); });
   write("manifest.json", [&](std::ostream& out) { write_manifest(out, whole); });
   write("report.html",
         [&](std::ostream& out) { render_stress_page(out, result.report, result.config, result.manifest); });

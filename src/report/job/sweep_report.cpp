@@ -8,7 +8,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/answer/findings_of.hpp"
+#include "report/answer/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"
@@ -86,6 +86,7 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
 }
 
 std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstimate>& estimates) {
+  constexpr double kProgramBytes = 30e6, kMostShownBytes = 1e18;
   double most_memory = 0;
   const study::CellEstimate* slow = nullptr;
   for (const study::CellEstimate& cell : estimates) {
@@ -99,7 +100,7 @@ std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstim
       fmt::format("{} ({}) × {} = {}; at most {} of memory per run",
                   plural(sweep.cell_count(), "cell"), grid.empty() ? "no axis" : grid,
                   plural(sweep.sweep_config().repetitions, "seed"), plural(sweep.trial_count(), "run"),
-                  format_bytes(static_cast<std::uint64_t>(most_memory))));
+                  format_bytes(static_cast<std::uint64_t>(std::min(kMostShownBytes, kProgramBytes + most_memory)))));
   return slow == nullptr ? plan : plan + wrapped_text("note: " + slow->slow_part);
 }
 
@@ -156,7 +157,7 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
     directory.remove(advice_base_name(1));
   }
   write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); });
-  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
+  write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
   conclude_study(directory, whole, [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
 }
 

@@ -29,7 +29,7 @@ function addCard(name, value, note = '') {
 }
 
 function addCardsOfFindings() {
-  for (const {topic, clause} of data.findings.filter(({rank}) => rank === 'card')) {
+  for (const {topic, clause} of data.findings.filter(({rank, shown}) => rank === 'card' && shown !== false)) {
     const [value, ...note] = clause.split(': ');
     addCard(capitalised(data.result?.parts.find((part) => part.rank === 'card' && part.topic === topic)?.label ?? topic), value, note.join(': '));
   }

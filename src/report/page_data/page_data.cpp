@@ -6,8 +6,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/text_stream.hpp"
-#include "report/answer/findings_of.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/answer/stored_findings.hpp"
 #include "report/page_data/joining_data.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
@@ -282,7 +282,7 @@ std::string page_data(const RunResult& result, std::string_view resolved_config,
   json.begin_object();
   json.key("summary");
   write_summary(json, result.summary);
-  const Findings findings = findings_of(result);
+  const Findings findings = stored_findings(result);
   write_page_findings(json, findings);
   members.texts("story", findings.texts({FindingRank::story}));
   members.flag("is_about_pay", JudgedRun{result}.is_about_pay());

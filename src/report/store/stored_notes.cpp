@@ -19,6 +19,7 @@ std::vector<experiment::RunNote> stored_notes(const std::filesystem::path& folde
       const config::Value* const value = finding.find(key);
       return value != nullptr && value->is_string() ? value->string() : "";
     };
+    if (finding.find("shown") != nullptr) continue;
     if (text("rank") == "warning" || experiment::is_input_topic(text("topic")))
       notes.push_back({text("topic"), text("clause")});
   }

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Lists the released topics of a sweep without a goal.
+#include "stakemine/report/metrics.hpp"
+#include "stakemine/report/sweep_report.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/choice.hpp"
+#include "report/answer/designs.hpp"
+#include "report/answer/stored_findings.hpp"
+#include "report/answer/stored_flags.hpp"
+#include "report/answer/sweep_ranking.hpp"
+#include "report/store/figure_topics.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+class SweepTopics {
+ public:
+  SweepTopics(const SweepReport& report, Findings& findings) : report_(report), findings_(findings), judged_(report) {
+    for (std::uint64_t cell = 0; cell < report.sweep->cell_count(); ++cell)
+      cells_.push_back(cell_candidate(judged_, cell));
+  }
+
+  void keep_all() {
+    const std::vector<study::TrialRecord>& records = report_.result.records;
+    if (std::ranges::none_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
+      return findings_.keep("outcome", answer, "no run was finished");
+    const std::optional<Ranking> ranking = rank_choices(report_, judged_);
+    ranking ? keep_choice(*ranking) : keep_tie_of_cells();
+    for (const study::TrialRecord& record : records) keep_untimed_messages(record.notes, findings_);
+    findings_.keep("basis", basis, plural(judged_.repetitions(), "seed"));
+    keep_failures();
+    if (judged_.replacement().empty()) keep_best_and_worst();
+  }
+
+ private:
+  using enum FindingRank;
+
+  // The mean of the runs that have the metric.
+  [[nodiscard]] std::optional<ShownFigure> mean(const Candidate& one, std::size_t metric) const {
+    config::Value::Array rows;
+    double sum = 0;
+    for (const std::uint64_t row : one.rows) {
+      const std::vector<std::optional<double>>& values = report_.result.records[row].values;
+      if (metric >= values.size() || !std::isfinite(values[metric].value_or(NAN))) continue;
+      rows.emplace_back(row);
+      sum += values[metric].value_or(0);
+    }
+    if (rows.empty()) return std::nullopt;
+    const double value = sum / static_cast<double>(rows.size());
+    ShownFigure figure = figure_in_table("sweep.csv", report_.result.measures[metric], config::Value::make_object(),
+                                         value, format_result(figure_path_of(metrics_[metric]), value));
+    figure.place.set("rows", std::move(rows));
+    figure.subject = one.name;
+    return figure;
+  }
+  [[nodiscard]] Clause named_mean(const Candidate& one, std::size_t metric = 0) const {
+    const std::optional<ShownFigure> figure = mean(one, metric);
+    return figure ? say("{}: {}", *figure, one.name) : one.name;
+  }
+
+  void keep_choice(const Ranking& ranking) {
+    findings_.keep("measure", answer, ranking.unfit);
+    std::vector<Clause> tied;
+    for (const Candidate& one : ranking.ranked)
+      if (one.place < Place::worse) tied.push_back(named_mean(one));
+    if (tied.size() > 1) findings_.keep("tie", basis, join_clauses(tied, "; "));
+    for (const std::uint64_t row : ranking.best().rows)
+      keep_forgery(report_.result.records[row].key_figures, findings_);
+    findings_.keep("price", answer, ranking.shut_out);
+    // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
+    if (constexpr std::size_t kMostChosenMetrics = 10; metrics_.size() <= kMostChosenMetrics)
+      for (std::size_t metric = 1; metric < metrics_.size(); ++metric) keep_price(ranking, metric);
+  }
+
+  // Names the option whose mean is best by another metric, if the gap matters.
+  void keep_price(const Ranking& ranking, std::size_t metric) {
+    const ResultFigure figure = figure_of(figure_path_of(metrics_[metric]));
+    const double least_gap = std::isfinite(range_of(figure.unit).high) ? 0.01 : 0.05;
+    const std::optional<ShownFigure> own = mean(ranking.best(), metric);
+    if (!own || figure.better == Better::neither) return;
+    const auto lead = [&](const Candidate& one) {
+      const double gap = mean(one, metric).value_or(*own).value - own->value;
+      if (one.place == Place::set_aside) return 0.0;
+      return figure.better == Better::higher ? gap : -gap;
+    };
+    const Candidate& rival = *std::ranges::max_element(ranking.ranked, {}, lead);
+    if (lead(rival) > least_gap * std::abs(own->value))
+      findings_.keep("price", answer, say("{}; {}", named_mean(rival, metric), named_mean(ranking.best(), metric)));
+  }
+
+  // Names the first two neighbours, by their means, that do not differ clearly.
+  void keep_tie_of_cells() {
+    std::vector<Candidate> measured = cells_;
+    std::erase_if(measured, [](const Candidate& one) { return one.means.empty(); });
+    std::ranges::stable_sort(measured, std::greater{}, &Candidate::mean);
+    for (std::size_t next = 1; next < measured.size(); ++next)
+      if (!is_clearly_more(measured[next - 1], measured[next]))
+        return findings_.keep("tie", basis, say("{}; {}", named_mean(measured[next - 1]), named_mean(measured[next])));
+  }
+
+  void keep_failures() {
+    const auto failed = [](const Candidate& one) { return one.failures.failed; };
+    const auto count = std::ranges::count_if(cells_, [&](const Candidate& one) { return failed(one) > 0; });
+    const Candidate& worst = *std::ranges::max_element(cells_, {}, failed);
+    const Clause example = count > 0 ? say("{} {}", worst.name, worst.failures.text()) : "";
+    findings_.keep("failures", answer, example);
+    findings_.keep("cells with failed runs", card,
+                   join_clauses({fmt::format("{} of {}", count, cells_.size()), example}, ": "));
+    for (const Candidate& one : cells_)
+      if (one.failures.lossy > 0) return findings_.keep("loss", basis, say("{} {}", one.name, one.failures.text()));
+  }
+
+  void keep_best_and_worst() {
+    const Better better = judged_.figure().better;
+    const Candidate *best = nullptr, *worst = nullptr;
+    double most = 0, least = 0;
+    for (const Candidate& one : cells_) {
+      const std::optional<ShownFigure> figure = mean(one, 0);
+      if (!figure) continue;
+      const double merit = better == Better::lower ? -figure->value : figure->value;
+      if ((one.failures.failed == 0 || better == Better::neither) && (best == nullptr || merit > most))
+        std::tie(best, most) = std::pair{&one, merit};
+      if (worst == nullptr || merit < least) std::tie(worst, least) = std::pair{&one, merit};
+    }
+    const study::MetricConfig& metric = metrics_.front();
+    const bool is_in_list = judged_.figure().path.find('*') != std::string::npos;
+    const std::string name = is_in_list && !metric.name.empty()
+                                 ? metric.name
+                                 : topic_of_figure(figure_path_of(metric)) +
+                                       (metric.round ? fmt::format(" in round {}", *metric.round) : "");
+    if (best != nullptr)
+      findings_.keep((better == Better::neither ? "highest " : "best ") + name, card, named_mean(*best));
+    if (worst != best)
+      findings_.keep((better == Better::neither ? "lowest " : "worst ") + name, card, named_mean(*worst));
+  }
+
+  const SweepReport& report_;
+  Findings& findings_;
+  JudgedSweep judged_;
+  const std::vector<study::MetricConfig>& metrics_ = report_.sweep->sweep_config().metrics;
+  std::vector<Candidate> cells_;
+};
+
+}  // namespace
+
+Findings stored_findings(const SweepReport& report) {
+  if (report.sweep->sweep_config().has_goal()) return stored_findings(designs_of_sweep(report));
+  Findings findings = findings_of(report);
+  SweepTopics{report, findings}.keep_all();
+  return findings;
+}
+
+}  // namespace stakemine::report
