@@ -29,6 +29,9 @@ stakemine_module(NAME report
     answer/run_rows.cpp
     answer/scale.cpp
     answer/scale_curve.cpp
+    answer/stored_run_findings.cpp
+    answer/stored_study_findings.cpp
+    answer/stored_sweep_findings.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
@@ -105,6 +108,7 @@ stakemine_module(NAME report
     store/create_parents.cpp
     store/csv_writer.cpp
     store/difference.cpp
+    store/figure_topics.cpp
     store/exported_files.cpp
     store/graph_files.cpp
     store/history_file.cpp
@@ -121,6 +125,7 @@ stakemine_module(NAME report
     store/result_figures.cpp
     store/run_directory.cpp
     store/stored_files.cpp
+    store/stored_names.cpp
     store/stored_notes.cpp
     store/stored_run.cpp
     store/stored_summary.cpp

@@ -29,6 +29,8 @@ RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
 CORRECTED = pathlib.Path(__file__).resolve().parent / "corrected"
 IS_UPDATING = "--update" in sys.argv
 RUNS = ["run", "validators", "model", "interrupted-run"]
+# These names stated something about a result that a later release has corrected.
+CORRECTED_NAMES = {}
 OTHER_MATH = "was computed with another math library"
 
 
@@ -62,6 +64,30 @@ def are_close(first, second):
         return math.isclose(float(first), float(second), rel_tol=1e-9, abs_tol=1e-12)
     except ValueError:
         return False
+
+
+def lost_names(before, now):
+    """The pairs of a file and a name that `diff` finds only in the folder of the older release."""
+    done = stakemine("diff", before, now, "--no-events", status=None)
+    assert done.returncode in (0, 1), done.stderr
+    listed = re.search(r"^names that only the older release has\n((?:  .*\n)+)", done.stdout, re.MULTILINE)
+    return {tuple(line.split(maxsplit=1)) for line in listed[1].splitlines()} if listed else set()
+
+
+def repeat(name):
+    """Repeats the command that wrote a folder, and returns the new folder."""
+    words = read_json(f"{name}/manifest.json")["command_line"][1:]
+    words[words.index("--out") + 1] = f"{name}-again"
+    stakemine(*words)
+    return f"{name}-again"
+
+
+def rewrite_rows(path, change):
+    rows = [changed for row in read_rows(path) if (changed := change(row))]
+    with open(path, "w", newline="") as file:
+        writer = csv.DictWriter(file, list(rows[0]), lineterminator="\n")
+        writer.writeheader()
+        writer.writerows(rows)
 
 
 class Release:
@@ -140,6 +166,12 @@ class Release:
                 self.assertIn(difference.returncode, (0, 1))
                 self.assertNotIn("(absent)", difference.stdout)
                 self.assertEqual("these releases may give" in difference.stdout, not self.has_same_version)
+
+    def test_no_stored_name_is_lost(self):
+        for name in filter(os.path.exists, ["run", "validators", "model", "sweep", "scale", "stress", "incentives"]):
+            with self.subTest(name):
+                corrected = CORRECTED_NAMES.get((self.folders.parent.name, name), set())
+                self.assertEqual(lost_names(name, repeat(name)) - corrected, set())
 
     def test_diff_opens_studies(self):
         for name in ["sweep", "scale"]:
@@ -259,6 +291,53 @@ class Release:
 for release in RELEASES:
     class_name = "Release_" + release.parent.name.replace(".", "_")
     globals()[class_name] = type(class_name, (Release, unittest.TestCase), {"folders": release})
+
+
+class Comparison(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.addCleanup(os.chdir, "/")
+        os.chdir(shutil.copytree(RELEASES[-1].parents[1] / "0.7.0/folders", pathlib.Path(scratch.name) / "folders"))
+
+    def test_a_planted_loss_of_each_kind_of_name_is_found(self):
+        now = repeat("model")
+        replace_in(f"{now}/findings.json", rb'"training loss"', b'"loss"')
+        replace_in(f"{now}/summary.json", rb'"lost_share"', b'"lost"')
+        replace_in("model/miners.csv", rb"quota", b"old_quota")
+        planted = {("findings.json", "training loss"), ("summary.json", "/lost_share"), ("miners.csv", "old_quota")}
+        self.assertLessEqual(planted, lost_names("model", now))
+        self.assertLessEqual(planted, lost_names(now, "model"))
+
+    def test_names_that_a_release_adds_are_no_difference(self):
+        stakemine("scale", "network.json", "--nodes", "4,8", "--repetitions", "1", "--no-advice", "--out", "new")
+        shutil.copytree("new", "old")
+        added = "parallel_efficiency"
+        rewrite_rows("old/scale.csv", lambda row: {key: row[key] for key in reversed(row) if key != added})
+        rewrite_rows("old/summary.csv", lambda row: row if row["measure"] != added else None)
+        self.assertIn(added, stakemine("diff", "old", "new", status=1).stdout)
+        replace_in("old/manifest.json", rb'"version": "[^"]*"', b'"version": "0.7.0"')
+        self.assertEqual(stakemine("diff", "old", "new").stdout, "equal\n")
+        rewrite_rows("old/scale.csv", lambda row: row | {"messages": "7"} if row["nodes"] == "8" else row)
+        self.assertRegex(stakemine("diff", "old", "new", status=1).stdout, r"1 line differs.* line 3\n +messages +7 ")
+
+    def test_only_the_content_of_an_input_is_a_difference(self):
+        shutil.copy("rows.csv", "moved.csv")
+        for out, path in (("first", "rows.csv"), ("second", "moved.csv")):
+            stakemine("run", "model.json", "--set", f"/task/data/path={path}", "--out", out)
+        self.assertRegex(stakemine("diff", "first", "second").stdout, r"(?s)changes\s+no\s+result.*equal")
+        replace_in("moved.csv", rb"\n\d", b"\n1")
+        stakemine("run", "model.json", "--set", "/task/data/path=moved.csv", "--out", "third")
+        self.assertNotRegex(stakemine("diff", "first", "third", status=1).stdout, r"changes\s+no\s+result")
+
+    def test_a_sweep_that_was_joined_from_parts_equals_the_whole(self):
+        sweep = ("sweep", "grid.json", "--set", "/base=network.json", "--set", "/repetitions=1")
+        stakemine(*sweep, "--out", "whole")
+        for part in ("1/2", "2/2"):
+            stakemine(*sweep, "--out", "parts", "--part", part)
+        self.assertIn("not joined", stakemine("diff", "whole", "parts", status=2).stderr)
+        stakemine("report", "parts")
+        self.assertEqual(stakemine("diff", "whole", "parts").stdout, "equal\n")
 
 
 @unittest.skipUnless("STAKEMINE_IMITATED_SYSTEM" in os.environ, "ctest names the library that imitates other math")

@@ -14,11 +14,15 @@
 #include "report/job/stored_history.hpp"
 #include "report/page_data/scale_comparison.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/stored_names.hpp"
+#include "report/store/stored_summary.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>
+#include <array>
 #include <ostream>
+#include <sstream>
 #include <utility>
 
 #include <fmt/core.h>
@@ -34,6 +38,29 @@ std::string number_or_absent(const std::optional<double>& number) {
   return number ? fmt::format("{}", *number) : "(absent)";
 }
 
+std::array<unsigned, 3> release_of(const Manifest& manifest) {
+  std::array<unsigned, 3> numbers{};
+  std::istringstream version{manifest.version};
+  for (unsigned& number : numbers) (version >> number).ignore();
+  return numbers;
+}
+
+// The hashes of the inputs that a field names. A stored path may be absolute, and `start_from` may name a folder.
+std::vector<std::string> hashes_of_named_inputs(const std::string& field, const Manifest& manifest) {
+  if (!field.starts_with('"')) return {};
+  const auto path = std::filesystem::path{"/" + config::parse_json(field, "config").string()}.lexically_normal();
+  std::vector<std::string> hashes;
+  for (const NamedHash& input : manifest.inputs) {
+    const std::string end = (std::filesystem::path{"/"} / input.name).lexically_normal().string();
+    if (path.string().ends_with(end) || (path / "model.json").string().ends_with(end)) hashes.push_back(input.hash);
+  }
+  return hashes;
+}
+
+bool holds_trials(const std::filesystem::path& folder) {
+  return has_journal(folder) || !part_folders(folder).empty();
+}
+
 // Finds the differences, and writes each as soon as it is known.
 class DifferenceSearch {
  public:
@@ -44,32 +71,33 @@ class DifferenceSearch {
     const StoredRun left = read_run_directory(options_.left);
     const StoredRun right = read_run_directory(options_.right);
     compare_releases(left.manifest, right.manifest);
-    const auto config_of = [&](const StoredRun& run) {
-      return left.manifest.version == right.manifest.version
-                 ? run.config
-                 : config::parse_json(current_config_text(run), run.directory.string());
-    };
-    compare_configs(config_of(left), config_of(right));
+    compare_networks();
     compare_rounds(left, right);
     compare_metrics(left, right);
+    list_lost_names();
     if (!found_.differs) out_ << "equal: " << left.result.summary.digest << '\n';
     return std::move(found_);
   }
 
   FolderDiff of_studies() && {
     const std::filesystem::path &left = options_.left, &right = options_.right;
-    for (const std::filesystem::path& study : {left, right}) refuse_study_without_definition(study);
+    for (const std::filesystem::path& study : {left, right}) {
+      refuse_study_without_definition(study);
+      if (!exists(study / "manifest.json"))
+        throw UserError(fmt::format("{}: its parts are not joined; run `report` on it first", study.string()));
+    }
     compare_releases(read_manifest(left / "manifest.json"), read_manifest(right / "manifest.json"));
     const auto has = [](const std::filesystem::path& study, const char* name) {  // The slash follows a symbolic link.
       return exists(study / name) && is_file_of(kind_of_folder(study / ""), name);
     };
-    for (const char* name : {"sweep.json", "scale.json", "plan.json", "config.json"})
-      if (has(left, name) && has(right, name))
-        compare_configs(config::parse_json_file(left / name), config::parse_json_file(right / name));
-    if (holds_scaling_study(left) && holds_scaling_study(right)) write_columns("curve", curve_differences(left, right));
+    for (const char* name : {"sweep.json", "scale.json", "plan.json"})
+      if (has(left, name) && has(right, name)) compare_definitions(name);
+    if (has(left, "config.json") && has(right, "config.json")) compare_networks();
+    if (holds_scaling_study(left) && holds_scaling_study(right)) compare_curves();
     for (const char* name : {"sweep.csv", "scale.csv", "plan.csv", "summary.csv", "fits.csv", "deviations.csv",
                              "coalitions.csv", "repairs.csv"})
       if (has(left, name) || has(right, name)) compare_tables(name);
+    list_lost_names();
     if (!found_.differs) out_ << "equal\n";
     return std::move(found_);
   }
@@ -78,8 +106,9 @@ class DifferenceSearch {
   FolderDiff of_stress_tests() && {
     const std::vector<StoredStress> tests{StoredStress{options_.left}, StoredStress{options_.right}};
     out_ << result_text(findings_of(std::span{tests}));
-    compare_configs(config::parse_json_file(options_.left / "config.json"),
-                    config::parse_json_file(options_.right / "config.json"));
+    manifests_ = {read_manifest(options_.left / "manifest.json"), read_manifest(options_.right / "manifest.json")};
+    compare_definitions("config.json");
+    list_lost_names();
     found_.differs = found_.differs || tests.front().verdict() != tests.back().verdict();
     for (const StressChange& change : stress_changes(tests.front(), tests.back())) {
       found_.differs = found_.differs || change.is_clear.value_or(false);
@@ -100,16 +129,62 @@ class DifferenceSearch {
     if (all > kMostRows) out_ << fmt::format("  … and {} more\n", all - kMostRows);
   }
 
+  [[nodiscard]] bool has_two_releases() const { return manifests_[0].version != manifests_[1].version; }
+  // 0 for the left folder, and 1 for the right one.
+  [[nodiscard]] std::size_t older() const { return release_of(manifests_[1]) < release_of(manifests_[0]) ? 1 : 0; }
+  [[nodiscard]] const std::filesystem::path& folder(std::size_t side) const {
+    return side == 0 ? options_.left : options_.right;
+  }
+
   void compare_releases(const Manifest& left, const Manifest& right) {
+    manifests_ = {left, right};
     if (left.results_version != right.results_version)
       out_ << fmt::format(
           "stakemine {} and {} computed them; these releases may give different numbers for the same config\n",
           left.version, right.version);
   }
 
-  void compare_configs(const config::Value& left, const config::Value& right) {
+  // The newer release may add names. Those that it lacks are listed, but say nothing about the results.
+  void list_lost_names() {
+    if (has_two_releases())
+      write_columns("names that only the older release has", lost_names(folder(older()), folder(1 - older())));
+  }
+
+  // Both configs get the keys and defaults of this release.
+  void compare_networks() {
+    const auto config_of = [&](std::size_t side) {
+      StoredRun run;
+      run.directory = folder(side);
+      run.config_text = text_of(run.directory / "config.json");
+      run.manifest = manifests_.at(side);
+      return config::parse_json(has_two_releases() ? current_config_text(run) : run.config_text,
+                                (run.directory / "config.json").string());
+    };
+    const config::Value left = config_of(0), right = config_of(1);
+    write_configs(config_differences({&left, &right}));
+  }
+
+  void compare_definitions(const char* name) {
+    const config::Value left = config::parse_json_file(folder(0) / name),
+                        right = config::parse_json_file(folder(1) / name);
+    std::vector<ConfigDifference> differences = config_differences({&left, &right});
+    // If a field that only the newer release writes changes a result, the tables show that.
+    if (has_two_releases())
+      std::erase_if(differences, [&](const ConfigDifference& field) { return field.values[older()].empty(); });
+    write_configs(std::move(differences));
+  }
+
+  // The content of a sweep's base is compared by the digests of its runs.
+  [[nodiscard]] bool is_only_another_path(const ConfigDifference& field) const {
+    const std::vector<std::string> hashes = hashes_of_named_inputs(field.values[0], manifests_[0]);
+    return (field.pointer == "/base" && field.values[0].starts_with('"')) ||
+           (!hashes.empty() && hashes == hashes_of_named_inputs(field.values[1], manifests_[1]));
+  }
+
+  void write_configs(std::vector<ConfigDifference> differences) {
     std::vector<std::vector<std::string>> rows;
-    for (ConfigDifference& difference : config_differences({&left, &right})) {
+    for (ConfigDifference& difference : differences) {
+      if (is_only_another_path(difference)) difference.changes_results = false;
       found_.differs = found_.differs || difference.changes_results;
       rows.push_back({difference.pointer, text_or_absent(difference.values[0]), text_or_absent(difference.values[1]),
                       difference.changes_results ? "" : "(changes no result)"});
@@ -153,7 +228,7 @@ class DifferenceSearch {
     std::vector<std::vector<std::string>> rows;
     for (MetricDifference& difference : metric_differences(left.summary, right.summary)) {
       // A figure that only one of two releases reports is no difference between the runs.
-      if (left.manifest.version != right.manifest.version && !(difference.left && difference.right)) continue;
+      if (has_two_releases() && !(difference.left && difference.right)) continue;
       found_.differs = true;
       const auto relative = difference.relative();
       rows.push_back({difference.path, number_or_absent(difference.left), number_or_absent(difference.right),
@@ -163,18 +238,32 @@ class DifferenceSearch {
     write_columns("summary", std::move(rows));
   }
 
+  void compare_curves() {
+    std::vector<std::vector<std::string>> rows = curve_differences(folder(0), folder(1));
+    if (has_two_releases())
+      for (const std::vector<std::string>& added : lost_names(folder(1 - older()), folder(older())))
+        std::erase_if(rows,
+                      [&](const auto& row) { return added.front() == "summary.csv" && row.front() == added.back(); });
+    write_columns("curve", std::move(rows));
+  }
+
   void compare_tables(const char* name) {
-    const auto difference = line_differences(options_.left / name, options_.right / name);
-    if (!difference) return;
+    TableDifference difference = table_difference(folder(0) / name, folder(1) / name,
+                                                  has_two_releases() ? ComparedNames::shared : ComparedNames::all);
+    if (difference.lines == 0) return;
     found_.differs = true;
     found_.tables.emplace_back(name);
-    out_ << fmt::format("{}: {} differ; the first is line {}\n  {}\n  {}\n", name, plural(difference->lines, "line"),
-                        difference->first, text_or_absent(difference->left), text_or_absent(difference->right));
+    for (std::vector<std::string>& row : difference.cells) std::ranges::transform(row, row.begin(), text_or_absent);
+    if (difference.cells.empty()) difference.cells.push_back({"only one table has this row"});
+    const std::string title = fmt::format("{}: {} {}; the first is line {}", name, plural(difference.lines, "line"),
+                                          difference.lines == 1 ? "differs" : "differ", difference.first);
+    write_columns(title.c_str(), std::move(difference.cells));
   }
 
   const DiffOptions& options_;
   std::ostream& out_;
   const std::stop_token& stop_;
+  std::array<Manifest, 2> manifests_{};
   FolderDiff found_;
 };
 
@@ -186,8 +275,8 @@ FolderDiff diff(const DiffOptions& options, std::ostream& out, const std::stop_t
       if (options.notify) options.notify(line);
   if (is_stress_directory(options.left) || is_stress_directory(options.right))
     return DifferenceSearch{options, out, stop}.of_stress_tests();
-  const bool are_studies = exists(options.left / kJournalName);
-  if (are_studies != exists(options.right / kJournalName)) {
+  const bool are_studies = holds_trials(options.left);
+  if (are_studies != holds_trials(options.right)) {
     if (const std::filesystem::path& other = are_studies ? options.right : options.left; !exists(other))
       throw UserError(fmt::format("{}: does not exist; expected the folder of a study", other.string()));
     throw UserError(fmt::format("{} and {}: cannot compare a run with a study; expected two runs or two studies",

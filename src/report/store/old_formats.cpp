@@ -50,6 +50,11 @@ bool has_own_hash(const config::Value& document, const Manifest& manifest) {
          (!manifest.files.empty() && document.object().back().value.is_string());
 }
 
+void upgrade_columns(std::vector<std::string>& columns) {
+  for (auto column = columns.begin(); column != columns.end(); ++column)
+    if (std::find(column + 1, columns.end(), *column) != columns.end()) *column += "_axis";
+}
+
 std::string current_config_text(const StoredRun& run) {
   if (run.manifest.version == begin_manifest({}).version) return run.config_text;
   try {

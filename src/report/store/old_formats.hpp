@@ -12,6 +12,8 @@ namespace stakemine::report {
 
 void upgrade(Manifest& manifest);
 void upgrade(experiment::RunResult& result);
+/// Before 0.6.0, an axis could have the name of a later column of its table.
+void upgrade_columns(std::vector<std::string>& columns);
 /// The outcome of a sweep's trial whose journal has only the values of the metrics.
 [[nodiscard]] experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values);
 
