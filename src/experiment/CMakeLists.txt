@@ -25,6 +25,7 @@ stakemine_module(NAME experiment
     run/feature_memory.cpp
     run/first_event.cpp
     run/memory.cpp
+    run/memory_watch.cpp
     run/population.cpp
     run/privacy_run.cpp
     run/region_tally.cpp

@@ -5,6 +5,7 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/study/study.hpp"
 
+#include "experiment/run/feature_memory.hpp"
 #include "study/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 
@@ -27,8 +28,10 @@ std::string gigabytes(double bytes) {
 void refuse_memory(const experiment::ExperimentConfig& config, const CellEstimate& cell, double usable_bytes) {
   const double limit = config.runtime.memory_limit_bytes.value_or(usable_bytes);
   if (cell.memory_bytes <= limit) return;
+  const double usual_bytes = experiment::total_bytes(experiment::usual_memory_needs(config, config.task.make()->needs()));
+  if (usual_bytes <= limit) return;  // The run is stopped if it takes more.
   throw UserError(fmt::format("{}: {} miners and {} rounds would need about {} of memory; {} may be used ({})",
-                              config.file, config.miner_count(), config.rounds, gigabytes(cell.memory_bytes),
+                              config.file, config.miner_count(), config.rounds, gigabytes(usual_bytes),
                               gigabytes(limit),
                               config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
 }

@@ -46,15 +46,11 @@ def measure(program: str, config: Config, *flags: str, limit_s: int = 600) -> Co
 
 
 def memory_bound(program: str, config: Config) -> float:
-    """The bytes that the program expects to need, from its refusals. It counts chunks only once the rest fits."""
-    bound = 1000.0
-    for _ in range(2 if "dispatch" in config.get("protocol", {}) else 1):
-        text = measure(program, config, "--set", f"/runtime/memory_limit={round(1.01 * bound)}").text
-        if found := re.search(r"would need about (\S+) GB", text):
-            bound = 1e9 * float(found[1])
-        elif bound == 1000:
-            raise RuntimeError(text)
-    return bound
+    """The most bytes that the program expects to need, from its refusal."""
+    text = measure(program, config, "--set", "/runtime/memory_limit=1000").text
+    if found := re.search(r"and at most (\S+) GB", text):
+        return 1e9 * float(found[1])
+    raise RuntimeError(text)
 
 
 def print_row(name: str, of_size: Callable[[int], Config], options: argparse.Namespace) -> bool:

@@ -110,7 +110,7 @@ TEST(Collateral, NamesWhatCannotWork) {
 TEST(Vesting, IsRefusedBeforeItTakesTooMuchMemory) {
   EXPECT_THAT(refusal_of(kOutage, {"/miners/0/count=1000000", "/rounds=1000", "/incentives/vesting_epochs=180",
                                    "/runtime/memory_limit=2 GB"}),
-              HasSubstr("/incentives/vesting_epochs: the run would need about 4.06 GB"));
+              HasSubstr("/incentives/vesting_epochs: the run would need about 4.03 GB"));
   EXPECT_EQ(refusal_of(kOutage, {"/incentives/vesting_epochs=1e12", "/runtime/memory_limit=10 MB"}), "accepted");
 }
 

@@ -4,6 +4,7 @@
 import json
 import os
 import pty
+import re
 import signal
 import subprocess
 import sys
@@ -136,6 +137,17 @@ class KeptPlans(unittest.TestCase):
             self.assertAlmostEqual(sum(float(row["quota"]) for row in tables["miners"]), shards, delta=1e-6)
 
 
+def with_optimizers(miners: int) -> dict:
+    data = {"type": "make_blobs", "n_samples": 2 * miners, "n_features": 30, "centers": 3}
+    training = {"type": "federated_averaging", "local_optimizer": "adam", "keep_optimizer_state": True}
+    task = {"type": "learning", "data": data, "placement": "iid", "training": training}
+    return {"seed": 1, "rounds": 2, "task": task, "miners": [{"count": miners}]}
+
+
+def attacked_optimizers(miners: int) -> dict:
+    return with_optimizers(miners) | {"miners": [{"count": miners}, {"behavior": "sign_flip"}]}
+
+
 class Memory(unittest.TestCase):
     def test_validators_have_no_bonds_for_each_other(self):
         config = design("yuma", 50) | {"rounds": 2}
@@ -157,17 +169,45 @@ class Memory(unittest.TestCase):
             self.assertEqual(cost.status, 0, cost.text)
             self.assertLess(cost.peak_bytes, 100e6, name)
 
-    def test_the_copies_of_chunks_count(self):
-        change = {"rounds": 1, "task": {"shards_per_miner": 100}, "runtime": {"memory_limit": "6 MB"}}
-        for name, status in (("dispatch", 0), ("dispatch-majority", 2)):
-            cost = measure(PROGRAM, merged(design(name, 100), change))
-            self.assertEqual((cost.status, "fewer copies" in cost.text), (status, status == 2), cost.text)
+    def test_the_bound_counts_chunks_and_their_copies(self):
+        few, many = ({"rounds": 1, "task": {"shards_per_miner": shards}} for shards in (1, 100))
+        plain, chunks, copies = (
+            memory_bound(PROGRAM, merged(design(name, 100), change))
+            for name, change in (("dispatch", few), ("dispatch", many), ("dispatch-majority", many))
+        )
+        self.assertGreater(chunks, plain + 3e6)
+        self.assertGreater(copies, chunks + 3e6)
 
-    def test_chunks_share_the_limit_with_the_rest_of_the_run(self):
-        chunks, rest = {"task": {"shards_per_miner": 100}}, {"rounds": 2000, "stop_when": "participants > 0"}
-        config = design("dispatch", 100) | {"rounds": 1, "runtime": {"memory_limit": "6 MB"}}
-        statuses = [measure(PROGRAM, merged(config, change)).status for change in (chunks, rest, chunks | rest)]
-        self.assertEqual(statuses, [0, 0, 2])
+    def test_a_run_that_fits_is_not_refused_for_its_bound(self):
+        config = attacked_optimizers(1000) | {"rounds": 1}
+        limit = round(0.7 * memory_bound(PROGRAM, config))
+        cost = measure(PROGRAM, config, "--set", f"/runtime/memory_limit={limit}")
+        self.assertEqual((cost.status, cost.text), (0, ""))
+
+    def test_a_run_that_exceeds_its_limit_stops_and_can_be_resumed(self):
+        with tempfile.TemporaryDirectory() as scratch:
+
+            def run(out, *flags):
+                words = [PROGRAM, "run", Path(scratch, "network.json"), "--out", Path(scratch, out), "--quiet"]
+                done = subprocess.run([*words, "--threads", "1", *flags], capture_output=True, text=True, check=False)
+                return done, json.loads(Path(scratch, out, "summary.json").read_text())
+
+            config = attacked_optimizers(2000)
+            Path(scratch, "network.json").write_text(json.dumps(config))
+            usual = re.search(r"about (\S+) GB", measure(PROGRAM, config, "--set", "/runtime/memory_limit=1").text)
+            done, stopped = run("out", "--set", f"/runtime/memory_limit={1.01e9 * float(usual[1]):.0f}")
+            self.assertEqual((done.returncode, stopped["interrupted"]), (1, True), done.stderr)
+            self.assertRegex(" ".join(done.stderr.split()), r"took more than .*/runtime/memory_limit.*--resume")
+            self.assertGreater(stopped["rounds"], 0)
+            (done, resumed), (_, whole) = run("out", "--resume"), run("whole")
+            self.assertEqual((done.returncode, resumed["attack"]), (0, whole["attack"]), done.stderr)
+
+    def test_a_sweep_announces_no_less_than_a_run_takes(self):
+        many_cores = {"task": {"shards_per_miner": 64}, "protocol": {"dispatch": {"per_core": True, "prefetch": 3}}}
+        config = merged(design("dispatch", 1), many_cores) | {"rounds": 1, "miners": [{"count": 500, "cores": 16}]}
+        shown = on_terminal("sweep", config, "of memory per run")
+        announced = re.search(r"at most ([\d.]+) MB of memory", shown)
+        self.assertGreater(1e6 * float(announced[1]), measure(PROGRAM, config).peak_bytes)
 
     def test_the_bound_grows_at_least_as_fast_as_the_peak(self):
         names = "uplinks graph-shared ring-regions async-churn async-uplinks dispatch-uplinks reassign-uplinks"
@@ -190,22 +230,13 @@ class Memory(unittest.TestCase):
                 "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": miners * 5 // 8}},
             }
 
-        def with_optimizers(miners):
-            data = {"type": "make_blobs", "n_samples": 2 * miners, "n_features": 30, "centers": 3}
-            training = {"type": "federated_averaging", "local_optimizer": "adam", "keep_optimizer_state": True}
-            task = {"type": "learning", "data": data, "placement": "iid", "training": training}
-            return {"seed": 1, "rounds": 2, "task": task, "miners": [{"count": miners}]}
-
-        def attacked(miners):
-            return with_optimizers(miners) | {"miners": [{"count": miners}, {"behavior": "sign_flip"}]}
-
         def split(miners):
             data = {"type": "make_blobs", "n_samples": 10 * miners, "n_features": 100}
             task = {"type": "learning", "data": data, "placement": "coordinator"}
             config = {"seed": 1, "rounds": 1, "task": task, "report": {"split_pairs": 2}}
             return config | {"miners": [{"count": miners // 2, "identities": 2}]}
 
-        for network in (asynchronous, with_optimizers, attacked, split):
+        for network in (asynchronous, with_optimizers, attacked_optimizers, split):
             with self.subTest(network.__name__):
                 small, large = network(1000), network(8000)
                 costs = [measure(PROGRAM, config) for config in (small, large)]

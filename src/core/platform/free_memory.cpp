@@ -2,6 +2,7 @@
 #include "stakemine/core/free_memory.hpp"
 
 #include "core/platform/control_groups.hpp"
+#include "core/platform/resident_memory.hpp"
 
 #include <algorithm>
 #include <fstream>
@@ -36,6 +37,11 @@ std::optional<double> free_memory_bytes() {
                             free_under_limit(RLIMIT_AS, "VmSize:"), free_under_limit(RLIMIT_DATA, "VmData:")})
     if (bytes) least = std::min(*bytes, least.value_or(*bytes));
   return least;
+}
+
+std::optional<double> platform::resident_memory_bytes() {
+  const std::optional<double> without_files = bytes_listed_in("/proc/self/status", "RssAnon:");
+  return without_files ? without_files : bytes_listed_in("/proc/self/status", "VmRSS:");
 }
 
 double usable_memory_bytes() {

@@ -299,7 +299,7 @@ const config::ObjectDescription& RuntimeConfig::description() {
           .field("threads", &RuntimeConfig::threads, "Number of threads; 0: one per core.",
                  {.range = config::between(0, 1024)})
           .field("memory_limit", &RuntimeConfig::memory_limit_bytes,
-                 "Runs that would need more memory are refused. Default: 80 % of the free memory.",
+                 "Runs that need more memory are refused or stopped. Default: 80 % of the free memory.",
                  {.dimension = Dimension::size, .range = config::above(0)})
           .field("mailbox", &RuntimeConfig::mailbox, "Limits of mailboxes. Wall clock only.")
           .field("delay_scale", &RuntimeConfig::delay_scale,

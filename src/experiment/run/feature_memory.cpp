@@ -3,15 +3,17 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/memory.hpp"
+#include "stakemine/learning/coordinator_placement.hpp"
 #include "stakemine/network/regions.hpp"
 
+#include "experiment/config/usable_cores.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
 #include "protocol/work/chunk_queues.hpp"
+#include "tasks/draw_lengths.hpp"
 
 #include <algorithm>
-#include <limits>
 
 #include <fmt/core.h>
 
@@ -19,7 +21,7 @@ namespace stakemine::experiment {
 namespace {
 
 constexpr double kTimerBytes = 250;
-constexpr double kDispatchedMinerBytes = 2600;  // with a few chunks; check_chunks() counts more
+constexpr double kDispatchedMinerBytes = 2600;  // with a few chunks; chunk_bytes() counts more
 
 struct RouteShape {
   double links = 0;  // that the longest route shares; 0 in a star
@@ -58,10 +60,35 @@ double timers_per_miner(const ExperimentConfig& config) {
   return 1 + std::min(updates, kUpdatesWithinDeadline);
 }
 
-double estimated_run_bytes(const Network& network, std::size_t ranks) {
-  double bytes = 0;
-  for (const tasks::MemoryNeed& need : memory_needs_of_rank(network.config, *network.task, ranks)) bytes += need.bytes;
-  return bytes;
+// The data decide the exact number.
+std::uint64_t most_shards_of_task(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+  const std::uint64_t miners = config.miner_count();
+  if (const auto* const synthetic = config.task.options_as<tasks::SyntheticTask::Options>())
+    return tasks::shards_of(*synthetic, miners);
+  using Placement = learning::CoordinatorPlacement;
+  if (const auto* const learns = config.task.options_as<tasks::LearningTask::Options>())
+    if (const auto* const cut = learns->placement.options_as<Placement::Options>())
+      return cut->shards.value_or(miners * cut->shards_per_miner.value_or(Placement::kDefaultShardsPerMiner));
+  const bool is_known = task.most_updates > 0 && task.most_updates < kMaximumMiners;
+  return is_known ? static_cast<std::uint64_t>(task.most_updates) : miners;
+}
+
+double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
+  const protocol::DispatchConfig& rules = *config.protocol.dispatch;
+  double workers = 0;
+  for (const MinerGroup& group : config.miners)
+    workers +=
+        static_cast<double>(protocol::workers_of(rules, static_cast<double>(usable_cores(config, group)), shards)) *
+        static_cast<double>(group.nodes());
+  return workers * (1 + rules.prefetch);
+}
+
+// An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that
+// attackers may need twice.
+double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double update_bytes, double copies) {
+  constexpr double kOpenChunkBytes = 1500, kChunkBytes = 400;
+  const auto chunks = static_cast<double>(protocol::most_chunks(config.protocol, shards, config.miner_count()));
+  return kOpenChunkBytes * most_open_chunks(config, shards) + copies * chunks * (kChunkBytes + 2 * update_bytes);
 }
 
 }  // namespace
@@ -80,7 +107,7 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   if (config.exchange.has_own_clocks() || config.exchange.is_direct() || config.exchange.is_tree()) bytes += 400;
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;
   if (config.runtime.clock == Clock::wall) bytes += 500;
-  if (!config.incentives.delegation.empty()) bytes += 1400;
+  if (!config.incentives.delegation.empty()) bytes += 700;
   // Rules, attacks and verification have lists and copies of the round's updates.
   if (update_storage(config) == protocol::UpdateStorage::stored) bytes += 500;
   if (!config.consensus || !config.consensus.make()->ratings()) return bytes;
@@ -102,34 +129,34 @@ double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& 
   return bytes;
 }
 
-void check_chunks(const Network& network, const protocol::Workload& workload, std::size_t ranks) {
+double further_chunk_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+  if (!config.protocol.dispatch) return 0;
+  const double copies = config.protocol.verification ? config.protocol.verification.make()->most_updates() : 1;
+  return std::max(0.0, chunk_bytes(config, most_shards_of_task(config, task), task.update_bytes, copies) -
+                           kDispatchedMinerBytes * static_cast<double>(config.miner_count()));
+}
+
+double further_timer_bytes(const ExperimentConfig& config) {
+  const auto miners = static_cast<double>(config.miner_count());
+  const double counted = miners * timers_per_miner(config);
+  return counted == 0 ? 0 : kTimerBytes * std::max(0.0, miners + asynchronous_updates(config) - counted);
+}
+
+void check_chunks(const Network& network, const protocol::Workload& workload) {
   const ExperimentConfig& config = network.config;
   if (!config.protocol.dispatch) return;
-  // An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that
-  // attackers may need twice.
-  constexpr double kOpenChunkBytes = 1500, kChunkBytes = 400, kNumberBytes = 16, kUsableShare = 0.8;
   const protocol::DispatchConfig& rules = *config.protocol.dispatch;
-  const double copies = config.protocol.verification ? config.protocol.verification.make()->most_updates() : 1;
-  const double chunks =
-      copies * static_cast<double>(protocol::most_chunks(config.protocol, workload.shards(), config.miner_count()));
-  double open_chunks = 0;
-  for (const protocol::PopulationGroup& group : network.population.groups)
-    open_chunks += static_cast<double>(protocol::workers_of(rules, group.host.cores, workload.shards())) * group.count *
-                   (1 + rules.prefetch);
-  double bytes = kOpenChunkBytes * open_chunks +
-                 chunks * (kChunkBytes + kNumberBytes * static_cast<double>(workload.update_size()));
-  // A given limit is for the whole run, whereas the free memory is what the data and the population have left.
-  if (config.runtime.memory_limit_bytes)
-    bytes += estimated_run_bytes(network, ranks) - kDispatchedMinerBytes * network.population.size();
-  const double limit = config.runtime.memory_limit_bytes.value_or(
-      kUsableShare * free_memory_bytes().value_or(std::numeric_limits<double>::infinity()));
-  if (bytes <= limit && open_chunks < 0x1p32) return;
+  const std::uint64_t chunks = protocol::most_chunks(config.protocol, workload.shards(), config.miner_count());
+  const double bytes =
+      chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
+  const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
+  if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
   const auto in_gigabytes = [](double size) {
     return size < 1e11 ? fmt::format("{:.3g} GB", size / 1e9) : fmt::format("{:.0f} GB", size / 1e9);
   };
   throw UserError(fmt::format(
-      "{}: /protocol/dispatch/chunk: with up to {:.0f} chunks in a round, the run would need about {} of memory, and "
-      "{} may be used; choose larger chunks, or fewer copies, backups or miners{}",
+      "{}: /protocol/dispatch/chunk: with up to {} chunks in a round, the run would need about {} of memory, and "
+      "{} may be used; choose larger chunks, or fewer backups or miners{}",
       config.file, chunks, in_gigabytes(bytes), in_gigabytes(limit),
       rules.per_core || rules.prefetch > 0 ? ", or remove per_core and prefetch" : ""));
 }
@@ -143,7 +170,8 @@ void check_timers(const Network& network, std::size_t ranks) {
     round_trips += *config.protocol.deadline_s / std::max(1e-9, 2 * network.population.latency_s[miner]);
   const double timers = std::min(round_trips, asynchronous_updates(config));
   if (timers <= counted) return;
-  const double bytes = kTimerBytes * (miners + timers - counted) + estimated_run_bytes(network, ranks);
+  const double bytes = kTimerBytes * (miners + timers - counted) +
+                       total_bytes(usual_memory_needs(config, task_needs_of_rank(config, *network.task, ranks)));
   if (bytes <= *config.runtime.memory_limit_bytes) return;
   throw UserError(fmt::format(
       "{}: /protocol/deadline: each assignment keeps a timer for so long, so the run may need {:.3g} GB of memory, and "

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The memory that a miner needs beyond that of a plain star. tests/bench/growth_bench.py compares it with real runs.
+/// The parts of the estimate of memory. tests/bench/growth_bench.py compares it with real runs.
+/// A run is refused if its usual needs exceed the limit, so raising one of them refuses runs that worked. Whatever only
+/// some runs need belongs to the reserve, which completes the upper bound (memory_needs()).
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
+
+#include <span>
+#include <string>
+#include <vector>
 
 namespace stakemine::experiment {
 
@@ -13,16 +19,32 @@ namespace stakemine::experiment {
 [[nodiscard]] double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task,
                                       double checkpoint_bytes);
 
+/// What the chunks of a round, with their copies, and the timers of a long deadline may need beyond that sum.
+[[nodiscard]] double further_chunk_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task);
+[[nodiscard]] double further_timer_bytes(const ExperimentConfig& config);
+
 struct Network;
 /// That sum allows for a usual number of timers. This counts as many as the latencies allow, if there is a
 /// `memory_limit`. \throws UserError if they may not fit.
 void check_timers(const Network& network, std::size_t ranks);
 
 /// \throws UserError if the chunks of a round need too much memory. Their number is known only with the data.
-void check_chunks(const Network& network, const protocol::Workload& workload, std::size_t ranks);
+void check_chunks(const Network& network, const protocol::Workload& workload);
 
-/// As memory_needs(), for one of so many ranks.
-[[nodiscard]] std::vector<tasks::MemoryNeed> memory_needs_of_rank(const ExperimentConfig& config,
-                                                                  const tasks::Task& task, std::size_t ranks);
+/// As memory_needs(), without the reserve.
+[[nodiscard]] std::vector<tasks::MemoryNeed> usual_memory_needs(const ExperimentConfig& config,
+                                                                const tasks::TaskNeeds& task);
+[[nodiscard]] double total_bytes(std::span<const tasks::MemoryNeed> needs);
+/// For one of so many ranks.
+[[nodiscard]] tasks::TaskNeeds task_needs_of_rank(const ExperimentConfig& config, const tasks::Task& task,
+                                                  std::size_t ranks);
+
+struct MemoryBudget {
+  double bound_bytes = 0, limit_bytes = 0;
+  std::string origin;  ///< of the limit, for a message
+};
+/// \throws UserError as refuse_if_too_large_for().
+[[nodiscard]] MemoryBudget memory_budget_for(const Ranks& ranks, const ExperimentConfig& config,
+                                             const tasks::Task& task);
 
 }  // namespace stakemine::experiment

@@ -28,7 +28,7 @@ constexpr double kBytesPerMiner = 700;
 constexpr double kBytesPerComparedMiner = 1200;
 constexpr double kBytesPerValidator = 5000;
 constexpr double kBytesPerRound = 2000;
-constexpr double kBytesPerDelegator = 200;
+constexpr double kBytesPerDelegator = 160;
 constexpr double kBytesPerRegion = 1000;
 constexpr double kRegionMatrixCopies = 4;  // The config, the model, the links and a tree or ring each have one.
 constexpr double kBytesPerTally = 110;
@@ -38,7 +38,6 @@ constexpr double kBytesPerWithdrawal = 40;  // of one holder or delegator, until
 constexpr double kModelVectors = 16;
 constexpr double kUpdateCopies = 2;  // attackers may need a second copy of the honest updates
 constexpr std::size_t kMostGroupsNamed = 1000;
-constexpr double kDefaultShare = 0.8;
 
 // The largest number of holders and delegators whose withdrawals are pending at the same time.
 double most_pending_withdrawals(const ExperimentConfig& config) {
@@ -74,9 +73,53 @@ double vesting_bytes(const ExperimentConfig& config) {
   return (epochs + kOtherColumns) * (kBytesPerPay * static_cast<double>(accounts) + kBytesPerEpoch);
 }
 
+double most_workers(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+  const auto miners = static_cast<double>(config.miner_count());
+  return std::min(
+      {miners, task.clients.value_or(task.drawn_share * miners), task.most_updates > 0 ? task.most_updates : miners});
+}
+
+double most_compared_updates(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+  const protocol::ProtocolConfig& protocol = config.protocol;
+  if (protocol.is_asynchronous()) return protocol.asynchronous ? static_cast<double>(protocol.asynchronous->buffer) : 1;
+  return std::min(most_workers(config, task), static_cast<double>(updates_at_once(config).most));
+}
+
+double delegators_of(const ExperimentConfig& config) {
+  double delegators = 0;
+  for (const incentive::DelegationConfig& delegation : config.incentives.delegation)
+    for (const incentive::DelegatorGroup& group : delegation.delegators)
+      delegators += static_cast<double>(group.size()) * static_cast<double>(config.members_of(delegation.to));
+  return delegators;
+}
+
+// Appends what only some runs of a config need.
+std::vector<tasks::MemoryNeed> with_reserve(std::vector<tasks::MemoryNeed> needs, const ExperimentConfig& config,
+                                            const tasks::TaskNeeds& task) {
+  constexpr double kPoolReserveBytes = 700, kDelegatorReserveBytes = 40;
+  const auto add = [&](const char* pointer, double bytes) {
+    if (bytes > 0) needs.push_back({pointer, bytes});
+  };
+  double state_bytes = 0;
+  for (const tasks::MemoryNeed& need : needs) state_bytes += need.pointer.starts_with("/miners") ? need.bytes : 0;
+  // The latest checkpoint stays in memory if it is small.
+  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, state_bytes);
+  add("/miners", checkpoint);
+  add("/report", comparison_bytes(config, task, checkpoint));
+  if (!config.incentives.delegation.empty())
+    add("/incentives/delegation", kPoolReserveBytes * static_cast<double>(config.miner_count()) +
+                                      kDelegatorReserveBytes * delegators_of(config));
+  // A rule refuses more updates, but fewer may arrive.
+  if (most_compared_updates(config, task) > aggregation::PairDistances::kMaximumRows)
+    add("/aggregation", config.aggregation.pair_bytes(aggregation::PairDistances::kMaximumRows));
+  add("/protocol/dispatch", further_chunk_bytes(config, task));
+  add("/protocol/deadline", further_timer_bytes(config));
+  return needs;
+}
+
 }  // namespace
 
-std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+std::vector<tasks::MemoryNeed> usual_memory_needs(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
   std::vector<tasks::MemoryNeed> needs = task.data;
   const auto miners = static_cast<double>(config.miner_count());
   for (const tasks::MemoryNeed& need : task.data_per_miner) needs.push_back({need.pointer, miners * need.bytes});
@@ -107,26 +150,18 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
       needs.push_back({fmt::format("/miners/{}/count", index),
                        static_cast<double>(config.miners[index].nodes()) * bytes_per_miner});
   }
-  // The latest checkpoint stays in memory if it is small.
-  const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, miners * bytes_per_miner);
-  needs.push_back({"/miners", checkpoint});
-  if (const double bytes = comparison_bytes(config, task, checkpoint); bytes > 0) needs.push_back({"/report", bytes});
   if (const auto* const regions = config.network.options_as<network::Regions::Options>())
     needs.push_back({"/network/regions", kBytesPerRegion * static_cast<double>(regions->regions.size()) +
                                              kRegionMatrixCopies * network::RegionPairs::memory_bytes(*regions)});
-  const double workers = std::min(
-      {miners, task.clients.value_or(task.drawn_share * miners), task.most_updates > 0 ? task.most_updates : miners});
+  const double workers = most_workers(config, task);
   if (copies > 1) needs.push_back({"/protocol", (copies - 1) * workers * kBytesPerCopy});
   const double buffered = protocol.asynchronous ? static_cast<double>(protocol.asynchronous->buffer) : 1;
   if (protocol.is_asynchronous())
     needs.push_back(
         {"/protocol/asynchronous/buffer", buffered * ((1 + kUpdateCopies) * task.update_bytes + kBytesPerCopy)});
   const double at_once = std::min(workers, static_cast<double>(updates_at_once(config).most));
-  double compared = protocol.is_asynchronous() ? buffered : at_once;
-  // A rule refuses more updates, but fewer may arrive. A limit that the user has set must hold then too.
-  if (config.runtime.memory_limit_bytes)
-    compared = std::min<double>(compared, aggregation::PairDistances::kMaximumRows);
-  if (const double pairs = config.aggregation.pair_bytes(compared); pairs > 0) needs.push_back({"/aggregation", pairs});
+  if (const double pairs = config.aggregation.pair_bytes(most_compared_updates(config, task)); pairs > 0)
+    needs.push_back({"/aggregation", pairs});
   constexpr double kBytesPerRelayedUpdate = 1000;  // on a few levels
   if (config.exchange.is_tree() &&
       (!reader_of_single_updates(config).empty() || (config.privacy && config.privacy->secure_aggregation)))
@@ -153,11 +188,8 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
   // Each miner's latest update of the epoch.
   if (validators > 0 && keeps)
     needs.push_back({"/validators", std::min(miners, task.most_updates) * task.update_bytes});
-  double delegators = 0;
-  for (const incentive::DelegationConfig& delegation : config.incentives.delegation)
-    for (const incentive::DelegatorGroup& group : delegation.delegators)
-      delegators += static_cast<double>(group.size()) * static_cast<double>(config.members_of(delegation.to));
-  if (delegators > 0) needs.push_back({"/incentives/delegation", delegators * kBytesPerDelegator});
+  if (const double delegators = delegators_of(config); delegators > 0)
+    needs.push_back({"/incentives/delegation", delegators * kBytesPerDelegator});
   const auto kept = static_cast<double>(std::min<Round>(config.rounds, protocol::RoundHistory::kMaximum));
   // The counts of message faults are kept for each request.
   const double requests = protocol.is_asynchronous() ? buffered : 1;
@@ -165,6 +197,16 @@ std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, cons
       config.faults.concern_messages() ? kBytesPerTally * requests * static_cast<double>(config.rounds) : 0;
   needs.push_back({"/rounds", kept * kBytesPerRound + tallies});
   return needs;
+}
+
+std::vector<tasks::MemoryNeed> memory_needs(const ExperimentConfig& config, const tasks::TaskNeeds& task) {
+  return with_reserve(usual_memory_needs(config, task), config, task);
+}
+
+double total_bytes(std::span<const tasks::MemoryNeed> needs) {
+  double bytes = 0;
+  for (const tasks::MemoryNeed& need : needs) bytes += need.bytes;
+  return bytes;
 }
 
 namespace {
@@ -175,34 +217,36 @@ bool every_rank_needs_all_rows(const ExperimentConfig& config) {
   return std::ranges::any_of(config.miners, sees_all) || std::ranges::any_of(config.validators, tests_own_data);
 }
 
-void check_memory_of_rank(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks,
-                          std::size_t on_machine) {
-  const auto free = free_memory_bytes();
-  if (!config.runtime.memory_limit_bytes && !free) return;
-  const double limit =
-      config.runtime.memory_limit_bytes.value_or(kDefaultShare * free.value_or(0) / static_cast<double>(on_machine));
-  const auto needs = memory_needs_of_rank(config, task, ranks);
-  double total = 0;
-  for (const tasks::MemoryNeed& need : needs) total += need.bytes;
-  if (total <= limit) return;
+MemoryBudget check_memory_of_rank(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks,
+                                  std::size_t on_machine) {
+  const tasks::TaskNeeds of_task = task_needs_of_rank(config, task, ranks);
+  const std::vector<tasks::MemoryNeed> needs = usual_memory_needs(config, of_task);
+  const std::string free =
+      "80 % of the free memory" + (on_machine > 1 ? fmt::format(", shared by {} ranks", on_machine) : "");
+  MemoryBudget budget{
+      .bound_bytes = total_bytes(with_reserve(needs, config, of_task)),
+      .limit_bytes = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes() / static_cast<double>(on_machine)),
+      .origin = config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : free};
+  if (total_bytes(needs) <= budget.limit_bytes) return budget;
   const auto& largest = *std::ranges::max_element(needs, {}, &tasks::MemoryNeed::bytes);
   const auto gigabytes = [](double bytes) { return fmt::format("{:.3g} GB", bytes / 1e9); };
-  const std::string usual =
-      "80 % of the free memory" + (on_machine > 1 ? fmt::format(", shared by {} ranks", on_machine) : "");
-  throw UserError(fmt::format("{}: {}: the run would need about {} of memory ({} for this field); {} may be used ({})",
-                              config.file, largest.pointer, gigabytes(total), gigabytes(largest.bytes),
-                              gigabytes(limit),
-                              config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : usual));
+  throw UserError(
+      fmt::format("{}: {}: the run would need about {} of memory ({} for this field), and at most {}; {} may be used ({})",
+                  config.file, largest.pointer, gigabytes(total_bytes(needs)), gigabytes(largest.bytes),
+                  gigabytes(budget.bound_bytes), gigabytes(budget.limit_bytes), budget.origin));
 }
 
 }  // namespace
 
-std::vector<tasks::MemoryNeed> memory_needs_of_rank(const ExperimentConfig& config, const tasks::Task& task,
-                                                    std::size_t ranks) {
+tasks::TaskNeeds task_needs_of_rank(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
   tasks::TaskNeeds of_task = task.needs();
   if (ranks > 1 && of_task.divides_data && !every_rank_needs_all_rows(config))
     for (tasks::MemoryNeed& need : of_task.data) need.bytes /= static_cast<double>(ranks);
-  return memory_needs(config, of_task);
+  return of_task;
+}
+
+MemoryBudget memory_budget_for(const Ranks& ranks, const ExperimentConfig& config, const tasks::Task& task) {
+  return check_memory_of_rank(config, task, ranks.count(), ranks.count_on_machine());
 }
 
 void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {

@@ -146,7 +146,7 @@ Parts build_parts(const Network& network, const SimulateOptions& options) {
               .region_hops = region_hops_of(network)};
   if (options.inputs != nullptr) options.inputs->check_unchanged();
   check_joining(network, *options.ranks);
-  check_chunks(network, *parts.workload, options.ranks->count());
+  check_chunks(network, *parts.workload);
   check_timers(network, options.ranks->count());
   check_compared_updates(network, *parts.workload);
   check_workload(config, *network.reward, parts.verification.get(), *parts.workload);

@@ -2,6 +2,7 @@
 #include "stakemine/experiment/simulate.hpp"
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/memory.hpp"
@@ -11,6 +12,7 @@
 
 #include "experiment/run/carried_privacy.hpp"
 #include "experiment/run/joining_run.hpp"
+#include "experiment/run/memory_watch.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/own_work_run.hpp"
 #include "experiment/run/region_tally.hpp"
@@ -183,11 +185,13 @@ std::optional<Round> last_compared_round(const ExperimentConfig& config, const S
   return summary.stop_when->reached ? summary.rounds : config.rounds;
 }
 
-void run_and_compare(const ExperimentConfig& config, const SimulateOptions& options, RunResult& result) {
+void run_and_compare(const ExperimentConfig& config, SimulateOptions options, RunResult& result,
+                     std::optional<MemoryWatch>& watch) {
   const auto began = SteadyClock::now();
   const InputWarnings warnings;
   std::shared_ptr<tasks::Task> task = config.task.make();
-  refuse_if_too_large_for(*options.ranks, config, *task);
+  const MemoryBudget budget = memory_budget_for(*options.ranks, config, *task);
+  if (options.ranks->is_first()) options.stop = watch.emplace(budget, options.stop).token();
   const Network network = build_network(config, std::move(task));
   const double build_s = seconds_since(began);
 
@@ -237,18 +241,24 @@ RunResult simulate(const ExperimentConfig& config, const SimulateOptions& option
   if (options.observer != nullptr) current.observers.push_back(options.observer);
   current.observer = nullptr;
   RunResult result;
+  std::optional<MemoryWatch> watch;
   try {
-    run_and_compare(config, current, result);
+    run_and_compare(config, current, result, watch);
   } catch (const Interrupted&) {  // Interrupted while loading data.
     result.summary.interrupted = true;
   }
-  if (options.checkpoints == nullptr || !options.checkpoints->has_pending()) return result;
-  if (!result.summary.interrupted) {
-    options.checkpoints->discard_in_memory(kMainRun);
-  } else {
-    if (options.spool != nullptr) options.spool->sync();
-    options.checkpoints->write_pending();
+  if (options.checkpoints != nullptr && options.checkpoints->has_pending()) {
+    if (!result.summary.interrupted) {
+      options.checkpoints->discard_in_memory(kMainRun);
+    } else {
+      if (options.spool != nullptr) options.spool->sync();
+      options.checkpoints->write_pending();
+    }
   }
+  const std::string excess = watch ? watch->excess() : "";
+  if (excess.empty()) return result;
+  if (result.summary.interrupted) throw MemoryLimitExceeded(config.file + ": " + excess, std::move(result));
+  warn_of_input(config.file, excess);  // The run ended before it could be stopped.
   return result;
 }
 

@@ -14,6 +14,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
+#include "experiment/run/memory_watch.hpp"
 #include "experiment/run/slow_parts.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "report/job/failed_write.hpp"
@@ -155,10 +156,16 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   std::optional<HistoryFile> history;
   const bool writes_history = state.options.writes_history ||
                               (state.options.start == RunStart::resume && HistoryFile::exists_beside(checkpoints));
+  std::string excess_of_memory;
   const auto simulate = [&] {
     if (writes_history) options.history = &history.emplace(&checkpoints, time_factor);
     if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
-    return experiment::simulate(state.config, options);
+    try {
+      return experiment::simulate(state.config, options);
+    } catch (const experiment::MemoryLimitExceeded& error) {
+      excess_of_memory = error.what();
+      return error.take_result();
+    }
   };
   if (state.options.start == RunStart::resume) state.set_aside_other_results(checkpoints);
   try {
@@ -172,7 +179,10 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   }
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
-  if (interrupted && job.result.summary.rounds == 0) return job;
+  if (interrupted && job.result.summary.rounds == 0) {
+    if (excess_of_memory.empty()) return job;
+    throw RunError(excess_of_memory + "; no round was finished, so allow more memory and start again");
+  }
   if (trace)
     if (const std::string left_out = trace->finish(); !left_out.empty())
       state.notify(fmt::format("trace.json leaves out {}", left_out));
@@ -182,6 +192,10 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   history.reset();
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
   spool.reset();               // On NFS and Windows, its open file would keep the folder from being removed.
+  if (!excess_of_memory.empty())
+    throw RunError(fmt::format("{}; the finished rounds are in {}, so allow more memory and continue with {}",
+                               excess_of_memory, job.directory.string(),
+                               shell_command({"--resume", "--out", job.target.string()})));
   if (!interrupted) checkpoints.remove();
   if (!interrupted && job.result.work && job.result.summary.failure.empty())
     tasks::finish_work(*job.result.work, job.directory.string());

@@ -58,14 +58,14 @@ bool is_moved_input(const ConfigDifference& field, const config::NamedFile& inpu
          field.values[1] == config::to_json(fs::absolute(input.file.path).lexically_normal().string());
 }
 
-// The number of threads changes no result, nor does the place of inputs whose content is the same.
+// Threads and the memory limit change no result, nor does the place of inputs whose content is the same.
 bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& config, std::string_view changed_input) {
   const config::Value before =
       config::parse_json(current_config_text(stored), (stored.directory / "config.json").string());
   const config::Value now = config::parse_json(experiment::resolved_text(config), config.file);
   return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
     const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };
-    return field.pointer == "/runtime/threads" ||
+    return field.pointer == "/runtime/threads" || field.pointer == "/runtime/memory_limit" ||
            (changed_input.empty() && std::ranges::any_of(config.files, is_moved));
   });
 }
@@ -171,6 +171,7 @@ fs::path place_for_old_run(const fs::path& target) {
 
 std::string run_identity(experiment::ExperimentConfig config, const Manifest& build) {
   config.runtime.threads = 0;
+  config.runtime.memory_limit_bytes.reset();
   std::vector<NamedHash> parts{{"config", fmt::format("{:016x}", hash_text(experiment::identity_text(config)))},
                                hash_of(build)};
   parts.insert(parts.end(), build.inputs.begin(), build.inputs.end());
