@@ -131,6 +131,16 @@ class Efficiency(Case):
             said = self.command("plan", three_miners(speed=SPEED | {"exponent": exponent}), *question)
             self.assertEqual("use parallel_efficiency" in said, warns)
 
+    def test_a_sweep_warns_only_of_an_efficiency_that_was_asked_for(self) -> None:
+        self.write("base.json", three_miners(speed=SPEED | {"exponent": 1}))
+        sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [1, 2]}], "repetitions": 1}
+        for metrics, warns in (
+            (["round_s", "parallel_efficiency", "efficiency"], False),  # as in Python's default metrics
+            (["round_s", "efficiency"], True),
+            (["efficiency", "parallel_efficiency"], True),
+        ):
+            self.assertEqual("use parallel_efficiency" in self.command("sweep", sweep | {"metrics": metrics}), warns)
+
     def test_both_agree_for_equal_machines_also_in_the_mean_of_seeds(self) -> None:
         self.command("scale", three_miners(stake=PARETO, speed=1e9, cores=2), "--nodes", "10", "--no-advice")
         means = {row["measure"]: row["mean"] for row in self.rows("scale/summary.csv")}

@@ -142,9 +142,15 @@ bool is_among(const std::vector<std::string>& columns, const MetricConfig& metri
   return std::ranges::find(columns, metric.column) != columns.end();
 }
 
-void warn_of_misleading_efficiency(const MetricConfig& metric, const experiment::Summary& run) {
+// The default metrics have both efficiencies. Only the first metric, or one without the other, is the user's choice.
+void warn_of_misleading_efficiency(std::span<const MetricConfig> metrics, const experiment::Summary& run) {
   constexpr double kTolerated = 0.1;
-  if (without_slash(metric.field) != "efficiency" || !run.speed_up || !run.parallel_efficiency) return;
+  const auto find = [&](std::string_view field) {
+    return std::ranges::find_if(metrics, [&](const MetricConfig& one) { return without_slash(one.field) == field; });
+  };
+  const auto asked = find("efficiency");
+  if (asked == metrics.end() || !run.speed_up || !run.parallel_efficiency) return;
+  if (asked != metrics.begin() && find("parallel_efficiency") != metrics.end()) return;
   const double difference = *run.speed_up / static_cast<double>(run.miners) - *run.parallel_efficiency;
   if (std::abs(difference) > kTolerated * *run.parallel_efficiency)
     warn_of_input("efficiency", "assumes that all miners are as fast as the median one, which is off by over a tenth "
@@ -174,9 +180,9 @@ Metrics::Metrics(const study::SweepConfig& sweep, std::vector<std::string> own_c
 std::vector<std::optional<double>> Metrics::measure(const RunResult& result) const {
   const config::Value summary = summary_document(result.summary);
   std::vector<std::optional<double>> values;
+  warn_of_misleading_efficiency(metrics_, result.summary);
   for (const MetricConfig& metric : metrics_) {
     check_work_metric(metric, result.summary);
-    warn_of_misleading_efficiency(metric, result.summary);
     if (!column_of_metric(metric).empty()) {
       values.push_back(is_among(own_columns_, metric) ? last_value(result.results, metric.column)
                                                       : column_value(metric, result));
