@@ -178,7 +178,7 @@ function addTables() {
   const column = (head, measure, write, wide = true) => ({head, number: true, wide, cell: cell(measure, write), by: (i) => at(measure, i)});
   details.append(sortableTable({caption: 'The simulated network (means from summary.csv; every run is in scale.csv)', rows: nodes.map((_, i) => i), columns: [
     {head: 'Nodes', number: true, cell: (i) => count(nodes[i]), by: (i) => nodes[i]}, {head: 'Seeds', number: true, wide: true, cell: (i) => count(network.round_time_s.count[i]), by: (i) => network.round_time_s.count[i]},
-    column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), ...(network.parallel_efficiency ? [column('Parallel efficiency', 'parallel_efficiency', finePercent)] : []),
+    column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), network.parallel_efficiency?.count.some(Boolean) ? column('Parallel efficiency', 'parallel_efficiency', finePercent) : column('Efficiency', 'efficiency', finePercent),
     ...(data.target ? [{...column('Time to the target', 'time_to_target_s', duration, false), cell: (i) => (reachesTarget(i) ? duration(at('time_to_target_s', i)) : 'not always reached')}] : []),
     ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
