@@ -8,7 +8,9 @@ add_test(NAME Manual.Tutorials COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tu
 # If this fails, run: tools/command_page PROGRAM >docs/commands.md
 add_test(NAME Manual.Commands COMMAND sh -c "tools/command_page \"$0\" | diff docs/commands.md -" $<TARGET_FILE:stakemine>
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+add_test(NAME Manual.Help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Manual.Pictures COMMAND ${PROJECT_SOURCE_DIR}/tools/pictures $<TARGET_FILE:stakemine> --check)
 stakemine_add_test_with_tools(NAME Manual.Site TOOLS mkdocs doxygen
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
-set_tests_properties(Manual.Pages Manual.Tutorials Manual.Commands Manual.Pictures Manual.Site PROPERTIES TIMEOUT 300)
+set_tests_properties(Manual.Pages Manual.Tutorials Manual.Commands Manual.Help Manual.Pictures Manual.Site
+  PROPERTIES TIMEOUT 300)

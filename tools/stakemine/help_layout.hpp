@@ -3,11 +3,14 @@
 /// description anew, which destroys our tables.
 #pragma once
 
+#include "stakemine/shard_work.hpp"
+
 #include <cstddef>
 #include <string>
 #include <utility>
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 
 namespace stakemine::tools {
 
@@ -37,11 +40,18 @@ class HelpLayout final : public CLI::Formatter {
   static constexpr std::size_t kOptionColumn = 30, kCommandColumn = 14;
 
   static std::string examples(const std::string& name) {
-    std::string rows;
-    for (const char* arguments :
-         {"run quickstart", "scale stake-mine --nodes 10,100,1000", "stress many-to-one --duration 2"})
-      rows.append("  $ ").append(name).append(" ").append(arguments).append("\n");
-    return section("Examples", rows) + "\n";
+    // The shipped configs have their own tasks, so a program with a custom workload needs another network.
+    constexpr const char* kOwnWork = R"(  $ echo '{{"seed": 1, "rounds": 3, "miners": [{{"count": 8}}]}}' >example.json
+  $ {0} run example.json
+  $ {0} scale example.json --nodes 10,100 --repetitions 1
+  $ {0} stress example.json --duration 2
+)";
+    constexpr const char* kShipped = R"(  $ {0} run quickstart
+  $ {0} scale stake-mine --nodes 10,100,1000
+  $ {0} stress stress/many-to-one --duration 2
+)";
+    const bool has_own_work = tasks::WorkScope::current() != nullptr;
+    return section("Examples", has_own_work ? fmt::format(kOwnWork, name) : fmt::format(kShipped, name)) + "\n";
   }
 
   std::string value_of(const CLI::Option* option) const {
