@@ -55,7 +55,7 @@ PROGRAMS = (
             mkdir -p {BUILD}/tools/stakemine
             cp "$HOME/packages/stakemine/stakemine" {BUILD}/tools/stakemine""",
     ),
-    ("stakemine", "stakemine", 'echo "stakemine $*"'),
+    ("stakemine", "stakemine", '[[ $1 != complete ]] || exec printf "%s\\n" run show; echo "stakemine $*"'),
 )
 NPM_FOLDERS = {"web": "source/tools/web", "hub": "source/tests/hub", "eslint": "cache/stakemine/eslint"}
 

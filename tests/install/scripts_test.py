@@ -34,6 +34,10 @@ class Scripts(unittest.TestCase):
         self.assertRegex("\n".join(self.machine.calls()), r"^cmake <--preset> <release>\nninja -j 1 all\nctest .* -R Stake$")
         self.assertEqual(self.machine.installed(), {"web", "hub"})
 
+    def test_the_program_says_which_words_are_commands(self):
+        for word, called in (("show", "show"), ("run", "run"), ("sho", "run sho"), ("s.ow", "run s.ow")):
+            self.assertEqual(self.expect(0, ("tools/run", word, "x")).stdout, f"stakemine {called} x\n")
+
     def test_a_compiler_of_conda_needs_no_debian_packages(self):
         self.machine = NewMachine(self)
         self.machine.add_build_tools()
