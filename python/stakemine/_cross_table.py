@@ -33,13 +33,13 @@ class CrossTable(NamedTuple):
     rows: list[list[str]]  # the head first
 
     def markdown(self) -> str:
-        head, *rows = ([re.sub(r"([\\|<*`])", r"\\\1", " ".join(cell.split())) for cell in row] for row in self.rows)
+        head, *rows = ([re.sub(r"([\\|<*`])", r"\\\1", _printable(cell)) for cell in row] for row in self.rows)
         rule = ["---", *["---:"] * (len(head) - 1)]
         return "".join(f"| {' | '.join(row)} |\n" for row in (head, rule, *rows))
 
     def latex(self) -> str:
         head, *rows = (
-            " & ".join("".join(_LATEX.get(sign, sign) for sign in " ".join(cell.split())) for cell in row) + r" \\"
+            " & ".join("".join(_LATEX.get(sign, sign) for sign in _printable(cell)) for cell in row) + r" \\"
             for row in self.rows
         )
         begin = rf"\begin{{tabular}}{{l{'r' * (len(self.rows[0]) - 1)}}}"
@@ -69,6 +69,11 @@ def cross_table(runs: pandas.DataFrame, summary: pandas.DataFrame, measure: str,
     head = [" / ".join(axes), *(str(column[0]) if column else measure for column in columns)]
     rows = [[str(value), *(cells.get((value, *column), "–") for column in columns)] for value in values[0]]
     return CrossTable([head, *rows])
+
+
+def _printable(cell: str) -> str:
+    """Puts the text on one line, and replaces control characters, which a terminal would obey."""
+    return re.sub(r"[\x00-\x1f\x7f-\x9f]", "\ufffd", " ".join(cell.split()))
 
 
 def _with_interval(mean: float, half: float) -> str:

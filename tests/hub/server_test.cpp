@@ -97,6 +97,12 @@ TEST_F(ServerTest, AnswersSeveralRequestsOfAConnection) {
   EXPECT_THAT(client.read(), HasSubstr("<POST|/b|3>"));
 }
 
+TEST_F(ServerTest, AnswersHeadWithoutABody) {
+  const std::string response = exchange("HEAD /a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+  EXPECT_THAT(response, HasSubstr("Content-Length: 11\r\n"));
+  EXPECT_THAT(response, testing::EndsWith("\r\n\r\n"));
+}
+
 TEST_F(ServerTest, RefusesLargeRequestsBeforeTheyAreSent) {
   EXPECT_THAT(exchange("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1048577\r\n\r\n"),
               StartsWith("HTTP/1.1 413 "));

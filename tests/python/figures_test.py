@@ -12,6 +12,7 @@ import tempfile
 import unittest
 
 import stakemine as sm
+from stakemine._cross_table import CrossTable
 
 import manual_examples
 
@@ -69,6 +70,12 @@ class Sweeps(unittest.TestCase):
         cls.last_margin = (
             12.7062 * abs(runs[0].iloc[-1] - runs[1].iloc[-1]) / 2
         )  # Student's t with one degree of freedom
+
+    def test_pass_no_escape_code_on(self):
+        table = CrossTable([["rule", "accuracy"], ["\x1b[2Jmean\x9b", "0.9"]])
+        for text in (table.markdown(), table.latex()):
+            self.assertNotRegex(text, "[\x1b\x9b]")
+            self.assertIn("2Jmean", text)
 
     def test_give_one_axis_against_the_other(self):
         rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in self.sweep.to_markdown().splitlines()]

@@ -190,6 +190,7 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
 
   void answer() {
     message_ = parser_->release();
+    is_head_ = message_.method() == http::verb::head;
     const Next next = message_.keep_alive() ? Next::read : Next::close;
     if (is_ambiguous(message_)) return send(error_response(400, "expected one Host and at most one Origin"), next);
     const auto work = std::make_shared<Work>(server_.stop);
@@ -224,6 +225,7 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
     message->keep_alive(next == Next::read);
     message->body() = std::move(response.body);
     message->prepare_payload();
+    if (std::exchange(is_head_, false)) message->body().clear();  // Content-Length stays.
     stream_.expires_after(4 * kPatience);
     http::async_write(stream_, *message, [self = shared_from_this(), message, next](error_code error, std::size_t) {
       if (!error) next == Next::read ? self->read() : self->close();
@@ -258,6 +260,7 @@ class Server::State::Connection : public std::enable_shared_from_this<Connection
   beast::flat_buffer buffer_{2 * kMostHeaderBytes};
   std::optional<http::request_parser<http::string_body>> parser_;
   HttpRequest message_;
+  bool is_head_ = false;  // whether the next response answers HEAD
 };
 
 bool Server::State::listen(std::uint16_t port) {
