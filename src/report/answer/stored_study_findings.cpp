@@ -11,6 +11,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/stored_findings.hpp"
 #include "report/answer/stored_flags.hpp"
+#include "report/answer/verdicts.hpp"
 #include "report/store/figure_topics.hpp"
 #include "report/text/stress_words.hpp"
 
@@ -23,14 +24,13 @@ namespace stakemine::report {
 namespace {
 
 Clause stored_mean_of_design(const DesignStudy& designs, const study::Design& design, const study::GoalFigure& figure) {
-  const std::optional<double> mean = design.mean(figure.metric);
-  if (!mean) return {};
-  ShownFigure shown = figure_in_table(designs.is_plan ? "plan.csv" : "sweep.csv", designs.metrics[figure.metric],
-                                      config::Value::make_object(), *mean, format_result(figure.path, *mean));
-  config::Value::Array rows;
-  for (const study::DesignRun& run : design.runs) rows.emplace_back(run.row);
-  shown.place.set("rows", rows);
-  return Clause{shown}.of(designs.name_of(design));
+  const MeanColumn column{figure.path, designs.currency, designs.is_plan ? "plan.csv" : "sweep.csv",
+                          designs.metrics[figure.metric]};
+  std::vector<std::uint64_t> rows;
+  rows.reserve(design.runs.size());
+  for (const study::DesignRun& run : design.runs) rows.push_back(run.row);
+  return column.cell(design.observations(figure.metric), rows.size(), config::Value::make_object(), rows)
+      .of(designs.name_of(design));
 }
 
 void keep_chosen_design(const DesignStudy& designs, Findings& findings) {
@@ -67,7 +67,7 @@ Clause stored_mean_of_size(const ScaleSize& size, const std::string& column) {
   const config::Value row = config::Value::make_object({{"nodes", std::to_string(size.nodes())}, {"measure", column}});
   const std::string path = column.starts_with("wait_") ? "round_s" : path_of_scale_column(column);
   return say("{}: {}", plural(size.nodes(), "node"),
-             figure_in_table("summary.csv", "mean", row, *mean, format_result(path, *mean)));
+             figure_in_table("summary.csv", "estimate", row, *mean, format_result(path, *mean)));
 }
 
 Clause stored_curve(const std::vector<ScaleSize>& sizes, const std::string& column) {
@@ -82,7 +82,9 @@ std::vector<ScaleSize> sizes_that_tie(const ScaleReport& report, std::vector<Sca
   std::erase_if(sizes, [&](const ScaleSize& size) { return report.target && !size.always_reaches_target(); });
   if (sizes.empty() || (!report.target && report.fits.kind != study::ScalingKind::strong)) return {};
   const ScaleSize best = std::ranges::min(sizes, {}, [&](const ScaleSize& size) { return size.mean(column); });
-  std::erase_if(sizes, [&](const ScaleSize& size) { return size.has_clearly_more(column, best); });
+  std::erase_if(sizes, [&](const ScaleSize& size) {
+    return study::is_clearly_more(size.estimate(column), best.estimate(column));
+  });
   return sizes.size() > 1 ? sizes : std::vector<ScaleSize>{};
 }
 

@@ -4,15 +4,16 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/stored_findings.hpp"
 #include "report/answer/stored_flags.hpp"
 #include "report/answer/sweep_ranking.hpp"
+#include "report/answer/verdicts.hpp"
 #include "report/store/figure_topics.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include <fmt/core.h>
 
@@ -41,23 +42,28 @@ class SweepTopics {
  private:
   using enum FindingRank;
 
-  // The mean of the runs that have the metric.
+  // The estimate from the runs that have the metric.
   [[nodiscard]] std::optional<ShownFigure> mean(const Candidate& one, std::size_t metric) const {
-    config::Value::Array rows;
-    double sum = 0;
+    const StudyResult& result = report_.result;
+    std::vector<study::Observation> values;
+    std::vector<std::uint64_t> rows;
     for (const std::uint64_t row : one.rows) {
-      const std::vector<std::optional<double>>& values = report_.result.records[row].values;
-      if (metric >= values.size() || !std::isfinite(values[metric].value_or(NAN))) continue;
-      rows.emplace_back(row);
-      sum += values[metric].value_or(0);
+      const study::TrialRecord& record = result.records[row];
+      if (metric >= record.values.size() || !std::isfinite(record.values[metric].value_or(NAN))) continue;
+      const study::Trial& trial = result.trials[record.trial];
+      rows.push_back(row);
+      values.push_back({record.values[metric].value_or(0), trial.seed,
+                        judged_.trial(trial.cell, trial.repetition).facts,
+                        network_of_cell(*report_.sweep, trial.cell)});
     }
     if (rows.empty()) return std::nullopt;
-    const double value = sum / static_cast<double>(rows.size());
-    ShownFigure figure = figure_in_table("sweep.csv", report_.result.measures[metric], config::Value::make_object(),
-                                         value, format_result(figure_path_of(metrics_[metric]), value));
-    figure.place.set("rows", std::move(rows));
-    figure.subject = one.name;
-    return figure;
+    config::Value where = config::Value::make_object();
+    if (one.rows == cells_[one.cell].rows && one.name == cells_[one.cell].name)
+      for (std::size_t axis = 0; axis < result.axes.size(); ++axis)
+        where.set(result.axes[axis], result.cells[one.cell][axis]);
+    const MeanColumn column{figure_path_of(metrics_[metric]), judged_.currency(), "sweep.csv", result.measures[metric]};
+    const Clause cell = column.cell(values, rows.size(), where, rows).of(one.name);
+    return cell.figures.empty() ? std::nullopt : std::optional{cell.figures.front()};
   }
   [[nodiscard]] Clause named_mean(const Candidate& one, std::size_t metric = 0) const {
     const std::optional<ShownFigure> figure = mean(one, metric);
@@ -97,10 +103,10 @@ class SweepTopics {
   // Names the first two neighbours, by their means, that do not differ clearly.
   void keep_tie_of_cells() {
     std::vector<Candidate> measured = cells_;
-    std::erase_if(measured, [](const Candidate& one) { return one.means.empty(); });
-    std::ranges::stable_sort(measured, std::greater{}, &Candidate::mean);
+    std::erase_if(measured, [](const Candidate& one) { return one.estimate.by_seed.empty(); });
+    std::ranges::stable_sort(measured, std::greater{}, [](const Candidate& one) { return one.estimate.value; });
     for (std::size_t next = 1; next < measured.size(); ++next)
-      if (!is_clearly_more(measured[next - 1], measured[next]))
+      if (!study::is_clearly_more(measured[next - 1].estimate, measured[next].estimate))
         return findings_.keep("tie", basis, say("{}; {}", named_mean(measured[next - 1]), named_mean(measured[next])));
   }
 
