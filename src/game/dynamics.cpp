@@ -26,11 +26,12 @@ constexpr std::uint64_t kMostGrowth = 32;
 
 class Dynamics {
  public:
-  Dynamics(Study& study, std::vector<GainRow>& tried) : study_(study), tried_(tried) {}
+  Dynamics(Study& study, std::vector<GainRow>& tried) : study_(study), tried_(tried), paying_(study.honest) {}
 
   DynamicsReport run(std::vector<Candidate> best) {
     for (const auto& group : study_.rules.miners) state_.strategies.emplace_back(group.name, StrategyReport{});
     for (const auto& group : study_.rules.validators) state_.strategies.emplace_back(group.name, StrategyReport{});
+    begin_with_cheats(best);
     visit(*study_.honest);
     // Without a measured strategy, nothing is known about a state.
     for (int move = 0; move < kMostMoves && !best.empty(); ++move) {
@@ -51,7 +52,7 @@ class Dynamics {
       }
       const auto same = [&](const State& earlier) { return earlier.has_same_strategies(state_); };
       const auto earlier = static_cast<std::size_t>(std::ranges::find_if(report_.path, same) - report_.path.begin());
-      const auto setting = study_.make_setting(config_of(played_), study_.honest);
+      const auto setting = study_.make_setting(config_of(played_), paying_);
       visit(*setting);
       if (earlier < moves_.size()) {
         report_.status = DynamicsStatus::cycle;
@@ -67,6 +68,24 @@ class Dynamics {
 
  private:
   using Eligible = std::map<std::string, std::vector<std::uint64_t>>;
+
+  // Groups that cheat in the config begin with that strategy, and move only if another one pays more than it does.
+  void begin_with_cheats(std::vector<Candidate>& best) {
+    std::optional<experiment::ExperimentConfig> honest;
+    for (const auto& [group, baseline] : study_.honest->baselines) {
+      strategy_of(group).name = kAsConfigured;
+      if (!may_move(group) || !baseline->failure.empty()) continue;
+      if (!honest) honest = study_.rules;
+      make_honest(*honest, group);
+    }
+    if (!honest) return;
+    paying_ = study_.make_setting(std::move(*honest));
+    best = search(study_.make_setting(study_.rules, paying_), {});
+  }
+
+  [[nodiscard]] bool may_move(const std::string& group) const {
+    return std::ranges::any_of(study_.options, [&](const Option& option) { return option.change.group == group; });
+  }
 
   StrategyReport& strategy_of(const std::string& group) {
     return std::ranges::find(state_.strategies, group, [](const auto& entry) { return entry.first; })->second;
@@ -147,7 +166,7 @@ class Dynamics {
     return config;
   }
 
-  // Members may also add a deviation to their strategy, or return to their own description. \param eligible the members
+  // Members may also add a deviation to their strategy, or return to honest work. \param eligible the members
   // of a mixed group that may deviate.
   std::vector<Candidate> search(const std::shared_ptr<const Setting>& setting, const Eligible& eligible) {
     SearchTask task{.rules = &study_.rules,
@@ -158,6 +177,7 @@ class Dynamics {
                     .eligible = eligible,
                     .goal = SearchGoal::any_gain};
     for (const auto& [group, strategy] : state_.strategies) {
+      if (!may_move(group)) continue;
       if (strategy == StrategyReport{} && !eligible.contains(group) && !has_singles(group)) continue;
       for (Option& option : on_top_of(parts_[group], group, study_.options)) task.options.push_back(std::move(option));
       Option& honest = task.options.emplace_back();
@@ -206,7 +226,7 @@ class Dynamics {
         return;
       }
       play(group, line.at(*middle));
-      const auto setting = study_.make_setting(config_of(played_), study_.honest);
+      const auto setting = study_.make_setting(config_of(played_), paying_);
       const std::vector<Candidate> found = search(setting, {});
       if (found.empty()) return;
       const Candidate* const next = best_response(found);
@@ -244,7 +264,7 @@ class Dynamics {
       played[group] = first.alternative;
       experiment::ExperimentConfig config = config_of(played);
       experiment::describe_members(config, *second.alternative, group, seconds);
-      const auto setting = study_.make_setting(std::move(config), study_.honest);
+      const auto setting = study_.make_setting(std::move(config), paying_);
       const auto change = [&](const std::vector<std::uint64_t>& members, const Played& to) {
         return Deviation{.setting = setting,
                          .alternative = to.alternative,
@@ -285,6 +305,7 @@ class Dynamics {
 
   Study& study_;
   std::vector<GainRow>& tried_;
+  std::shared_ptr<const Setting> paying_;  // in which the groups that may move are honest
   State state_;
   std::vector<Candidate> moves_;  // move k leads from state k of the path to state k + 1
   std::map<std::string, Alternative> played_;

@@ -34,9 +34,11 @@ struct Study {
     if (play.begins) play.begins(part);
   }
 
-  /// Returns a network with a new id.
+  /// Returns a network with a new id. \param paying is given if groups have moved to other strategies. Their gains are
+  /// then measured against these, and are shares of the pay in that network.
   [[nodiscard]] std::shared_ptr<const Setting> make_setting(experiment::ExperimentConfig config,
                                                             std::shared_ptr<const Setting> paying = nullptr) {
+    if (paying == nullptr) return Setting::of_rules(next_setting++, std::move(config));
     return std::make_shared<const Setting>(Setting{next_setting++, std::move(config), std::move(paying)});
   }
 };

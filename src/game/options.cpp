@@ -14,6 +14,7 @@
 #include <fmt/core.h>
 
 #include "experiment/config/leaders.hpp"
+#include "game/members.hpp"
 
 namespace stakemine::game {
 namespace {
@@ -47,6 +48,21 @@ bool is_attack(const adversary::Behavior& behavior) {
 bool is_attack(const consensus::Rater& rater) {
   const bool rates_honestly = rater.evaluates() || rater.rates_all();
   return !rates_honestly || rater.delay_s() > 0 || rater.voting() != consensus::VotingBehavior::faithful;
+}
+
+// The changes that make the members of a group honest; none if they are.
+std::vector<config::Override> honest_changes(const experiment::MinerGroup& group) {
+  if (!is_attack(*group.behavior.make())) return {};
+  std::vector<config::Override> changes{{{"behavior"}, "honest"}};
+  if (group.whitewash) changes.push_back({{"whitewash"}, false});
+  return changes;
+}
+
+std::vector<config::Override> honest_changes(const experiment::ValidatorGroupConfig& group) {
+  std::vector<config::Override> changes;
+  if (is_attack(*group.behavior.make())) changes.push_back({{"behavior"}, "honest"});
+  if (group.as_leader) changes.push_back({{"as_leader"}, Value{}});
+  return changes;
 }
 
 // Collects the built-in strategies of a group.
@@ -118,7 +134,6 @@ void add_validators(const experiment::ValidatorGroupConfig& group, std::vector<O
 
 void add_leaders(const ExperimentConfig& config, std::vector<Option>& options) {
   for (const experiment::ValidatorGroupConfig& group : config.validators) {
-    if (group.as_leader) continue;
     BuiltIn built_in{options, group.name};
     built_in.add("never_checks", {{{"as_leader"}, Value::make_object({})}});
     built_in.add("forges", {{{"as_leader"}, Value::make_object({{"forges", "sign_flip"}})}});
@@ -130,6 +145,20 @@ const Value* value_at(const Value& document, const std::string& pointer) {
   const Value* value = &document;
   for (const std::string& key : config::pointer_tokens(pointer)) value = value != nullptr ? value->find(key) : nullptr;
   return value;
+}
+
+// What a group does in the config is a deviation like any other. with_group_changes() keeps these fields.
+void add_configured(const ExperimentConfig& config, std::vector<Option>& options) {
+  const auto add = [&](const auto& groups) {
+    for (const auto& group : groups) {
+      std::vector<config::Override> kept = honest_changes(group);
+      if (kept.empty() || owners_of(config, group.name) == 0) continue;
+      for (config::Override& change : kept) change.value = kAsConfigured;
+      BuiltIn{options, group.name}.add(kAsConfigured, std::move(kept));
+    }
+  };
+  add(config.miners);
+  add(config.validators);
 }
 
 // The first value of a rule stands for the present rules. If the config has another number, the search begins there.
@@ -150,6 +179,17 @@ void begin_at_present_value(const Value& document, AxisConfig& rule) {
 
 }  // namespace
 
+std::vector<std::string> cheating_groups(const ExperimentConfig& config) {
+  std::vector<std::string> names;
+  const auto add = [&](const auto& groups) {
+    for (const auto& group : groups)
+      if (!honest_changes(group).empty()) names.push_back(group.name);
+  };
+  add(config.miners);
+  add(config.validators);
+  return names;
+}
+
 std::vector<Option> options_of(const ExperimentConfig& config) {
   std::vector<Option> options;
   for (const experiment::DeviationConfig& deviation : config.game.deviations)
@@ -160,6 +200,7 @@ std::vector<Option> options_of(const ExperimentConfig& config) {
   for (const experiment::ValidatorGroupConfig& group : config.validators)
     if (group.count > 0) add_validators(group, options);
   if (experiment::leader_options(config)) add_leaders(config, options);
+  add_configured(config, options);
   return options;
 }
 
@@ -268,6 +309,13 @@ ExperimentConfig with_group_changes(const ExperimentConfig& config, std::string_
     const auto found = std::ranges::find(groups, group, [](const auto& one) -> std::string_view { return one.name; });
     const auto index = static_cast<std::size_t>(found - groups.begin());
     if (found == groups.end()) return std::optional<std::size_t>{};
+    for (config::Override& honest : honest_changes(*found)) {
+      const auto is_of_field = [&](const config::Override& change) { return change.path.front() == honest.path.front(); };
+      if (std::ranges::none_of(changes, is_of_field)) changes.insert(changes.begin(), std::move(honest));
+    }
+    std::erase_if(changes, [](const config::Override& change) {
+      return change.value.is_string() && change.value.string() == kAsConfigured;
+    });
     for (config::Override& change : changes) change.path.insert(change.path.begin(), {key, std::to_string(index)});
     return std::optional{index};
   };
@@ -283,6 +331,12 @@ ExperimentConfig with_group_changes(const ExperimentConfig& config, std::string_
   idle = experiment::edit_config(idle, changes);
   if (!idle.validators[*place].behavior.make()->evaluates()) return idle;
   return experiment::edit_config(config, changes);
+}
+
+void make_honest(ExperimentConfig& config, std::string_view group) {
+  ExperimentConfig honest = with_group_changes(config, group, {});
+  config.miners = std::move(honest.miners);
+  config.validators = std::move(honest.validators);
 }
 
 StrategyReport describe(const Option& option, const std::vector<config::AxisPoint>& points) {

@@ -30,6 +30,12 @@ struct Option {
   std::size_t varied_axes = 0;       ///< the number of last axes that vary_numbers() has added
 };
 
+/// The names of the groups whose members do not work honestly in this config.
+[[nodiscard]] std::vector<std::string> cheating_groups(const experiment::ExperimentConfig& config);
+
+/// The name of the strategy that such a group has in the config.
+inline constexpr const char* kAsConfigured = "as_configured";
+
 /// The strategies that members may choose instead of their own.
 [[nodiscard]] std::vector<Option> options_of(const experiment::ExperimentConfig& config);
 
@@ -68,10 +74,14 @@ struct RuleLimits {
 [[nodiscard]] std::optional<config::Value> value_between(const config::AxisConfig& axis, const config::Value& a,
                                                          const config::Value& b);
 
-/// Returns the config with these changes of a group's description. \throws UserError
+/// Returns the config with these changes of a group's description. In all that they leave alone, the group is honest.
+/// \throws UserError
 [[nodiscard]] experiment::ExperimentConfig with_group_changes(const experiment::ExperimentConfig& config,
                                                               std::string_view group,
                                                               std::vector<config::Override> changes);
+
+/// Lets the group work honestly. Rules that the config has derived from its attackers stay. \throws UserError
+void make_honest(experiment::ExperimentConfig& config, std::string_view group);
 
 /// The part of a deviation's name that says what its parameters are.
 [[nodiscard]] StrategyReport describe(const Option& option, const std::vector<config::AxisPoint>& points);

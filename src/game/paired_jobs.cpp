@@ -65,7 +65,7 @@ void PairedRuns::read_job(Job& job, Archive& result) {
   complete_honest_runs(job, [&](const Setting& setting) {
     auto honest = std::make_shared<Honest>();
     result(*honest);
-    return honest_.try_emplace({setting.id, job.seed}, std::move(honest)).first->second;
+    return honest_.try_emplace({setting, job.seed}, std::move(honest)).first->second;
   });
   for (Bundle& bundle : job.bundles) result(bundle.pairs, bundle.digest);
 }

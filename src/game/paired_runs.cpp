@@ -10,6 +10,7 @@
 #include "stakemine/experiment/population.hpp"
 
 #include "game/members.hpp"
+#include "game/options.hpp"
 #include "incentive/token.hpp"
 #include "study/batch/batch.hpp"
 
@@ -95,6 +96,25 @@ Pair from_record(const study::TrialRecord& record, std::uint64_t seed) {
 
 }  // namespace
 
+std::shared_ptr<const Setting> Setting::of_rules(std::uint64_t id, experiment::ExperimentConfig config) {
+  Setting setting{.id = id, .config = std::move(config), .honest = nullptr};
+  for (const std::string& group : cheating_groups(setting.config)) {
+    Setting baseline{.id = id, .config = setting.config, .honest = nullptr, .variant = setting.baselines.size() + 1};
+    try {
+      make_honest(baseline.config, group);
+    } catch (const UserError& error) {
+      baseline.failure = "they cannot work honestly: " + error.lines().front();
+    }
+    setting.baselines[group] = std::make_shared<const Setting>(std::move(baseline));
+  }
+  return std::make_shared<const Setting>(std::move(setting));
+}
+
+std::shared_ptr<const Setting> baseline_of(const std::shared_ptr<const Setting>& setting, std::string_view group) {
+  const auto found = setting->baselines.find(group);
+  return found == setting->baselines.end() ? setting : found->second;
+}
+
 bool is_large(const experiment::ExperimentConfig& config, std::string_view group) {
   return owners_of(config, group) >= kManyMembers;
 }
@@ -126,7 +146,7 @@ void PairedRuns::forget_settings_except(std::span<const Deviation> deviations) {
   constexpr std::uint64_t kMostKeptOwners = 1'000'000;  // 32 bytes each
   if (honest_.size() * owners_ <= kMostKeptOwners) return;
   std::erase_if(honest_, [&](const auto& entry) {
-    const std::uint64_t id = entry.first.first;
+    const std::uint64_t id = entry.first.id;
     return id != 0 && std::ranges::none_of(deviations, [&](const Deviation& one) {
              return one.setting->id == id || (one.setting->honest != nullptr && one.setting->honest->id == id);
            });
@@ -156,8 +176,8 @@ std::vector<PairedRuns::Job> PairedRuns::plan(std::span<const Deviation> deviati
   }
   for (Job& job : jobs) {
     const auto find = [&](const Setting& setting) {
-      honest_runs_.insert({setting.id, seed});
-      const auto found = honest_.find({setting.id, seed});
+      honest_runs_.insert({setting, seed});
+      const auto found = honest_.find({setting, seed});
       return found == honest_.end() ? nullptr : found->second;
     };
     job.honest = find(*job.setting);
@@ -188,11 +208,12 @@ void PairedRuns::restore(Job& job, std::vector<Bundle>& done) const {
 }
 
 PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::SeedRuns& runs, unsigned threads) {
+  if (!setting.failure.empty()) return {.failure = setting.failure};
   experiment::ExperimentConfig config = setting.config;
   config.runtime.threads = threads;
   // The network of the config must run. Other rules and strategies may stop it, and that is a result.
   std::string failure;
-  const auto run = setting.id == 0 ? runs.run(config, "honest") : try_run(runs, config, failure);
+  const auto run = setting.id == 0 && setting.variant == 0 ? runs.run(config, "honest") : try_run(runs, config, failure);
   if (!run) return {.failure = failure};
   const experiment::RunResult& result = *run;
   const std::size_t holders = result.holders.profit.size();
@@ -215,6 +236,15 @@ PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::Se
   };
   for (const auto& group : config.miners) add(group.name);
   for (const auto& group : config.validators) add(group.name);
+  if (!honest.costs || setting.baselines.empty()) return honest;
+  // What cheats earn and save says nothing about honest members.
+  double pay = 0, profit = 0;
+  for (const auto& [name, columns] : honest.groups) {
+    if (setting.baselines.contains(name)) continue;
+    pay += tree_sum(columns.pay);
+    profit += tree_sum(columns.profit);
+  }
+  if (pay > 0) honest.costs->profit = profit / pay;
   return honest;
 }
 
@@ -313,14 +343,14 @@ std::vector<std::shared_ptr<const PairedRuns::Honest>> PairedRuns::honest_runs(c
                                                                                std::uint64_t last) {
   std::vector<Job> jobs;
   for (std::uint64_t number = first; number < last; ++number) {
-    const HonestKey key{setting.id, seed_of(number)};
+    const HonestKey key{setting, seed_of(number)};
     honest_runs_.insert(key);
-    if (!honest_.contains(key)) jobs.push_back({.setting = &setting, .seed = key.second});
+    if (!honest_.contains(key)) jobs.push_back({.setting = &setting, .seed = key.seed});
   }
   run_jobs(jobs, [](const Job& /*job*/) {});
   std::vector<std::shared_ptr<const Honest>> found;
   for (std::uint64_t number = first; number < last; ++number)
-    found.push_back(honest_.at({setting.id, seed_of(number)}));
+    found.push_back(honest_.at({setting, seed_of(number)}));
   return found;
 }
 
@@ -360,6 +390,9 @@ std::optional<double> PairedRuns::score(const Setting& setting, experiment::Meas
 }
 
 std::optional<RuleCosts> PairedRuns::costs(const Setting& setting, std::uint64_t first, std::uint64_t last) {
+  const auto cheats = [&](const experiment::MinerGroup& group) { return setting.baselines.contains(group.name); };
+  if (std::ranges::all_of(setting.config.miners, cheats))
+    return costs(*setting.baselines.at(setting.config.miners.front().name), first, last);
   std::vector<double> extra_work, profit, pay;
   for (const auto& honest : honest_runs(setting, first, last)) {
     if (!honest->costs) return std::nullopt;

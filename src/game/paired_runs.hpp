@@ -12,6 +12,7 @@
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include <algorithm>
+#include <compare>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -31,7 +32,18 @@ struct Setting {
   std::uint64_t id = 0;  ///< unique among all settings; 0: the network as it is configured
   experiment::ExperimentConfig config;
   std::shared_ptr<const Setting> honest;  ///< the same network with honest members; null if this is it
+  /// For each group that cheats in the config: the same network, in which this group works honestly.
+  std::map<std::string, std::shared_ptr<const Setting>, std::less<>> baselines{};
+  std::uint64_t variant = 0;  ///< from 1 for such a baseline, which has the `id` of its network
+  std::string failure{};      ///< why such a baseline cannot run
+
+  /// Returns a network with its baselines.
+  [[nodiscard]] static std::shared_ptr<const Setting> of_rules(std::uint64_t id, experiment::ExperimentConfig config);
 };
+
+/// The network against which the deviations of this group are measured.
+[[nodiscard]] std::shared_ptr<const Setting> baseline_of(const std::shared_ptr<const Setting>& setting,
+                                                         std::string_view group);
 
 /// Which members of a group deviate. Coalitions consist of the members with the smallest or the largest stakes. A
 /// single random member is drawn half of the time in proportion to stake, since large stakes determine most of the
@@ -163,7 +175,12 @@ class PairedRuns {
 
     void serialize(Archive& archive);
   };
-  using HonestKey = std::pair<std::uint64_t, std::uint64_t>;  // setting, seed
+  struct HonestKey {
+    HonestKey(const Setting& setting, std::uint64_t its_seed) : id(setting.id), variant(setting.variant), seed(its_seed) {}
+    auto operator<=>(const HonestKey&) const = default;
+
+    std::uint64_t id, variant, seed;
+  };
   /// Deviations that share a run, each of other members.
   struct Bundle {
     std::vector<const Deviation*> deviations;

@@ -22,7 +22,7 @@ namespace stakemine::game {
 namespace {
 
 // The journal numbers the runs in the order in which a study asks for them. Raise this number if that order changes.
-constexpr int kOrderOfRuns = 8;
+constexpr int kOrderOfRuns = 9;
 
 Honesty honesty_of(const std::vector<Candidate>& best) {
   if (std::ranges::any_of(best, is_profitable)) return Honesty::exploitable;
@@ -44,7 +44,7 @@ std::optional<double> pay_without_work(const Candidate& candidate, const experim
     return std::ranges::find(network.miners, deviation.group, &experiment::MinerGroup::name);
   };
   const auto own = group_in(rules), changed = group_in(*deviation.alternative);
-  if (own == rules.miners.end() || !rides_free(*changed->behavior.make()) || !own->behavior.make()->is_honest() ||
+  if (own == rules.miners.end() || !rides_free(*changed->behavior.make()) ||
       changed->identities != own->identities || !deviation.with.empty() ||
       candidate.measured.gain.interval.high < kSmallLoss)
     return std::nullopt;
@@ -72,7 +72,7 @@ class Play {
                        .progress = [this](std::uint64_t runs) { show_progress(runs); },
                        .data = options.data}),
         study_{.rules = rules_,
-               .honest = std::make_shared<const Setting>(Setting{.id = 0, .config = rules_, .honest = nullptr}),
+               .honest = Setting::of_rules(0, rules_),
                .options = options_of(rules_),
                .runs = runs_,
                .play = options},
@@ -144,7 +144,7 @@ class Play {
     const auto kept = study_.make_setting(experiment::edit_config(rules_, {{{"task", "placement", "shards"}, shards}}));
     if (!runs_.can_run(*kept, 0)) return;  // There are fewer rows, so each is a shard with any number of identities.
     rules_ = kept->config;
-    study_.honest = std::make_shared<const Setting>(Setting{.id = 0, .config = rules_, .honest = nullptr});
+    study_.honest = Setting::of_rules(0, rules_);
   }
 
   void keep_deviations(const std::vector<Candidate>& best) {
@@ -236,7 +236,8 @@ experiment::Summary run_as_configured(const experiment::ExperimentConfig& config
 }
 
 void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& options) {
-  const Setting honest{.id = 0, .config = played_config(config), .honest = nullptr};
+  const auto network = Setting::of_rules(0, played_config(config));
+  const Setting& honest = *network;
   PairedRuns runs{
       honest.config,
       {.seed = config.seed, .threads = options.threads, .stop = options.stop, .progress = {}, .data = options.data}};

@@ -254,7 +254,7 @@ std::vector<CoalitionReport> RepairSearch::coalitions_after(const std::vector<Ca
 std::optional<Deviation> RepairSearch::under_rules(const Candidate& candidate,
                                                    const std::shared_ptr<const Setting>& setting) {
   Deviation deviation = candidate.deviation;
-  deviation.setting = setting;
+  deviation.setting = baseline_of(setting, deviation.group);
   try {
     deviation.alternative = std::make_shared<const experiment::ExperimentConfig>(
         with_group_changes(setting->config, deviation.group, candidate.changes));

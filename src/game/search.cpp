@@ -137,7 +137,7 @@ class Search {
     entry.push_back({.option = option,
                      .points = points,
                      .changes = whole.changes,
-                     .deviation = {.setting = task_.setting,
+                     .deviation = {.setting = baseline_of(task_.setting, change.group),
                                    .alternative = alternative,
                                    .strategy = whole.strategy,
                                    .group = change.group,

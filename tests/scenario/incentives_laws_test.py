@@ -213,6 +213,19 @@ class Cases(unittest.TestCase):
         self.assertNotIn("  coalition ", study["text"])
         self.assertNotIn("Pay does not", play(audited(1, {}))["text"])
 
+    # Work costs half of its pay, and a free rider loses the share of its pay that is audited.
+    def test_a_group_that_cheats_in_the_config_is_measured_against_honest_work(self):
+        cheats = {"name": "cheats", "count": 1, "stake": 10, "work_cost": 125_000_000, "behavior": "free_rider"}
+        own = [RIDE | {"group": "cheats"}, SPLIT | {"group": "cheats"}]
+        config = audited(1, {}, own, dynamics=True, repairs=[])
+        config["miners"] = [cheats | {"name": "miners", "count": 3, "behavior": "honest"}, cheats]
+        study = play(config)
+        gains = {row["strategy"]["name"]: row["gain"] for row in study["summary.json"]["deviations"]}
+        self.assertAlmostEqual(gains["ride"], -0.5)
+        self.assertAlmostEqual(gains["split"], 0, delta=0.1)
+        self.assertEqual(study["summary.json"]["honesty"], "best_response")
+        self.assertEqual([row["strategy"] for row in study["path"] if row["group"] == "cheats"][0], "as_configured")
+
     def test_free_riders_with_identities_do_not_stand_for_splitting(self):
         many = RIDE | {"axes": [{"pointer": "/identities", "values": [1, 3]}]}
         for deviations, is_named in (([many], True), ([many, SPLIT], False)):

@@ -411,8 +411,6 @@ std::string deviations_text(const game::Report& report) {
     text += wrapped_lines("  ", "If a member earns almost nothing by honest work, its gain is a share of its group's mean pay.", 2);
   if (std::ranges::any_of(report.deviations, &GainRow::is_best_attack))
     text += wrapped_lines("  ", "An attack is the one that gains most among all other behaviours that this network accepts.", 2);
-  if (report.honest_run && report.honest_run->attack)
-    text += "  For a group that cheats in the config, \"honest\" stands for that behaviour.\n";
   if (report.work_is_free) text += wrapped_lines("  ", describe_free_work(report), 2);
   if (!report.are_gains_final) text += "  The study was interrupted, so some intervals are wider than planned.\n";
   text += "\n";
