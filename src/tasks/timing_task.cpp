@@ -71,7 +71,7 @@ const config::ObjectDescription& TimingTask::Options::description() {
                  "Whether slower miners make fewer steps, so that all finish at about the same time.")
           .field("scaling", &Options::scaling,
                  "weak: each miner computes a whole step. strong: the step is a global batch on one machine, and the "
-                 "miners divide it equally. Default: weak.")
+                 "miners of a round divide it equally. Default: weak.")
           .check([](const Options& options, const config::ReportError& report_error) {
             if (options.step_time_s.has_value() == options.step_work_flop.has_value())
               report_error("step_time", options.step_time_s ? "cannot be combined with step_work; remove one of the two"
@@ -91,7 +91,8 @@ std::unique_ptr<protocol::Workload> TimingTask::build(const TaskRequest& request
           .number_bytes = static_cast<std::uint64_t>(options_.number_size_bytes),
           .step_flops = options_.step_flop_of_each(request.miners),
           .local_steps = options_.local_steps,
-          .match_speed = options_.match_speed},
+          .match_speed = options_.match_speed,
+          .batch_flops = options_.scaling == Scaling::strong ? std::optional{options_.step_flop_of_each(1)} : std::nullopt},
       request.miners, request.population, request.compressor, request.sharing, request.download_compressor);
 }
 

@@ -36,6 +36,7 @@ std::uint64_t TimingWorkload::update_message_bytes() const {
 
 void TimingWorkload::begin_round(Round round, const protocol::WorkPlan& plan) {
   round_ = round;
+  if (shape_.batch_flops && plan.size() > 0) shape_.step_flops = *shape_.batch_flops / static_cast<double>(plan.size());
   if (shape_.match_speed) steps_ = matched_steps(plan);
 }
 

@@ -20,6 +20,8 @@ class TimingWorkload final : public protocol::Workload {
     double step_flops = 1e9;
     std::uint64_t local_steps = 1;
     bool match_speed = false;
+    /// The work of a step of all miners together, which those of a round divide equally. Absent: each does `step_flops`.
+    std::optional<double> batch_flops{};
   };
   /// \param population must outlive this; null: miners are equally fast.
   TimingWorkload(const Shape& shape, std::uint64_t miners, const protocol::Population* population,
@@ -46,7 +48,10 @@ class TimingWorkload final : public protocol::Workload {
   void apply(std::span<const double>) override {}
   [[nodiscard]] protocol::Evaluation evaluate(const BlockRunner&) const override { return {}; }
   [[nodiscard]] std::span<const double> parameters() const override { return {}; }
-  void serialize(Archive& archive) override { archive(round_); }
+  void serialize(Archive& archive) override {
+    archive(round_);
+    if (shape_.batch_flops) archive(shape_.step_flops);
+  }
 
  private:
   Shape shape_;

@@ -7,10 +7,19 @@
 namespace stakemine::stress::checker {
 namespace {
 
+// The parts of a global batch add up to all of it, whoever is absent.
+double parts_of_work(const CheckedRun& run, const Assignment& work) {
+  if (!run.costs.is_global_batch()) return 1;
+  if (!run.is_asynchronous) return static_cast<double>(run.rounds[work.round - 1].shards);
+  const auto& refused = run.population.refused;
+  return static_cast<double>(run.population.size() - std::ranges::count_if(refused, [](auto one) { return one != 0; }));
+}
+
 std::optional<double> needed_time_s(const CheckedRun& run, const Assignment& work) {
   const std::optional<double> flops = run.core_flops(work);
   if (!flops || !run.costs.knows_work() || run.population.work_share(work.miner) != 1) return std::nullopt;
-  return run.costs.flop_of_busiest_core(work.ranges, run.cores_of_assignment(work.miner)) / *flops;
+  return run.costs.flop_of_busiest_core(work.ranges, run.cores_of_assignment(work.miner)) / *flops /
+         parts_of_work(run, work);
 }
 
 /// What the assignments so far say about a miner's machine.

@@ -29,8 +29,8 @@ ShardCosts::ShardCosts(const experiment::ExperimentConfig& config) {
   const auto* const timing = config.task.options_as<tasks::TimingTask::Options>();
   if (timing != nullptr && !timing->match_speed && (timing->step_time_s || timing->step_work_flop))
     mean_flop_ = static_cast<double>(timing->local_steps) *
-                 timing->step_work_flop.value_or(timing->step_time_s.value_or(0) * kUsualFlops) /
-                 static_cast<double>(timing->scaling == tasks::Scaling::strong ? config.miner_count() : 1);
+                 timing->step_work_flop.value_or(timing->step_time_s.value_or(0) * kUsualFlops);
+  is_global_batch_ = timing != nullptr && timing->scaling == tasks::Scaling::strong;
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
   if (task == nullptr) return;
   lengths_ =

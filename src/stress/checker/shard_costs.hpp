@@ -18,6 +18,8 @@ class ShardCosts {
   /// False if the work depends on the data or on the miner.
   [[nodiscard]] bool knows_work() const { return mean_flop_.has_value(); }
   [[nodiscard]] double mean_flop() const { return *mean_flop_; }
+  /// Whether mean_flop() is the work of all shards of a round together.
+  [[nodiscard]] bool is_global_batch() const { return is_global_batch_; }
   /// The work of the core that ends last, if the cores take the shards in order, each when it is free.
   [[nodiscard]] double flop_of_busiest_core(std::span<const HistoryRow> ranges, double cores) const;
   /// The work of a range, in shards of the mean length.
@@ -34,7 +36,7 @@ class ShardCosts {
 
   std::optional<protocol::ShardLengths> lengths_;
   std::optional<double> mean_flop_;
-  bool knows_sizes_ = false;
+  bool knows_sizes_ = false, is_global_batch_ = false;
   double update_bits_ = 0;
 };
 
