@@ -17,13 +17,22 @@ VirtualTime time_of_quorum(std::uint64_t quorum, std::span<const VirtualTime> ar
   return *last;
 }
 
-VirtualTime time_of_condition(WaitCondition& condition, std::span<const VirtualTime> arrivals, VirtualTime latest) {
+struct Met {
+  VirtualTime time;
+  std::uint64_t responses;  // that may count
+};
+
+Met meet_condition(const ScatterRequest& request, std::span<const VirtualTime> arrivals, Met latest) {
+  const bool breaks_ties = request.condition->breaks_ties();
   std::vector<std::pair<VirtualTime, std::uint64_t>> order;
   for (std::uint64_t index = 0; index < arrivals.size(); ++index)
-    if (arrivals[index] < latest) order.emplace_back(arrivals[index], index);
-  std::sort(order.begin(), order.end());
-  for (const auto& [time, index] : order)
-    if (condition.is_met_by(index)) return time;
+    if (arrivals[index] < latest.time) order.emplace_back(arrivals[index], index);
+  std::ranges::sort(order, {}, [&](const auto& one) {
+    return std::pair{one.first, breaks_ties ? tie_rank(request.tie_seed, request.targets[one.second]) : one.second};
+  });
+  for (std::uint64_t taken = 0; taken < order.size(); ++taken)
+    if (request.condition->is_met_by(order[taken].second))
+      return {order[taken].first, breaks_ties ? taken + 1 : latest.responses};
   return latest;
 }
 
@@ -31,11 +40,12 @@ VirtualTime time_of_condition(WaitCondition& condition, std::span<const VirtualT
 
 RequestEnd find_request_end(const OpenRequest& open, std::span<const VirtualTime> arrivals, VirtualTime deadline) {
   const ScatterRequest& request = open.request;
-  RequestEnd end{.time = deadline};
-  if (open.quorum() < arrivals.size()) end.time = std::min(end.time, time_of_quorum(open.quorum(), arrivals));
-  if (request.condition != nullptr) end.time = time_of_condition(*request.condition, arrivals, end.time);
+  Met met{deadline, open.quorum()};
+  if (open.quorum() < arrivals.size()) met.time = std::min(met.time, time_of_quorum(open.quorum(), arrivals));
+  if (request.condition != nullptr) met = meet_condition(request, arrivals, met);
+  RequestEnd end{.time = met.time};
   if (end.time == deadline) return end;
-  std::uint64_t wanted = open.quorum();
+  std::uint64_t wanted = met.responses;
   for (std::uint64_t index = 0; index < arrivals.size(); ++index) {
     if (arrivals[index] < end.time) --wanted;
     if (arrivals[index] == end.time) end.at_end.push_back(index);

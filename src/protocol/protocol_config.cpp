@@ -44,6 +44,12 @@ std::span<const std::pair<std::string_view, Mode>> enum_names(Mode) {
   return kNames;
 }
 
+std::span<const std::pair<std::string_view, QuorumOf>> enum_names(QuorumOf) {
+  static constexpr std::pair<std::string_view, QuorumOf> kNames[] = {{"miners", QuorumOf::miners},
+                                                                     {"stake", QuorumOf::stake}};
+  return kNames;
+}
+
 const config::ObjectDescription& AsynchronousConfig::description() {
   static const auto described =
       Description<AsynchronousConfig>("asynchronous",
@@ -113,6 +119,9 @@ const config::ObjectDescription& ProtocolConfig::description() {
               "Number of updates that end a round: a share of the participants (at most 1), or a count of at least 2. "
               "With \"dispatch\": a share of the shards. Default: all.",
               {.dimension = Dimension::share, .range = config::above(0)})
+          .field("quorum_of", &ProtocolConfig::quorum_of,
+                 "miners: the quorum counts the miners that have responded. stake: the round ends when they hold that "
+                 "share of the stake of those who got work. Default: miners.")
           .field("over_provisioning", &ProtocolConfig::over_provisioning,
                  "With the value x, a round ends when 1/(1 + x) of the updates have arrived (Bonawitz et al. 2019, "
                  "arXiv:1902.01046). No further miners are asked: for k updates, let k · (1 + x) take part.",
@@ -156,6 +165,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
               report_error("asynchronous", "has no effect in this mode; set \"mode\" to \"asynchronous\" or remove it");
             if (config.quorum && *config.quorum > 1 && *config.quorum != std::floor(*config.quorum))
               report_error("quorum", "is above 1 but not a whole number; expected a share in (0, 1] or a count");
+            if (config.quorum > 1 && config.quorum_of == QuorumOf::stake)
+              report_error("quorum", "is a count, but \"quorum_of\" is \"stake\"; expected a share in (0, 1]");
             if (config.quorum > 1 && config.dispatch)
               report_error("quorum", "a count is impossible with \"dispatch\"; expected a share of the shards in (0, 1]");
             if (config.reassign > 0 && !config.deadline_s && !config.notices_leave())

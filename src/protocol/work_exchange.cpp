@@ -234,7 +234,8 @@ VirtualTime WorkExchange::early_departure(MinerIndex miner, VirtualTime done) co
   if (departure >= done) return departure;
   if (request_.timeout && done >= later(sent_at_, *request_.timeout)) return kNever;
   if (done >= setup_.faults->leader_fails()) return done;  // The leader does not get the end of this update.
-  const bool takes_first_updates = request_.required > 0 && request_.required < request_.targets.size();
+  const bool takes_first_updates =
+      request_.condition != nullptr || (request_.required > 0 && request_.required < request_.targets.size());
   if (!takes_first_updates) return departure;
   if (!engine::responses_travel(setup_.travelling)) return done;
   const auto bytes = static_cast<double>(setup_.workload->update_message_bytes());

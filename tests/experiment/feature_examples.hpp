@@ -55,6 +55,7 @@ inline std::map<std::string, Changes> feature_examples() {
       {R"(the mode "asynchronous")", asynchronous(5)},
       {"deadline", deadline},
       {"quorum", set("/protocol/quorum=0.8")},
+      {"a quorum of stake", {"/protocol/quorum=0.8", "/protocol/quorum_of=stake"}},
       {"over_provisioning", set("/protocol/over_provisioning=0.2")},
       {"reassign", central + deadline + set("/protocol/reassign=1")},
       {"replication", copies},

@@ -50,6 +50,9 @@ class WaitCondition {
   virtual ~WaitCondition() = default;
   /// Called for the responses in the order of their arrival, until it returns true. \param index of the target.
   [[nodiscard]] virtual bool is_met_by(std::uint64_t index) = 0;
+  /// Whether simultaneous responses come in the order that `tie_seed` draws, so that none counts after the one that
+  /// meets the condition.
+  [[nodiscard]] virtual bool breaks_ties() const { return false; }
 };
 
 /// Describes one scatter–gather. Message i goes from the sender to targets[i], with kind `kind`, body ScatterItem{tag,
@@ -72,7 +75,7 @@ struct ScatterRequest {
   LateResponses late = LateResponses::delivered;
   Travelling travelling = Travelling::both;
   /// Ends the request as soon as it is met; may be null. If late responses are cancelled in virtual time, those that
-  /// arrive at that very moment still count.
+  /// arrive at that very moment still count, unless the condition breaks ties.
   WaitCondition* condition = nullptr;
   /// If late responses are cancelled in virtual time: draws which of several simultaneous responses complete the
   /// quorum. 0: those of the lowest targets.

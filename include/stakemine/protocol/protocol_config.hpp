@@ -67,6 +67,13 @@ struct DispatchConfig {
   static const config::ObjectDescription& description();
 };
 
+/// What the share of a quorum refers to.
+enum class QuorumOf {
+  miners,  ///< the number of the miners that got work
+  stake,   ///< their stake
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, QuorumOf>> enum_names(QuorumOf);
+
 /// By default, a round ends when all updates have arrived.
 struct ProtocolConfig {
   Mode mode = Mode::synchronous;
@@ -84,6 +91,7 @@ struct ProtocolConfig {
   std::optional<double> message_time_s{};         ///< of the coordinator and each aggregator, ≥ 0; absent: 0
   std::optional<DispatchConfig> dispatch{};       ///< absent: a miner gets all its shards at once
   std::optional<bool> notice_leave{};             ///< absent: only under `dispatch`
+  std::optional<QuorumOf> quorum_of{};            ///< absent: miners
   static const config::ObjectDescription& description();
 
   /// The number of responses that end a round with so many participants; ≥ 1. Exceeds `participants` if the quorum
@@ -91,6 +99,10 @@ struct ProtocolConfig {
   [[nodiscard]] std::uint64_t required_responses(std::uint64_t participants) const;
   [[deprecated("use required_responses")]] std::uint64_t enough(std::uint64_t participants) const {
     return required_responses(participants);
+  }
+  /// The share of the participants' stake that ends a round, in (0, 1). Absent if a number of responses ends it.
+  [[nodiscard]] std::optional<double> required_stake() const {
+    return quorum_of == QuorumOf::stake && quorum && *quorum < 1 ? quorum : std::nullopt;
   }
   [[nodiscard]] std::optional<Duration> deadline() const;
   [[nodiscard]] Duration message_time() const { return duration_from_seconds(message_time_s.value_or(0)); }

@@ -57,6 +57,7 @@ std::vector<Conflict> conflict_rows() {
     {Step::privacy, {&kSteps, &kYuma, &kPayForUpdates, &kVerification, &kReplication}, &kSecureAggregation,
      contradicts, kHidden},
     {Step::privacy, {&kReassign, &kErrorFeedback}, &kSecureAggregation},
+    {Step::privacy, {&kQuorumOfStake}, &kSecureAggregation, not_simulated, "the masks need a number of miners"},
     {Step::privacy, {&kOwnGrid, &kWallClock}, &kSecureAggregation},
     {Step::privacy, {&kGossip}, &kPrivacy},
     {Step::privacy, {&kPeers}, &kSecureAggregation},
@@ -65,6 +66,7 @@ std::vector<Conflict> conflict_rows() {
     {Step::privacy, {&kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kPrivacy},
 
     {Step::tree, {&kAsynchronous, &kWallClock}, &kTree},
+    {Step::tree, {&kQuorumOfStake}, &kTree, not_simulated, "each aggregator counts its own miners"},
     {Step::tree, {&kMesh, &kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kTree},
 
     {Step::sections, {&kFragments}, &kOneModel, not_simulated, "", kOwnModel},

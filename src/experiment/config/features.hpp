@@ -59,6 +59,8 @@ inline std::size_t validator_groups(const ExperimentConfig& config) {
 constexpr Feature kAsynchronous{R"(the mode "asynchronous")", "/protocol/mode",
                                 [](Of f) { return f.config.protocol.is_asynchronous(); }, R"(expected "synchronous")"};
 constexpr Feature kQuorum{"quorum", "/protocol/quorum", [](Of f) { return f.config.protocol.quorum.has_value(); }};
+constexpr Feature kQuorumOfStake{"a quorum of stake", "/protocol/quorum_of",
+                                 [](Of f) { return f.config.protocol.required_stake().has_value(); }};
 constexpr Feature kOverProvisioning{"over_provisioning", "/protocol/over_provisioning",
                                     [](Of f) { return f.config.protocol.over_provisioning > 0; }};
 constexpr Feature kReassign{"reassign", "/protocol/reassign", [](Of f) { return f.config.protocol.reassign > 0; }};

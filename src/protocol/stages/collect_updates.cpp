@@ -18,7 +18,9 @@ std::optional<Request> CollectUpdates::begin(RoundState& round, engine::Context&
   requests_.clear();
   responses_ = 0;
   const std::size_t participants = round.assignments.size();
-  required_ = std::min<std::uint64_t>(participants, parts_.setup.protocol.required_responses(participants));
+  const ProtocolConfig& protocol = parts_.setup.protocol;
+  required_ = participants;
+  if (!protocol.required_stake()) required_ = std::min(required_, protocol.required_responses(participants));
   return make_request(round, context.now());
 }
 
@@ -33,6 +35,8 @@ Request CollectUpdates::make_request(RoundState& round, VirtualTime now) {
   if (protocol.replication.copies > 1 && reassignments_ == 0 && round.assignments.size() > 1 &&
       protocol.replication.take == Take::first)
     wait.condition = &every_range_.emplace(round.plan, round.assignments);
+  if (const auto share = protocol.required_stake(); share && reassignments_ == 0)
+    wait.condition = &stake_quorum_.emplace(*share, round.assignments.actor, parts_.assigner.stakes(), wait.condition);
   if (wait.condition != nullptr || (wait.required > 0 && wait.required < round.assignments.size()))
     wait.tie_seed = parts_.tie_seed(RunParts::Tie::arrival, parts_.exchange.last_tag());
   return parts_.exchange.request(round, reason, wait, now);
@@ -42,6 +46,7 @@ std::optional<Request> CollectUpdates::on_responses(RoundState& round, const eng
                                                     engine::Context& context) {
   if (!std::exchange(awaits_miners_, false)) {
     responses_ += responses.count;
+    if (stake_quorum_ && stake_quorum_->is_reached()) required_ = responses_;
     record_arrivals(round, responses);
     parts_.exchange.on_responses(round, responses, context);
   }

@@ -6,6 +6,7 @@
 #include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/work/every_range.hpp"
+#include "protocol/work/stake_quorum.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>
@@ -64,6 +65,7 @@ class CollectUpdates final : public RoundStage {
   bool has_arrival_lists_ = false;
   std::vector<std::size_t> arrived_;  // indices of the updates that have arrived, ascending
   std::optional<EveryRange> every_range_;
+  std::optional<StakeQuorum> stake_quorum_;  // of the round's first request; retries wait for all missing shards
   struct SentRequest {
     std::size_t first_update = 0;
     VirtualTime sent{};

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// With a quorum of stake, the coordinator waits until the miners that have responded hold a share of the stake of all
+/// that it has asked.
+#pragma once
+
+#include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/protocol/messages.hpp"
+
+#include <cstdint>
+#include <span>
+
+namespace stakemine::protocol {
+
+class StakeQuorum final : public engine::WaitCondition {
+ public:
+  /// \param stakes [miners]. \param other also ends the wait; may be null. All of them must outlive the request.
+  StakeQuorum(double share, std::span<const engine::ActorId> asked, std::span<const std::uint64_t> stakes,
+              engine::WaitCondition* other)
+      : asked_(asked), stakes_(stakes), other_(other) {
+    constexpr double kRounding = 1e-9;  // Three of thirty equal stakes must be a share of 0.1.
+    for (const engine::ActorId actor : asked) needed_ += static_cast<double>(stakes[miner_of(actor)]);
+    needed_ *= share * (1 - kRounding);
+  }
+
+  /// If none of the miners has stake, it is never met.
+  [[nodiscard]] bool is_met_by(std::uint64_t index) override {
+    held_ += static_cast<double>(stakes_[miner_of(asked_[index])]);
+    return (other_ != nullptr && other_->is_met_by(index)) || is_reached();
+  }
+  [[nodiscard]] bool breaks_ties() const override { return true; }
+  [[nodiscard]] bool is_reached() const { return held_ > 0 && held_ >= needed_; }
+
+ private:
+  std::span<const engine::ActorId> asked_;
+  std::span<const std::uint64_t> stakes_;
+  engine::WaitCondition* other_;
+  double needed_ = 0, held_ = 0;
+};
+
+}  // namespace stakemine::protocol
