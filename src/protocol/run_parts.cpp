@@ -2,6 +2,7 @@
 #include "protocol/run_parts.hpp"
 
 #include "protocol/live/real_time.hpp"
+#include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -156,6 +157,18 @@ std::uint64_t RunParts::lost_shards(const WorkPlan& plan) const {
   if (plan.size() == 0 && !presence.somebody_is_admitted()) return 0;  // None was assigned.
   if (workload.shards_of_miners().empty()) return workload.shards() - plan.shard_count();
   return assigner.assigned_shards() - plan.shard_count();
+}
+
+bool RunParts::has_left(std::uint32_t validator, const RoundState& round) const {
+  return presence.has_left(population.size() + validator, round.began);
+}
+
+std::vector<std::uint64_t> RunParts::voting_stakes(const RoundState& round) const {
+  const auto all = payroll.effective_stakes().subspan(population.size());
+  std::vector<std::uint64_t> stakes(all.begin(), all.end());
+  for (std::uint32_t validator = 0; validator < stakes.size(); ++validator)
+    if (has_left(validator, round)) stakes[validator] = 0;
+  return scale_to_62_bits(stakes);
 }
 
 void RunParts::accept(const WorkPlan& plan) {

@@ -51,6 +51,10 @@ struct RunParts {
 
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
+  /// Whether the validator had left when the round began. It then has no turn and no vote in this round.
+  [[nodiscard]] bool has_left(std::uint32_t validator, const RoundState& round) const;
+  /// [validators] their voting power in this round, scaled to 62 bits.
+  [[nodiscard]] std::vector<std::uint64_t> voting_stakes(const RoundState& round) const;
   /// Tells the workload which updates count. With leaders, that waits for the commit.
   void accept(const WorkPlan& plan);
   /// How long the coordinator needs from `now` on for computing that takes so long. A leader's pauses interrupt it.

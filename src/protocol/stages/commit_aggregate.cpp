@@ -7,7 +7,6 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/shared_metrics.hpp"
-#include "protocol/stake_lottery.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -51,7 +50,7 @@ CommitAggregate::CommitAggregate(RunParts& parts)
 std::optional<Request> CommitAggregate::begin(RoundState& round, engine::Context& context) {
   round_vote_ = {};
   round_vote_.began = led_ != nullptr ? led_->proposed : context.now();
-  electorate_.stakes = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
+  electorate_.stakes = parts_.voting_stakes(round);
   STAKEMINE_ASSERT(electorate_.stakes.size() == validators_.size(), "one stake for each validator");
   round_vote_.digest = hash_numbers(round.aggregate.result) ^ round.number;
   const std::array<std::uint64_t, 2> seed{round_vote_.digest, round.number};

@@ -29,7 +29,7 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
                            .reputations = std::move(reputations).bytes(),
                            .checks_passed = round.checks_passed};
   parts_.faults.let_leader_fail_at(kNever);
-  stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
+  stakes_ = parts_.voting_stakes(round);
   untried_ = stakes_;
   if (std::ranges::max(stakes_) == 0) {
     attempts_left_ = 1;

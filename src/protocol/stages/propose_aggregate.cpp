@@ -3,7 +3,6 @@
 
 #include "core/byte_count.hpp"
 #include "protocol/leader/forge_aggregate.hpp"
-#include "protocol/stake_lottery.hpp"
 #include "protocol/work/recomputation.hpp"
 
 #include <utility>
@@ -22,12 +21,12 @@ std::optional<Request> ProposeAggregate::begin(RoundState& round, engine::Contex
   led_.is_forged = forge(round);
   led_.opinions.assign(validators_.size(), Opinion::none);
   led_.opinions[*led_.leader] = Opinion::approves;
-  stakes_ = scale_to_62_bits(parts_.payroll.effective_stakes().subspan(parts_.population.size()));
+  stakes_ = parts_.voting_stakes(round);
   step_ = votes_early() ? Step::checks : Step::aggregate;
   attempts_ = 1;
   unsent_.clear();
   for (std::uint32_t validator = 0; validator < validators_.size(); ++validator) {
-    if (validator == *led_.leader) continue;
+    if (validator == *led_.leader || parts_.has_left(validator, round)) continue;
     const bool fetches = leadership_.is_behind[validator] != 0 && transfer_.is_up(validator, now);
     unsent_.push_back({.validator = validator,
                        .bytes = parts_.workload.uncompressed_update_bytes() + (fetches ? transfer_.state_bytes() : 0),
