@@ -33,7 +33,8 @@ const config::ObjectDescription& FaultWindow::description() {
                  {.dimension = Dimension::duration, .range = config::at_least(0)})
           .field("until", &FaultWindow::until_s, "End, as time since the start of the run; never if absent.",
                  {.dimension = Dimension::duration, .range = config::above(0)})
-          .field("rate", &FaultWindow::rate, "Probability for each message, in addition to the usual one.",
+          .field("rate", &FaultWindow::rate, "Probability for each message, in addition to the usual one. A loss of 1 also breaks the transfers that "
+                 "are under way.",
                  {.dimension = Dimension::share, .range = config::between(0, 1)})
           .field("groups", &FaultWindow::groups,
                  "Names of the groups of miners whose messages are affected; all if empty.")
@@ -102,7 +103,8 @@ const config::ObjectDescription& ChurnConfig::description() {
           .field(
               "effect", &ChurnConfig::effect,
               "What happens to a miner's work. crash: the miner receives nothing, and its current work is lost. pause: "
-              "it continues when it is up again. leave: like crash, but the coordinator knows and gives it no work.")
+              "it continues when it is up again. leave: like crash, but the coordinator knows and gives it no work. A "
+              "validator that has left has no turn and no vote.")
           .field("share", &ChurnConfig::share, "Share of these miners that is affected.",
                  {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
           .field("groups", &ChurnConfig::groups, "Names of groups of miners or validators; all miners if empty.")

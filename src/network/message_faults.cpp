@@ -85,14 +85,16 @@ MessageFaults::Rate MessageFaults::rate_of(double usual, const std::vector<Fault
   return rate;
 }
 
+bool MessageFaults::Window::concerns(const MessageHop& hop) const {
+  const auto names = [&](const MessageEnd& end) { return end.group && groups[*end.group]; };
+  return is_for_all || names(hop.one) || names(hop.other);
+}
+
 double MessageFaults::Rate::at(VirtualTime time, const MessageHop& hop) const {
   if (windows.empty()) return usual;
   double not_affected = 1 - usual;
-  for (const Window& window : windows) {
-    const auto names = [&](const MessageEnd& end) { return end.group && window.groups[*end.group]; };
-    const bool is_open = time >= window.open.from && time < window.open.until;
-    if (is_open && (window.is_for_all || names(hop.one) || names(hop.other))) not_affected *= 1 - window.rate;
-  }
+  for (const Window& window : windows)
+    if (time >= window.open.from && time < window.open.until && window.concerns(hop)) not_affected *= 1 - window.rate;
   return 1 - not_affected;
 }
 
@@ -123,19 +125,42 @@ bool MessageFaults::concerns(const Cut& cut, const MessageEnd& end) {
   return (end.group && cut.groups[*end.group]) || (end.place && !cut.places.empty() && cut.places[*end.place]);
 }
 
-bool MessageFaults::is_cut(VirtualTime time, const MessageHop& hop) {
-  for (std::size_t index = 0; index < cuts_.size(); ++index) {
-    Cut& cut = cuts_[index];
+MessageHop MessageFaults::hop_of(std::uint32_t node) const {
+  const MessageHop hop{.one = end_of(node), .other = {.is_hub = true}, .key = node};
+  return is_miner(node) ? with_leader(hop) : hop;
+}
+
+MessageHop MessageFaults::with_leader(MessageHop hop) const {
+  if (!leader_ || !hop.other.is_hub) return hop;
+  hop.other = end_of(*leader_);
+  hop.other.is_hub = true;
+  return hop;
+}
+
+bool MessageFaults::has_cuts() const {
+  return !cuts_.empty() || std::ranges::any_of(loss_.windows, [](const Window& window) { return window.rate >= 1; });
+}
+
+FirstCut MessageFaults::first_cut(const MessageHop& hop, VirtualTime from) {
+  FirstCut first;
+  const auto include = [&](const Outage& outage, std::optional<std::uint32_t> entry) {
+    if (const VirtualTime time = std::max(from, outage.from); time < outage.until && time < first.time)
+      first = {time, entry};
+  };
+  for (std::uint32_t entry = 0; entry < cuts_.size(); ++entry) {
+    Cut& cut = cuts_[entry];
     const bool separates =
-        index < hub_cuts_ ? hop.one.is_hub || hop.other.is_hub : concerns(cut, hop.one) != concerns(cut, hop.other);
-    if (separates && cut.at(time).from <= time) return true;
+        entry < hub_cuts_ ? hop.one.is_hub || hop.other.is_hub : concerns(cut, hop.one) != concerns(cut, hop.other);
+    if (separates) include(cut.at(from), entry);
   }
-  return false;
+  for (const Window& window : loss_.windows)
+    if (window.rate >= 1 && window.concerns(hop)) include(window.open, std::nullopt);
+  return first;
 }
 
 bool MessageFaults::is_cut_off(std::uint32_t node, VirtualTime time) {
   const MessageHop outwards{.one = end_of(node), .other = {}};
-  return is_cut(time, outwards) || loss_.at(time, outwards) >= 1;
+  return first_cut(outwards, time).time <= time || loss_.at(time, outwards) >= 1;
 }
 
 bool MessageFaults::concern_peers() const {
@@ -164,14 +189,6 @@ bool MessageFaults::silences_leader(const Window& window) const {
   return window.rate >= 1 && !window.is_for_all && window.groups[nodes_.group[*leader_]];
 }
 
-bool MessageFaults::is_cut_from_leader(VirtualTime time, MessageHop hop) {
-  hop.other = end_of(*leader_);
-  hop.other.is_hub = true;
-  return is_cut(time, hop) || std::ranges::any_of(loss_.windows, [&](const Window& window) {
-           return silences_leader(window) && window.open.from <= time && time < window.open.until;
-         });
-}
-
 Outage MessageFaults::leader_outage(VirtualTime from, Duration least) {
   if (!leader_) return {};
   Outage first = outages_ != nullptr ? outages_->first_pause(*leader_, from, least) : Outage{};
@@ -193,9 +210,13 @@ bool MessageFaults::leader_hinders(std::uint32_t node, const Outage& wait) {
 }
 
 VirtualTime MessageFaults::arrival(MessageFate& fate, VirtualTime departure, Duration takes) {
+  return arrival_on({.one = {}, .other = {.is_hub = true}}, fate, departure, takes);
+}
+
+VirtualTime MessageFaults::arrival_on(const MessageHop& hop, MessageFate& fate, VirtualTime departure, Duration takes) {
   departure = later(departure, fate.held);
   while (!fate.lost) {
-    const VirtualTime sent = later(departure, fate.retransmission_delay), fails = hub_fails_at(sent);
+    const VirtualTime sent = later(departure, fate.retransmission_delay), fails = first_cut(hop, sent).time;
     const VirtualTime arrives = later(later(sent, takes), fate.reordering_delay + fate.jitter);
     if (fails >= arrives) return arrives;
     VirtualTime again = kNever;
@@ -244,7 +265,7 @@ MessageFate MessageFaults::draw(const MessageHop& hop, Peer peer, Direction dire
   double timeout_s = retransmit_ ? retransmit_->timeout_s : 0;
   for (std::uint32_t sent = 1;; ++sent) {
     const VirtualTime at = later(departure, fate.retransmission_delay);
-    const bool has_way = !(peer == Peer::leader ? is_cut_from_leader(at, hop) : is_cut(at, hop));
+    const bool has_way = at == kNever || first_cut(peer == Peer::leader ? with_leader(hop) : hop, at).time > at;
     if (has_way && !(loss_.ever() && hits(loss_.at(at, hop), random))) break;
     fate.lost = !retransmit_ || sent == retransmit_->attempts;
     if (fate.lost) return fate;

@@ -57,8 +57,8 @@ const config::ObjectDescription& LinkConfig::description() {
                   .relief = config::falls("latency")})
           .field(
               "jitter", &LinkConfig::jitter_s,
-              "Extra latency of each message, drawn per message and added after its transfer; none if absent. Under "
-              "the wall clock, it needs a delay_scale.",
+              "Extra latency of each message, drawn per message and added after its transfer; none if absent. Only "
+              "a distribution varies. Under the wall clock, it needs a delay_scale.",
               {.dimension = config::Dimension::duration,
                .range = config::at_least(0),
                .relief = config::falls("latency")})

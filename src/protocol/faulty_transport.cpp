@@ -28,6 +28,10 @@ Way way_of(const engine::Message& message) {
   return message.source == kCoordinator ? Way::to_nodes : Way::to_hub;
 }
 
+engine::ActorId node_of(const engine::Message& message) {
+  return way_of(message) == Way::to_nodes ? message.target : message.source;
+}
+
 bool comes_later(const engine::Message& a, const engine::Message& b) {
   return engine::CommitOrder{}(b, a);
 }
@@ -86,11 +90,13 @@ FaultyTransport::Changed FaultyTransport::depart(Way way, engine::ActorId node, 
           .sender_fails = outward || nodes_ == nullptr ? kNever : nodes_->fails_at(miner_of(node), departure)};
 }
 
-VirtualTime FaultyTransport::arrive(Way way, const Changed& sent, std::uint64_t tag, VirtualTime carried) {
+VirtualTime FaultyTransport::arrive(Way way, engine::ActorId node, const Changed& sent, std::uint64_t tag,
+                                    VirtualTime carried) {
   if (sent.fate.lost || carried == kNever) return kNever;
   network::MessageFate fate = sent.fate;
   const VirtualTime on_links = fate.start_on_links(direction_of(way), sent.departure);
-  const VirtualTime arrival = faults_.arrival(fate, sent.departure, carried - on_links);
+  const network::MessageHop hop = faults_.hop_of(miner_of(node));
+  const VirtualTime arrival = faults_.arrival_on(hop, fate, sent.departure, carried - on_links);
   note({.lost = fate.lost,
         .retransmissions = fate.retransmissions - sent.fate.retransmissions,
         .retransmission_delay = fate.retransmission_delay - sent.fate.retransmission_delay},
@@ -102,7 +108,7 @@ VirtualTime FaultyTransport::arrive(Way way, const Changed& sent, std::uint64_t 
                   .bytes = static_cast<double>(sent.bytes),
                   .copies = static_cast<double>(fate.copies())};
     if (sender_has_failed) upload.breaks = sent.sender_fails;
-    if (fate.lost) upload.breaks = std::min(sent.sender_fails, faults_.hub_fails_at(on_links));
+    if (fate.lost) upload.breaks = std::min(sent.sender_fails, faults_.first_cut(hop, on_links).time);
     note_upload(upload);
   }
   if (!sender_has_failed) return arrival;
@@ -162,12 +168,13 @@ void FaultyTransport::send(std::span<const engine::Message> departures) {
   for (engine::Message message : departures) {
     const Way way = way_of(message);
     const std::uint64_t tag = message.body.as<engine::ScatterItem>().tag;
-    Changed sent = depart(way, way == Way::to_nodes ? message.target : message.source, tag, message.time);
+    Changed sent = depart(way, node_of(message), tag, message.time);
     sent.bytes = message.bytes;
     const network::MessageFate& fate = sent.fate;
     note(fate, tag);
     if (fate.lost && way == Way::to_hub) continue;
-    if (!fate.plain() || sent.sender_fails != kNever || faults_.hub_fails_at(message.time) != kNever)
+    if (!fate.plain() || sent.sender_fails != kNever ||
+        faults_.first_cut(faults_.hop_of(miner_of(node_of(message))), message.time).time != kNever)
       changed_[{message.source, message.sequence}] = sent;
     message.bytes *= fate.copies();
     message.time = fate.start_on_links(direction_of(way), message.time);
@@ -189,7 +196,8 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
   for (engine::Message message : arriving_) {
     if (const auto found = changed_.find({message.source, message.sequence}); found != changed_.end()) {
       message.bytes = found->second.bytes;
-      message.time = arrive(way_of(message), found->second, message.body.as<engine::ScatterItem>().tag, message.time);
+      const std::uint64_t tag = message.body.as<engine::ScatterItem>().tag;
+      message.time = arrive(way_of(message), node_of(message), found->second, tag, message.time);
       changed_.erase(found);
       if (message.time == kNever) continue;
     }
@@ -216,7 +224,7 @@ bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std:
       Changed sent =
           depart(batch.way, batch.nodes[i], batch.tag, batch.departures[batch.departures.size() == 1 ? 0 : i]);
       sent.bytes = batch.bytes[i];
-      arrivals[i] = arrive(batch.way, sent, batch.tag, arrivals[i]);
+      arrivals[i] = arrive(batch.way, batch.nodes[i], sent, batch.tag, arrivals[i]);
     }
     return true;
   }
@@ -238,7 +246,7 @@ bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std:
   if (!inner_.carry(sent, before, arrivals)) return false;
   for (std::size_t i = 0; i < count; ++i) {
     note(sent_[i].fate, batch.tag);
-    arrivals[i] = arrive(batch.way, sent_[i], batch.tag, arrivals[i]);
+    arrivals[i] = arrive(batch.way, batch.nodes[i], sent_[i], batch.tag, arrivals[i]);
   }
   return true;
 }

@@ -34,7 +34,7 @@ std::string_view DeliveryCheck::fault_of(const protocol::DeliveredMessage& messa
     faults->follow_leader(message.leader, faulty_.of_miners());
     fate = faults->fate(message.node, direction, message.tag, message.departure);
     if (!has_jitter_) fate.jitter = {};
-    due = faults->arrival(fate, message.departure, message.link_time);
+    due = faults->arrival_on(faults->hop_of(message.node), fate, message.departure, message.link_time);
   }
   if (fate.lost) return "was lost, and yet arrived";
   if (message.copies != (fate.duplicated ? 2U : 1U)) return "did not arrive once for each of its copies";

@@ -188,7 +188,7 @@ class Rings(Case):
 
     def test_a_partition_breaks_the_ring(self) -> None:
         tables = run(RING, faults={"partitions": [{"groups": ["b"], "from": 2}]})
-        self.expect(tables, 1 + 3.02 + 9 + OF_THREE_S, "lost")
+        self.expect(tables, 2 + 9 + OF_THREE_S, "lost")
 
     def test_the_first_miners_form_the_ring(self) -> None:
         for protocol in ({"quorum": 3}, {"over_provisioning": 0.4}):

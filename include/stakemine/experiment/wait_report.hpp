@@ -26,6 +26,7 @@ struct WaitCause {
   std::string link{};  ///< of "shared_link", if one link is behind most of this time
   /// For "slow_miner" and "much_work", these give the miner's speed and work as multiples of the mean of all miners.
   std::optional<double> relative_speed{}, relative_work{};
+  std::string cut_off{};  ///< of "partition", if one is behind most of this time: its groups and places
 };
 
 /// The first of the longest rounds.

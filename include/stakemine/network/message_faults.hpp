@@ -80,10 +80,16 @@ struct MessageHop {
   std::uint32_t key = 0;  ///< takes the place of the node in the random draws
 };
 
+/// The first time at which nothing passes a hop.
+struct FirstCut {
+  VirtualTime time = kNever;
+  /// Its place in the config's `hub_outage`, followed by its `partitions`. Absent for a window of losses.
+  std::optional<std::uint32_t> entry{};
+};
+
 /// Attempt k (from 0) of a message that departs at t is sent at t + timeout·(backoff^k − 1)/(backoff − 1). It is lost
-/// with probability 1 − (1 − rate)·Π(1 − rate of each active window), and always while its node's group is partitioned
-/// from the hub or the hub is out of service. The result is a function of the seed, the node, the message and its
-/// departure. About 40 ns.
+/// with probability 1 − (1 − rate)·Π(1 − rate of each active window), and always if its hop is cut before it has
+/// arrived. The result is a function of the seed, the node, the message and its departure. About 40 ns.
 class MessageFaults {
  public:
   /// \param jitter_s extra latency of every message, ≥ 0; null: none. \throws UserError for an unknown group or place.
@@ -92,8 +98,7 @@ class MessageFaults {
 
   /// \param message number of the message among those of this node and direction. One thread at a time.
   [[nodiscard]] MessageFate fate(std::uint32_t node, Direction direction, std::uint64_t message, VirtualTime departure);
-  /// The same for any hop. A partition cuts it if exactly one end is inside, and an outage of the hub if an end is the
-  /// hub. A window concerns it if it concerns either end.
+  /// The same for any hop. A window concerns it if it concerns either end.
   [[nodiscard]] MessageFate fate_on(const MessageHop& hop, Direction direction, std::uint64_t message,
                                     VirtualTime departure);
   [[nodiscard]] MessageEnd end_of(std::uint32_t node) const;
@@ -102,8 +107,19 @@ class MessageFaults {
   /// Whether anything can happen to a message that does not pass the hub.
   [[nodiscard]] bool concern_peers() const;
 
-  /// When a message with this fate arrives; kNever if it is lost. If the hub fails during the transfer, the message is
+  /// The hop between a node and the hub. With a leader, a miner's hop ends there.
+  [[nodiscard]] MessageHop hop_of(std::uint32_t node) const;
+  /// Puts the leader, if there is one, in the place of a hub at the hop's other end.
+  [[nodiscard]] MessageHop with_leader(MessageHop hop) const;
+  /// Whether any hop can ever be cut.
+  [[nodiscard]] bool has_cuts() const;
+  /// The first cut of the hop at or after `from`. A partition cuts it if exactly one end is inside, an outage of the
+  /// hub if an end is the hub, and a window that concerns it if that loses all messages.
+  [[nodiscard]] FirstCut first_cut(const MessageHop& hop, VirtualTime from);
+  /// When a message with this fate arrives; kNever if it is lost. If the hop is cut during the transfer, the message is
   /// lost or sent again, and `fate` says so afterwards. \param takes the time of the transfer on the links.
+  [[nodiscard]] VirtualTime arrival_on(const MessageHop& hop, MessageFate& fate, VirtualTime departure, Duration takes);
+  /// The same for a hop of the hub that no partition concerns.
   [[nodiscard]] VirtualTime arrival(MessageFate& fate, VirtualTime departure, Duration takes);
   /// The first time at or after `from` at which the hub is out of service; kNever if there is none.
   [[nodiscard]] VirtualTime hub_fails_at(VirtualTime from);
@@ -131,6 +147,8 @@ class MessageFaults {
     double rate;
     std::vector<bool> groups;
     bool is_for_all;
+
+    [[nodiscard]] bool concerns(const MessageHop& hop) const;
   };
   struct Rate {
     double usual = 0;
@@ -153,12 +171,9 @@ class MessageFaults {
   };
   [[nodiscard]] static Rate rate_of(double usual, const std::vector<FaultWindow>& windows, const FaultyNodes& nodes);
   [[nodiscard]] static bool concerns(const Cut& cut, const MessageEnd& end);
-  [[nodiscard]] bool is_cut(VirtualTime time, const MessageHop& hop);
   [[nodiscard]] bool is_miner(std::uint32_t node) const { return node < nodes_.group.size() - nodes_.validators; }
   /// Whether the window loses all messages of the leader's group, and not those of all groups.
   [[nodiscard]] bool silences_leader(const Window& window) const;
-  /// is_cut(), if the leader is the hop's other end.
-  [[nodiscard]] bool is_cut_from_leader(VirtualTime time, MessageHop hop);
   /// Who stands at the hop's other end.
   enum class Peer : std::uint8_t { as_given, leader };
   [[nodiscard]] MessageFate draw(const MessageHop& hop, Peer peer, Direction direction, std::uint64_t message,

@@ -121,7 +121,10 @@ class TreeNetwork final : public Network {
   /// From now on, asks `fate` once for each message what happens to it, one call at a time.
   void lose_messages(std::function<MessageFate(const TreeMessage&)> fate);
 
-  /// From now on, asks `arrival` about each message on a hop of the coordinator. It is like MessageFaults::arrival.
+  /// From now on, asks `arrival` about each message that was not lost at its departure, one call at a time. It is like
+  /// MessageFaults::arrival_on.
+  void cut_transfers(std::function<VirtualTime(const TreeMessage&, MessageFate&, Duration takes)> arrival);
+  /// The same for the hops of the coordinator alone.
   void fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime departure, Duration takes)> arrival);
   /// From now on, an update fails if its miner does before it has arrived. \param fails_at returns the miner's first
   /// failure from a time on, and is called in parallel for different miners.

@@ -38,8 +38,8 @@ void note(const RequestFaults& tallies, RoundRecord& round);
 /// The faults of a message depend on its miner, its direction and its request's tag, which is in every body
 /// (engine::ScatterItem). A message to the hub that is lost does not use the hub's link, and neither do lost attempts
 /// of a message that is sent again. A message to a miner uses the hub's link once, lost or not; retransmissions only
-/// delay it. A duplicated message uses the links twice, but its receiver sees it once. A transfer that fails with
-/// one of its ends keeps its share of the links, but the bytes of an upload count only until then.
+/// delay it. A duplicated message uses the links twice, but its receiver sees it once. A transfer that is cut, or
+/// fails with one of its ends, keeps its share of the links, but the bytes of an upload count only until then.
 class FaultyTransport final : public engine::Transport {
  public:
   /// \param inner, \param faults, \param by_tag must outlive this. \param by_tag receives the counts of each request.
@@ -92,7 +92,8 @@ class FaultyTransport final : public engine::Transport {
   void note_upload(const Upload& upload);
   [[nodiscard]] Changed depart(engine::Batch::Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure);
   /// When a message arrives that the inner transport has delivered at `carried`; kNever if it does not.
-  [[nodiscard]] VirtualTime arrive(engine::Batch::Way way, const Changed& sent, std::uint64_t tag, VirtualTime carried);
+  [[nodiscard]] VirtualTime arrive(engine::Batch::Way way, engine::ActorId node, const Changed& sent, std::uint64_t tag,
+                                   VirtualTime carried);
   void note(const network::MessageFate& fate, std::uint64_t tag);
 
   engine::Transport& inner_;

@@ -69,11 +69,12 @@ struct RoundWaits {
   double absent_s = 0;                         ///< the part of `queue_s` in which no miner could take work
   std::uint64_t deepest_queue = 0;             ///< the most messages that waited for the coordinator
   std::optional<MinerIndex> straggler{};       ///< whose update arrived a fifth of the round after all others
+  std::optional<std::uint32_t> cut{};  ///< that caused the longest timeout, as in network::FirstCut
 
   [[nodiscard]] WaitPart& operator[](WaitKind kind) { return parts[static_cast<std::size_t>(kind)]; }
   [[nodiscard]] const WaitPart& operator[](WaitKind kind) const { return parts[static_cast<std::size_t>(kind)]; }
   void serialize(Archive& archive) {
-    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler);
+    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler, cut);
     for (WaitPart& part : parts) archive(part);
   }
 };

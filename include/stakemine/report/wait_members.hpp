@@ -22,6 +22,7 @@ void members_of(Io& io, typename Io::template Of<experiment::WaitCause>& cause) 
   io.unless_empty("link", cause.link);
   io("relative_speed", cause.relative_speed);
   io("relative_work", cause.relative_work);
+  io.unless_empty("cut_off", cause.cut_off);
 }
 
 template <class Io>

@@ -58,19 +58,22 @@ engine::Transport& FaultyNetwork::within(network::TreeNetwork& tree, engine::Tra
 }
 
 // The lowest aggregators are inside their regions, and the others are with the coordinator.
-network::MessageFate FaultyNetwork::fate_in(const network::TreeNetwork& tree, const network::TreeMessage& message) {
+network::MessageHop FaultyNetwork::hop_in(const network::TreeNetwork& tree, const network::TreeMessage& message) const {
   const auto end_of = [&](std::uint32_t parent) -> network::MessageEnd {
     return {.place = tree.shape().region_of(parent), .is_hub = parent == tree.shape().coordinator()};
   };
   const std::uint32_t child = message.child;
-  if (message.child_is_miner)
-    return messages_->fate_on({messages_->end_of(child), end_of(tree.parent_of_miner(child)), child}, message.direction,
-                              message.request, message.departure);
+  if (message.child_is_miner) return {messages_->end_of(child), end_of(tree.parent_of_miner(child)), child};
+  return {end_of(child), end_of(tree.parent_of(child)), message.relayed_for.value_or(child)};
+}
+
+network::MessageFate FaultyNetwork::fate_in(const network::TreeNetwork& tree, const network::TreeMessage& message) {
   // No request has such numbers, so the draws of all hops differ.
   constexpr std::uint64_t kOfAggregator = std::uint64_t{1} << 62, kOfLevel = std::uint64_t{1} << 56;
-  const std::uint64_t offset = kOfAggregator + (message.relayed_for ? kOfLevel * tree.shape().level_of(child) : 0);
-  return messages_->fate_on({end_of(child), end_of(tree.parent_of(child)), message.relayed_for.value_or(child)},
-                            message.direction, message.request + offset, message.departure);
+  std::uint64_t number = message.request;
+  if (!message.child_is_miner)
+    number += kOfAggregator + (message.relayed_for ? kOfLevel * tree.shape().level_of(message.child) : 0);
+  return messages_->fate_on(hop_in(tree, message), message.direction, number, message.departure);
 }
 
 void FaultyNetwork::add_faults_to_hops(network::TreeNetwork& tree) {
@@ -79,9 +82,11 @@ void FaultyNetwork::add_faults_to_hops(network::TreeNetwork& tree) {
     return fate;
   };
   tree.lose_messages([this, &tree, count](const auto& message) { return count(fate_in(tree, message)); });
-  tree.fail_with_hub([this, count](network::MessageFate& fate, VirtualTime departure, Duration takes) {
+  if (!messages_->has_cuts()) return;
+  tree.cut_transfers([this, &tree, count](const auto& message, network::MessageFate& fate, Duration takes) {
     const network::MessageFate drawn = fate;
-    const VirtualTime arrival = messages_->arrival(fate, departure, takes);
+    const network::MessageHop hop = messages_->with_leader(hop_in(tree, message));
+    const VirtualTime arrival = messages_->arrival_on(hop, fate, message.departure, takes);
     count({.lost = fate.lost,
            .retransmissions = fate.retransmissions - drawn.retransmissions,
            .retransmission_delay = fate.retransmission_delay - drawn.retransmission_delay});

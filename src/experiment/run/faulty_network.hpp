@@ -63,6 +63,7 @@ class FaultyNetwork {
   [[nodiscard]] protocol::RequestFaults& faults_by_request() { return faults_by_request_; }
 
  private:
+  [[nodiscard]] network::MessageHop hop_in(const network::TreeNetwork& tree, const network::TreeMessage& message) const;
   [[nodiscard]] network::MessageFate fate_in(const network::TreeNetwork& tree, const network::TreeMessage& message);
   void add_faults_to_hops(network::TreeNetwork& tree);
   [[nodiscard]] network::MessageFaults message_faults() const { return {faults_, nodes_, jitter_s_}; }

@@ -46,7 +46,12 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
   count(WaitSource::messages, both_transfers({own_s, waits.miner, is_of_last ? own_s : 0}, alone));
   count(waits[WaitKind::paused].miner ? WaitSource::pause : WaitSource::server_pause, waits[WaitKind::paused]);
   const WaitSource failure = waits[WaitKind::timeout].miner ? WaitSource::crash : WaitSource::server_failure;
-  count(waits.missing == protocol::WorkOutcome::down ? failure : WaitSource::loss, waits[WaitKind::timeout]);
+  if (waits.cut) {
+    count(WaitSource::cut, {waits[WaitKind::timeout].time_s});
+    cuts.add(*waits.cut, waits[WaitKind::timeout].time_s, 0);
+  } else {
+    count(waits.missing == protocol::WorkOutcome::down ? failure : WaitSource::loss, waits[WaitKind::timeout]);
+  }
   // No miner is the cause of the rest.
   count(WaitSource::shared_link, {shared_s - own_s});
   count(WaitSource::queue, {waits[WaitKind::queue].time_s - waits.absent_s});
@@ -84,13 +89,14 @@ WaitTotals WaitTotals::in_proportions_of(WaitTotals assignments) const {
     source.miners.scale(factor);
   }
   assignments.links.scale(factor);
+  assignments.cuts.scale(factor);
   assignments.hub_s *= factor;
   add_time(assignments, WaitSource::absence, WaitKind::queue, absent_s);
   return assignments;
 }
 
 void WaitTotals::serialize(Archive& archive) {
-  archive(rounds, times_s, hub_s, deepest_queue, links, slowest_round, slowest_s, slowest);
+  archive(rounds, times_s, hub_s, deepest_queue, links, cuts, slowest_round, slowest_s, slowest);
   for (OfSource& source : sources) archive(source);
 }
 

@@ -73,11 +73,12 @@ enum class WaitSource : std::uint8_t {
   coordinator,
   votes,
   server_pause,  ///< of a leader or an aggregator, like the next one
-  server_failure
+  server_failure,
+  cut  ///< a partition, or an outage of the hub
 };
-inline constexpr std::array<std::string_view, 12> kWaitSourceNames{
-    "computing", "messages", "pause",       "crash", "loss",         "shared_link",
-    "queue",     "absence",  "coordinator", "votes", "server_pause", "server_failure"};
+inline constexpr std::array<std::string_view, 13> kWaitSourceNames{
+    "computing", "messages",    "pause", "crash",        "loss",           "shared_link", "queue",
+    "absence",   "coordinator", "votes", "server_pause", "server_failure", "partition"};
 
 struct WaitTotals {
   struct OfSource {
@@ -93,6 +94,7 @@ struct WaitTotals {
   std::uint64_t deepest_queue = 0;
   std::array<OfSource, kWaitSourceNames.size()> sources{};
   LongestWaits<std::string> links;
+  LongestWaits<std::uint32_t> cuts;  ///< by their entries, as in network::FirstCut
   Round slowest_round = 0;
   double slowest_s = 0;
   protocol::RoundWaits slowest;

@@ -46,10 +46,14 @@ class WaitCauses {
     if (source == WaitSource::messages && network_.config.exchange.is_direct()) cause.name = "exchange";
     if (source == WaitSource::server_pause) cause.name = kind_of_server() + "_pause";
     if (source == WaitSource::server_failure) cause.name = kind_of_server() + "_failure";
+    if (source == WaitSource::cut) name_cut(totals.cuts.with_most_of(time_s), cause);
     const Miner* const miner = totals[source].miners.with_most_of(time_s);
     if (miner == nullptr) return cause;
     cause.miner = miner->key;
     cause.has_miner = true;
+    // If several updates are missing at the hub's deadline, the path has followed any one of them.
+    if ((source == WaitSource::loss || source == WaitSource::crash) && waits_for_all_at_once())
+      cause.has_miner = 2 * miner->straggling_s > time_s;
     if (source == WaitSource::computing) judge_computing(*miner, cause);
     if (source == WaitSource::messages) judge_messages(*miner, cause);
     // The last miner costs only the time by which it is later than all others.
@@ -60,6 +64,22 @@ class WaitCauses {
 
  private:
   using Miner = LongestWaits<MinerIndex>::Entry;
+
+  [[nodiscard]] bool waits_for_all_at_once() const {
+    const protocol::ProtocolConfig& rules = network_.config.protocol;
+    return network_.config.exchange.is_hub() && !rules.is_asynchronous() && !rules.dispatch;
+  }
+
+  void name_cut(const LongestWaits<std::uint32_t>::Entry* cut, WaitCause& cause) const {
+    const network::FaultsConfig& faults = network_.config.faults;
+    if (faults.partitions.empty() || (cut != nullptr && cut->key < faults.hub_outage.size())) {
+      cause.name = "hub_outage";
+    } else if (cut != nullptr) {
+      const network::PartitionConfig& partition = faults.partitions.at(cut->key - faults.hub_outage.size());
+      for (const auto* names : {&partition.groups, &partition.regions})
+        for (const std::string& name : *names) cause.cut_off += (cause.cut_off.empty() ? "" : ", ") + name;
+    }
+  }
 
   [[nodiscard]] std::string kind_of_server() const {
     if (!network_.config.exchange.is_tree()) return "leader";

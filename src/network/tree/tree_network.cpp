@@ -24,8 +24,16 @@ void TreeNetwork::fail_with_miners(std::function<VirtualTime(std::uint32_t, Virt
   state_->miner_fails_at = std::move(fails_at);
 }
 
+void TreeNetwork::cut_transfers(std::function<VirtualTime(const TreeMessage&, MessageFate&, Duration)> arrival) {
+  state_->arrival_with_cuts = std::move(arrival);
+}
+
 void TreeNetwork::fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime, Duration)> arrival) {
-  state_->arrival_with_hub = std::move(arrival);
+  if (!arrival) return cut_transfers(nullptr);
+  cut_transfers([this, of_hub = std::move(arrival)](const TreeMessage& message, MessageFate& fate, Duration takes) {
+    const bool is_of_hub = !message.child_is_miner && parent_of(message.child) == shape().coordinator();
+    return is_of_hub ? of_hub(fate, message.departure, takes) : later(later(message.departure, takes), fate.delay());
+  });
 }
 
 void TreeNetwork::attach(std::unique_ptr<Network> direct_links) {

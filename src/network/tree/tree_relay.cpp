@@ -51,6 +51,7 @@ void TreeNetwork::State::Relay::send(const TransferBatch& batch, std::uint32_t p
                         .departure = upload.departure};
     if (!is_notice && !is_lowest(parent)) message.relayed_for = batch.nodes[upload.index];
     upload.fate = tree_.fate(message);
+    if (is_lowest(parent)) tree_.own_hops[upload.index].lost_response = upload.fate.lost;
   }
   inbox.gets_notice |= is_notice;
   inbox.transfers.children.push_back(child);
@@ -86,7 +87,7 @@ void TreeNetwork::State::Relay::receive(std::uint32_t parent) {
   for (std::size_t i = 0; i < inbox.uploads.size(); ++i) {
     Upload& upload = inbox.uploads[i];
     VirtualTime& arrival = transfers.arrivals[i];
-    arrival = tree_.arrival_of(transfers, i, upload.departure, upload.fate);
+    arrival = tree_.arrival_of(Direction::to_hub, transfers, i, upload.departure, upload.fate);
     VirtualTime fails = is_lowest(parent) ? kNever : tree_.parents[transfers.children[i]].fails;
     if (is_lowest(parent) && tree_.miner_fails_at)
       fails = tree_.miner_fails_at(transfers.children[i], upload.departure);
@@ -160,7 +161,6 @@ void TreeNetwork::State::Relay::count_traffic(std::uint32_t parent) {
     if (!is_lowest(parent)) continue;
     const Upload& upload = inbox.uploads[i];
     tree_.own_hops[upload.index].was_taken = is_taken;
-    tree_.own_hops[upload.index].lost_response = upload.fate.lost;
     if (is_taken && tree_.keeps_response_times) tree_.response_times[upload.index] = arrival - own.received;
   }
 }

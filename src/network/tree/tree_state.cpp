@@ -143,7 +143,7 @@ bool TreeNetwork::State::carry_up(const TransferBatch& batch, std::span<VirtualT
   return true;
 }
 
-// Parents that share no border do not affect each other, and are carried in parallel.
+// Parents that share no border do not affect each other, and are carried in parallel, unless hops can be cut.
 bool TreeNetwork::State::carry_level(const Pass& pass) {
   const Direction direction = pass.batch.direction;
   const auto settle = [&](HopTransfers& transfers) {
@@ -151,7 +151,7 @@ bool TreeNetwork::State::carry_level(const Pass& pass) {
   };
   std::vector<HopTransfers> together;
   std::vector<std::vector<std::uint32_t>> blocks;
-  std::size_t in_block = kChildrenOfBlock;
+  std::size_t in_block = 0;
   for (std::uint32_t parent = shape.first_of(pass.level); parent < shape.first_of(pass.level + 1); ++parent) {
     if (parents[parent].received == kNever) continue;
     if (fate) draw_fates(pass, parent);
@@ -160,7 +160,7 @@ bool TreeNetwork::State::carry_level(const Pass& pass) {
       if (hops.crosses_border(direction, together.back())) continue;
       together.pop_back();
     }
-    if (in_block >= kChildrenOfBlock) {
+    if (blocks.empty() || (in_block >= kChildrenOfBlock && !arrival_with_cuts)) {
       blocks.emplace_back();
       in_block = 0;
     }
@@ -212,12 +212,17 @@ void TreeNetwork::State::draw_fates(const Pass& pass, std::uint32_t parent) {
   }
 }
 
-VirtualTime TreeNetwork::State::arrival_of(const HopTransfers& transfers, std::size_t index, VirtualTime departure,
-                                           MessageFate& its_fate) const {
+VirtualTime TreeNetwork::State::arrival_of(Direction direction, const HopTransfers& transfers, std::size_t index,
+                                           VirtualTime departure, MessageFate& its_fate) const {
   if (its_fate.lost || transfers.arrivals[index] == kNever) return kNever;
   const Duration takes = transfers.arrivals[index] - transfers.starts[transfers.starts.size() == 1 ? 0 : index];
-  if (arrival_with_hub && transfers.parent == shape.coordinator()) return arrival_with_hub(its_fate, departure, takes);
-  return later(later(departure, takes), its_fate.delay());
+  if (!arrival_with_cuts) return later(later(departure, takes), its_fate.delay());
+  return arrival_with_cuts({.child = transfers.children[index],
+                            .child_is_miner = transfers.parent < shape.first_of(2),
+                            .direction = direction,
+                            .request = round.request,
+                            .departure = departure},
+                           its_fate, takes);
 }
 
 VirtualTime TreeNetwork::State::sends_at(std::uint32_t aggregator, VirtualTime ready) const {
@@ -262,7 +267,8 @@ void TreeNetwork::State::deliver_messages(const Pass& pass, const HopTransfers& 
     (pass.level == 1 ? of_miners : of_aggregators)[own[i]] = {transfers.arrivals[i], transfers.bytes[i]};
     MessageFate drawn = fate_of(parent, i);
     const VirtualTime departure = transfers.starts[transfers.starts.size() == 1 ? 0 : i];
-    const VirtualTime arrival = fate ? arrival_of(transfers, i, departure, drawn) : transfers.arrivals[i];
+    const VirtualTime arrival =
+        fate ? arrival_of(Direction::to_node, transfers, i, departure, drawn) : transfers.arrivals[i];
     if (pass.level > 1) {
       parents[own[i]].has_lost_request = drawn.lost;
       availability.forget_before(own[i], began);
@@ -302,8 +308,9 @@ std::size_t TreeNetwork::State::wanted_updates(const Pass& pass, std::size_t par
 void TreeNetwork::State::delay_uploads(const Pass& pass, HopTransfers& transfers) {
   const std::span<const std::uint32_t> own = children_of(transfers.parent);
   for (std::size_t i = 0; i < own.size(); ++i) {
-    MessageFate drawn = fate_of(parents[transfers.parent], i);
-    transfers.arrivals[i] = arrival_of(transfers, i, departure_of(pass, transfers.parent, own[i]), drawn);
+    MessageFate& drawn = fates[parents[transfers.parent].first + i];
+    transfers.arrivals[i] =
+        arrival_of(Direction::to_hub, transfers, i, departure_of(pass, transfers.parent, own[i]), drawn);
     if (drawn.lost) transfers.starts[i] = kNever;
   }
 }

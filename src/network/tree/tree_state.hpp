@@ -64,9 +64,9 @@ class TreeNetwork::State {
   std::optional<Duration> deadline;
   std::function<std::uint64_t(std::uint64_t)> required;
   std::optional<std::uint64_t> quorum;
-  std::function<MessageFate(const TreeMessage&)> fate;                               ///< null: no message is lost
-  std::function<VirtualTime(std::uint32_t, VirtualTime)> miner_fails_at;             ///< null: no miner fails
-  std::function<VirtualTime(MessageFate&, VirtualTime, Duration)> arrival_with_hub;  ///< null: the hub never fails
+  std::function<MessageFate(const TreeMessage&)> fate;                    ///< null: no message is lost
+  std::function<VirtualTime(std::uint32_t, VirtualTime)> miner_fails_at;  ///< null: no miner fails
+  std::function<VirtualTime(const TreeMessage&, MessageFate&, Duration)> arrival_with_cuts;  ///< null: no hop is cut
   bool keeps_response_times, relays_updates;
   std::unique_ptr<Network> attached;
   HubConfig hub;      ///< its usable part
@@ -132,9 +132,9 @@ class TreeNetwork::State {
   MessageQueue queue_messages(std::uint32_t parent, std::vector<VirtualTime>& departures) const;
   /// Delays the arrivals until the parent has handled them.
   void queue_updates(const Pass& pass, HopTransfers& transfers);
-  /// When transfer `index` arrives with these faults; kNever if it does not. The hub's failure may change the fate.
-  [[nodiscard]] VirtualTime arrival_of(const HopTransfers& transfers, std::size_t index, VirtualTime departure,
-                                       MessageFate& its_fate) const;
+  /// When transfer `index` arrives with these faults; kNever if it does not. A cut may change the fate.
+  [[nodiscard]] VirtualTime arrival_of(Direction direction, const HopTransfers& transfers, std::size_t index,
+                                       VirtualTime departure, MessageFate& its_fate) const;
   /// When the aggregator sends what is ready at this time; kNever if it has fallen silent by then.
   [[nodiscard]] VirtualTime sends_at(std::uint32_t aggregator, VirtualTime ready) const;
   /// Each parent draws its own order. With a common one, some miners would be first on all levels more often.

@@ -5,6 +5,7 @@
 #include "stakemine/network/region_hops.hpp"
 #include "stakemine/network/ring.hpp"
 
+#include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
 #include "network/piece_hop.hpp"
 
@@ -38,8 +39,8 @@ class RingWalk {
                                              ? follow_pieces()
                                              : network::cost_of_ring(exchange_at(1), pattern_.rules).finish_s;
     for (std::size_t i = 0; i < count_; ++i)
-      attempt_.finish.push_back(attempt_.loss.departure == kNever ? time_at(std::max(finish_s[i], start_.ready_s[i]))
-                                                                  : kNever);
+      attempt_.finish.push_back(attempt_.loss.stops == kNever ? time_at(std::max(finish_s[i], start_.ready_s[i]))
+                                                              : kNever);
     return std::move(attempt_);
   }
 
@@ -79,29 +80,38 @@ class RingWalk {
         const double departs_s =
             step == 0 ? hops[to].departs_s : std::max({received_s[from], sent_s[from], received_s[to]});
         const network::MessageFate fate =
-            has_faults_ ? draw_fate(start_.miners[from], start_.miners[to], step, time_at(departs_s))
+            has_faults_ ? draw_fate(start_.miners[from], start_.miners[to], step, time_at(departs_s), hops[to])
                         : network::MessageFate{};
         next_s[to] = sent_s[from] = departs_s +
                                     hops[to].step_s(static_cast<double>(fate.copies()) * hops[to].piece_bytes) +
                                     seconds(fate.delay());
       }
       received_s.swap(next_s);
-      if (time_at(std::ranges::min(received_s)) >= attempt_.loss.departure) break;
+      if (time_at(std::ranges::min(received_s)) >= attempt_.loss.stops) break;
     }
     return received_s;
   }
 
-  network::MessageFate draw_fate(MinerIndex from, MinerIndex to, std::uint64_t step, VirtualTime departure) {
+  network::MessageFate draw_fate(MinerIndex from, MinerIndex to, std::uint64_t step, VirtualTime departure,
+                                 const network::PieceHop& piece) {
     network::MessageFaults& faults = *setup_.messages;
-    const network::MessageFate fate = faults.fate_on({faults.end_of(from), faults.end_of(to), from},
-                                                     network::Direction::to_node, first_message_ + step, departure);
+    const network::MessageHop hop{faults.end_of(from), faults.end_of(to), from};
+    network::MessageFate fate = faults.fate_on(hop, network::Direction::to_node, first_message_ + step, departure);
+    const Duration takes = duration_from_seconds(piece.step_s(static_cast<double>(fate.copies()) * piece.piece_bytes));
+    const bool breaks = !fate.lost && faults.arrival_on(hop, fate, departure, takes) == kNever && fate.lost;
     if (fate.lost || fate.duplicated || fate.delay() > fate.jitter) attempt_.faults.emplace_back(departure, fate);
-    if (fate.lost && departure < attempt_.loss.departure)
-      attempt_.loss = {.departure = departure,
-                       .last_try = later(departure, fate.retransmission_delay),
+    if (!fate.lost) return fate;
+    const VirtualTime sent = later(departure, fate.retransmission_delay);
+    const network::FirstCut cut = faults.first_cut(hop, sent);
+    const VirtualTime stops = breaks ? faults.first_cut(hop, departure).time : departure;
+    const double carried = breaks ? network::carried_share(departure, later(departure, takes), stops) : 1;
+    if (stops < attempt_.loss.stops)
+      attempt_.loss = {.stops = stops,
+                       .last_try = breaks ? cut.time : sent,
                        .from = from,
                        .to = to,
-                       .share = static_cast<double>(step + 1) / static_cast<double>(steps())};
+                       .share = (static_cast<double>(step) + carried) / static_cast<double>(steps()),
+                       .cut = breaks || cut.time == sent ? cut.entry : std::nullopt};
     return fate;
   }
 

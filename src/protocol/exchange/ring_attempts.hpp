@@ -5,6 +5,7 @@
 #include "protocol/exchange/ring_pattern.hpp"
 #include "protocol/run_parts.hpp"
 
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -24,10 +25,11 @@ struct RingAttempt {
   std::vector<VirtualTime> finish;  ///< [members] when each has the result; kNever if a piece is lost
   /// The first piece that is lost for good.
   struct Loss {
-    VirtualTime departure = kNever;
-    VirtualTime last_try = kNever;
+    VirtualTime stops = kNever;     ///< when it departed, or when a cut broke its transfer
+    VirtualTime last_try = kNever;  ///< the same for its last attempt
     MinerIndex from = 0, to = 0;
-    double share = 1;  ///< of the steps, up to its own
+    double share = 1;                    ///< of the steps, up to its own
+    std::optional<std::uint32_t> cut{};  ///< that has caused it, as in network::FirstCut
   } loss;
   /// The pieces that were lost, sent again, duplicated or reordered, with their departures.
   std::vector<std::pair<VirtualTime, network::MessageFate>> faults;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/leader/validator_transfer.hpp"
 
+#include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/messages.hpp"
 
 #include "network/carried_bytes.hpp"
@@ -21,16 +22,30 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
   targets_.clear();
   bytes_.clear();
   awaited_ = 0;
+  first_break_ = leader_is_cut_ = kNever;
+  network::MessageFaults* const messages = parts_.setup.messages;
+  if (messages != nullptr && leadership_.round.leader) {
+    const network::MessageEnd leader = messages->end_of(parts_.population.size() + *leadership_.round.leader);
+    if (const VirtualTime cut = messages->first_cut({.one = leader, .other = {}}, now).time; cut > now)
+      leader_is_cut_ = cut;
+  }
   for (Delivery& delivery : deliveries_) {
     const std::uint32_t node = parts_.population.size() + delivery.validator;
     targets_.push_back(actor_of(node));
     bytes_.push_back(delivery.bytes);
-    delivery.is_done = false;
+    delivery.is_done = delivery.has_responded = false;
+    delivery.responds = kNever;
     delivery.carried_bytes = 0;
     delivery.is_lost =
         parts_.faults.carry(node, network::Direction::to_node, tag, now, {}) > later(now, leadership_.timeout);
     delivery.is_down = parts_.faults.fails_at(node, now) <= now;
-    if (delivery.is_awaited()) ++awaited_;
+    if (!delivery.is_awaited()) continue;
+    ++awaited_;
+    if (messages == nullptr) continue;
+    // A cut that the first attempts meet has ended when the last one is sent.
+    const VirtualTime leaves = parts_.faults.carry(node, network::Direction::to_node, tag, now, {});
+    delivery.breaks = messages->first_cut(messages->hop_of(node), leaves).time;
+    first_break_ = std::min(first_break_, delivery.breaks);
   }
   return {.targets = targets_,
           .bytes = bytes_,
@@ -43,8 +58,32 @@ Request ValidatorTransfer::begin(std::vector<Delivery> deliveries, VirtualTime n
 }
 
 bool ValidatorTransfer::is_met_by(std::uint64_t index) {
-  const Delivery& delivery = deliveries_[index];
-  return (delivery.is_awaited() && --awaited_ == 0) || (delivery.is_done && is_enough_ && is_enough_(delivery));
+  Delivery& delivery = deliveries_[index];
+  delivery.has_responded = true;
+  if ((delivery.is_awaited() && --awaited_ == 0) || (delivery.is_done && is_enough_ && is_enough_(delivery)))
+    return true;
+  const auto is_given_up = [&](VirtualTime breaks) { return later(breaks, leadership_.timeout) <= delivery.responds; };
+  return is_given_up(first_break_) && std::ranges::all_of(deliveries_, [&](const Delivery& other) {
+           return !other.is_awaited() || other.has_responded || is_given_up(other.breaks);
+         });
+}
+
+// Transfers that share links end no later than they would one after another.
+VirtualTime ValidatorTransfer::last_break() const {
+  if (first_break_ == kNever) return kNever;
+  const network::Network* const links = parts_.setup.links ? parts_.setup.links() : nullptr;
+  VirtualTime all_done = sent_, last = sent_;
+  for (const Delivery& delivery : deliveries_) {
+    const std::uint32_t node = parts_.population.size() + delivery.validator;
+    const network::Transfer transfer{.bytes = delivery.bytes, .node = node, .direction = network::Direction::to_node};
+    const double own_s = parts_.population.latency_s[node] +
+                         own_link_s(parts_.population, parts_.setup.tcp, node, {static_cast<double>(delivery.bytes)});
+    const Duration alone =
+        (links != nullptr ? links->time_alone(transfer) : std::nullopt).value_or(duration_from_seconds(own_s));
+    all_done = later(all_done, std::min(alone, delivery.breaks - sent_) + delivery.work);
+    if (delivery.is_awaited()) last = std::max(last, later(delivery.breaks, delivery.work));
+  }
+  return std::min(last, std::max(first_break_, all_done));
 }
 
 std::optional<Duration> ValidatorTransfer::time_limit() const {
@@ -55,8 +94,9 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
   double longest_s = 2 * seconds(leadership_.timeout);
   for (const Delivery& delivery : deliveries_)
     longest_s += static_cast<double>(delivery.bytes) / kLeastBytesPerSecond + seconds(delivery.work);
-  const VirtualTime breaks = std::min({leadership_.round.fails, parts_.setup.messages->hub_fails_at(sent_),
-                                       later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)))});
+  const VirtualTime breaks =
+      std::min({leadership_.round.fails, parts_.setup.messages->hub_fails_at(sent_), last_break(),
+                later(sent_, duration_from_seconds(std::min(longest_s, kLongestS)))});
   return later(breaks, leadership_.timeout) - sent_;
 }
 
@@ -64,9 +104,10 @@ std::optional<Duration> ValidatorTransfer::time_limit() const {
 Duration ValidatorTransfer::respond(std::size_t target, VirtualTime now) {
   Delivery& delivery = deliveries_[target];
   const WorkTimes times = parts_.faults.work(miner_of(targets_[target]), sent_, now, delivery.work);
-  delivery.is_done =
-      now < leadership_.round.fails && times.done < later(later(now, delivery.work), leadership_.timeout);
-  return delivery.is_done ? times.done - now : Duration{0};
+  delivery.is_done = now < leadership_.round.fails && now <= leader_is_cut_ &&
+                     times.done < later(later(now, delivery.work), leadership_.timeout);
+  delivery.responds = delivery.is_done ? times.done : now;
+  return delivery.responds - now;
 }
 
 std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine::Responses& responses,
@@ -78,7 +119,8 @@ std::span<const ValidatorTransfer::Delivery> ValidatorTransfer::end(const engine
     if (!has_arrived && delivery.is_awaited() && target < responses.cut.message_ends.size())
       delivery.carried_bytes =
           network::carried_share(sent_, responses.cut.message_ends[target], now) * static_cast<double>(delivery.bytes);
-    delivery.is_lost = !has_arrived && !delivery.is_down;
+    const bool was_cut = !delivery.is_done && delivery.responds > leader_is_cut_;
+    delivery.is_lost = (!has_arrived || was_cut) && !delivery.is_down;
     if (!has_arrived) delivery.is_done = false;
     sent_bytes += static_cast<double>(delivery.bytes);
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Sends large messages to validators, and waits until they have worked on them. No timeout limits such a transfer,
-/// because its receiver sees it progress. Nobody waits for a validator that is down, or whose message is lost.
+/// because its receiver sees it progress. Nobody waits for a validator that is down, or whose message is lost. A
+/// transfer that is cut is given up after the leader's timeout.
 #pragma once
 
 #include "protocol/run_parts.hpp"
@@ -24,8 +25,11 @@ class ValidatorTransfer final : private engine::WaitCondition {
     bool is_check = false;
     bool is_down = false;  ///< the validator had crashed or left when the message was sent
     bool is_lost = false;
-    bool is_done = false;      ///< valid after end(), like the next one
-    double carried_bytes = 0;  ///< of a message that the end of the wait has cut off
+    bool is_done = false;           ///< valid after end(), like the next one
+    double carried_bytes = 0;       ///< of a message that the end of the wait has cut off
+    VirtualTime breaks = kNever;    ///< when the validator is first cut off
+    VirtualTime responds = kNever;  ///< if the message has arrived
+    bool has_responded = false;
 
     [[nodiscard]] bool is_awaited() const { return !is_down && !is_lost; }
   };
@@ -49,6 +53,8 @@ class ValidatorTransfer final : private engine::WaitCondition {
  private:
   [[nodiscard]] bool is_met_by(std::uint64_t index) override;
   [[nodiscard]] std::optional<Duration> time_limit() const;
+  /// The time after which only transfers can be left that have been cut; kNever if none can be cut.
+  [[nodiscard]] VirtualTime last_break() const;
 
   RunParts& parts_;
   Leadership& leadership_;
@@ -58,6 +64,8 @@ class ValidatorTransfer final : private engine::WaitCondition {
   std::size_t awaited_ = 0;
   IsEnough is_enough_;
   VirtualTime sent_{};
+  VirtualTime first_break_ = kNever;    // of the awaited deliveries
+  VirtualTime leader_is_cut_ = kNever;  // Nothing that arrives later has passed.
 };
 
 }  // namespace stakemine::protocol

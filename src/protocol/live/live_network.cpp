@@ -47,7 +47,7 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
   if (faults == nullptr) return {later(departure, takes)};
   network::MessageFate fate = faults->fate(errand.node, direction, errand.tag, departure);
   if (!time.spends_time()) fate.jitter = {};
-  const VirtualTime arrival = faults->arrival(fate, departure, takes);
+  const VirtualTime arrival = faults->arrival_on(faults->hop_of(errand.node), fate, departure, takes);
   if (!fate.plain()) (*time.tallies)[errand.tag].count(fate);
   return {arrival, static_cast<std::uint8_t>(fate.duplicated ? 2 : 1)};
 }

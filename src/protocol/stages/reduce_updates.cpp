@@ -91,7 +91,7 @@ RingAttempt ReduceUpdates::attempt(std::span<const Member> members, RingStart st
     start.ready_s.push_back(seconds(member.ready - first_));
   }
   RingAttempt tried = attempt_ring(parts_, pattern_, start);
-  if (parts_.setup.availability == nullptr || tried.loss.departure != kNever) return tried;
+  if (parts_.setup.availability == nullptr || tried.loss.stops != kNever) return tried;
   std::vector<VirtualTime>& finish = tried.finish;
   const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -112,7 +112,7 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& r
   for (; !members.empty(); ++start.attempt) {
     const RingAttempt tried = attempt(members, start);
     const std::vector<VirtualTime>& finish = tried.finish;
-    VirtualTime breaks = tried.loss.departure;
+    VirtualTime breaks = tried.loss.stops;
     // A member is needed until the next one has its last piece.
     for (std::size_t i = 0; i < members.size(); ++i)
       if (members[i].fails < std::max(finish[i], finish[(i + 1) % members.size()]))
@@ -129,7 +129,7 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& r
       break;
     }
     waits_.push_back({WaitKind::upload, breaks});
-    start_again(round, members, breaks < tried.loss.departure ? RingAttempt::Loss{} : tried.loss);
+    start_again(round, members, breaks < tried.loss.stops ? RingAttempt::Loss{} : tried.loss);
   }
   parts_.path.propose(waits_);
   return members;
@@ -176,7 +176,7 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
     } else if (loss_noticed == again && is_unreachable(member.miner)) {
       parts_.book.revise(round, member.update, {WorkOutcome::lost, kNever, again});
       parts_.exchange.count_destroyed(round, member.update);
-      waits_.push_back({WaitKind::timeout, again, member.miner, WorkOutcome::lost});
+      waits_.push_back({WaitKind::timeout, again, member.miner, WorkOutcome::lost, {}, loss.cut});
     } else {
       remaining.push_back(member);
     }
@@ -188,7 +188,7 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
 void ReduceUpdates::count_traffic(RoundState& round, std::span<const Member> members, const RingAttempt& tried,
                                   VirtualTime breaks) const {
   const VirtualTime all_ready = std::ranges::max(members, {}, &Member::ready).ready;
-  const VirtualTime ends = std::min(tried.loss.departure, std::ranges::max(tried.finish));
+  const VirtualTime ends = std::min(tried.loss.stops, std::ranges::max(tried.finish));
   const double steps = tried.loss.share * network::carried_share(all_ready, ends, breaks) *
                        static_cast<double>(network::ring_steps(members.size(), pattern_.rules));
   const auto count = static_cast<double>(members.size());

@@ -46,6 +46,11 @@ class QueueTimes {
   [[nodiscard]] Duration delay(std::uint32_t node, std::uint64_t tag) const {
     return latest_[node].tag == tag ? latest_[node].delay : Duration{};
   }
+  /// Whether the response has passed the links.
+  [[nodiscard]] bool has_reached(std::uint32_t node, std::uint64_t tag) const {
+    if (const auto kept = untaken_.find({node, tag}); kept != untaken_.end()) return kept->second.reached != kNever;
+    return latest_[node].tag == tag && latest_[node].reached != kNever;
+  }
   /// Whether the queue explains why a response was missing at `ended`: the last known step of the node would have been
   /// in time without it. \param done when the node finished, or would have; kNever if it never began.
   [[nodiscard]] bool explains_lateness(std::uint32_t node, std::uint64_t tag, VirtualTime sent, VirtualTime done,

@@ -38,9 +38,14 @@ bool TripDivider::add_message(network::Direction direction) {
   if (alone) crossing.alone = later(crossing.from, *alone);
   if (network::MessageFaults* const faults = parts_.setup.messages) {
     network::MessageFate fate = faults->fate(trip_.miner, direction, trip_.tag, crossing.from);
-    const VirtualTime arrival = faults->arrival(fate, crossing.from, alone.value_or(Duration{0}));
+    const network::MessageHop hop = faults->hop_of(trip_.miner);
+    // A message that was lost by chance says nothing about a later cut.
+    if (const auto cut = faults->first_cut(hop, crossing.from);
+        crossing.until == kNever && (fate.lost ? cut.time == crossing.from : cut.time < limit_))
+      cut_ = cut.entry;
+    const VirtualTime arrival = faults->arrival_on(hop, fate, crossing.from, alone.value_or(Duration{0}));
     if (crossing.until == kNever && arrival == kNever) return false;
-    if (crossing.until == kNever) limit_ = std::min(limit_, faults->hub_fails_at(arrival));
+    if (crossing.until == kNever) limit_ = std::min(limit_, faults->first_cut(hop, arrival).time);
     if (alone) crossing.alone = arrival;
     crossing.from = std::min(later(crossing.from, fate.held), crossing.until);
     extend(WaitKind::paused, crossing.from);  // The leader pauses.
@@ -86,7 +91,8 @@ void TripDivider::add_until(VirtualTime until) {
     add_work();
     if (add_message(network::Direction::to_hub)) extend(WaitKind::queue, until);
   }
-  tally_.extend({WaitKind::timeout, until, trip_.miner, fails < until ? WorkOutcome::down : WorkOutcome::lost});
+  tally_.extend(
+      {WaitKind::timeout, until, trip_.miner, fails < until ? WorkOutcome::down : WorkOutcome::lost, {}, cut_});
 }
 
 bool TripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner) {
@@ -107,6 +113,12 @@ void TripDivider::add_until(VirtualTime until, std::span<const network::TreeStep
   const VirtualTime fails = miner ? failure(step.down.due, step.up.passed) : child_fails;
   until = std::min(until, step.stops);
   limit_ = std::min(until, fails);
+  // Each cut of a hop on the way also lies between the miner and the coordinator.
+  if (network::MessageFaults* const faults = parts_.setup.messages)
+    if (const auto cut = faults->first_cut(faults->hop_of(trip_.miner), trip_.sent); cut.time < until) {
+      cut_ = cut.entry;
+      if (miner && trip_.reached == kNever) limit_ = std::min(limit_, cut.time);
+    }
   if (add_leg(step.down, WaitKind::download, miner)) {
     network::TreeLeg up = step.up;
     if (miner) {
@@ -119,7 +131,7 @@ void TripDivider::add_until(VirtualTime until, std::span<const network::TreeStep
     }
     (void)add_leg(up, WaitKind::upload, miner);
   }
-  tally_.extend({WaitKind::timeout, until, miner, fails < until ? WorkOutcome::down : WorkOutcome::lost});
+  tally_.extend({WaitKind::timeout, until, miner, fails < until ? WorkOutcome::down : WorkOutcome::lost, {}, cut_});
 }
 
 }  // namespace stakemine::protocol

@@ -88,6 +88,7 @@ class TripDivider {
   const Trip& trip_;
   const Options& options_;
   VirtualTime limit_{};
+  std::optional<std::uint32_t> cut_;  // that has kept a message from arriving, as in network::FirstCut
 };
 
 }  // namespace stakemine::protocol

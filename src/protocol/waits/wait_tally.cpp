@@ -22,6 +22,7 @@ void WaitTally::extend(const Stretch& stretch) {
   if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
     longest_timeout_ = share.time;
     waits_.missing = stretch.missing;
+    waits_.cut = stretch.missing == WorkOutcome::lost ? stretch.cut : std::nullopt;
   }
   // A path often stays with one miner for many chunks.
   const auto recent = std::span{shares_}.last(std::min(shares_.size(), kWaitColumns.size()));

@@ -20,6 +20,7 @@ struct Stretch {
   std::optional<MinerIndex> miner{};
   WorkOutcome missing = WorkOutcome::lost;  ///< the cause of a timeout
   Duration lag{};                           ///< as for WaitTally::add_lag
+  std::optional<std::uint32_t> cut{};       ///< as in RoundWaits
 };
 
 class WaitTally {

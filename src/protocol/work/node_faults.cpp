@@ -24,6 +24,13 @@ bool NodeFaults::is_in_tree(std::uint32_t node) const {
   return tree_ != nullptr && node < tree_->miners();
 }
 
+bool NodeFaults::is_cut_during(std::uint32_t node, const network::Outage& period) const {
+  if (messages_ == nullptr) return false;
+  network::MessageHop hop = messages_->hop_of(node);
+  if (is_in_tree(node)) hop.other = {.place = tree_->shape().region_of(tree_->parent_of_miner(node))};
+  return messages_->first_cut(hop, period.from).time < period.until;
+}
+
 AssignmentRecord NodeFaults::judge(const Wait& wait) const {
   return wait.arrived == kNever && is_in_tree(wait.node) ? judge_in_tree(wait) : judge_own_hop(wait);
 }
@@ -50,7 +57,8 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   if (!was_asked || passage.was_taken || passage.fate == Fate::failed || passage.fate == Fate::held_up) {
     record.outcome = passage.fate == Fate::failed || finds_no_leader ? WorkOutcome::lost : wait.otherwise;
     record.is_missed = false;
-  } else if (passage.lost_request || (passage.lost_response && record.done != kNever)) {
+  } else if (passage.lost_request || (passage.lost_response && record.done != kNever) ||
+             is_cut_during(wait.node, {record.began == kNever ? passed_on : record.done, wait.ended})) {
     record.outcome = WorkOutcome::lost;
     record.is_missed = true;
   }
@@ -105,7 +113,8 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
   const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
   if (travels && departure <= wait.ended) {
     const auto direction = is_request ? network::Direction::to_node : network::Direction::to_hub;
-    if (messages_->hub_fails_at(departure) < wait.ended ||
+    const bool waits_in_queue = queue_ != nullptr && queue_->has_reached(wait.node, wait.tag);
+    if ((!waits_in_queue && is_cut_during(wait.node, {departure, wait.ended})) ||
         messages_->fate(wait.node, direction, wait.tag, departure).lost) {
       record.outcome = WorkOutcome::lost;
       record.is_missed = true;
@@ -133,7 +142,7 @@ VirtualTime NodeFaults::carry(std::uint32_t node, network::Direction direction, 
   VirtualTime arrival = later(departure, takes);
   if (messages_ != nullptr) {
     network::MessageFate fate = messages_->fate(node, direction, tag, departure);
-    arrival = messages_->arrival(fate, departure, takes);
+    arrival = messages_->arrival_on(messages_->hop_of(node), fate, departure, takes);
   }
   return direction == network::Direction::to_hub && fails_at(node, departure) < arrival ? kNever : arrival;
 }

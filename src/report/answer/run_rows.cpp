@@ -35,7 +35,7 @@ Clause critical_path_row(const JudgedRun& run) {
 
 bool is_wait_for_fault(const experiment::WaitCause& cause) {
   return cause.name.ends_with("pause") || cause.name.ends_with("failure") || cause.name == "crash" ||
-         cause.name == "loss";
+         cause.name == "loss" || cause.name == "partition" || cause.name == "hub_outage";
 }
 
 // These rows say what was observed. Only `scale` measures what removing it would gain.

@@ -23,7 +23,7 @@ using experiment::WaitCause;
 struct WordsOfCause {
   std::string_view name, alone, with_miner;
 };
-constexpr std::array<WordsOfCause, 22> kWordsOfCauses{{
+constexpr std::array<WordsOfCause, 24> kWordsOfCauses{{
     {"computing", "computing", "the computing of {}"},
     {"slow_miner", "a slow machine", "the slow machine of {}"},
     {"much_work", "a large assignment", "the large assignment of {}"},
@@ -33,6 +33,8 @@ constexpr std::array<WordsOfCause, 22> kWordsOfCauses{{
     {"pause", "pauses", "a pause of {}"},
     {"crash", "miners that are down", "{} while it is down"},
     {"loss", "lost updates", "a lost update of {}"},
+    {"partition", "updates that partitions cut off", ""},
+    {"hub_outage", "updates that an outage of the hub cut off", ""},
     {"leader_pause", "a pause of the leader", ""},
     {"leader_failure", "a leader that has failed", ""},
     {"aggregator_pause", "a pause of an aggregator", ""},
@@ -60,6 +62,8 @@ std::string miner_words(const experiment::MinerTable& miners, MinerIndex miner) 
 std::string cause_words(const WaitCause& cause, const experiment::MinerTable& miners) {
   if (cause.link == experiment::kHubLink) return "the coordinator's link";
   if (!cause.link.empty()) return fmt::format(R"(the link "{}")", config::shown_text(cause.link));
+  if (!cause.cut_off.empty())
+    return fmt::format(R"(updates that the partition of "{}" cut off)", config::shown_text(cause.cut_off));
   const auto words = std::ranges::find(kWordsOfCauses, cause.name, &WordsOfCause::name);
   if (words == kWordsOfCauses.end()) return config::shown_text(cause.name);
   if (!cause.has_miner || words->with_miner.empty()) return std::string{words->alone};
