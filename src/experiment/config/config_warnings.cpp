@@ -168,6 +168,40 @@ void warn_of_faults_in_rings(const ExperimentConfig& config, ConfigWarnings& war
     warnings.emplace_back("/faults/hub_outage stops no message, because rings do not pass the hub; remove it");
 }
 
+void warn_of_unused_quorum_of(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  const protocol::ProtocolConfig& rules = config.protocol;
+  if (rules.quorum_of != protocol::QuorumOf::stake) return;
+  if (!rules.quorum) {
+    warnings.emplace_back(R"(/protocol/quorum_of has no effect without a "quorum"; set that, or remove it)");
+  } else if (rules.dispatch && config.allocation_or_default().weighting.name() != "stake") {
+    warnings.emplace_back(
+        R"(/protocol/quorum_of has no effect, because with "dispatch" a quorum counts shards, and this weighting does )"
+        "not divide them by stake; remove it");
+  }
+}
+
+void warn_of_constant_jitter(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  const std::optional<config::Quantity> jitter_s = config.network.make()->link().jitter_s;
+  if (!jitter_s || !jitter_s->is_constant() || jitter_s->constant() == 0) return;
+  warnings.push_back(fmt::format(
+      R"(/network/link/jitter is a constant, so it adds the same latency to every message, and nothing varies; for a )"
+      R"(standard deviation of that size, write {{"type": "exponential", "mean": "{:g} ms"}})",
+      1e3 * jitter_s->constant()));
+}
+
+// Votes and turns leave out a validator that has left.
+void warn_of_absent_raters(const ExperimentConfig& config, ConfigWarnings& warnings) {
+  for (std::size_t index = 0; index < config.faults.churn.size(); ++index) {
+    const network::ChurnConfig& churn = config.faults.churn[index];
+    const auto is_named = [&](const auto& group) { return std::ranges::count(churn.groups, group.name) > 0; };
+    if (churn.effect != network::WhenDown::leave || std::ranges::none_of(config.validators, is_named)) continue;
+    warnings.push_back(fmt::format(
+        "/faults/churn/{}: for Yuma, a validator that has left is like one that has crashed, so its stake still counts "
+        "and its ratings are awaited; to take its stake away, use /incentives/withdrawals",
+        index));
+  }
+}
+
 void warn_of_waiting_aggregators(const ExperimentConfig& config, ConfigWarnings& warnings) {
   if (config.exchange.is_tree() && !reader_of_single_updates(config).empty())
     return warnings.push_back(fmt::format(
@@ -241,6 +275,8 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_single_validators(config, warnings);
   warn_of_waiting_aggregators(config, warnings);
   warn_of_faults_in_rings(config, warnings);
+  warn_of_unused_quorum_of(config, warnings);
+  warn_of_constant_jitter(config, warnings);
   warn_of_unused_capacities(config, warnings);
   warn_of_incentives(config, rounds, warnings);
   warn_of_overridden_link(config, warnings);
@@ -256,6 +292,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_unpaid_rounds(config, rounds, ratings, warnings);
   if (!ratings) return warnings;
   warn_of_small_samples(config, rounds, *ratings, warnings);
+  warn_of_absent_raters(config, warnings);
   return warnings;
 }
 

@@ -2,6 +2,7 @@
 /// Finds settings that are legal, but do not do in this run what their users expect.
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/experiment/config_warnings.hpp"
+#include "stakemine/experiment/population.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 
@@ -41,6 +42,30 @@ void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run,
   check("churn", faults.churn);
   check("partitions", faults.partitions);
   check("hub_outage", faults.hub_outage);
+}
+
+// A partition cuts only the messages with exactly one end inside.
+void add_idle_partitions(const Network& network, std::vector<std::string>& warnings) {
+  const ExperimentConfig& config = network.config;
+  if (config.faults.partitions.empty()) return;
+  const NodeColumns nodes{network.population};
+  const std::vector<std::string> place_names = network.model->places();
+  const std::vector<std::uint32_t> places = places_of_nodes(network);
+  const bool needs_no_hub =
+      config.exchange.is_direct() && config.validators.empty() && network.task->miners_hold_data();
+  for (std::size_t index = 0; index < config.faults.partitions.size(); ++index) {
+    const network::PartitionConfig& partition = config.faults.partitions[index];
+    std::size_t inside = 0;
+    for (std::size_t node = 0; node < nodes.group.size(); ++node)
+      if (std::ranges::count(partition.groups, nodes.names[nodes.group[node]]) > 0 ||
+          (!places.empty() && std::ranges::count(partition.regions, place_names[places[node]]) > 0))
+        ++inside;
+    if (inside > 0 && (inside < nodes.group.size() || !needs_no_hub)) continue;
+    warnings.push_back(fmt::format(
+        "/faults/partitions/{} stops no message, because {}", index,
+        inside == 0 ? "no node is inside, and traffic that only passes a place goes on; name the places of the nodes"
+                    : "all miners are inside, and rings do not pass the hub; name only some of them"));
+  }
 }
 
 std::string retry_after_outage(const protocol::ProtocolConfig& protocol, const NetworkRun& run) {
@@ -176,6 +201,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
   add_offence_warnings(network, run, warnings);
   warnings.push_back(steering_by_test_rows(network, run, workload));
   add_late_traces(network.config.faults, run, warnings);
+  add_idle_partitions(network, warnings);
   warnings.push_back(retry_after_outage(network.config.protocol, run));
   add_approximation_warnings(network, run, workload, warnings);
   warnings.push_back(missing_tcp_warning(network, run, workload));
