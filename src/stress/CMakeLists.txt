@@ -8,7 +8,7 @@ stakemine_module(NAME stress
           checked_history.cpp network_trials.cpp recording_text.cpp
           own/division_check.cpp own/first_calls.cpp own/network_of_work.cpp own/race_check.cpp own/round_checks.cpp
           own/tolerance.cpp own/work_checks.cpp own/work_guard.cpp
-          checker/chunks.cpp checker/leaders.cpp checker/links.cpp checker/message_time.cpp checker/shard_costs.cpp
+          checker/chunks.cpp checker/cuts.cpp checker/leaders.cpp checker/links.cpp checker/message_time.cpp checker/shard_costs.cpp
           checker/turns.cpp
           delivery_check.cpp early_ends.cpp node_watch.cpp
   DEPENDS core config engine network tasks experiment

@@ -74,6 +74,9 @@ set_tests_properties(Round.CoordinatorHasTheKnownAnswers Round.QueueHasTheKnownA
 add_test(NAME Round.RetriesFindAnotherMiner COMMAND ${round_python}/retries_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RetriesFindAnotherMiner PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.CutsAndQuorumsHaveTheKnownAnswers COMMAND ${round_python}/cuts_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.CutsAndQuorumsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)
 

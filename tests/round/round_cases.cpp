@@ -20,7 +20,9 @@ using small::operator+;  // NOLINT(misc-unused-using-decls)
 const std::vector<std::vector<Changes>>& example_pairs() {
   static const auto pairs = [] {
     std::set<Changes> examples;
-    for (const auto& example : small::feature_examples()) examples.insert(example.second);
+    // draw_variants() adds the quorum of stake to all kinds of quorum.
+    for (const auto& example : small::feature_examples())
+      if (example.first != "a quorum of stake") examples.insert(example.second);
     std::vector<std::vector<Changes>> all;
     for (auto first = examples.begin(); first != examples.end(); ++first)
       for (auto second = std::next(first); second != examples.end(); ++second) all.push_back({*first, *second});
@@ -50,6 +52,7 @@ class CaseDrawer {
     draw_rules();
     draw_faults();
     draw_coordinator();
+    draw_variants();
     return case_;
   }
 
@@ -166,6 +169,20 @@ class CaseDrawer {
     add_new(0.4, {"/protocol/dispatch/prefetch=" + whole(1, 2)});
     add_new(0.3, {"/protocol/dispatch/queue=shared"});
     if (sets("/protocol/verification")) add_new(0.3, {"/protocol/reputation={}"});
+  }
+
+  void draw_variants() {
+    if (sets("/protocol/quorum")) add(0.4, {"/protocol/quorum_of=stake"});
+    if (sets(R"(/task={"type": "timing")")) add(0.3, {"/task/scaling=strong"});
+    if (sets("/faults/partitions"))
+      add(0.5, {one_of({R"(/faults/partitions=[{"groups": ["a"], "type": "exponential", "up": 9, "down": 0.4}])",
+                        R"(/faults/loss/windows=[{"groups": ["a"], "from": 3.3, "until": 3.9}])"})});
+    if (sets("/consensus/leader"))
+      add_new(0.2, {R"(/faults/partitions=[{"groups": ["validators0"], "from": 7.3, "until": 7.9}])"});
+    if (sets("/consensus/type=quorum"))
+      add_new(
+          0.4,
+          {R"(/faults/churn=[{"groups": ["validators0"], "effect": "leave", "type": "exponential", "up": 20, "down": 9}])"});
   }
 
   KeyedRandom random_;

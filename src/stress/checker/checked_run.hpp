@@ -109,6 +109,12 @@ struct CheckedRun : RunTraits {
 /// Whether only an outage can keep this miner from work. Jail, for example, is not in the tables.
 [[nodiscard]] bool always_may_work(const CheckedRun& run, std::uint32_t miner);
 
+/// Whether the stakes of the config hold for the whole run. The tables do not have those of each round.
+[[nodiscard]] inline bool keeps_stakes(const CheckedRun& run) {
+  const incentive::IncentivesConfig& rules = run.config.incentives;
+  return !rules.compound && !rules.slashing && rules.withdrawals.empty() && rules.delegation.empty();
+}
+
 /// Enters the rules of one law into a report.
 class LawCheck {
  public:
@@ -143,6 +149,7 @@ void check_capacity(const CheckedRun& run, const LawCheck& law);
 void check_links(const CheckedRun& run, const LawCheck& law);
 void check_leaders(const CheckedRun& run, const LawCheck& law);
 void check_outages(const CheckedRun& run, const LawCheck& law);
+void check_cuts(const CheckedRun& run, const LawCheck& law);
 void check_waits(const CheckedRun& run, const LawCheck& law);
 void check_votes(const CheckedRun& run, const LawCheck& law);
 void check_shards(const CheckedRun& run, const LawCheck& law);

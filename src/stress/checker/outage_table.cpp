@@ -11,6 +11,8 @@
 namespace stakemine::stress::checker {
 namespace {
 
+constexpr std::size_t kMostOutages = 5'000'000;
+
 double outages_per_second(const std::vector<network::ChurnConfig>& churn) {
   double rate = 0;
   for (const network::ChurnConfig& entry : churn) {
@@ -66,12 +68,54 @@ double Periods::length_s(double from_s, double until_s) const {
   return sum_s;
 }
 
+std::vector<Cut> list_cuts(const experiment::ExperimentConfig& config, const protocol::Population& population,
+                           double end_s) {
+  const network::FaultsConfig& faults = config.faults;
+  if (!faults.can_lose_messages()) return {};
+  const experiment::NodeColumns nodes{population};
+  const auto model = config.network.make();
+  const std::vector<std::string> place_names = model->places();
+  const std::vector<std::uint32_t> places = model->place_of_nodes({.latency_s = population.latency_s,
+                                                                   .bandwidth_bps = population.bandwidth_bps,
+                                                                   .group = nodes.group,
+                                                                   .groups = nodes.names,
+                                                                   .listed_place = nodes.places});
+  const auto named = [&](const std::vector<std::string>& groups, const std::vector<std::string>& regions) {
+    std::vector<bool> inside(nodes.group.size(), groups.empty() && regions.empty());
+    for (std::size_t node = 0; node < inside.size(); ++node)
+      if (std::ranges::count(groups, nodes.names[nodes.group[node]]) > 0 ||
+          (!places.empty() && std::ranges::count(regions, place_names[places[node]]) > 0))
+        inside[node] = true;
+    return inside;
+  };
+  std::vector<Cut> cuts;
+  network::OutageKey key{.seed = config.seed, .stream = std::uint64_t{1} << 16};  // as the run draws them
+  const auto add = [&](Cut::Kind kind, const network::OutageProcess& process, std::vector<bool> inside) {
+    std::vector<Periods::Period> periods;
+    network::Outage outage = process.next(key, 0, {});
+    for (; seconds(outage.from) <= end_s && periods.size() < kMostOutages;
+         outage = process.next(key, periods.size(), outage.until)) {
+      periods.push_back({seconds(outage.from), outage.until == kNever ? kNoTime : seconds(outage.until)});
+      if (outage.until == kNever) break;
+    }
+    cuts.push_back({kind, Periods{std::move(periods)}, std::move(inside)});
+    ++key.stream;
+  };
+  for (const auto& outage : faults.hub_outage) add(Cut::Kind::hub, *outage.process.make(), named({}, {}));
+  for (const auto& one : faults.partitions)
+    add(Cut::Kind::partition, *one.process.make(), named(one.groups, one.regions));
+  for (const network::FaultWindow& window : faults.loss.windows)
+    if (window.rate >= 1)
+      cuts.push_back(
+          {Cut::Kind::window, Periods{{{window.from_s, window.until_s.value_or(kNoTime)}}}, named(window.groups, {})});
+  return cuts;
+}
+
 std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& config, double end_s) {
   using network::WhenDown;
-  constexpr double kMostOutages = 5e6;
   const auto& churn = config.faults.churn;
   const std::uint64_t count = config.miner_count() + config.validator_count();
-  if (outages_per_second(churn) * end_s * static_cast<double>(count) > kMostOutages) return {};
+  if (outages_per_second(churn) * end_s * static_cast<double>(count) > static_cast<double>(kMostOutages)) return {};
   const experiment::NodeColumns columns{config};
   const std::vector<std::string> names(columns.names.begin(), columns.names.end());
   const network::FaultyNodes nodes{

@@ -35,6 +35,18 @@ struct MinerOutages {
   Periods paused;
 };
 
+/// An outage of the hub, a partition, or a window in which all messages are lost.
+struct Cut {
+  enum class Kind : std::uint8_t { hub, partition, window };
+  Kind kind;
+  Periods periods;
+  std::vector<bool> inside;  ///< [miners + validators] whether the entry names the node
+};
+
+/// The cuts until `end_s`, each with at most five million periods.
+[[nodiscard]] std::vector<Cut> list_cuts(const experiment::ExperimentConfig& config,
+                                         const protocol::Population& population, double end_s);
+
 /// \return [miners + validators] the outages until `end_s`. It is empty if more than five million are to be expected.
 [[nodiscard]] std::vector<MinerOutages> list_outages(const experiment::ExperimentConfig& config, double end_s);
 

@@ -65,6 +65,7 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   check_links(run, {report, Law::capacity});
   check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
+  check_cuts(run, {report, Law::outages});
   check_leaders(run, {report, Law::outages});
   check_waits(run, {report, Law::waits});
   check_votes(run, {report, Law::waits});

@@ -9,14 +9,43 @@
 namespace stakemine::stress::checker {
 namespace {
 
+// The number of the first responses that hold the quorum's share of the stake; all if they do not. If the stakes are
+// not known, the responses that were taken before the deadline stand for them.
+double responses_with_stake(const CheckedRun& run, const Wait& wait) {
+  const auto stake_of = [&](const Assignment* work) { return run.population.stake.tokens(work->miner); };
+  std::vector<const Assignment*> ready;
+  double missing = 0;
+  bool has_spare = false;
+  for (const Assignment* work : wait.assignments) {
+    missing += *run.config.protocol.quorum * stake_of(work) * (1 - 1e-9);
+    // A ring may lose a member after it has counted for the quorum.
+    const bool is_member = run.is_ring && work->outcome != Outcome::not_needed && work->done_s != kNoTime;
+    if (was_taken(*work) || is_member) ready.push_back(work);
+    has_spare |= !was_taken(*work) && !not_after(wait.sent_s + run.deadline_s, work->ended_s) &&
+                 (work->outcome != Outcome::down || same_time(work->ended_s, wait.ended_s));
+  }
+  const auto asked = static_cast<double>(wait.assignments.size());
+  if (!keeps_stakes(run) || run.overlaps)
+    return has_spare && !ready.empty() ? static_cast<double>(ready.size()) : asked;
+  // Of simultaneous responses, the largest may have come last.
+  std::ranges::sort(ready, {}, [&](const Assignment* work) {
+    return std::pair{run.is_ring ? work->done_s : work->arrived_s, stake_of(work)};
+  });
+  for (std::size_t taken = 0; taken < ready.size() && missing > 0; ++taken)
+    if ((missing -= stake_of(ready[taken])) <= 0) return static_cast<double>(taken + 1);
+  return asked;
+}
+
 /// What a synchronous round still needs: a quorum of responses, or one copy of every range.
 class Need {
  public:
-  Need(const protocol::ProtocolConfig& rules, const Wait& first)
-      : takes_first_copy_(rules.replication.copies > 1 && rules.replication.take == protocol::Take::first) {
+  Need(const CheckedRun& run, const Wait& first) {
+    const protocol::ProtocolConfig& rules = run.config.protocol;
+    takes_first_copy_ = rules.replication.copies > 1 && rules.replication.take == protocol::Take::first;
     const auto asked = static_cast<double>(first.assignments.size());
     const double quorum = rules.quorum.value_or(1 / (1 + rules.over_provisioning));
     responses_ = std::clamp(quorum > 1 ? quorum : std::ceil(quorum * asked - 1e-9), 1.0, asked);
+    if (rules.quorum_of == protocol::QuorumOf::stake && quorum < 1) responses_ = responses_with_stake(run, first);
     for (const Assignment* work : first.assignments)
       for (const HistoryRow& range : work->ranges) ranges_.insert(range.first_shard);
   }
@@ -30,7 +59,7 @@ class Need {
   [[nodiscard]] bool lacks(const Assignment& work) const { return ranges_.contains(work.first_shard); }
 
  private:
-  bool takes_first_copy_;
+  bool takes_first_copy_ = false;
   double responses_ = 0;
   std::set<std::uint64_t> ranges_;
 };
@@ -101,7 +130,7 @@ void check_wait_for_ring(const CheckedRun& run, const HistoryRow& row, double de
 
 // The first miners that are ready form the ring.
 void check_quorum_of_ring(const CheckedRun& run, const Wait& wait, const LawCheck& law) {
-  Need members{run.config.protocol, wait}, ready = members;
+  Need members{run, wait}, ready = members;
   const Assignment* spare = nullptr;
   for (const Assignment* work : wait.assignments) {
     if (work->outcome == Outcome::not_needed) spare = work;
@@ -149,7 +178,7 @@ void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, c
     return;
   }
   if (run.is_dispatched) return check_chunks(run, round, law);
-  Need need{run.config.protocol, round.waits.front()};
+  Need need{run, round.waits.front()};
   for (const Wait& wait : round.waits) check_wait_at_hub(run, wait, follow_arrivals(run, wait, need, law), law);
 }
 

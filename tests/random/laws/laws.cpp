@@ -110,13 +110,13 @@ void absent_miner_may_be_anybody(const LawCase& law_case) {
 
 // Exceptions: one more miner changes how data and shards are divided, the random order of an allocation, the places in
 // regions, grids and trees, and the numbers of the validators, by which their random values are drawn.
-// Under strong scaling, it keeps its part of the global batch.
+// Asynchronous miners divide a global batch once, and not in each round.
 void absent_miner_changes_nothing(const LawCase& law_case) {
   Json config = ready_for_absence(law_case.base.resolved);
   const Json network = at(config, "/network/type");
   require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
           network != "graph" && at(config, "/exchange/formation") != "grid" && !speed_of_absent_counts(config) &&
-          !has_tree(config) && at(config, "/task/scaling") != "strong");
+          !has_tree(config) && (at(config, "/task/scaling") != "strong" || !is_asynchronous(config)));
   if (at(config, "/task/type") != "timing") {
     Json& task = config["task"];
     require(task["type"] == "synthetic" || at(config, "/task/placement/type") == "coordinator");
@@ -307,6 +307,21 @@ void miner_that_is_out_gets_no_more(const LawCase& law_case) {
                                     whole.sum_of("out", column))};
 }
 
+// Exceptions: a partition of all miners leaves them their rings and the upper hops of a tree, and validators are
+// outside.
+void all_cuts_are_alike(const LawCase& law_case) {
+  Json config = ready_for_absence(law_case.base.resolved);
+  require(at(config, "/exchange/type") == "hub" && config["validators"].empty() &&
+          config["faults"]["partitions"].empty() && config["faults"]["hub_outage"].empty());
+  const double end_s = std::stod(law_case.base.rounds.at("virtual_time_s").back());
+  Json period{{"from", 0.31 * end_s}, {"until", 0.43 * end_s}};
+  Json with_window = config;
+  with_window["faults"]["loss"]["windows"].push_back(period);
+  for (const Json& group : config["miners"]) period["groups"].push_back(group.at("name"));
+  config["faults"]["partitions"].push_back(period);
+  expect_alike(law_case.runner.run("partition", config), law_case.runner.run("window", with_window));
+}
+
 }  // namespace
 
 std::span<const Law> laws() {
@@ -317,6 +332,7 @@ std::span<const Law> laws() {
       Law{"a slower world takes longer", slower_world_takes_longer},
       Law{"a miner below the minimum stake gets nothing", miner_below_the_minimum_gets_nothing},
       Law{"a miner that is out gets no more", miner_that_is_out_gets_no_more},
+      Law{"a partition is like a window that loses all messages", all_cuts_are_alike},
   };
   return kLaws;
 }
