@@ -18,6 +18,7 @@
 #pragma once
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/members.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 
 #include <concepts>
@@ -200,9 +201,6 @@ std::shared_ptr<const tasks::ShardCode> code_of(Work& work) {
   return nullptr;
 }
 
-/// The command line of stakemine. \param mpi_plug_in a further place of that file; may be empty.
-int run_commands(int argc, char** argv, const char* mpi_plug_in);
-
 /// The part of OwnWork that does not depend on the work's type.
 class WorkOfConfigs {
  public:
@@ -244,11 +242,7 @@ class OwnWork : public detail::WorkOfConfigs {
 template <class Work>
 [[nodiscard]] int run_main(int argc, char** argv, Work work) {
   const tasks::WorkScope scope{detail::code_of(work)};
-#ifdef STAKEMINE_MPI_PLUG_IN  // The CMake target defines it.
-  return detail::run_commands(argc, argv, STAKEMINE_MPI_PLUG_IN);
-#else
-  return detail::run_commands(argc, argv, "");
-#endif
+  return run_main(argc, argv);
 }
 
 }  // namespace stakemine

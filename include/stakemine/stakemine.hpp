@@ -55,6 +55,7 @@
 #include "stakemine/learning/model.hpp"
 #include "stakemine/learning/placement.hpp"
 #include "stakemine/learning/training.hpp"
+#include "stakemine/members.hpp"
 #include "stakemine/network/exchange_pattern.hpp"
 #include "stakemine/network/full_mesh.hpp"
 #include "stakemine/network/network_model.hpp"

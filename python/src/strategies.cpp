@@ -3,7 +3,9 @@
 
 #include "stakemine/adversary/behaviors.hpp"
 #include "stakemine/config/description.hpp"
+#include "stakemine/core/archive.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/learning/sequential_training.hpp"
 
@@ -15,8 +17,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 
 #include <fmt/core.h>
+#include <pybind11/stl.h>
 
 namespace stakemine::python {
 
@@ -39,6 +43,14 @@ void read_state(const py::object& call, std::span<double> out) {
     throw py::value_error(fmt::format("expected a state of shape (2, {}), got {}", out.size() / 2,
                                       py::str(state.attr("shape")).cast<std::string>()));
   std::copy_n(state.data(), out.size(), out.begin());
+}
+
+// Empty if all numbers are 0, so that a function without a state takes no memory and no room in checkpoints.
+std::vector<double> state_unless_zero(const py::object& call, std::size_t columns) {
+  std::vector<double> numbers(2 * columns);
+  read_state(call, numbers);
+  if (std::ranges::all_of(numbers, [](double number) { return number == 0; })) return {};
+  return numbers;
 }
 
 class PythonAggregator final : public aggregation::Aggregator {
@@ -99,16 +111,22 @@ class PythonReward final : public incentive::RewardRule {
   explicit PythonReward(const Options& function) : function_(function) {}
 
   [[nodiscard]] incentive::Evidence reads() const override { return incentive::Evidence::work; }
+  void serialize_memory(Archive& archive) const override { archive(state_); }
 
  private:
   std::uint64_t do_reward(std::uint64_t emission, const incentive::Contributions& from,
                           std::span<std::uint64_t> pay) const override {
     std::uint64_t unpaid = emission;
     function_.call(from.round, [&] {
-      const py::object answer =
-          function_.callable(make_call(from.round, std::nullopt,
-                                       py::dict("work"_a = copy_integers(from.work),
-                                                "stake"_a = copy_integers(from.stake), "emission"_a = emission)));
+      constexpr double kMoneyPerToken = 1e9;
+      std::vector<double> tokens(from.stake.begin(), from.stake.end());
+      for (double& one : tokens) one = one * static_cast<double>(from.stake_unit) / kMoneyPerToken;
+      const py::object call = make_call(
+          from.round, std::nullopt,
+          py::dict("work"_a = copy_integers(from.work), "stake"_a = copy_integers(from.stake),
+                   "tokens"_a = copy(tokens), "emission"_a = emission, "state"_a = state_array(state_, pay.size())));
+      const py::object answer = function_.callable(call);
+      if (!from.is_preview) state_ = state_unless_zero(call, pay.size());
       std::vector<double> weights(pay.size());
       read_answer(answer, weights);
       const auto wrong = std::ranges::find_if(weights, [](double weight) { return weight < 0; });
@@ -125,6 +143,7 @@ class PythonReward final : public incentive::RewardRule {
   }
 
   Function function_;
+  mutable std::vector<double> state_;
 };
 
 class PythonBehavior final : public adversary::Behavior {
@@ -142,6 +161,7 @@ class PythonBehavior final : public adversary::Behavior {
 
   [[nodiscard]] adversary::Knowledge knowledge() const override { return adversary::known(options_.knowledge); }
   [[nodiscard]] bool all_send_the_same() const override { return false; }
+  void serialize_memory(Archive& archive) const override { archive(states_); }
 
  private:
   void do_forge(const adversary::HonestView& honest, adversary::Sender& sender,
@@ -152,16 +172,19 @@ class PythonBehavior final : public adversary::Behavior {
       const ConstMatrix seen = honest.updates();
       py::array_t<double> visible = zeros(seen.rows, update.size());
       std::copy_n(seen.data, seen.rows * seen.columns, visible.mutable_data());
-      read_answer(options_.function.callable(make_call(
-                      sender.round, sender.random,
-                      py::dict("update"_a = copy(update), "visible"_a = visible,
-                               "visible_weights"_a = copy(honest.weights()), "visible_mean"_a = or_zeros(honest.mean()),
-                               "last_aggregate"_a = or_zeros(honest.last_aggregate()), "miner"_a = sender.miner))),
-                  update);
+      std::vector<double>& state = states_[sender.miner];
+      const py::object call = make_call(
+          sender.round, sender.random,
+          py::dict("update"_a = copy(update), "visible"_a = visible, "visible_weights"_a = copy(honest.weights()),
+                   "visible_mean"_a = or_zeros(honest.mean()), "last_aggregate"_a = or_zeros(honest.last_aggregate()),
+                   "miner"_a = sender.miner, "state"_a = state_array(state, update.size())));
+      read_answer(options_.function.callable(call), update);
+      state = state_unless_zero(call, update.size());
     });
   }
 
   Options options_;
+  mutable std::map<MinerIndex, std::vector<double>> states_;
 };
 
 /// Federated averaging with a function in place of the miners' steps, of the coordinator's, or both.
@@ -242,6 +265,7 @@ class TrainingField final : public config::Field {
     field_.read_element(object, index, value, reader);
   }
   [[nodiscard]] bool streamable() const override { return field_.streamable(); }
+  bool swap_values(void* object, void* other) const override { return field_.swap_values(object, other); }
 
  private:
   const config::Field& field_;
@@ -323,9 +347,7 @@ void put_behavior(experiment::MinerGroup& group, const Function& function) {
 }
 
 void replace_options(config::Choice<tasks::Task>& task, learning::LearningTaskConfig options) {
-  const auto& family = tasks::Task::family();
-  task = {family.members()[family.index_of(task.name())],
-          std::make_shared<learning::LearningTaskConfig>(std::move(options))};
+  task = task.with_options(std::make_shared<learning::LearningTaskConfig>(std::move(options)));
 }
 
 void put_model_and_data(config::Choice<tasks::Task>& task, const Function& model, const Function& data) {
@@ -357,6 +379,24 @@ void put_training(config::Choice<tasks::Task>& task, const Function& step, const
   replace_options(task, std::move(changed));
 }
 
+// \param memory a Memory of `_state/memory.py`. Its functions return warnings.
+void tell_memory(py::handle memory, const char* event, Calls& calls) {
+  const py::gil_scoped_acquire locked;
+  calls.perform([&] {
+    for (const auto& [place, warning] : memory.attr(event)().cast<std::vector<std::pair<std::string, std::string>>>())
+      warn_of_input(place, warning);
+  });
+}
+
+void give_each_run_fresh_memory(experiment::ExperimentConfig& config, const py::dict& functions, Calls& calls) {
+  const py::object owned = py::getattr(functions, "memory", py::none{});
+  if (owned.is_none()) return;
+  config.begin_run = [memory = py::handle{owned}, &calls] {
+    tell_memory(memory, "begin_run", calls);
+    return std::shared_ptr<void>{nullptr, [memory, &calls](void*) { tell_memory(memory, "end_run", calls); }};
+  };
+}
+
 }  // namespace
 
 py::object make_call(Round round, std::optional<KeyedRandom> random, const py::dict& fields) {
@@ -384,6 +424,7 @@ experiment::SectionCheck section_check_for(const py::dict& functions) {
 
 void put_functions(experiment::ExperimentConfig& config, const py::dict& functions, Calls& calls) {
   if (functions.empty()) return;
+  give_each_run_fresh_memory(config, functions, calls);
   const auto at = [&](const std::string& place) {
     return functions.contains(place.c_str()) ? Function{functions[place.c_str()].ptr(), &calls, place} : Function{};
   };

@@ -19,12 +19,22 @@ _PLACES = {
 }
 
 
+# These are copied for each run, or set back by code of their own.
+_ISOLATED = {"/task", _shard_work.PLACE, *_learning.PLACES}
+
+
+class Functions(dict):
+    """The Python objects of a config, by JSON pointer."""
+
+    memory = None  # Sets back what they remember, before each run.
+
+
 class Request:
     """A config as the compiled half of this module reads it."""
 
     def __init__(self, config, changes):
         """`config` is a dict, a file or the name of a shipped config; `changes` are values by JSON pointer."""
-        self.functions = {}
+        self.functions = Functions()
         self.text, self.file = "", ""
         if isinstance(config, collections.abc.Mapping):
             self.text = to_json(config, "", self.functions)
@@ -46,6 +56,10 @@ class Request:
                 if f"{place}/".startswith(f"{filed}/") or filed == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, filed if filed.startswith('/miners/') else pointer, self.functions)}")
+        if strategies := {place: one for place, one in self.functions.items() if place not in _ISOLATED}:
+            from ._state.memory import Memory
+
+            self.functions.memory = Memory(strategies)
         if "/aggregation" in self.functions and _learning.section_of(self.file or config, changes, "exchange").get("type") in ("tree", "gossip"):
             self.functions["/aggregation"] = _tree_rule.without_state(self.functions["/aggregation"])
         self.objects = {"": config, **changes} if self.functions else {}

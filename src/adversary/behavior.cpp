@@ -5,6 +5,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <utility>
 
 namespace stakemine::adversary {
@@ -53,7 +55,7 @@ std::span<const std::pair<std::string_view, VisibleData>> enum_names(VisibleData
 
 void Behavior::forge(const HonestView& honest, Sender& sender, std::span<double> update) const {
   STAKEMINE_ASSERT(honest.empty() || honest.mean().size() == update.size(), "updates of one length");
-  do_forge(honest, sender, update);
+  config::call_member(*this, [&] { do_forge(honest, sender, update); });
 }
 
 const config::Family<Behavior>& Behavior::family() {

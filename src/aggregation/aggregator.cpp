@@ -9,6 +9,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "aggregation/screening.hpp"
+#include "config/member_calls.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -44,10 +45,14 @@ Aggregate Aggregator::try_aggregate(const Updates& updates, Memory& memory) cons
         fmt::format("byzantine_weight: must be below {} of the total weight {}, but is {}", limit, total, hostile);
   if (!out.refused()) {
     out.result.assign(updates.rows.columns(), 0.0);
-    do_aggregate(screening.checked(updates), memory, out);
+    config::call_member(*this, [&] { do_aggregate(screening.checked(updates), memory, out); });
+    if (!out.refused() && out.result.size() != updates.rows.columns())
+      config::refuse_result(*this, "gave a result of {} numbers; expected {}", out.result.size(),
+                            updates.rows.columns());
   }
-  STAKEMINE_ASSERT(out.used_shares.empty() || out.used_shares.size() == updates.weights.size(),
-                   "one share for each row, or none");
+  if (!out.used_shares.empty() && out.used_shares.size() != updates.weights.size())
+    config::refuse_result(*this, "gave {} used_shares; expected none, or one for each of the {} updates",
+                          out.used_shares.size(), updates.weights.size());
   if (!out.refused()) return out;
   if (const auto rest = without_excluded_weight(updates, screening, out)) return try_aggregate(*rest, memory);
   out.result.clear();

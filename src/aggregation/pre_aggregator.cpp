@@ -6,6 +6,7 @@
 
 #include "aggregation/row_kernels.hpp"
 #include "aggregation/screening.hpp"
+#include "config/member_calls.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -87,7 +88,10 @@ class WithSteps final : public Aggregator {
 
 std::string PreAggregator::apply(PreparedRows& rows) const {
   STAKEMINE_ASSERT(rows.rows.rows == rows.weights.size(), "one weight for each row");
-  std::string refusal = do_apply(rows);
+  std::string refusal = config::call_member(*this, [&] { return do_apply(rows); });
+  if (refusal.empty() && rows.rows.rows != rows.weights.size())
+    config::refuse_result(*this, "left {} rows and {} weights; expected one weight for each row", rows.rows.rows,
+                          rows.weights.size());
   rows.total_weight = tree_sum(rows.weights);
   return refusal;
 }

@@ -212,6 +212,7 @@ void ObjectDescription::write(const void* object, JsonWriter& writer) const {
 void ObjectDescription::write_own(const void* object, JsonWriter& writer) const {
   if (inline_.family != nullptr) {
     const ChosenMember chosen = inline_.chosen(object);
+    writer.choice(chosen);
     writer.key("type");
     writer.string(chosen.member->name);
     chosen.member->options->write_own(chosen.options, writer);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/distributions.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <cmath>
 
 namespace stakemine::config {
@@ -34,8 +36,8 @@ const Family<Distribution>& Distribution::family() {
 }
 
 double Distribution::sample(std::uint64_t index, KeyedRandom& random) const {
-  const double value = do_sample(index, random);
-  STAKEMINE_ASSERT(std::isfinite(value));
+  const double value = call_member(*this, [&] { return do_sample(index, random); });
+  if (!std::isfinite(value)) refuse_result(*this, "gave {} for node {}; expected a finite number", value, index);
   return value;
 }
 

@@ -9,6 +9,7 @@
 
 #include "config/spellings.hpp"
 #include "config/stress_file.hpp"
+#include "config/unlisted_choices.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
@@ -191,6 +192,12 @@ void read_document_text(std::string_view text, const std::vector<Override>& over
 
 void read_document_again(const void* original, const std::vector<Override>& overrides,
                          const ObjectDescription& description, void* object, Reader& reader) {
+  reader.unlisted = unlisted_choices(description, original);
+  for (const Override& change : overrides) {
+    const std::string changed = pointer_of(change.path) + "/";
+    for (auto& [pointer, choice] : reader.unlisted)
+      if ((pointer + "/type/").starts_with(changed)) choice.is_replaced = true;
+  }
   TextStream text;
   JsonTextWriter writer{text, Layout::compact};
   description.write(original, writer);

@@ -2,14 +2,18 @@
 #include "stakemine/config/family.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
+#include "stakemine/core/platform.hpp"
 
 #include "config/quoted.hpp"
 #include "config/required_text.hpp"
 #include "config/spellings.hpp"
 #include "config/synonyms.hpp"
+#include "config/unlisted_choices.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 #include <string>
 
@@ -35,6 +39,20 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
   return std::nullopt;
 }
 
+// A user's class is a part of the program. That is then an input, so that nothing is resumed with other code.
+void note_program(Reader& reader) {
+  constexpr const char* kName = "your program";
+  if (std::ranges::none_of(reader.files, [](const NamedFile& named) { return named.file.written == kName; }))
+    reader.files.push_back({{kName, platform::program_file()}, FileStamp::of(platform::program_file())});
+}
+
+const UnlistedChoice* named_unlisted(const FamilyBase& family, const Value& value, const Reader& reader) {
+  if (reader.unlisted.empty()) return nullptr;
+  const Value* const name = value.is_string() ? &value : value.find("type");
+  if (name == nullptr || !name->is_string()) return nullptr;
+  return find_unlisted(reader.unlisted, reader.pointer(), family, name->string());
+}
+
 }  // namespace
 
 const ObjectDescription& NoOptions::description() {
@@ -54,6 +72,34 @@ std::size_t FamilyBase::index_of(std::string_view name) const {
   return index;
 }
 
+bool FamilyBase::lists(const MemberInfo& member) const {
+  for (std::size_t index = 0; index < size(); ++index)
+    if (&info(index) == &member) return true;
+  return false;
+}
+
+void FamilyBase::admit(MemberInfo& member, std::size_t room) const {
+  const auto refuse = [&](std::string_view problem) {
+    throw UserError(fmt::format("add_member: {} in the family {} {}", config::quoted(member.name), name_, problem));
+  };
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.'; };
+  if (std::isalpha(static_cast<unsigned char>(member.name[0])) == 0 || !std::ranges::all_of(member.name, is_plain))
+    refuse(R"(is not legal; expected a letter, followed by letters, digits, "_", "-" and ".")");
+  if (index_of(member.name) < size()) refuse("is taken; choose a name other than " + quoted_list(names()));
+  if (room == 0) refuse(fmt::format("is one too many; a program can add {} members to a family", kMostAdded));
+  member.is_built_in = false;
+  for (std::size_t index = 0; index < size(); ++index)
+    if (const MemberInfo& row = info(index); row.type != nullptr && member.type != nullptr && *row.type == *member.type)
+      member.is_built_in = row.is_built_in;
+}
+
+std::shared_ptr<const void> members_detail::also_owning(std::shared_ptr<const void> options,
+                                                        std::shared_ptr<const void> owner) {
+  const auto both = std::make_shared<std::pair<std::shared_ptr<const void>, std::shared_ptr<const void>>>(
+      std::move(options), std::move(owner));
+  return {both, both->first.get()};
+}
+
 std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view fallback, const Value& value,
                                       Reader& reader, ChoiceLayout layout) {
   std::optional<std::size_t> index;
@@ -64,7 +110,10 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
     reader.error(value, fmt::format("{} is not legal; expected {}", value.kind(), choice_text(family, reader)));
     return std::nullopt;
   }
-  if (bare) {
+  const UnlistedChoice* const unlisted = named_unlisted(family, value, reader);
+  if (unlisted != nullptr) {
+    index = family.size();
+  } else if (bare) {
     index = read_member(family, value, reader);
   } else if (const Value* type = value.find("type")) {
     const auto step = reader.enter("type");
@@ -76,11 +125,18 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
   }
   if (!index) return std::nullopt;
 
-  const MemberInfo& member = family.info(*index);
+  const MemberInfo& member = unlisted != nullptr ? *unlisted->member : family.info(*index);
   const Value& source = bare ? nothing : value;
-  const std::shared_ptr<void> options = member.new_options();
   const std::size_t errors_before = reader.error_count();
-  member.options->read_own(options.get(), source, reader);
+  std::shared_ptr<const void> options;
+  if (unlisted != nullptr) {
+    options = read_changed_options(*unlisted, source, reader);
+  } else {
+    const std::shared_ptr<void> fresh = member.new_options();
+    member.options->read_own(fresh.get(), source, reader);
+    options = fresh;
+    if (!member.is_built_in) note_program(reader);
+  }
   if (layout == ChoiceLayout::own_object) {
     auto legal = member.options->legal_keys(nullptr);
     legal.insert(legal.begin(), "type");
@@ -89,11 +145,12 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
   if (reader.error_count() != errors_before) return std::nullopt;
   member.options->check(options.get(), source, reader);
   if (reader.error_count() != errors_before) return std::nullopt;
-  return ReadChoice{*index, options};
+  return ReadChoice{*index, options, unlisted != nullptr ? unlisted->row : nullptr};
 }
 
 void write_choice(ChosenMember chosen, JsonWriter& writer) {
   writer.begin_object();
+  writer.choice(chosen);
   writer.key("type");
   writer.string(chosen.member->name);
   chosen.member->options->write_own(chosen.options, writer);

@@ -29,13 +29,13 @@ void translate_texts(Value& value, const OldName& old_name) {
   }
 }
 
+}  // namespace
+
 std::string json_of_field(const Field& field, const void* object) {
   ValueBuilder builder;
   field.write(object, builder);
   return to_json(builder.take());
 }
-
-}  // namespace
 
 const Entry* entry_of(const Field& field, const Value& object) {
   const Entry* found = nullptr;

@@ -21,4 +21,7 @@ void read_entry(const Field& field, const Entry& entry, const Value& source, voi
 /// Whether the resolved config has the field.
 [[nodiscard]] bool is_written(const ObjectDescription& description, const Field& field, const void* object);
 
+/// The value of a field as JSON text.
+[[nodiscard]] std::string json_of_field(const Field& field, const void* object);
+
 }  // namespace stakemine::config

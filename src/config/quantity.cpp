@@ -103,12 +103,12 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
   const InheritedOptions inherited{reader, resolved};
   const auto chosen = read_choice(Distribution::family(), "", value, reader, ChoiceLayout::own_object);
   if (!chosen) return;
-  const auto& row = Distribution::family().members()[chosen->index];
+  const Choice<Distribution> choice = chosen->as<Distribution>();
   std::shared_ptr<const void> final_options = chosen->options;
   try {
-    if (*row.info.options_type == typeid(CsvColumn::Options)) {
+    if (*choice.info().options_type == typeid(CsvColumn::Options)) {
       final_options = load_column<CsvColumn::Options>(chosen->options.get(), resolved, reader);
-    } else if (*row.info.options_type == typeid(Empirical::Options)) {
+    } else if (*choice.info().options_type == typeid(Empirical::Options)) {
       const auto loaded = load_column<Empirical::Options>(chosen->options.get(), resolved, reader);
       if (loaded->values->empty())
         throw UserError(fmt::format("{}: has no rows; expected at least one", loaded->path.written));
@@ -118,7 +118,7 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
     reader.error(value, error.lines().front());
     return;
   }
-  out = Quantity{Choice<Distribution>{row, std::move(final_options)}};
+  out = Quantity{choice.with_options(std::move(final_options))};
 }
 
 void Codec<Quantity>::write(const Quantity& value, const FieldOptions& options, JsonWriter& writer) {

@@ -4,6 +4,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <numbers>
@@ -42,7 +44,9 @@ const config::Family<Schedule>& Schedule::family() {
 double Schedule::factor(Round round) const {
   STAKEMINE_ASSERT(round >= 1);
   const double warm_up_factor = round < warm_up_ ? static_cast<double>(round) / static_cast<double>(warm_up_) : 1.0;
-  return warm_up_factor * do_factor(round);
+  const double own = call_member(*this, [&] { return do_factor(round); });
+  if (!(own >= 0)) refuse_result(*this, "gave the factor {} for step {}; expected a number ≥ 0", own, round);
+  return warm_up_factor * own;
 }
 
 const config::ObjectDescription& ConstantSchedule::Options::description() {

@@ -5,6 +5,8 @@
 #include "stakemine/consensus/recorded_rater.hpp"
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -14,9 +16,10 @@ void Rater::rate(const RaterView& view, KeyedRandom& random, std::span<double> r
   STAKEMINE_ASSERT(ratings.size() == view.miners.size(), "expected one rating per miner");
   STAKEMINE_ASSERT(!evaluates() || keeps_skills() || view.quality.size() == ratings.size(),
                    "a validator that evaluates needs one result per miner");
-  do_rate(view, random, ratings);
+  config::call_member(*this, [&] { do_rate(view, random, ratings); });
   for (const double rating : ratings)
-    STAKEMINE_ASSERT(rating >= 0 && std::isfinite(rating), "ratings must be finite and ≥ 0");
+    if (!(rating >= 0 && std::isfinite(rating)))
+      config::refuse_result(*this, "gave the rating {}; expected a finite number ≥ 0", rating);
 }
 
 const config::Family<Rater>& Rater::family() {

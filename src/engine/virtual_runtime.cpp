@@ -137,6 +137,9 @@ RunReport WindowLoop::run_program() {
     return report(Ending::interrupted);
   } catch (const EndOfTime&) {
     return report(Ending::quiescent);
+  } catch (...) {
+    if (!options_.tolerates || !options_.tolerates(std::current_exception())) throw;
+    return report(Ending::interrupted);
   }
 }
 

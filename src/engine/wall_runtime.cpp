@@ -83,6 +83,7 @@ class WallScheduler final : private WallDelivery, private Pool::Job {
   WallThread coordinator_, timer_thread_;
   std::stop_token stop_;
   Duration sequential_below_;
+  std::function<bool(const std::exception_ptr&)> tolerates_;
 };
 
 template <class Chaos>
@@ -97,7 +98,8 @@ WallScheduler<Chaos>::WallScheduler(const RuntimeOptions& options, const Program
       coordinator_(table_.slices().size(), depot_),
       timer_thread_(table_.slices().size(), depot_),
       stop_(options.stop),
-      sequential_below_(options.sequential_below) {
+      sequential_below_(options.sequential_below),
+      tolerates_(options.tolerates) {
   STAKEMINE_ASSERT(options.observer == nullptr, "the wall-clock runtime has no commit order to observe");
   STAKEMINE_ASSERT(options.mailbox.capacity >= Chunk::kCapacity + 1, "a mailbox must have room for a full chunk");
   run_.seed = options.seed;
@@ -141,8 +143,12 @@ RunReport WallScheduler<Chaos>::run_program() {
   run_.activity.done();
   run_coordinator();
   join_workers();
-  if (run_.activity.failure()) std::rethrow_exception(run_.activity.failure());
-  return report();
+  RunReport made = report();
+  if (const std::exception_ptr failure = run_.activity.failure()) {
+    if (!tolerates_ || !tolerates_(failure)) std::rethrow_exception(failure);
+    made.ending = Ending::interrupted;
+  }
+  return made;
 }
 
 template <class Chaos>

@@ -14,7 +14,6 @@ stakemine_module(NAME experiment
     config/game_config.cpp
     config/identity_config.cpp
     config/identity_text.cpp
-    config/outside_behaviors.cpp
     config/prices.cpp
     config/validator_config.cpp
     config/work_of_configs.cpp

@@ -2,6 +2,8 @@
 /// What all parts of a study share: the network, the strategies and the runs.
 #pragma once
 
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/game/play.hpp"
 #include "stakemine/game/report.hpp"
 
@@ -32,6 +34,13 @@ struct Study {
 
   void begin(const std::string& part) const {
     if (play.begins) play.begins(part);
+  }
+
+  /// Tells the user what a search for mitigations had to leave out, because the config refuses it.
+  void note_refusal(const std::string& what, const UserError& error) const {
+    std::string_view reason = error.lines().front();
+    if (reason.starts_with(rules.file + ": ")) reason.remove_prefix(rules.file.size() + 2);
+    note_input(rules.file, "the search for mitigations leaves out " + what + ": " + std::string{reason});
   }
 
   /// Returns a network with a new id. \param paying is given if groups have moved to other strategies. Their gains are

@@ -252,13 +252,14 @@ std::vector<CoalitionReport> RepairSearch::coalitions_after(const std::vector<Ca
 }
 
 std::optional<Deviation> RepairSearch::under_rules(const Candidate& candidate,
-                                                   const std::shared_ptr<const Setting>& setting) {
+                                                   const std::shared_ptr<const Setting>& setting) const {
   Deviation deviation = candidate.deviation;
   deviation.setting = baseline_of(setting, deviation.group);
   try {
     deviation.alternative = std::make_shared<const experiment::ExperimentConfig>(
         with_group_changes(setting->config, deviation.group, candidate.changes));
-  } catch (const UserError&) {
+  } catch (const UserError& error) {
+    study_.note_refusal("the strategy " + deviation.strategy.name + " under other rules", error);
     return std::nullopt;
   }
   return deviation;
@@ -273,7 +274,8 @@ std::shared_ptr<const Setting> RepairSearch::setting_at(const Value& value) {
   const auto [known, is_new] = study_.repaired.try_emplace(key);
   try {
     if (is_new) known->second = study_.make_setting(experiment::edit_config(study_.rules, repair.changes()));
-  } catch (const UserError&) {
+  } catch (const UserError& error) {
+    study_.note_refusal("a value of " + rule_.pointer, error);
     return nullptr;
   }
   return known->second;

@@ -59,8 +59,8 @@ class RepairSearch {
   /// Returns null if the value does not fit the rest of the config.
   [[nodiscard]] std::shared_ptr<const Setting> setting_at(const config::Value& value);
   /// Returns nothing if these rules make the strategy impossible.
-  [[nodiscard]] static std::optional<Deviation> under_rules(const Candidate& candidate,
-                                                            const std::shared_ptr<const Setting>& setting);
+  [[nodiscard]] std::optional<Deviation> under_rules(const Candidate& candidate,
+                                                     const std::shared_ptr<const Setting>& setting) const;
   [[nodiscard]] std::optional<RuleCosts> costs_of(const Setting& setting, std::uint64_t seeds = kSeedsOfMeans);
   [[nodiscard]] bool is_known_to_lose(const Candidate& candidate, const Setting& setting) const;
   [[nodiscard]] statistics::Verdict judge_one(const Candidate& candidate, const std::shared_ptr<const Setting>& setting,

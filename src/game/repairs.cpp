@@ -109,7 +109,8 @@ class Repairs {
     try {
       return repairs_of(experiment::edit_config(study_.rules, changes),
                         {.stake = limits_.stake, .largest_stake = limits_.largest_stake});
-    } catch (const UserError&) {
+    } catch (const UserError& error) {
+      study_.note_refusal("a combination of changes", error);
       return {};  // The network cannot have these changes, such as audits.
     }
   }

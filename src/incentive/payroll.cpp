@@ -201,7 +201,9 @@ std::vector<std::uint64_t> Payroll::earned_with_window(const PayrollRound& last)
   for (std::uint64_t epoch = 1; epoch <= claims_->epochs(); ++epoch)
     amount = std::min(kMaxEmission, amount + setup_.emission(totals_.epochs + epoch));
   std::vector<std::uint64_t> parts(holders_);
-  divide(last, amount, parts);
+  PayrollRound preview = last;
+  preview.is_preview = true;
+  divide(preview, amount, parts);
   const DecimalShare fee{setup_.fee ? setup_.fee->share : 0};
   for (std::size_t i = 0; i < holders_; ++i) sums[i] += parts[i] - fee.of(parts[i]);
   return sums;
@@ -235,6 +237,8 @@ std::uint64_t Payroll::divide(const PayrollRound& round, std::uint64_t amount, s
                         .capacity = round.capacity,
                         .confirmed = round.confirmed};
   columns.validators = round.validators;
+  columns.stake_unit = ledger_.stake_unit();
+  columns.is_preview = round.is_preview;
   return claims_ ? claims_->divide(*setup_.rule, amount, columns, parts) : setup_.rule->reward(amount, columns, parts);
 }
 
@@ -270,7 +274,8 @@ void Payroll::pay_workers(const PayrollRound& round, std::uint64_t emitted) {
     if (!round.quality.empty()) quality.push_back(round.quality[holder]);
   }
   const std::uint64_t recycled = std::min(ledger_.recycled(), kMaxEmission - emitted);
-  const Contributions columns{.work = work, .stake = stake, .quality = quality, .round = round.round};
+  const Contributions columns{
+      .work = work, .stake = stake, .quality = quality, .round = round.round, .stake_unit = ledger_.stake_unit()};
   const std::uint64_t unpaid = setup_.rule->reward(emitted + recycled, columns, pay);
   totals_.paid += emitted + recycled - unpaid;
   ledger_.pay_some(workers, pay, {unpaid, setup_.unpaid}, recycled);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/incentive/reputation.hpp"
 
+#include "config/member_calls.hpp"
+
 namespace stakemine::incentive {
 
 const config::Family<Reputation>& Reputation::family() {
@@ -19,9 +21,14 @@ const config::Family<Reputation>& Reputation::family() {
   return all;
 }
 
+void Reputation::observe(Record& record, Outcome outcome) const {
+  config::call_member(*this, [&] { do_observe(record, outcome); });
+}
+
 double Reputation::score(const Record& record) const {
-  const double found = do_score(record);
-  STAKEMINE_ASSERT(found >= 0 && found <= 1, "a score must be in [0, 1]");
+  const double found = config::call_member(*this, [&] { return do_score(record); });
+  if (!(found >= 0 && found <= 1))
+    config::refuse_result(*this, "gave the score {}; expected a number from 0 to 1", found);
   return found;
 }
 

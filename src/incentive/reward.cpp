@@ -3,8 +3,11 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
+#include <stdexcept>
 #include <vector>
 
 namespace stakemine::incentive {
@@ -29,7 +32,8 @@ void split_by_total(std::uint64_t amount, std::span<const std::uint64_t> weights
 __extension__ typedef unsigned __int128 Uint128;
 
 std::uint64_t split(std::uint64_t amount, std::span<const std::uint64_t> weights, std::span<std::uint64_t> pay) {
-  STAKEMINE_ASSERT(weights.size() == pay.size(), "expected one payment per weight");
+  if (weights.size() != pay.size())  // A user's rule may call this.
+    throw std::invalid_argument(fmt::format("split got {} weights for {} payments", weights.size(), pay.size()));
   STAKEMINE_ASSERT(amount <= kMaxEmission);
   Uint128 total = 0;
   for (const std::uint64_t weight : weights) total += weight;
@@ -64,10 +68,12 @@ std::uint64_t RewardRule::reward(std::uint64_t emission, const Contributions& co
                      (reads() != Evidence::contribution || contributions.contribution.size() == pay.size()) &&
                      (reads() != Evidence::consensus || contributions.consensus.size() == pay.size());
   STAKEMINE_ASSERT(there, "the column that the rule reads is missing");
-  const std::uint64_t unpaid = do_reward(emission, contributions, pay);
+  const std::uint64_t unpaid = config::call_member(*this, [&] { return do_reward(emission, contributions, pay); });
   Uint128 sum = unpaid;
   for (const std::uint64_t amount : pay) sum += amount;
-  STAKEMINE_ASSERT(sum == emission, "payments and the unpaid rest must add up to the emission");
+  if (sum != emission)
+    config::refuse_result(*this, "paid {} and left {} unpaid; expected a sum of {}, which is the emission",
+                          sum - unpaid, unpaid, emission);
   return unpaid;
 }
 

@@ -8,6 +8,7 @@
 #include "stakemine/network/ring.hpp"
 #include "stakemine/network/tree.hpp"
 
+#include "config/member_calls.hpp"
 #include "network/describe_ring.hpp"
 #include "network/ring_paths.hpp"
 
@@ -116,7 +117,7 @@ const config::Family<ExchangePattern>& ExchangePattern::family() {
 
 ExchangeCost ExchangePattern::cost(const Exchange& exchange) const {
   STAKEMINE_ASSERT(exchange.links.size() == exchange.bytes.size() && exchange.links.size() == exchange.ready_s.size());
-  return do_cost(exchange);
+  return config::call_member(*this, [&] { return do_cost(exchange); });
 }
 
 ExchangeCost HubExchange::do_cost(const Exchange& exchange) const {

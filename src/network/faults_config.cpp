@@ -2,6 +2,7 @@
 #include "stakemine/network/faults_config.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/network/outage.hpp"
 
 #include <algorithm>
 
@@ -15,7 +16,7 @@ using config::ReportError;
 constexpr const char* kWindowsText = "Periods in which it is more frequent; each adds its own rate.";
 
 void refuse_trace(const config::Choice<OutageProcess>& process, const ReportError& report_error) {
-  if (process.name() == "trace") report_error("type", "\"trace\" lists miners; expected another process");
+  if (process.is<TraceOutages>()) report_error("type", "\"trace\" lists miners; expected another process");
 }
 
 }  // namespace

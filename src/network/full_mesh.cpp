@@ -4,6 +4,7 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
 #include "network/describe_hub.hpp"
 #include "network/star_network.hpp"
 
@@ -35,8 +36,9 @@ const config::Family<PairLatency>& PairLatency::family() {
 }
 
 double PairLatency::latency_s(std::uint64_t seed, std::uint32_t node) const {
-  const double latency = do_latency_s(seed, node);
-  STAKEMINE_ASSERT(std::isfinite(latency) && latency >= 0, "a latency must be finite and not negative");
+  const double latency = config::call_member(*this, [&] { return do_latency_s(seed, node); });
+  if (!(std::isfinite(latency) && latency >= 0))
+    config::refuse_result(*this, "gave node {} a latency of {} s; expected a finite number ≥ 0", node, latency);
   return latency;
 }
 

@@ -9,6 +9,7 @@
 #include "stakemine/network/star.hpp"
 #include "stakemine/network/tcp.hpp"
 
+#include "config/member_calls.hpp"
 #include "network/describe_hub.hpp"
 
 #include <cmath>
@@ -110,7 +111,7 @@ std::unique_ptr<Network> NetworkModel::build(const LinkColumns& links) const {
     of_all_servers = side_by_side(*connected.tcp.config, links.hub != nullptr ? 1 : servers());
     connected.tcp.config = &of_all_servers;
   }
-  return do_build(connected);
+  return config::call_member(*this, [&] { return do_build(connected); });
 }
 
 }  // namespace stakemine::network

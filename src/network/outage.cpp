@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/network/outage.hpp"
 
+#include "config/member_calls.hpp"
+
 namespace stakemine::network {
 
 const config::Family<OutageProcess>& OutageProcess::family() {
@@ -26,8 +28,10 @@ const config::Family<OutageProcess>& OutageProcess::family() {
 }
 
 Outage OutageProcess::next(const OutageKey& key, std::uint64_t index, VirtualTime up_since) const {
-  const Outage outage = do_next(key, index, up_since);
-  STAKEMINE_ASSERT(outage.from >= up_since && (outage.from == kNever || outage.until > outage.from));
+  const Outage outage = config::call_member(*this, [&] { return do_next(key, index, up_since); });
+  if (outage.from < up_since || (outage.from != kNever && outage.until <= outage.from))
+    config::refuse_result(*this, "gave an outage from {} s to {} s; expected a start from {} s on, and a later end",
+                          seconds(outage.from), seconds(outage.until), seconds(up_since));
   return outage;
 }
 

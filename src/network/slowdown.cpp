@@ -4,6 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/network/slowdowns.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <cmath>
 
 namespace stakemine::network {
@@ -25,8 +27,9 @@ const config::Family<Slowdown>& Slowdown::family() {
 }
 
 double Slowdown::factor(KeyedRandom& random) const {
-  const double factor = do_factor(random);
-  STAKEMINE_ASSERT(factor > 0 && std::isfinite(factor), "a slowdown factor must be positive and finite");
+  const double factor = config::call_member(*this, [&] { return do_factor(random); });
+  if (!(factor > 0 && std::isfinite(factor)))
+    config::refuse_result(*this, "gave the factor {}; expected a finite number above 0", factor);
   return factor;
 }
 

@@ -6,6 +6,7 @@
 #include "stakemine/core/random.hpp"
 #include "stakemine/protocol/messages.hpp"
 
+#include "config/member_calls.hpp"
 #include "core/index_blocks.hpp"
 #include "core/repeated_sum.hpp"
 #include "protocol/nobody_can_work.hpp"
@@ -280,7 +281,11 @@ std::vector<MinerIndex> Assigner::clients(Round round) {
   if (!wanted) return able;
   const learning::ClientDraw from = draw_among(able, round);
   if (wanted->method == learning::DrawMethod::sparse && !pool_.draws) pool_.draws = wanted->by->prepare(from);
-  std::vector<MinerIndex> drawn = pool_.draws ? pool_.draws->draw(round) : wanted->by->draw(from);
+  std::vector<MinerIndex> drawn =
+      config::call_member(*wanted->by, [&] { return pool_.draws ? pool_.draws->draw(round) : wanted->by->draw(from); });
+  for (const MinerIndex miner : drawn)
+    if (miner >= setup_.population->size())
+      config::refuse_result(*wanted->by, "drew miner {}; expected one below {}", miner, setup_.population->size());
   if (!first_able_.empty())
     std::erase_if(drawn, [&](MinerIndex miner) { return !std::ranges::binary_search(able, miner); });
   return drawn;

@@ -97,6 +97,8 @@ void ProtocolRun::serialize(Archive& archive) {
     stage->serialize(archive);
   }
   if (run.asynchronous) archive(*run.asynchronous);
+  run.parts.setup.payroll.rule->serialize_memory(archive);
+  for (const PopulationGroup& group : run.parts.population.groups) group.behavior->serialize_memory(archive);
 }
 
 RunOutcome ProtocolRun::outcome() const {

@@ -3,10 +3,13 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/nearest_name.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <cmath>
+
+#include <fmt/core.h>
 
 namespace stakemine::protocol {
 namespace {
@@ -24,7 +27,12 @@ MetricId::MetricId(std::string_view name)
     : index_(static_cast<std::size_t>(
           std::ranges::find_if(round_metrics(), [&](const Metric& metric) { return metric.is_named(name); }) -
           round_metrics().begin())) {
-  STAKEMINE_ASSERT(index_ < round_metrics().size(), "no stage declares a metric of this name");
+  if (index_ < round_metrics().size()) return;
+  std::vector<std::string_view> names;
+  for (const Metric& metric : round_metrics()) names.push_back(metric.name);
+  const auto near = nearest_name(name, names);
+  throw UserError(fmt::format(R"(a round has no metric "{}"; expected a column of rounds.csv, such as "{}")", name,
+                              near.value_or("duration_s")));
 }
 
 MetricRow::MetricRow() : values_(round_metrics().size()) {

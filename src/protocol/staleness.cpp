@@ -4,6 +4,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -26,8 +28,10 @@ const config::Family<Staleness>& Staleness::family() {
 }
 
 double Staleness::weight(std::uint64_t rounds_behind) const {
-  const double weight = do_weight(static_cast<double>(rounds_behind));
-  STAKEMINE_ASSERT(weight > 0 && weight <= 1, "staleness weights are in (0, 1]");
+  const double weight = config::call_member(*this, [&] { return do_weight(static_cast<double>(rounds_behind)); });
+  if (!(weight > 0 && weight <= 1))
+    config::refuse_result(*this, "gave the weight {} at a staleness of {}; expected above 0 and at most 1", weight,
+                          rounds_behind);
   return weight;
 }
 

@@ -5,6 +5,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/overlap_verification.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -63,7 +65,11 @@ std::span<const std::pair<std::string_view, Checkers>> enum_names(Checkers) {
 
 Verdict Verification::judge(std::span<const UpdateCopy> copies, double draw) const {
   STAKEMINE_ASSERT(!copies.empty() && draw >= 0 && draw < 1);
-  return do_judge(copies, draw);
+  const Verdict verdict = config::call_member(*this, [&] { return do_judge(copies, draw); });
+  if (verdict.kind == Verdict::Kind::accepted && std::ranges::count(copies, verdict.value, &UpdateCopy::value) == 0)
+    config::refuse_result(*this, "accepted the value {}; expected that of one of the {} copies", verdict.value,
+                          copies.size());
+  return verdict;
 }
 
 const config::ObjectDescription& AuditVerification::Options::description() {

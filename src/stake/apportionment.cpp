@@ -5,6 +5,8 @@
 #include "stakemine/core/random.hpp"
 #include "stakemine/stake/apportionment_rules.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <array>
 #include <limits>
@@ -60,7 +62,9 @@ void Apportionment::apportion(std::uint64_t seats, std::span<const std::uint64_t
   if (seats == 0) return;
   if (std::all_of(weights.begin(), weights.end(), [](std::uint64_t weight) { return weight == 0; }))
     throw UserError(fmt::format("stake: the weights add up to 0; {} seats need at least one that is positive", seats));
-  do_apportion(seats, weights, draw, out);
+  config::call_member(*this, [&] { do_apportion(seats, weights, draw, out); });
+  if (const std::uint64_t given = std::reduce(out.begin(), out.end(), std::uint64_t{0}); given != seats)
+    config::refuse_result(*this, "gave out {} shards; expected exactly {}", given, seats);
 }
 
 const config::Family<Apportionment>& Apportionment::family() {

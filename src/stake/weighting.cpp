@@ -3,14 +3,19 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
+#include <stdexcept>
 
 namespace stakemine::stake {
 
 void round_weights(std::span<const double> values, std::span<std::uint64_t> weights) {
   constexpr int kBits = 53;
-  STAKEMINE_ASSERT(values.size() == weights.size(), "one weight for each value");
+  if (values.size() != weights.size())  // A user's weighting may call this.
+    throw std::invalid_argument(
+        fmt::format("round_weights got {} values for {} weights", values.size(), weights.size()));
   int exponent = 0;
   if (!values.empty()) (void)std::frexp(*std::max_element(values.begin(), values.end()), &exponent);
   std::transform(values.begin(), values.end(), weights.begin(), [&](double value) -> std::uint64_t {
@@ -26,7 +31,7 @@ void Weighting::weigh(std::span<const std::uint64_t> stakes, std::span<std::uint
 
 void Weighting::weigh_miners(const WeightingInput& miners, std::span<std::uint64_t> weights) const {
   STAKEMINE_ASSERT(miners.stakes.size() == weights.size(), "one weight for each stake");
-  do_weigh_miners(miners, weights);
+  config::call_member(*this, [&] { do_weigh_miners(miners, weights); });
   for (std::size_t miner = 0; miner < miners.excluded.size(); ++miner)
     if (miners.excluded[miner] != 0) weights[miner] = 0;
 }

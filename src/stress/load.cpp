@@ -4,6 +4,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/stress/loads.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 
 #include <fmt/core.h>
@@ -49,7 +51,7 @@ std::unique_ptr<LoadRun> Load::build(const LoadRequest& request) const {
   if (request.actors < 2 || request.actors > maximum_actors())
     throw UserError(
         fmt::format("/actors: {} is not legal for this load; expected 2 to {}", request.actors, maximum_actors()));
-  return do_build(request);
+  return config::call_member(*this, [&] { return do_build(request); });
 }
 
 std::uint64_t Load::messages_a_round(std::uint32_t actors) const {

@@ -99,7 +99,7 @@ void limit_option(config::Choice<Load>& load, auto Options::*option, auto most) 
   if (given == nullptr || given->*option <= most) return;
   Options limited = *given;
   limited.*option = most;
-  load = {Load::family().members().at(Load::family().index_of(load.name())), std::make_shared<const Options>(limited)};
+  load = load.with_options(std::make_shared<const Options>(limited));
 }
 
 // The same pattern with few messages and short waits, since one round of a load may take hours.

@@ -8,6 +8,7 @@
 #include "stakemine/study/limits.hpp"
 
 #include "config/known_units.hpp"
+#include "config/unlisted_choices.hpp"
 #include "study/graph_candidates.hpp"
 
 #include <algorithm>
@@ -28,9 +29,11 @@ constexpr double kHighestRate_bps = 1e15, kHighestSpeed_flops = 1e18, kShortestT
 
 // The number of a field; for a distribution, the median of a sample with three digits.
 // \param stake of the group to which the field belongs, for values that follow it.
-double typical_value(const config::Value& value, const config::FieldOptions& options, const config::Quantity& stake) {
+double typical_value(const config::Value& value, const config::FieldOptions& options, const config::Quantity& stake,
+                     const config::UnlistedChoices& unlisted) {
   constexpr std::uint64_t kDraws = 255;
   config::Reader reader{"", ""};
+  reader.unlisted = unlisted;
   config::Quantity quantity;
   config::Codec<config::Quantity>::read(quantity, value, options, reader);
   reader.throw_if_errors();
@@ -122,6 +125,7 @@ class CandidateFinder {
  private:
   template <class Struct>
   void visit_struct(const Struct& object) {
+    unlisted_ = config::unlisted_choices(Struct::description(), &object);
     config::ValueBuilder builder;
     Struct::description().write(&object, builder);
     visit_object(Struct::description(), builder.take());
@@ -147,7 +151,10 @@ class CandidateFinder {
   void visit_member(const config::FamilyBase& family, const config::Value& object) {
     const config::Value* type = object.find("type");
     const std::size_t index = type != nullptr ? family.index_of(type->string()) : family.size();
-    if (index < family.size()) visit_object(*family.info(index).options, object);
+    if (index < family.size()) return visit_object(*family.info(index).options, object);
+    if (const auto* const own =
+            type != nullptr ? config::find_unlisted(unlisted_, "", family, type->string()) : nullptr)
+      visit_object(*own->member->options, object);
   }
 
   void visit_field(const config::Field& field, const config::Value& value) {
@@ -175,7 +182,8 @@ class CandidateFinder {
       add_peer({.path = path_, .field = &options, .current = value.is_number() ? value.number() : state});
     } else if (kind != ReliefKind::unstated) {
       const bool is_table = value.is_object() && field.nested() == &network::MatrixFile::description();
-      add_number(options, value, is_table ? median_of_matrix(value, options) : typical_value(value, options, stake_));
+      add_number(options, value,
+                 is_table ? median_of_matrix(value, options) : typical_value(value, options, stake_, unlisted_));
     } else if (field.nested() != nullptr) {
       visit_object(*field.nested(), value);
     } else if (field.family() != nullptr) {
@@ -212,6 +220,7 @@ class CandidateFinder {
   std::vector<Peer>* all_;
   double weight_ = 1, list_weight_ = 0;  // as in Peer, for the present path
   std::vector<std::string> path_;
+  config::UnlistedChoices unlisted_;              // of the present struct
   config::Quantity stake_;                        // of the present group
   std::set<std::vector<std::string>> scattered_;  // the paths of speeds that follow stake only roughly
   Candidates found_, multipliers_, balanced_;

@@ -31,8 +31,7 @@ void state_bounds_of_topology(experiment::ExperimentConfig& config) {
   }
   auto stated = std::make_shared<network::Graph::Options>(*typed);
   stated->topology = std::move(topology);
-  const auto& family = network::NetworkModel::family();
-  config.network = {family.members()[family.index_of(config.network.name())], std::move(stated)};
+  config.network = config.network.with_options(std::move(stated));
 }
 
 Candidates without_unused_links(Candidates candidates, const experiment::ExperimentConfig& config) {

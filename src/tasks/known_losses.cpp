@@ -21,7 +21,7 @@ KnownLosses::KnownLosses(double most_bytes)
           std::clamp(most_bytes / static_cast<double>(sizeof(Slot)), 1.0, kMostKnownLosses)))) {}
 
 std::optional<std::uint64_t> KnownLosses::key_of(const config::Choice<learning::Model>& model) {
-  if (std::ranges::count(learning::Model::family().names(), model.name()) == 0) return std::nullopt;
+  if (!model.info().is_built_in) return std::nullopt;
   config::ValueBuilder options;
   model.info().options->write(model.options(), options);
   return hash_text(std::string{model.name()} + config::to_json(options.take()));

@@ -474,10 +474,14 @@ void explain_termination_without_memory() {
 }  // namespace
 }  // namespace stakemine::tools
 
+int stakemine::detail::run_commands_of_program(int argc, char** argv, const char* mpi_plug_in) {
+  if (argc > 0) report::program_name() = argv[0];
+  return run_commands(argc, argv, mpi_plug_in);
+}
+
 int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_in) {
   platform::fit_heaps_to_address_limit();
   tools::further_plug_in() = mpi_plug_in;
-  if (argc > 0 && tasks::WorkScope::current() != nullptr) report::program_name() = argv[0];
   // A closed pipe must not end a study halfway, and a limit on file sizes must be reported as a write error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);

@@ -17,6 +17,10 @@
 #include <utility>
 #include <vector>
 
+namespace stakemine {
+class Archive;
+}  // namespace stakemine
+
 namespace stakemine::adversary {
 
 /// The information that a behaviour needs. The code that runs the round must provide exactly this.
@@ -140,6 +144,9 @@ class Behavior {
   /// can be computed once for all. Does not apply if the view is empty().
   [[nodiscard]] virtual bool all_send_the_same() const { return knowledge() != Knowledge::own_update; }
   [[deprecated("use all_send_the_same")]] bool sends_alike() const { return all_send_the_same(); }
+  /// For a miners' behaviour that remembers earlier rounds in mutable members: saves or restores them. Each run makes
+  /// its own behaviours, and calls forge() on one thread.
+  virtual void serialize_memory(Archive& /*archive*/) const {}
 
   /// Replaces a miner's update. \param honest the updates that knowledge() allows it to see, including those of
   /// colluders. May be empty if knowledge() is own_update or if the round has no honest updates. \param[in,out]

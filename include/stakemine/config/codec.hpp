@@ -259,8 +259,15 @@ struct Codec<std::vector<T>> {
 
 /// A choice as read: index of the member and its options.
 struct ReadChoice {
-  std::size_t index = 0;
+  std::size_t index = 0;  ///< the size of the family if the member is in no table
   std::shared_ptr<const void> options;
+  const void* unlisted_row = nullptr;  ///< the Member, if it is in no table
+
+  template <class Base>
+  [[nodiscard]] Choice<Base> as() const {
+    return {unlisted_row != nullptr ? *static_cast<const Member<Base>*>(unlisted_row) : Base::family().members()[index],
+            options};
+  }
 };
 /// Reads a choice; reports errors to `reader` and then returns nothing. \param fallback the member to use if "type" is
 /// absent; if empty, "type" is required. \param layout with ChoiceLayout::inlined, keys that do not belong to the
@@ -277,12 +284,12 @@ struct Codec<Choice<Base>> {
   }
   static void read_with_layout(Choice<Base>& out, const Value& value, Reader& reader, ChoiceLayout layout) {
     const auto chosen = read_choice(Base::family(), out ? out.name() : std::string{}, value, reader, layout);
-    if (chosen) out = Choice<Base>{Base::family().members()[chosen->index], chosen->options};
+    if (chosen) out = chosen->template as<Base>();
   }
   static void write(const Choice<Base>& value, const FieldOptions&, JsonWriter& writer) {
     write_choice(chosen(value), writer);
   }
-  static ChosenMember chosen(const Choice<Base>& value) { return {&value.info(), value.options()}; }
+  static ChosenMember chosen(const Choice<Base>& value) { return value.chosen(); }
   static bool present(const Choice<Base>& value) { return static_cast<bool>(value); }
   static Value schema(const FieldOptions&, SchemaBuilder& builder) { return choice_schema(Base::family(), builder); }
   static std::string type_text(const FieldOptions&) { return "one of the family " + Base::family().name(); }

@@ -58,6 +58,8 @@ class Field {
   /// For a field that is a vector: reads one element and appends it. Used for reading long lists element by element.
   virtual void read_element(void* object, std::size_t index, const Value& value, Reader& reader) const = 0;
   [[nodiscard]] virtual bool streamable() const = 0;
+  /// Exchanges the field's values in two structs. \return false if the field cannot do that.
+  virtual bool swap_values(void* /*object*/, void* /*other*/) const { return false; }
 
  private:
   std::string name_, text_;
@@ -173,6 +175,10 @@ class MemberField final : public Field {
     if constexpr (IsVector<M>::value) Codec<M>::read_element(member(object), index, value, options(), reader);
   }
   [[nodiscard]] bool streamable() const override { return IsVector<M>::value && Codec<M>::nested() != nullptr; }
+  [[gnu::cold]] bool swap_values([[maybe_unused]] void* object, [[maybe_unused]] void* other) const override {
+    if constexpr (std::is_swappable_v<M>) std::swap(member(object), member(other));
+    return std::is_swappable_v<M>;
+  }
 
  private:
   [[nodiscard]] M& member(void* object) const {

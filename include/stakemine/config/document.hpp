@@ -30,6 +30,7 @@ void read_document_text(std::string_view text, const std::vector<Override>& over
                         const ObjectDescription& description, void* object, Reader& reader);
 
 /// Writes `original` and reads the result with overrides. Errors have no line numbers, because there is no file.
+/// Members that are in no table stay chosen, unless an override replaces them.
 void read_document_again(const void* original, const std::vector<Override>& overrides,
                          const ObjectDescription& description, void* object, Reader& reader);
 

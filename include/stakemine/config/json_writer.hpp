@@ -12,6 +12,8 @@
 
 namespace stakemine::config {
 
+struct ChosenMember;
+
 /// Receives the events of one document. A key comes before each member of an object.
 class JsonWriter {
  public:
@@ -29,6 +31,8 @@ class JsonWriter {
   /// "-inf" or "nan".
   virtual void number(double value) = 0;
   virtual void string(std::string_view value) = 0;
+  /// The object that has just begun describes this member of a family.
+  virtual void choice(const ChosenMember& /*chosen*/) {}
 
   void value(const Value& value);
 };

@@ -11,6 +11,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -58,6 +60,20 @@ struct FieldOptions {
   bool may_follow_stake = false;  ///< whether a quantity may have the distribution "by_stake"
 };
 
+class FamilyBase;
+struct MemberInfo;
+
+/// A choice of a member that is in no table, because a program or Python has set it in code.
+struct UnlistedChoice {
+  const FamilyBase* family = nullptr;
+  const MemberInfo* member = nullptr;
+  const void* row = nullptr;  ///< the Member that contains `member`
+  std::shared_ptr<const void> options;
+  bool is_replaced = false;  ///< whether an edit chooses the member at this place anew
+};
+/// By JSON pointer.
+using UnlistedChoices = std::map<std::string, UnlistedChoice>;
+
 /// The current place in a document that is being read. Reading continues after errors. Not thread-safe.
 class Reader {
  public:
@@ -103,6 +119,9 @@ class Reader {
   std::vector<std::string> already_read;
   /// Whether `key` at the current place is one of them.
   [[nodiscard]] bool was_read(std::string_view key) const;
+
+  /// The choices that the document's object had before it was written. The document may name these members too.
+  UnlistedChoices unlisted;
 
   /// Options that fields of dimension `inherited` take from the surrounding field.
   FieldOptions inherited;

@@ -30,4 +30,11 @@ class RunError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// A member that the user has written has thrown an exception, or has broken the contract of its family. The message
+/// names the member. A run that has finished a round does not throw it, but ends with Summary::failure.
+class MemberError final : public RunError {
+ public:
+  using RunError::RunError;
+};
+
 }  // namespace stakemine

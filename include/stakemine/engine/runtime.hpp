@@ -12,6 +12,8 @@
 #include "stakemine/engine/transport.hpp"
 
 #include <cstdint>
+#include <exception>
+#include <functional>
 #include <memory>
 #include <stop_token>
 #include <vector>
@@ -50,6 +52,8 @@ struct RuntimeOptions {
   /// Wall-clock runtime: keeps time at the cost of speed. The coordinator's thread runs no other actors, and messages
   /// leave after each handler. A scatter request that can end early turns this on for the rest of the run.
   bool is_punctual = false;
+  /// Gets an actor's exception. If it returns true, the run ends as interrupted and does not throw. May be null.
+  std::function<bool(const std::exception_ptr&)> tolerates{};
 };
 
 /// Why a run ended.

@@ -27,6 +27,8 @@
 #include "stakemine/tasks/task.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -145,6 +147,9 @@ struct ExperimentConfig {
   /// Not a field: the doubts about the config's values and files that arose while it was read. Each run repeats them
   /// in Summary::warnings.
   std::vector<std::string> input_warnings{};
+  /// Not a field: each run of this config and of its variants calls it first, and holds the result until it ends. The
+  /// Python module sets back the memory of a user's functions here. May be empty.
+  std::function<std::shared_ptr<void>()> begin_run{};
 
   static const config::ObjectDescription& description();
   [[nodiscard]] stake::AllocationConfig allocation_or_default() const {
@@ -176,7 +181,8 @@ enum class SectionCheck {
                                                  const std::string& directory);
 
 /// Reads a config again with edits, without its file. Sections without edits are not read again; a task without edits
-/// stays the same object. `files` keeps the files of `config` and adds those that the edits name. \throws UserError
+/// stays the same object. Members that were set in code stay, unless an edit replaces them. `files` keeps the files of
+/// `config` and adds those that the edits name. \throws UserError
 [[nodiscard]] ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<config::Override>& edits);
 
 /// Checks that every list of values is long enough for its group, and that the total number of miners is legal. Reading

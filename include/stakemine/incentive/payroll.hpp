@@ -75,6 +75,7 @@ struct PayrollRound {
   std::uint64_t void_rounds = 0;  ///< of this epoch; their share of its emission stays unpaid
   /// If present, only these holders can have work; strictly ascending. It changes no result, but saves time.
   std::optional<std::span<const std::uint32_t>> workers{};
+  bool is_preview = false;  ///< as in Contributions
 };
 
 /// Sums over all rounds so far, in units of money.

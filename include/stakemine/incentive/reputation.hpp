@@ -29,7 +29,7 @@ class Reputation {
   [[nodiscard]] static const config::Family<Reputation>& family();
 
   /// Adds an outcome to a record.
-  void observe(Record& record, Outcome outcome) const { do_observe(record, outcome); }
+  void observe(Record& record, Outcome outcome) const;
   /// The score, in [0, 1]. It depends on the record alone; an invalid outcome never raises it, a valid one never lowers
   /// it.
   [[nodiscard]] double score(const Record& record) const;

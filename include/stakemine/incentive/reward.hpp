@@ -11,6 +11,10 @@
 #include <optional>
 #include <span>
 
+namespace stakemine {
+class Archive;
+}  // namespace stakemine
+
 namespace stakemine::incentive {
 
 /// The largest emission. It keeps payments and balances within signed 64-bit integers.
@@ -43,6 +47,8 @@ struct Contributions {
   std::span<const double> confirmed = {};         ///< the compute that later checks confirmed; empty: the capacity
   std::span<const std::uint8_t> offended = {};    ///< 1 for miners with an offence in the epoch; empty: none
   std::size_t validators = 0;                     ///< so many holders at the end are no miners
+  std::uint64_t stake_unit = 1;                   ///< a unit of stake is worth so many 10^-9 tokens
+  bool is_preview = false;                        ///< the pay is only for a chart, so a rule must not remember it
 };
 
 /// The column of Contributions that a rule reads.
@@ -60,6 +66,9 @@ class RewardRule {
   [[nodiscard]] virtual const ContributionOptions* measure() const { return nullptr; }
   /// Whether it gives the same pay if the holders without work are left out of all columns, and nothing to these.
   [[nodiscard]] virtual bool pays_only_workers() const { return false; }
+  /// For a rule that remembers earlier epochs in mutable members: saves or restores them. Each run makes its own rule,
+  /// and calls it on one thread.
+  virtual void serialize_memory(Archive& /*archive*/) const {}
   /// Whether it needs the quality or the contribution of each update.
   [[nodiscard]] bool needs_single_updates() const { return reads() == Evidence::quality || measure() != nullptr; }
 

@@ -51,7 +51,7 @@ config::Description<T>&& describe_local_descent(config::Description<T>&& descrip
       .check([](const T& options, const config::ReportError& report_error) {
         if (options.client_draw == DrawMethod::sparse && !options.clients_per_round.is_given())
           report_error("client_draw", "has no effect if all miners take part; add clients_per_round, or remove it");
-        if (options.client_sampling.name() != "uniform" && !options.clients_per_round.is_given())
+        if (!options.client_sampling.template is<UniformSampling>() && !options.clients_per_round.is_given())
           report_error("client_sampling", "has no effect if all miners take part; add clients_per_round, or remove it");
       });
 }

@@ -87,3 +87,19 @@ def names_in(code: types.CodeType) -> Names:
         elif step.opcode in dis.hasname:
             found["attributes"].append(step.argval)
     return Names(*(tuple(dict.fromkeys(names)) for names in found.values()))
+
+
+@functools.lru_cache(maxsize=4096)
+def uses_in(code: types.CodeType) -> frozenset[tuple[str, str]]:
+    """The variables and attributes that the code loads, each with its use: "append", "len" or "read"."""
+    uses = set()
+    steps = [step for one in nested_code(code) for step in dis.get_instructions(one) if step.opname != "EXTENDED_ARG"]
+    for index, (step, following) in enumerate(zip(steps, steps[1:])):
+        if step.opname not in ("LOAD_GLOBAL", "LOAD_DEREF", "LOAD_ATTR"):
+            continue
+        caller = steps[index - (2 if step.opname == "LOAD_ATTR" else 1)]
+        if following.opname in ("LOAD_ATTR", "LOAD_METHOD") and following.argval in _LOGGING_METHODS:
+            uses.add((step.argval, "append"))
+        else:
+            uses.add((step.argval, "len" if caller.argval == "len" and "CALL" in following.opname else "read"))
+    return frozenset(uses)

@@ -57,8 +57,7 @@ bool needs_its_placement(ExperimentConfig config) {
   auto moved = std::make_shared<learning::LearningTaskConfig>(*options);
   moved->placement =
       learning::Placement::family().choose(config.task.make()->miners_hold_data() ? "coordinator" : "iid");
-  const auto& family = tasks::Task::family();
-  config.task = {family.members()[family.index_of("learning")], std::move(moved)};
+  config.task = config.task.with_options(std::move(moved));
   return std::ranges::any_of(find_conflicts(config, std::nullopt), [&](const FoundConflict& after) {
     return std::ranges::count(before, after.row, &FoundConflict::row) == 0;
   });

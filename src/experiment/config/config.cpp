@@ -15,7 +15,6 @@
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/indexed_edits.hpp"
 #include "experiment/config/node_table.hpp"
-#include "experiment/config/outside_behaviors.hpp"
 #include "experiment/config/own_work_reading.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
@@ -444,19 +443,12 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   if (config.task.make()->miners_hold_data() && config.aggregation.weighting != aggregation::WeightSource::equal)
     assumed = std::exchange(rest.aggregation.weighting, std::nullopt);
   const auto read = [&](ExperimentConfig& edited, config::Reader& reader) {
-    const auto keep = [&](auto ExperimentConfig::*member, std::string_view key) {
-      if (std::ranges::any_of(edits, [&](const config::Override& edit) { return edit.path.front() == key; })) return;
-      edited.*member = std::exchange(rest.*member, {});
-      reader.already_read.emplace_back(key);
-    };
-    keep(&ExperimentConfig::task, "task");
-    keep(&ExperimentConfig::miners, "miners");
-    keep(&ExperimentConfig::validators, "validators");
-    keep(&ExperimentConfig::aggregation, "aggregation");
-    keep(&ExperimentConfig::incentives, "incentives");
-    const OutsideBehaviors outside{rest.miners};
+    for (const auto& section : ExperimentConfig::description().fields()) {
+      const auto changes_it = [&](const config::Override& edit) { return edit.path.front() == section->name(); };
+      if (std::ranges::none_of(edits, changes_it) && section->swap_values(&rest, &edited))
+        reader.already_read.push_back(section->name());
+    }
     config::read_document_again(&rest, edits, ExperimentConfig::description(), &edited, reader);
-    outside.put_back(edits, edited.miners);
     if (reader.error_count() == 0 && !edited.aggregation.weighting && !edited.exchange.is_gossip() &&
         edited.task.make()->miners_hold_data())
       edited.aggregation.weighting = assumed;
@@ -467,6 +459,7 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   // The reader has seen the resolved config, which names every field.
   edited.written = config.written;
   edited.input_warnings = input_warnings_after(edits, config, edited);
+  edited.begin_run = config.begin_run;
   for (const config::Override& edit : edits) edited.written.push_back(config::pointer_of(edit.path));
   return edited;
 }

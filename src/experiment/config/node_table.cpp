@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/old_names.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
 
@@ -137,14 +138,15 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
 void write_group(const config::ObjectDescription& description, const void* group, const NodeTable* table,
                  config::JsonWriter& writer) {
   if (table == nullptr) return description.write(group, writer);
-  config::ValueBuilder builder;
-  description.write(group, builder);
-  config::Value document = builder.take();
-  std::erase_if(document.object(), [&](const config::Entry& entry) {
-    const auto found = table->derived.find(entry.key);
-    return found != table->derived.end() && found->second == config::to_json(entry.value);
-  });
-  writer.value(document);
+  writer.begin_object();
+  for (const auto& field : description.fields()) {
+    if (!config::is_written(description, *field, group)) continue;
+    const auto derived = table->derived.find(field->name());
+    if (derived != table->derived.end() && derived->second == config::json_of_field(*field, group)) continue;
+    writer.key(field->name());
+    field->write(group, writer);
+  }
+  writer.end_object();
 }
 
 }  // namespace stakemine::experiment

@@ -35,8 +35,7 @@ void load_recorded_ratings(ValidatorGroupConfig& group, const config::Value& pla
   } catch (const UserError& error) {
     return reader.error_at("behavior", place, error.lines().front());
   }
-  const auto& family = consensus::Rater::family();
-  group.behavior = {family.members()[family.index_of(group.behavior.name())], std::move(loaded)};
+  group.behavior = group.behavior.with_options(std::move(loaded));
 }
 
 void check_group(const ValidatorGroupConfig& group, const ReportError& report_error) {

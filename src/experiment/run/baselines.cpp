@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/aggregation/rules.hpp"
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
@@ -90,12 +91,13 @@ bool is_legal_variant(const ExperimentConfig& config, const Variant& variant) {
 
 // Rules that the config's privacy does not allow are left out, since a run without privacy would prove nothing.
 std::vector<OtherRule> other_rules(const ExperimentConfig& config, const RunResult& run) {
-  const std::string own = config.aggregation.rule.name();
+  const auto& own = config.aggregation.rule;
   const double share = needed_share(config.aggregation, run);
   const bool assumed_too_little = !judge(run.summary).is_usable() && share > config.aggregation.byzantine_share;
   std::vector<OtherRule> rules;
-  if (own != "mean") rules.push_back(attacked_under(config, "mean", std::nullopt));
-  if (own != "trimmed_mean" || assumed_too_little) rules.push_back(attacked_under(config, "trimmed_mean", share));
+  if (!own.is<aggregation::Mean>()) rules.push_back(attacked_under(config, "mean", std::nullopt));
+  if (!own.is<aggregation::TrimmedMean>() || assumed_too_little)
+    rules.push_back(attacked_under(config, "trimmed_mean", share));
   if (config.privacy)
     std::erase_if(rules, [&](const OtherRule& other) { return !is_legal_variant(config, other.variant); });
   return rules;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/compared_updates.hpp"
 
+#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
@@ -19,7 +20,7 @@ namespace {
 std::string comparing_rule(const aggregation::AggregationConfig& section) {
   for (const auto& step : section.pre) {
     if (step.make()->bytes_per_pair() > 0) return step.name();
-    if (step.name() == "bucketing" || step.make()->uses_ratings()) return {};
+    if (step.is<aggregation::Bucketing>() || step.make()->uses_ratings()) return {};
   }
   return section.rule.make()->bytes_per_pair() > 0 ? section.rule.name() : std::string{};
 }

@@ -72,8 +72,7 @@ ListedTexts places_of_rows(const auto& group) {
 
 template <class Base, class Options>
 void replace_options(config::Choice<Base>& choice, Options options) {
-  const auto& family = Base::family();
-  choice = {family.members()[family.index_of(choice.name())], std::make_shared<const Options>(std::move(options))};
+  choice = choice.with_options(std::make_shared<const Options>(std::move(options)));
 }
 
 // The nodes that neither their group nor their table places.

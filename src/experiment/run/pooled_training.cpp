@@ -55,8 +55,7 @@ TrainingChoice with_pooled_batch(const ExperimentConfig& config, const TrainingC
   options->batch_size = std::max(batch, rows_of_one_step(batch, config, training, partition));
   if constexpr (requires { given->local_steps; })
     if (!given->local_steps) options->batch_size = rows_of_equal_epochs(batch, partition);
-  const auto& family = learning::Training::family();
-  return {family.members()[family.index_of(training.name())], std::move(options)};
+  return training.with_options(std::move(options));
 }
 
 }  // namespace

@@ -21,6 +21,7 @@
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/feature_memory.hpp"
 #include "experiment/run/joining_run.hpp"
+#include "experiment/run/member_mistakes.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/own_work_run.hpp"
 #include "experiment/run/run_keeper.hpp"
@@ -304,6 +305,7 @@ void check_run(const Network& network) {
 NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name) {
   const ExperimentConfig& config = network.config;
   const protocol::Population& population = network.population;
+  const std::shared_ptr<void> scope = config.begin_run ? config.begin_run() : nullptr;
   // The wall clock cannot be set back, so it has no checkpoints.
   Checkpoints* const checkpoints = config.runtime.clock == Clock::simulated ? options.checkpoints : nullptr;
   RunStop stop{options.stop, checkpoints != nullptr ? kPatience : Duration{0}};
@@ -342,6 +344,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
 
   engine::RuntimeOptions runtime = runtime_options(config, options);
   runtime.stop = stop.token();
+  MemberMistakes mistakes{config, *options.ranks, runtime};
   NetworkRun run;
   run.clock = config.runtime.clock;
   run.weighting = setup.aggregation_weight_source;
@@ -366,7 +369,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
                                   .history = options.history,
                                   .machine = &machine});
     run.report = engine::make_virtual_runtime(runtime, whole_transport)->run(program);
-    if (run.report.interrupted() && fault_of_work(*parts.workload).empty()) keeper.restore_latest(run.report);
+    if (run.report.interrupted() && fault_of_work(*parts.workload).empty() && !mistakes.has_happened())
+      keeper.restore_latest(run.report);
     run.hub = links->traffic();
     keep_bytes_of_nodes(*links, run);
     keep_busiest_links(network, *links, run);
@@ -376,6 +380,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   compare_ranks(*options.ranks, run.report);
   static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
   note_fault_of_work(*parts.workload, run);
+  mistakes.note(config, run);
   check_end(run, config.rounds);
   if (parts.tree != nullptr) {
     run.tree = report_tree(*parts.tree, run.rounds.empty() ? 0 : run.rounds.back()["virtual_time_s"].value_or(0));
@@ -383,7 +388,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     run.messages_of_aggregators = parts.tree->messages_of_aggregators();
   }
   // A run that does not evaluate each round relies on its last configured round, which a failed run has not reached.
-  if (!run.failure.empty() && !run.rounds.back()["parameter_norm"])
+  if (!run.failure.empty() && !mistakes.has_happened() && !run.rounds.back()["parameter_norm"])
     evaluate_last_round(*parts.workload, run.rounds.back().metrics);
   if (config.prices)
     run.absent_s = faulty.absent_s(VirtualTime{duration_from_seconds(run.totals["virtual_time_s"].last)});

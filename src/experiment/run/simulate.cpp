@@ -103,6 +103,10 @@ Network build_network(const ExperimentConfig& config, std::shared_ptr<tasks::Tas
         fmt::format("{}: /miners/0/capacity: no miner has any weight; expected at least one positive capacity, with a "
                     "positive stake or a \"base\" above 0",
                     config.file));
+  const auto own = config.allocation_or_default().weighting;
+  if (stake_counts && has_no_weight && !own.info().is_built_in)
+    throw MemberError(fmt::format(R"(your weighting "{}" gave all {} miners the weight 0; expected a positive weight)",
+                                  own.name(), network.weights.size()));
   if (stake_counts && has_no_weight)
     throw UserError(
         fmt::format("{}: /miners/0/stake: the total stake of all miners is zero; expected at least one positive "
@@ -220,6 +224,8 @@ void run_and_compare(const ExperimentConfig& config, SimulateOptions options, Ru
     if (result.summary.privacy) result.summary.privacy->unprotected = run_unprotected(network, result, quiet);
   } catch (const Interrupted&) {
     result.summary.interrupted = true;
+  } catch (const MemberError& error) {  // The main run is kept.
+    result.summary.warnings.push_back(fmt::format("runs for comparison are missing: {}", error.what()));
   }
   result.phases.insert(result.phases.begin(), {"build: data, population", build_s});
   result.phases.push_back({"baselines", seconds_since(baselines_began)});

@@ -3,6 +3,7 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/tasks/task.hpp"
+#include "stakemine/tasks/timing_task.hpp"
 
 #include "core/printable.hpp"
 #include "experiment/summary/assumed_values.hpp"
@@ -96,7 +97,7 @@ std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
     if (clock == Clock::wall && is_written(config, fmt::format("/task/{}", size))) append_input(list, size);
   if (!list.empty()) list += " (real messages carry no bytes; sizes only set the delays of a delay_scale)";
   const auto has_cores = [](const MinerGroup& group) { return group.cores > 1; };
-  if (config.task.name() == "timing" && std::ranges::any_of(config.miners, has_cores))
+  if (config.task.is<tasks::TimingTask>() && std::ranges::any_of(config.miners, has_cores))
     append_input(list, "cores (under `timing`, a miner is one server)");
   return list;
 }

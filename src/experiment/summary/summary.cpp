@@ -182,8 +182,7 @@ std::string_view weighting_text(aggregation::WeightSource weighting) {
 bool uses_hostile_weight(const aggregation::AggregationConfig& config) {
   if (std::ranges::any_of(config.make_steps(), [](const auto& step) { return step->uses_hostile_weight(); }))
     return true;
-  const auto& rules = aggregation::Aggregator::family();
-  if (rules.index_of(config.rule.name()) == rules.size()) return !config.share_is_assumed;
+  if (!config.rule.info().is_built_in) return !config.share_is_assumed;
   return config.rule.make()->hostile_limit() < 1;
 }
 

@@ -5,6 +5,7 @@
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
+#include "stakemine/protocol/staleness.hpp"
 
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
@@ -129,7 +130,8 @@ std::string_view changer_of_updates(const ExperimentConfig& config, const Networ
   if (!config.protocol.is_asynchronous()) return {};
   const auto options = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{});
   const bool drops = run.totals["lost_shards"].count() > 0 || run.totals["updated"].count() < run.totals.rounds();
-  return drops || options.mixing < 1 || options.staleness.name() != "constant" ? "the asynchronous mode" : "";
+  return drops || options.mixing < 1 || !options.staleness.is<protocol::ConstantStaleness>() ? "the asynchronous mode"
+                                                                                             : "";
 }
 
 // A buffer with several updates of a miner can weigh more than all miners. The server then takes only a part of its

@@ -10,6 +10,7 @@
 #include "stakemine/learning/make_classification_source.hpp"
 #include "stakemine/learning/make_regression_source.hpp"
 
+#include "config/member_calls.hpp"
 #include "learning/data/copied_rows.hpp"
 #include "learning/data/encode_columns.hpp"
 #include "learning/data/repeat_preparation.hpp"
@@ -88,7 +89,7 @@ DataSource::Raw DataSource::read(const DataRequest& request) const {
                         : "the data have numbers to predict, but the model predicts classes");
   if (wanted.stratify && request.target == Target::numbers)
     throw UserError("stratify needs classes, but the model predicts numbers");
-  return do_load(request);
+  return config::call_member(*this, [&] { return do_load(request); });
 }
 
 Dataset DataSource::prepare(Raw raw, const DataRequest& request) const {

@@ -8,6 +8,8 @@
 #include "stakemine/learning/multilayer_perceptron.hpp"
 #include "stakemine/learning/softmax_regression.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 
 #include <fmt/core.h>
@@ -67,32 +69,32 @@ void Model::gradient_sum(const ModelShape& shape, std::span<const double> parame
                          ModelScratch& scratch, std::span<double> out) const {
   STAKEMINE_ASSERT(parameters.size() == parameter_count(shape) && out.size() == parameters.size());
   check_rows(*this, shape, rows);
-  do_gradient_sum(shape, parameters, rows, scratch, out);
+  config::call_member(*this, [&] { do_gradient_sum(shape, parameters, rows, scratch, out); });
 }
 
 void Model::add_penalty_gradient(const ModelShape& shape, std::span<const double> parameters,
                                  std::span<double> gradient) const {
   STAKEMINE_ASSERT(parameters.size() == parameter_count(shape) && gradient.size() == parameters.size());
-  do_add_penalty_gradient(shape, parameters, gradient);
+  config::call_member(*this, [&] { do_add_penalty_gradient(shape, parameters, gradient); });
 }
 
 double Model::penalty(const ModelShape& shape, std::span<const double> parameters) const {
   STAKEMINE_ASSERT(parameters.size() == parameter_count(shape));
-  return do_penalty(shape, parameters);
+  return config::call_member(*this, [&] { return do_penalty(shape, parameters); });
 }
 
 Evaluation Model::evaluate(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
                            ModelScratch& scratch) const {
   STAKEMINE_ASSERT(parameters.size() == parameter_count(shape));
   check_rows(*this, shape, rows);
-  return do_evaluate(shape, parameters, rows, scratch);
+  return config::call_member(*this, [&] { return do_evaluate(shape, parameters, rows, scratch); });
 }
 
 void Model::predict(const ModelShape& shape, std::span<const double> parameters, const LabelledRows& rows,
                     ModelScratch& scratch, std::span<double> out) const {
   STAKEMINE_ASSERT(parameters.size() == parameter_count(shape) && rows.features.columns == shape.features);
   STAKEMINE_ASSERT(out.size() == rows.size() * shape.classes);
-  do_predict(shape, parameters, rows, scratch, out);
+  config::call_member(*this, [&] { do_predict(shape, parameters, rows, scratch, out); });
 }
 
 double Model::gradient_flops_per_row(const ModelShape& shape) const {

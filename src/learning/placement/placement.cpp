@@ -7,6 +7,8 @@
 #include "stakemine/learning/coordinator_placement.hpp"
 #include "stakemine/learning/miner_held_placements.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <numeric>
 
@@ -86,9 +88,12 @@ const config::Family<Placement>& Placement::family() {
 Partition Placement::place(Dataset& data, const PlacementRequest& request) const {
   STAKEMINE_ASSERT(request.miners >= 1 && request.miners <= kMaximumMiners);
   STAKEMINE_ASSERT(request.needs_data.empty() || request.needs_data.size() == request.miners);
-  Partition partition = do_place(data, request);
-  STAKEMINE_ASSERT(partition.offsets.back() == data.train_count, "a placement must keep all rows");
-  STAKEMINE_ASSERT(partition.held.size() == (is_miner_held() ? request.miners : 0));
+  Partition partition = config::call_member(*this, [&] { return do_place(data, request); });
+  const std::uint64_t placed = partition.offsets.empty() ? 0 : partition.offsets.back();
+  if (placed != data.train_count)
+    config::refuse_result(*this, "placed {} rows; expected all {}", placed, data.train_count);
+  if (const std::uint64_t holders = is_miner_held() ? request.miners : 0; partition.held.size() != holders)
+    config::refuse_result(*this, "gave rows to {} miners; expected {}", partition.held.size(), holders);
   return partition;
 }
 

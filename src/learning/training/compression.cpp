@@ -5,6 +5,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/learning/compressions.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -50,14 +52,18 @@ UpdateCompressor::UpdateCompressor(const std::vector<config::Choice<Compression>
 }
 
 void UpdateCompressor::encode_and_decode(std::span<double> numbers) const {
-  if (!selection_) return rounding_->round(numbers);
+  const auto round = [&](std::span<double> part) { config::call_member(*rounding_, [&] { rounding_->round(part); }); };
+  if (!selection_) return round(numbers);
   thread_local std::vector<std::size_t> places;
   thread_local std::vector<double> selected;
   places.clear();
-  selection_->select(numbers, places);
+  config::call_member(*selection_, [&] { selection_->select(numbers, places); });
+  for (const std::size_t place : places)
+    if (place >= numbers.size())
+      config::refuse_result(*selection_, "selected the place {}; expected one below {}", place, numbers.size());
   selected.resize(places.size());
   for (std::size_t i = 0; i < places.size(); ++i) selected[i] = numbers[places[i]];
-  if (rounding_) rounding_->round(selected);
+  if (rounding_) round(selected);
   std::ranges::fill(numbers, 0.0);
   for (std::size_t i = 0; i < places.size(); ++i) numbers[places[i]] = selected[i];
 }

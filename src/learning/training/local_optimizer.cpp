@@ -4,6 +4,8 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/core/assert.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <cmath>
 
 namespace stakemine::learning {
@@ -57,9 +59,11 @@ const config::Family<LocalOptimizer>& LocalOptimizer::family() {
 void LocalOptimizer::step(double learning_rate, std::span<const double> gradient, std::span<double> parameters,
                           std::span<double> state) const {
   STAKEMINE_ASSERT(gradient.size() == parameters.size() && state.size() == state_size(parameters.size()));
-  if (state.empty()) return do_step(learning_rate, 1, gradient, parameters, state);
+  if (state.empty()) return config::call_member(*this, [&] { do_step(learning_rate, 1, gradient, parameters, state); });
   double& steps = state.back();
-  do_step(learning_rate, ++steps, gradient, parameters, state.first(state.size() - 1));
+  config::call_member(*this, [&] {
+    do_step(learning_rate, ++steps, gradient, parameters, state.first(state.size() - 1));
+  });
 }
 
 const config::ObjectDescription& Sgd::Options::description() {

@@ -6,6 +6,8 @@
 #include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/learning/scaffold.hpp"
 
+#include "config/member_calls.hpp"
+
 namespace stakemine::learning {
 
 const config::Family<Training>& Training::family() {
@@ -34,7 +36,7 @@ void Training::compute_update(const LocalTask& task, ModelScratch& scratch, std:
   STAKEMINE_ASSERT(task.memory.size() == memory_size(task.parameters.size()));
   STAKEMINE_ASSERT(task.broadcast.size() == broadcast_size(task.parameters.size()));
   STAKEMINE_ASSERT(!task.record_clip || record_rate(), "only sums over records can be clipped by record");
-  do_compute_update(task, scratch, result);
+  config::call_member(*this, [&] { do_compute_update(task, scratch, result); });
 }
 
 double Training::update_flops(const Model& model, const ModelShape& shape, std::uint64_t rows,
@@ -45,7 +47,7 @@ double Training::update_flops(const Model& model, const ModelShape& shape, std::
 void Training::server_step(const ServerStep& step, std::span<double> parameters) const {
   STAKEMINE_ASSERT(step.aggregate.size() == update_size(parameters.size()));
   STAKEMINE_ASSERT(step.state.size() == state_size(parameters.size()));
-  do_server_step(step, parameters);
+  config::call_member(*this, [&] { do_server_step(step, parameters); });
 }
 
 }  // namespace stakemine::learning

@@ -62,7 +62,9 @@ std::optional<Request> SettlePayments::begin(RoundState& round, engine::Context&
   if (parts_.leadership) settled.void_rounds = parts_.leadership->void_in_epoch;
   parts_.presence.end_round(round.number);
   if (!parts_.presence.somebody_is_admitted()) ++rounds_in_jail_;
+  is_settling_ = true;
   payroll.settle(settled);
+  is_settling_ = false;
   if (changes_work) clear_paid_work(round);
   if (payroll.stake_version() != version || !parts_.setup.protocol.is_asynchronous()) parts_.presence.count_quotas();
   if (payroll.stake_version() != version) parts_.assigner.reweigh(parts_.presence.standing(), round.number);
@@ -118,7 +120,7 @@ void SettlePayments::record_fairness(RoundRecord& record) const {
 
 void SettlePayments::report(const RoundState& round, RunOutcome& outcome) const {
   parts_.presence.count_quotas();
-  parts_.payroll.close_window(payroll_round(round.finished));
+  if (!is_settling_) parts_.payroll.close_window(payroll_round(round.finished));
   outcome.rounds_in_jail = rounds_in_jail_;
   const incentive::Payroll& payroll = parts_.payroll;
   const auto earned = payroll.earned();

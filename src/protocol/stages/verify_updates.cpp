@@ -7,6 +7,7 @@
 #include "stakemine/protocol/messages.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "config/member_calls.hpp"
 #include "core/index_blocks.hpp"
 #include "protocol/work/recomputation.hpp"
 #include "protocol/shared_metrics.hpp"
@@ -125,7 +126,12 @@ void VerifyUpdates::compare_updates(const RoundState& round) {
     ranges_[update].is_checked = true;
     ranges_[update].accepted = update;
   }
-  for (const std::size_t place : rule_.find_wrong(sent)) ranges_[order[place]].accepted.reset();
+  const auto find_wrong = [&] { return rule_.find_wrong(sent); };
+  for (const std::size_t place : config::call_member(rule_, find_wrong)) {
+    if (place >= sent.size())
+      config::refuse_result(rule_, "found update {} wrong; expected one below {}", place, sent.size());
+    ranges_[order[place]].accepted.reset();
+  }
 }
 
 std::optional<Request> VerifyUpdates::on_responses(RoundState& round, const engine::Responses& responses,

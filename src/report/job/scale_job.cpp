@@ -6,6 +6,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
+#include "stakemine/tasks/task.hpp"
 
 #include "core/printable.hpp"
 #include "report/answer/scale_curve.hpp"
@@ -50,7 +51,7 @@ std::string name_of_scale_folder(const experiment::ExperimentConfig& config) {
 void check_target(double accuracy, const experiment::ExperimentConfig& config) {
   if (std::isnan(accuracy) || accuracy < 0 || accuracy > 1)
     throw UserError(fmt::format("--target: {} is not legal; expected a test accuracy from 0 to 1", accuracy));
-  if (config.task.name() != "learning")
+  if (!config.task.is<tasks::LearningTask>())
     throw UserError(fmt::format(R"(--target: the task "{}" has no test accuracy; expected the task "learning")",
                                 config.task.name()));
 }

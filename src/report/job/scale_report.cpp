@@ -5,6 +5,7 @@
 #include "stakemine/config/document.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/network/outage.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_page.hpp"
 #include "stakemine/report/wording.hpp"
@@ -289,7 +290,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   for (std::uint64_t cell = 0; cell < study.grid_cells(); cell += study.threads().size())
     report.places.push_back(spread_of_nodes(study.base(), study.config(cell)));
   report.cores = cores_for_shards(largest_config);
-  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
+  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.is<network::TraceOutages>(); };
   if (const auto& prices = study.base().prices) report.currency = prices->currency;
   report.outgrows_trace =
       study.sizes().back() > study.base().miner_count() && std::ranges::any_of(study.base().faults.churn, is_trace);

@@ -99,7 +99,7 @@ bool may_have_metrics(const config::Choice<Task>& task) {
 }
 
 bool runs_users_code(const config::Choice<Task>& task) {
-  return own_work_of(task) != nullptr || Task::family().index_of(task.name()) == Task::family().size();
+  return own_work_of(task) != nullptr || !task.info().is_built_in;
 }
 
 }  // namespace stakemine::tasks

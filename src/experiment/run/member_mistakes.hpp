@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Ends a run at a mistake in a user's member, so that its finished rounds are kept.
+#pragma once
+
+#include "stakemine/config/python_name.hpp"
+#include "stakemine/core/error.hpp"
+
+#include "core/printable.hpp"
+#include "experiment/run/network_run.hpp"
+
+#include <exception>
+#include <new>
+#include <string>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+
+class MemberMistakes {
+ public:
+  /// The engine then takes such a mistake for an interruption. All arguments must outlive the run.
+  MemberMistakes(const ExperimentConfig& config, const Ranks& ranks, engine::RuntimeOptions& runtime) {
+    // The other ranks store nothing, and tell the first one of their exception.
+    if (!ranks.is_first()) return;
+    runtime.tolerates = [this, &config](const std::exception_ptr& thrown) {
+      mistake_ = describe(config, thrown);
+      return has_happened();
+    };
+  }
+  MemberMistakes(const MemberMistakes&) = delete;
+  MemberMistakes& operator=(const MemberMistakes&) = delete;
+
+  [[nodiscard]] bool has_happened() const { return !mistake_.empty(); }
+
+  /// Makes the mistake the run's failure. \throws MemberError if no round is finished, or if all are.
+  void note(const ExperimentConfig& config, NetworkRun& run) const {
+    if (!has_happened()) return;
+    const Round finished = run.totals.rounds();
+    if (finished == config.rounds) throw MemberError(fmt::format("after round {}, {}", finished, mistake_));
+    run.failure = fmt::format("in round {}, {}", finished + 1, mistake_);
+    run.report.ending = engine::Ending::stopped;
+    if (finished == 0) throw MemberError(run.failure);
+  }
+
+ private:
+  template <class Base>
+  static std::string if_users(const config::Choice<Base>& choice) {
+    if (choice.info().is_built_in || choice.name().ends_with(config::kPythonMark)) return {};
+    return fmt::format("your {} \"{}\"", Base::family().name(), choice.name());
+  }
+
+  // Empty if the exception is no such mistake.
+  static std::string describe(const ExperimentConfig& config, const std::exception_ptr& thrown) try {
+    std::rethrow_exception(thrown);
+  } catch (const MemberError& error) {
+    return error.what();
+  } catch (const UserError&) {
+    return {};
+  } catch (const RunError&) {
+    return {};
+  } catch (const std::bad_alloc&) {
+    return {};
+  } catch (const std::exception& error) {
+    // These two members build objects of their own, which the run calls in many places.
+    for (const std::string& suspect : {if_users(config.task), if_users(config.network)})
+      if (!suspect.empty())
+        return fmt::format("an exception was thrown, probably by {}: {}", suspect, printable(error.what()));
+    return {};
+  } catch (...) {
+    return {};
+  }
+
+  std::string mistake_;
+};
+
+}  // namespace stakemine::experiment
