@@ -64,6 +64,7 @@
 #include "stakemine/protocol/staleness.hpp"
 #include "stakemine/protocol/verification.hpp"
 #include "stakemine/shard_work.hpp"
+#include "stakemine/stake/allocation_policy.hpp"
 #include "stakemine/stake/apportionment.hpp"
 #include "stakemine/stake/weighting.hpp"
 #include "stakemine/stress/load.hpp"

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME experiment
   SOURCES
+    config/check_allocation.cpp
     config/check_exchange.cpp
     config/check_faults.cpp
     config/check_incentives.cpp
@@ -48,6 +49,7 @@ stakemine_module(NAME experiment
     summary/delegation_report.cpp
     summary/equal_miners.cpp
     summary/judgement.cpp
+    summary/load_imbalance.cpp
     summary/long_shards.cpp
     summary/lost_work.cpp
     summary/money.cpp

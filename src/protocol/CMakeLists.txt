@@ -23,7 +23,8 @@ stakemine_module(NAME protocol
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/wait_tally.cpp
           work/chunk_book.cpp work/chunk_queues.cpp work/copy_queue.cpp work/dispatch_config.cpp
-          work/dispatched_copies.cpp work/dispatcher.cpp work/dispatcher_faults.cpp work/downtime.cpp
+          work/dispatched_copies.cpp work/dispatcher.cpp work/dispatcher_faults.cpp work/dispatcher_sizes.cpp
+          work/downtime.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
           work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
           work/open_assignment.cpp work/overlap_verification.cpp work/presence.cpp work/residual_fetch.cpp
           work/shard_lengths.cpp work/spare_copies.cpp work/work_book.cpp

@@ -214,8 +214,9 @@ std::vector<std::uint64_t> Assigner::draw_first_shards(Round round) const {
   KeyedRandom random{setup_.seed, Purpose::range_order, 0, round};
   shuffle(std::span{order}, random);
   std::vector<std::uint64_t> firsts(shards_.size());
-  std::uint64_t next = 0;
-  for (const MinerIndex miner : order) firsts[miner] = std::exchange(next, next + shards_[miner]);
+  std::uint64_t next = setup_.draws_first_shard && order.size() > 1 ? random.below(workload_.shards()) : 0;
+  for (const MinerIndex miner : order)
+    firsts[miner] = std::exchange(next, (next + shards_[miner]) % workload_.shards());
   return firsts;
 }
 

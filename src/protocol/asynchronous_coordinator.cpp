@@ -117,7 +117,7 @@ void AsynchronousCoordinator::start(engine::Context& context) {
   for (MinerIndex slot = 0; slot < miner_of_slot_.size(); ++slot) slot_of_miner_[miner_of_slot_[slot]] = slot;
   work_->steps().begin(first_plan_);
   begin_round(context.now());
-  if (first_plan_.size() > 0 && !parts_.presence.miners_can_leave() && !parts_.speeds) {
+  if (first_plan_.size() > 0 && !parts_.presence.miners_can_leave() && !parts_.speeds && !parts_.scheduler) {
     turns_->begin(first_plan_, draw_);
   } else if (!plan(context)) {
     return;
@@ -142,8 +142,12 @@ bool AsynchronousCoordinator::plan(engine::Context& context) {
   WorkPlan drawn;
   Assignments unused;
   for (int draws = 1;; ++draws, ++draw_) {
-    parts_.presence.assign({.draw = draw_, .now = context.now(), .reputations = allocating_reputations()}, drawn,
-                           unused);
+    parts_.presence.assign({.draw = draw_,
+                            .now = context.now(),
+                            .reputations = allocating_reputations(),
+                            .round = round_.number,
+                            .scores = parts_.reputation_scores()},
+                           drawn, unused);
     if (drawn.size() > 0) break;
     if (draws < kMostDraws) continue;
     end_run("no miner can work any more: none can be drawn", context);
@@ -435,7 +439,8 @@ void AsynchronousCoordinator::leave_round(engine::Context& context) {
   begin_round(context.now());
   const bool has_new_speeds = measured_ > 0 && measured_ >= first_plan_.size();
   if (has_new_speeds) measured_ = 0;
-  if (parts_.payroll.stake_version() != stake_version_ || has_new_speeds ||
+  const bool has_news_for_policy = parts_.scheduler && parts_.scheduler->unseen() >= first_plan_.size();
+  if (parts_.payroll.stake_version() != stake_version_ || has_new_speeds || has_news_for_policy ||
       (allocating_reputations() != nullptr && turns_->ask_for_plan()))
     allocate(context);
 }
@@ -457,6 +462,7 @@ void AsynchronousCoordinator::serialize(Archive& archive) {
   archive(round_.number, round_.began, round_.record, round_.paused_attackers);
   const ProtocolSetup& setup = parts_.setup;
   if (setup.allocation_speed == stake::SpeedSource::measured) archive(*parts_.speeds, measured_);
+  if (parts_.scheduler) archive(*parts_.scheduler);
   if (setup.protocol.coordinator_speed_flops || draws_ties(setup) ||
       (setup.consensus != nullptr && setup.consensus->vote_options()))
     archive(is_in_stages_, last_miner_, stake_version_, inbox_);

@@ -40,7 +40,7 @@ bool pays_for_quality(const ProtocolSetup& setup) {
 
 // Whether the place of a miner's range decides its work. A shared queue keeps the order of the shards.
 bool divides_unequal_shards(const ProtocolSetup& setup, const Workload& workload) {
-  const bool shares_queue = setup.protocol.dispatch && setup.protocol.dispatch->queue == QueueOrder::shared;
+  const bool shares_queue = setup.protocol.dispatch && setup.protocol.dispatch->queue != QueueOrder::by_stake;
   return !shares_queue && workload.lengths() != nullptr && !workload.lengths()->are_equal();
 }
 
@@ -64,6 +64,12 @@ std::optional<MinerClocks> make_clocks(const ProtocolSetup& setup, const NodeFau
 std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup, const Workload& workload) {
   if (setup.allocation_speed == stake::SpeedSource::none) return std::nullopt;
   return MinerSpeeds{*setup.population, workload, setup.allocation_speed, *setup.apportionment, setup.tree};
+}
+
+std::optional<Scheduler> make_scheduler(const ProtocolSetup& setup, const Workload& workload) {
+  const std::optional<DispatchConfig>& dispatch = setup.protocol.dispatch;
+  if (!setup.allocation_policy && !(dispatch && dispatch->queue == QueueOrder::guided)) return std::nullopt;
+  return Scheduler{{setup.seed, workload.shards(), setup.population, setup.allocation_policy, dispatch}};
 }
 
 std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {
@@ -94,10 +100,12 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .allocation_weights = setup.allocation_weights,
                 .stake_weighting = setup.stake_weighting,
                 .aggregation_weight_source = setup.aggregation_weight_source,
-                .draws_range_order = pays_for_quality(setup) || divides_unequal_shards(setup, workload)},
+                .draws_range_order = pays_for_quality(setup) || divides_unequal_shards(setup, workload),
+                .draws_first_shard = divides_unequal_shards(setup, workload)},
                run_workload),
       faults(setup.availability, setup.messages, setup.real_time == nullptr || setup.real_time->spends_time()),
       downtime(make_downtime(setup)),
+      scheduler(make_scheduler(setup, workload)),
       book(population.size(), downtime ? &*downtime : nullptr, setup.history),
       clocks(make_clocks(setup, faults)),
       exchange({.population = &population,
@@ -131,7 +139,10 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .notices_leave = setup.protocol.notices_leave(),
                 .announced = setup.protocol.dispatch ? setup.availability : nullptr,
                 .messages = setup.messages,
-                .speeds = speeds ? &*speeds : nullptr}) {
+                .speeds = speeds ? &*speeds : nullptr,
+                .scheduler = scheduler ? &*scheduler : nullptr}) {
+  if (scheduler && scheduler->has_users_policy()) book.show_to(*scheduler);
+  if (divides_unequal_shards(setup, workload)) book.split_ranges_at(workload.shards());
   if (std::ranges::any_of(population.groups, [](const PopulationGroup& group) { return group.host.cores > 1; }))
     book.count_idle_cores();
   faults.follow(setup.tree);

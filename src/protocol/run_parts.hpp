@@ -37,6 +37,7 @@ struct RunParts {
   Assigner assigner;
   NodeFaults faults;
   std::optional<Downtime> downtime;  ///< absent unless downtime costs stake or pay
+  std::optional<Scheduler> scheduler;  ///< absent without a policy and the queue "guided"
   WorkBook book;
   std::optional<MinerClocks> clocks;  ///< absent if the coordinator's messages begin and end each miner's work
   WorkExchange exchange;
@@ -66,6 +67,10 @@ struct RunParts {
   /// The reputations if they affect this, else null.
   [[nodiscard]] const Reputations* reputations_for(AppliesTo what) const {
     return reputations && reputations->applies_to(what) ? &*reputations : nullptr;
+  }
+  /// [miners] the scores of the reputations; empty without them.
+  [[nodiscard]] std::span<const double> reputation_scores() const {
+    return reputations ? reputations->scores() : std::span<const double>{};
   }
 };
 

@@ -3,7 +3,8 @@ stakemine_module(NAME stake
   SOURCES
     allocation/adams.cpp allocation/dean.cpp allocation/dhondt.cpp allocation/droop.cpp allocation/huntington_hill.cpp
     allocation/largest_remainder.cpp allocation/quota_method.cpp allocation/systematic.cpp allocation/webster.cpp
-    weighting/capped.cpp weighting/equal.cpp weighting/power.cpp weighting/stake.cpp
-    allocation_config.cpp apportionment.cpp stake_table.cpp weighting.cpp wide.cpp weighting/collateral.cpp
+    weighting/by_speed.cpp weighting/capped.cpp weighting/equal.cpp weighting/power.cpp weighting/stake.cpp
+    allocation_config.cpp allocation_policy.cpp
+    apportionment.cpp stake_table.cpp weighting.cpp wide.cpp weighting/collateral.cpp
   DEPENDS core config
   PRIVATE_LIBRARIES fmt::fmt)

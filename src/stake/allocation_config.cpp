@@ -19,12 +19,23 @@ const config::ObjectDescription& AllocationConfig::description() {
                  {.relief =
                       config::becomes("equal", "unequal stake", "Equal work rewards miners that split their stake.")})
           .field("speed", &AllocationConfig::speed,
-                 "Multiplies the weights. nominal: by speed · cores · (1 − background). measured: by the shards per "
-                 "second of a miner's latest work, without the time that an assignment of any size takes.",
-                 {.relief = config::becomes("nominal", "unequal speeds",
-                                            "Faster miners then get more work, and the coordinator must know their "
-                                            "speeds.")});
+                 "Multiplies the weights by a speed, as the weightings \"nominal_speed\" and \"measured_speed\" find "
+                 "it. Use these if speed alone shall count.")
+          .field("policy", &AllocationConfig::policy,
+                 "Your own scheduler: a policy that your program has added, or a Python function. Default: none.")
+          .check([](const AllocationConfig& config, const config::ReportError& report_error) {
+            if (config.speed != SpeedSource::none && config.weighting.make()->speed_source() != SpeedSource::none)
+              report_error("speed", "would count the speed twice, because the weighting follows it already; remove it");
+          });
   return described;
+}
+
+SpeedSource AllocationConfig::speed_source() const {
+  return speed != SpeedSource::none ? speed : weighting.make()->speed_source();
+}
+
+bool AllocationConfig::has_policy() const {
+  return policy && &policy.info() != &AllocationPolicy::family().info(0);
 }
 
 }  // namespace stakemine::stake

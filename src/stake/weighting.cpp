@@ -51,6 +51,10 @@ const config::Family<Weighting>& Weighting::family() {
                                             "one identity, one vote"),
           member<CollateralWeighting, Weighting>("collateral", "The miner's capacity, as far as its stake backs it.",
                                                  "Gonka 2025, docs/tokenomics.md"),
+          member<NominalSpeedWeighting, Weighting>("nominal_speed", "The miner's speed in the config, whatever its stake.",
+                                                   "weighted static scheduling"),
+          member<MeasuredSpeedWeighting, Weighting>("measured_speed", "The speed of the miner's latest work, whatever its stake.",
+                                                    "adaptive weighted static scheduling"),
       }};
   return all;
 }

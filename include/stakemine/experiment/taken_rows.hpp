@@ -21,6 +21,7 @@ struct TakenRows {
   /// the next places. Absent if no other group reads the column: the owners have the first rows, as in the file.
   std::optional<std::uint64_t> first_place;
   std::shared_ptr<const std::vector<std::string>> names;  ///< [total] identifiers of the rows; null if there are none
+  bool is_shuffled = false;  ///< by the field "shuffle", which also applies to the group's other lists
 };
 
 }  // namespace stakemine::experiment

@@ -25,6 +25,7 @@ struct WaitCause {
   MinerIndex miner = 0;
   std::string link{};  ///< of "shared_link", if one link is behind most of this time
   /// For "slow_miner" and "much_work", these give the miner's speed and work as multiples of the mean of all miners.
+  /// If speeds follow stake, they are multiples of what its own stake promises.
   std::optional<double> relative_speed{}, relative_work{};
   std::string cut_off{};  ///< of "partition", if one is behind most of this time: its groups and places
 };
@@ -37,6 +38,12 @@ struct SlowestRound {
   WaitTimes times_s{};
   std::optional<double> others_s{};  ///< the mean duration of the other rounds; absent if there are none
   std::optional<WaitCause> cause{};  ///< that exceeds its mean in the other rounds most; absent if none does
+};
+
+/// The shares of a run's time that are lost because some miners compute longer than others.
+struct LoadImbalance {
+  double mismatch = 0;  ///< exact shares of the work do not follow the speeds
+  double rounding = 0;  ///< whole shards differ from the exact shares
 };
 
 /// In asynchronous mode, all but `slowest` divide the run's time in the proportions of whole assignments.

@@ -31,6 +31,9 @@ struct AssignerSetup {
   /// Determines how much an update counts in the aggregate.
   aggregation::WeightSource aggregation_weight_source = aggregation::WeightSource::samples;
   bool draws_range_order = false;  ///< whether miners get their ranges in a new order in each round
+  /// Whether the first of these ranges begins at a drawn shard. Each shard then goes to a miner in proportion to its
+  /// weight. One range continues at shard 0 after the last shard, which the workload must allow.
+  bool draws_first_shard = false;
 };
 
 /// Not thread-safe.

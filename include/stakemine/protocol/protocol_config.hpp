@@ -51,6 +51,7 @@ struct AsynchronousConfig {
 enum class QueueOrder {
   by_stake,  ///< in a queue for each miner, as the allocation has divided them
   shared,    ///< in one queue, in their order
+  guided,    ///< in one queue, whose chunks follow the miner's weight and shrink towards the end of the round
 };
 [[nodiscard]] std::span<const std::pair<std::string_view, QueueOrder>> enum_names(QueueOrder);
 
@@ -63,6 +64,7 @@ struct DispatchConfig {
   bool per_core = false;      ///< each core fetches its own chunks
   std::uint32_t prefetch = 0;  ///< further chunks that travel to a miner or core while it computes
   QueueOrder queue = QueueOrder::by_stake;
+  std::optional<double> factor{};  ///< of the queue `guided`, ≥ 1; absent: 3
 
   static const config::ObjectDescription& description();
 };

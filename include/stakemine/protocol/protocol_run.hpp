@@ -100,6 +100,7 @@ struct ProtocolSetup {
   const VirtualCarrier* carrier = nullptr;  ///< required by `protocol.dispatch` in virtual time
   const QueueTimes* queue_times = nullptr;  ///< to tell whether the coordinator has delayed a node; may be null
   std::function<const network::Network*()> links{};  ///< returns null under the wall clock; may be null
+  config::Choice<stake::AllocationPolicy> allocation_policy{};  ///< each run makes its own; may be absent
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

@@ -10,6 +10,7 @@
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
 #include "stakemine/protocol/work_plan.hpp"
+#include "stakemine/stake/allocation_policy.hpp"
 
 #include <array>
 #include <cstdint>
@@ -20,15 +21,7 @@
 
 namespace stakemine::protocol {
 
-/// How an assignment has ended. Only `counted` work is paid as work.
-enum class WorkOutcome : std::uint8_t {
-  counted,     ///< it was accepted: for the aggregate, or as a copy that arrived in time
-  not_needed,  ///< a quorum or another copy ended the wait first, or the run ended
-  late,        ///< a time limit came first
-  down,        ///< its miner crashed or left
-  lost,        ///< a message was lost, or an aggregator, the hub or secure aggregation failed
-  rejected,    ///< verification or screening refused it
-};
+using stake::WorkOutcome;
 inline constexpr std::array<std::string_view, 6> kWorkOutcomeNames{"counted", "not_needed", "late",
                                                                    "down",    "lost",       "rejected"};
 

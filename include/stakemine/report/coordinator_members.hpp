@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The members "coordinator" and "dispatch" of summary.json (members_io.hpp).
+/// The members "coordinator", "dispatch" and "imbalance" of summary.json (members_io.hpp).
 #pragma once
 
 #include "stakemine/experiment/coordinator_report.hpp"
+#include "stakemine/experiment/wait_report.hpp"
 
 namespace stakemine::report {
 
@@ -19,6 +20,12 @@ void members_of(Io& io, typename Io::template Of<experiment::DispatchReport>& di
   io("backup_shards", dispatch.backup_shards);
   io("work_moved", dispatch.work_moved);
   io("pay_moved", dispatch.pay_moved);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::LoadImbalance>& imbalance) {
+  io("mismatch", imbalance.mismatch);
+  io("rounding", imbalance.rounding);
 }
 
 }  // namespace stakemine::report

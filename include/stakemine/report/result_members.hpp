@@ -396,6 +396,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io.group("work", [&](Io& work) {
     work("total", summary.work_total);
     work("largest_deviation", summary.work_largest_deviation);
+    work("idle_share", summary.idle_share);
   });
   io.group("metrics", [&](Io& metrics) {
     for (std::size_t i = 0; i < summary.metrics.size(); ++i)
@@ -416,6 +417,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("tree", summary.tree);
   io("coordinator", summary.coordinator);
   io("dispatch", summary.dispatch);
+  io("imbalance", summary.imbalance);
   io("lengths", summary.lengths);
   regions_and_cost_of(io, summary);
   io("round_time", summary.round_time);

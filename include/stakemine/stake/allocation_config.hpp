@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
+#include "stakemine/stake/allocation_policy.hpp"
 #include "stakemine/stake/apportionment.hpp"
 #include "stakemine/stake/weighting.hpp"
 
@@ -12,20 +13,19 @@
 
 namespace stakemine::stake {
 
-/// The speed by which the weights of the weighting are multiplied.
-enum class SpeedSource {
-  none,
-  nominal,   ///< speed · cores · (1 − background)
-  measured,  ///< a miner's latest shards, divided by the time until their update arrived
-};
 [[nodiscard]] std::span<const std::pair<std::string_view, SpeedSource>> enum_names(SpeedSource);
 
 struct AllocationConfig {
   config::Choice<Apportionment> rule = Apportionment::family().choose("systematic");
   config::Choice<Weighting> weighting = Weighting::family().choose("stake");
   SpeedSource speed = SpeedSource::none;
+  config::Choice<AllocationPolicy> policy{};  ///< absent: none
 
   static const config::ObjectDescription& description();
+  /// The speed that multiplies the weights, from `speed` or from the weighting.
+  [[nodiscard]] SpeedSource speed_source() const;
+  /// Whether `policy` is another one than "none".
+  [[nodiscard]] bool has_policy() const;
 };
 
 }  // namespace stakemine::stake

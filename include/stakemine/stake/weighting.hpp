@@ -23,6 +23,13 @@ struct WeightingInput {
   int decimals = StakeTable::kMaximumDecimals;  ///< of the units of stake
 };
 
+/// The speed by which the weights of the weighting are multiplied.
+enum class SpeedSource {
+  none,
+  nominal,   ///< speed · cores · (1 − background)
+  measured,  ///< a miner's latest shards, divided by the time until their update arrived
+};
+
 /// Maps stakes to weights. Immutable; thread-safe.
 class Weighting {
  public:
@@ -40,6 +47,8 @@ class Weighting {
   [[nodiscard]] virtual bool reads_capacities() const { return false; }
   /// Whether the weights depend on the stakes.
   [[nodiscard]] virtual bool reads_stakes() const { return true; }
+  /// The speed by which a run multiplies these weights in each round.
+  [[nodiscard]] virtual SpeedSource speed_source() const { return SpeedSource::none; }
 
  private:
   virtual void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const = 0;
@@ -90,6 +99,26 @@ class CappedWeighting final : public Weighting {
 class EqualWeighting final : public Weighting {
  public:
   [[nodiscard]] bool reads_stakes() const override { return false; }
+
+ private:
+  void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const override;
+};
+
+/// w = the miner's speed as the config gives it, with or without stake.
+class NominalSpeedWeighting final : public Weighting {
+ public:
+  [[nodiscard]] bool reads_stakes() const override { return false; }
+  [[nodiscard]] SpeedSource speed_source() const override { return SpeedSource::nominal; }
+
+ private:
+  void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const override;
+};
+
+/// w = the speed of the miner's latest work, with or without stake. In the first round, all weights are equal.
+class MeasuredSpeedWeighting final : public Weighting {
+ public:
+  [[nodiscard]] bool reads_stakes() const override { return false; }
+  [[nodiscard]] SpeedSource speed_source() const override { return SpeedSource::measured; }
 
  private:
   void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const override;

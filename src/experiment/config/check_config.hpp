@@ -36,5 +36,7 @@ void check_network(const ExperimentConfig& config, config::Reader& reader);
 /// Divides the rows of CSV files with stakes among the groups that read them: sets the `rows` of these groups, and
 /// their counts. Groups that were divided before keep their rows.
 void divide_rows(ExperimentConfig& config, config::Reader& reader);
+/// Lets the seed draw the rows of a group that has longer lists than miners.
+void shuffle_rows(MinerGroup& group);
 
 }  // namespace stakemine::experiment

@@ -9,6 +9,7 @@
 #include "stakemine/core/ids.hpp"
 
 #include "core/text_stream.hpp"
+#include "experiment/config/check_allocation.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/conflict_advice.hpp"
@@ -97,6 +98,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     MinerGroup& group = config.miners[index];
     if (group.name.empty()) group.name = fmt::format("group{}", index);
     group.count = count_of(group);
+    if (group.shuffle.value_or(false)) shuffle_rows(group);
   }
   if (reader.error_count() == 0) name_miners_in_traces(config);
   fit_servers_to_miners(config);
@@ -122,10 +124,7 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
     }
   }
   if (total == 0) reader.error_at("miners", place, "the groups have no miners; expected at least one");
-  if (config.allocation && config.task.make()->miners_hold_data())
-    reader.error_at("allocation", place,
-                    R"(has no effect if miners hold the data; remove it, or choose the placement "coordinator" of )"
-                    R"(the task "learning")");
+  check_allocation(config, reader);
   const std::size_t errors = reader.error_count();
   check_privacy(config, total, reader);
   const bool is_private_as_asked = reader.error_count() == errors;
@@ -187,6 +186,15 @@ bool are_regular(const std::vector<config::NamedFile>& files) {
 
 }  // namespace
 
+void shuffle_rows(MinerGroup& group) {
+  std::uint64_t rows = group.table != nullptr && !group.table->draw ? group.table->rows : UINT64_MAX;
+  for (const auto& [field, quantity] : quantities_of(group)) rows = std::min(rows, quantity.length().value_or(rows));
+  if (!group.rows.is_shuffled && group.rows.first_place) return;  // It shares a file, and has drawn rows already.
+  group.rows.is_shuffled = rows != UINT64_MAX && rows > group.count;
+  group.rows.first_place = group.rows.is_shuffled ? std::optional<std::uint64_t>{0} : std::nullopt;
+  if (group.rows.is_shuffled) group.rows.total = rows;
+}
+
 std::span<const std::pair<std::string_view, Machines>> enum_names(Machines) {
   static constexpr std::pair<std::string_view, Machines> kNames[] = {{"separate", Machines::separate},
                                                                      {"shared", Machines::shared}};
@@ -230,6 +238,9 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Share of the rows of the CSV file with the stakes, drawn at random. Groups that read the same column "
                  "divide its rows; one of them may have neither \"share\" nor \"count\" and gets the rest.",
                  {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
+          .field("shuffle", &MinerGroup::shuffle,
+                 "Whether a group with fewer miners than its lists have rows draws its rows by the seed. Default: it "
+                 "takes the first ones, except in `scale`.")
           .field("table", &MinerGroup::table, kNodeTableText)
           .field("stake", &MinerGroup::stake,
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "

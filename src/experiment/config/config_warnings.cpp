@@ -4,6 +4,7 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/experiment/config.hpp"
 
+#include "experiment/config/check_allocation.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/emission_limit.hpp"
 #include "network/topology.hpp"
@@ -278,6 +279,7 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config, std::ui
   warn_of_unused_quorum_of(config, warnings);
   warn_of_constant_jitter(config, warnings);
   warn_of_unused_capacities(config, warnings);
+  warn_of_allocation(config, warnings);
   warn_of_incentives(config, rounds, warnings);
   warn_of_overridden_link(config, warnings);
   warn_of_unused_hosts(config, warnings);

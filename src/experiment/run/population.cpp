@@ -34,6 +34,7 @@ struct Owners {
   unsigned threads = 1;                      // that may draw their values
   std::span<const double> stakes = {};       // [count · identities] the whole stake of each identity's owner
   Machines machines = Machines::separate;
+  bool is_shuffled = false;  // `rows` applies to every list
 
   [[nodiscard]] std::uint64_t row(std::uint64_t owner) const {
     return rows.empty() ? first_member + owner : rows[owner];
@@ -53,7 +54,8 @@ void draw(std::vector<double>& column, const config::Quantity& quantity, const O
     return;
   }
   const auto distribution = quantity.make();
-  const bool has_rows = quantity.distribution().options_as<config::CsvColumn::Options>() != nullptr;
+  const bool has_rows = (owners.is_shuffled && distribution->length()) ||
+                        quantity.distribution().options_as<config::CsvColumn::Options>() != nullptr;
   const auto* const by_stake = dynamic_cast<const config::ByStake*>(distribution.get());
   constexpr std::uint64_t kOwnersPerJob = 4096;
   const std::size_t before = column.size(), jobs = owners.count / kOwnersPerJob + 1;
@@ -385,6 +387,7 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
               group.first_member,
               orders.rows(group.rows, group.first_member, count),
               config.runtime.threads};
+    owners.is_shuffled = group.rows.is_shuffled;
     draw(stakes, stake, owners, {config.seed, Purpose::stake});
     owners.stakes = std::span{stakes}.last(count * identities);
     owners.machines = machines;

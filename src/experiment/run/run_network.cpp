@@ -198,9 +198,11 @@ protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, con
           .region_hops = parts.region_hops ? &*parts.region_hops : nullptr,
           .stop_when = end_of(config, options),
           .tree = parts.tree.get(),
-          .allocation_speed = config.allocation_or_default().speed,
+          .allocation_speed = config.allocation_or_default().speed_source(),
           .tcp = parts.tcp->connections(),
-          .merger = parts.workload->merger()};
+          .merger = parts.workload->merger(),
+          .allocation_policy = config.allocation_or_default().has_policy() ? config.allocation->policy
+                                                                           : config::Choice<stake::AllocationPolicy>{}};
 }
 
 // Some errors can only be found with the data. They name the field, and this function adds the file.

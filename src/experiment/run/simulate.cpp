@@ -20,6 +20,7 @@
 #include "experiment/run/tested_model.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/input_notes.hpp"
+#include "experiment/summary/load_imbalance.hpp"
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/shared_links.hpp"
 #include "experiment/summary/wait_causes.hpp"
@@ -146,6 +147,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   result.timeline = times.take(result.summary);
   result.summary.waits = report_waits(times, network, run, result);
   warn_of_shared_links(network, run, result);
+  report_imbalance(network.config, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   result.inputs = input_notes_of(network.config);
   return result;

@@ -166,7 +166,7 @@ class SlowParts {
          keeps_plans ? kKeepPlans : R"(take "allocation" out of its applies_to)"},
         {plans_often && std::ranges::any_of(config_.faults.churn, leaves), "/faults/churn", "changes who is present",
          keeps_plans ? kKeepPlans : R"(use the effect "crash")"},
-        {plans_often && config_.allocation_or_default().speed != stake::SpeedSource::none, "/allocation/speed",
+        {plans_often && config_.allocation_or_default().speed_source() != stake::SpeedSource::none, "/allocation/speed",
          "changes the quotas", keeps_plans ? kKeepPlans : larger},
         {task_->clients() && !task_->miners_hold_data(), "/task/placement", "divides the rows anew",
          "let the miners hold the data"},

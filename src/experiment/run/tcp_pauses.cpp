@@ -4,6 +4,7 @@
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "experiment/summary/cost.hpp"
+#include "protocol/work/chunk_queues.hpp"
 #include "protocol/work/shard_lengths.hpp"
 
 #include <algorithm>
@@ -37,11 +38,9 @@ network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workl
   // Without a coordinator, a miner fetches the updates of all others.
   if (!exchange.is_hub() && !exchange.is_tree()) return {static_cast<double>(miners - 1) * update_bytes, update_bytes};
   if (exchange.fragments > 1) return {static_cast<double>(workload.uncompressed_update_bytes()), update_bytes};
-  if (const auto& dispatch = network.config.protocol.dispatch)
-    return {static_cast<double>(usual_assignment_bytes(workload, {0, std::min(workload.shards(), dispatch->chunk)})),
-            update_bytes};
-  const protocol::ShardRange shards{.first = 0, .count = std::max<std::uint64_t>(1, workload.shards() / miners)};
-  return {static_cast<double>(usual_assignment_bytes(workload, shards)), update_bytes};
+  const std::uint64_t shards = protocol::usual_shards(network.config.protocol, workload.shards() / miners, 1);
+  return {static_cast<double>(usual_assignment_bytes(workload, {0, std::min(workload.shards(), shards)})),
+          update_bytes};
 }
 
 TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
@@ -51,7 +50,7 @@ TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
   if (config_ == nullptr || !config_->slow_start) return;
   bytes_ = usual_bytes_of(network, workload);
   const protocol::Population& population = network.population;
-  const bool follows_speed = network.config.allocation_or_default().speed != stake::SpeedSource::none;
+  const bool follows_speed = network.config.allocation_or_default().speed_source() != stake::SpeedSource::none;
   const auto weight_of = [&, weights = network.allocation_weights()](MinerIndex miner) {
     constexpr double kFastest_flops = 1e250;  // The sum of the weights must stay finite.
     return static_cast<double>(weights[miner]) *
@@ -64,13 +63,9 @@ TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
   const double shards_per_weight = total_weight > 0 ? static_cast<double>(workload.shards()) / total_weight : 0;
   const auto usual_shards = [&](MinerIndex miner) -> protocol::ShardRange {
     if (!held.empty()) return held[miner];
-    if (const auto& dispatch = network.config.protocol.dispatch)
-      return {.first = 0,
-              .count = std::min(
-                  workload.shards(),
-                  dispatch->chunk * static_cast<std::uint64_t>(population.groups[population.group[miner]].host.cores))};
     const auto rounded = static_cast<std::uint64_t>(std::llround(shards_per_weight * weight_of(miner)));
-    return {.first = 0, .count = std::clamp<std::uint64_t>(rounded, 1, workload.shards())};
+    const double cores = population.groups[population.group[miner]].host.cores;
+    return {0, std::min(workload.shards(), protocol::usual_shards(network.config.protocol, rounded, cores))};
   };
   pause_s_.reserve(population.latency_s.size());
   double longest_s = 0;

@@ -29,7 +29,7 @@ std::unique_ptr<network::TreeNetwork> build_tree(const Network& network, const n
       .churn = config.faults.churn,
       .deadline = config.protocol.deadline(),
       .required = [&config](std::uint64_t participants) { return config.protocol.required_responses(participants); },
-      .keeps_response_times = config.allocation_or_default().speed == stake::SpeedSource::measured};
+      .keeps_response_times = config.allocation_or_default().speed_source() == stake::SpeedSource::measured};
   setup.relays_updates = !reader_of_single_updates(config).empty();
   setup.message_time = config.protocol.message_time();
   if (config.protocol.quorum > 1) setup.quorum = config.protocol.required_responses(population.size());

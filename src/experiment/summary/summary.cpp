@@ -279,6 +279,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
                                                   config.allocation_or_default().weighting.name());
   if (const stake::SpeedSource speed = config.allocation_or_default().speed; speed != stake::SpeedSource::none)
     summary.allocation += speed == stake::SpeedSource::nominal ? " and nominal speed" : " and measured speed";
+  if (config.allocation_or_default().has_policy())
+    summary.allocation += ", with the policy " + config.allocation->policy.name();
   summary.aggregation = run.parameters.empty() ? "none" : aggregation_text(config.aggregation, run.weighting);
   summary.not_modelled = {"packets, queues and slow start (bandwidth is shared as a fluid)"};
   if (config.network.make()->tcp() != nullptr)

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/wait_causes.hpp"
 
+#include "stakemine/config/distributions.hpp"
 #include "stakemine/experiment/judgement.hpp"
 
 #include "experiment/config/leaders.hpp"
 #include "experiment/run/wall_run.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 #include <numeric>
 #include <string>
@@ -27,10 +29,15 @@ class WaitCauses {
  public:
   WaitCauses(const Network& network, const NetworkRun& run, const RunResult& result)
       : network_(network),
+        summary_(result.summary),
         miners_(result.miners),
         participations_(std::max(1.0, result.totals["participants"].sum.value())),
         mean_work_flop_(assigned_flop(run, result.summary) / participations_),
-        message_bits_(8 * result.totals["bytes"].sum.value() / std::max(1.0, result.totals["messages"].sum.value())) {}
+        message_bits_(8 * result.totals["bytes"].sum.value() / std::max(1.0, result.totals["messages"].sum.value())),
+        has_rounding_(result.totals["rounding_s"].sum.value() > 0 && mean_work_flop_ > 0 && !run.lengths),
+        speeds_follow_stake_(std::ranges::all_of(network.config.miners, [](const MinerGroup& group) {
+          return config::ByStake::options_of(group.speed) != nullptr;
+        })) {}
 
   // Requires that the source has some time.
   [[nodiscard]] WaitCause of(const WaitTotals& totals, WaitSource source) const {
@@ -97,6 +104,27 @@ class WaitCauses {
     return mean_work_flop_ > 0 ? miner.work_flop / miner.rounds / mean_work_flop_ : 1;
   }
 
+  [[nodiscard]] double miners_per_participant() const {
+    return static_cast<double>(miners_.size()) * static_cast<double>(summary_.rounds) / participations_;
+  }
+
+  // If speeds follow stake, a large miner is neither fast nor overloaded. Returns a multiple of the mean speed.
+  [[nodiscard]] double promised_speed(MinerIndex miner) const {
+    if (!speeds_follow_stake_) return 1;
+    const auto own_stake = [&](std::size_t index) {
+      return miners_.stake[index] - (miners_.delegated.empty() ? 0 : miners_.delegated[index]);
+    };
+    return own_stake(miner) > 0 ? own_stake(miner) / mean_of_miners(own_stake) : 1;
+  }
+
+  // Its work on the critical path, over its quota. Returns 1 if that does not tell what whole shards have added.
+  [[nodiscard]] double times_exact_share(const Miner& miner) const {
+    const double quota = miners_.quota[miner.key] / static_cast<double>(summary_.rounds);
+    if (!has_rounding_ || quota <= 0) return 1;
+    const double shard_flop = mean_work_flop_ * participations_ / static_cast<double>(summary_.work_total);
+    return std::min(miner.work_flop / miner.rounds / shard_flop, std::ceil(quota)) / quota;
+  }
+
   // Without delay_scale, the wall clock ignores the speeds and links of the config.
   [[nodiscard]] bool has_simulated_times() const {
     return network_.config.runtime.clock == Clock::simulated || network_.config.runtime.delay_scale > 0;
@@ -110,7 +138,14 @@ class WaitCauses {
     const auto speed_of = [&](std::size_t index) {
       return network_.population.nominal_speed_flops(static_cast<MinerIndex>(index));
     };
-    const double speed = speed_of(miner.key) / mean_of_miners(speed_of), work = relative_work(miner);
+    const double promised = promised_speed(miner.key);
+    const double speed = speed_of(miner.key) / mean_of_miners(speed_of) / promised,
+                 work = relative_work(miner) / promised * (speeds_follow_stake_ ? miners_per_participant() : 1);
+    if (const double rounded_up = times_exact_share(miner);
+        rounded_up >= std::max(kUnusualMiner, work / speed / rounded_up)) {
+      cause.name = "rounding";
+      return;
+    }
     if (std::max(work, 1 / speed) < kUnusualMiner) return;  // It was slowed down only in these rounds.
     if (network_.config.protocol.dispatch && work < 2 && 1 / speed < kUnusualMiner) {
       cause.has_miner = false;  // Somebody has to take the last chunk.
@@ -138,9 +173,11 @@ class WaitCauses {
   }
 
   const Network& network_;
+  const Summary& summary_;
   const MinerTable& miners_;
   double participations_;  // the miners with work, summed over the rounds
   double mean_work_flop_, message_bits_;
+  bool has_rounding_, speeds_follow_stake_;
 };
 
 SlowestRound report_slowest_round(const WaitTotals& totals, double run_s, const WaitCauses& causes) {

@@ -18,7 +18,8 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   parts_.presence.assign({.draw = round.number,
                           .now = context.now(),
                           .reputations = parts_.reputations_for(AppliesTo::allocation),
-                          .runner = runner_of(context)},
+                          .runner = runner_of(context),
+                          .scores = parts_.reputation_scores()},
                          round.plan, round.assignments);
   if (round.plan.size() == 0) round.why_no_update = "no miner was drawn";
   if (round.plan.size() == 0 && !parts_.presence.somebody_is_admitted()) {
@@ -37,11 +38,8 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   }
   round.record.metrics.set(kShards, assigner.assigned_shards());
   round.record.metrics.set(kParticipants, round.plan.size());
-  static const MetricId kMismatchS{"mismatch_s"};
   if (!parts_.workload.matches_speeds() && parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)
-    round.record.metrics.set(kMismatchS, unequal_work(parts_.workload) != nullptr
-                                             ? mismatch_s_of_plan(parts_.population, parts_.workload, round.plan)
-                                             : mismatch_s());
+    record_imbalance(round);
   if (parts_.setup.protocol.replication.copies > 1 && !parts_.setup.protocol.dispatch) add_copies(round, context.now());
   round.updates.resize(round.plan.size());
   parts_.workload.begin_round(round.number, round.plan);
@@ -74,22 +72,20 @@ void AssignWork::add_copies(RoundState& round, VirtualTime now) {
   round.record.metrics.set(kParticipants, miners.size());
 }
 
-double AssignWork::mismatch_s() {
-  const auto of_weights = [&](std::span<const std::uint64_t> weights) -> double {
-    const Workload& workload = parts_.workload;
-    const double work_flop = workload.flops(0, {.first = 0, .count = workload.shards()});
-    // A fixed number of steps takes as long on one shard as on all, so that no weight changes its time.
-    const bool is_fixed = workload.shards() > 1 && work_flop <= workload.flops(0, {.first = 0, .count = 1});
-    return is_fixed || work_flop == 0 ? 0 : work_flop * mismatch_s_per_flop(parts_.population, weights);
-  };
-  if (const auto changed = parts_.presence.changed_weights(); !changed.empty()) return of_weights(changed);
-  if (const std::uint64_t version = parts_.payroll.stake_version(); usual_mismatch_.stake_version != version)
-    usual_mismatch_ = {version, of_weights(parts_.assigner.weights())};
-  return usual_mismatch_.time_s;
+void AssignWork::record_imbalance(RoundState& round) {
+  static const MetricId kMismatchS{"mismatch_s"}, kRoundingS{"rounding_s"};
+  const auto changed = parts_.presence.changed_weights();
+  if (const std::uint64_t version = parts_.payroll.stake_version(); changed.empty() && usual_.stake_version != version)
+    usual_ = {version, exact_shares(parts_.population, parts_.assigner.weights())};
+  const ImbalanceTimes lost = imbalance_of(parts_.population, parts_.workload, round.plan,
+                                           changed.empty() ? usual_.shares : exact_shares(parts_.population, changed));
+  round.record.metrics.set(kMismatchS, lost.mismatch_s);
+  round.record.metrics.set(kRoundingS, lost.rounding_s);
 }
 
 void AssignWork::serialize(Archive& archive) {
   if (parts_.speeds) archive(*parts_.speeds);
+  if (parts_.scheduler) archive(*parts_.scheduler);
 }
 
 void AssignWork::report(const RoundState& round, RunOutcome& outcome) const {

@@ -6,6 +6,7 @@
 
 #include "protocol/intermittent_attackers.hpp"
 #include "protocol/run_parts.hpp"
+#include "protocol/work/load_imbalance.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -20,6 +21,7 @@ class AssignWork final : public RoundStage {
       {"participants", "miners", Combine::sum, MetricGroup::work, Shown::always, "", "participants",
        "Miners that got work."},
       {"mismatch_s", "s", Combine::sum, MetricGroup::other},
+      {"rounding_s", "s", Combine::sum, MetricGroup::other},
   };
 
   /// \param parts must outlive this.
@@ -36,15 +38,14 @@ class AssignWork final : public RoundStage {
 
  private:
   void add_copies(RoundState& round, VirtualTime now);
-  /// The time that the round loses because its weights and the miners' nominal speeds differ.
-  [[nodiscard]] double mismatch_s();
+  void record_imbalance(RoundState& round);
 
   RunParts& parts_;
   IntermittentAttackers intermittent_;
   struct {
     std::optional<std::uint64_t> stake_version;
-    double time_s = 0;
-  } usual_mismatch_;  // of the assigner's own weights, which change only with the stakes
+    ExactShares shares;
+  } usual_;  // of the assigner's own weights, which change only with the stakes
 };
 
 }  // namespace stakemine::protocol

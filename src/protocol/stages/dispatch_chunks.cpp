@@ -23,6 +23,8 @@ std::vector<MinerIndex> DispatchChunks::draw_order(std::span<const ShardRange> a
   std::vector<MinerIndex> miners;
   miners.reserve(drawn.size());
   for (const KeyedIndex& next : drawn) miners.push_back(next.index);
+  if (parts_.setup.protocol.dispatch->queue == QueueOrder::guided)
+    std::ranges::stable_sort(miners, std::greater{}, [this](MinerIndex one) { return parts_.scheduler->weight(one); });
   return miners;
 }
 
@@ -35,7 +37,9 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   for (const MinerIndex miner : dispatcher_->miners()) own.push_back(allocated[miner]);
   round.plan.clear();
   queues_.emplace(protocol, own, std::bind_front(&Dispatcher::others_can_work, parts_.dispatcher));
-  const Request request = dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now());
+  Scheduler* const sizes = parts_.scheduler && parts_.scheduler->sizes_chunks() ? &*parts_.scheduler : nullptr;
+  const Request request =
+      dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now(), sizes);
   if (shards == 0)
     return Request{.timeout = parts_.presence.nobody_can_work() ? protocol.deadline() : std::nullopt,
                    .waits_for = WaitKind::queue};
@@ -47,8 +51,9 @@ std::optional<Request> DispatchChunks::on_responses(RoundState& round, const eng
                                                     engine::Context& context) {
   dispatcher_->collect(context);
   round.one_update_per_miner = false;
-  // That estimate assumes that each miner computes its share.
-  if (parts_.setup.protocol.dispatch->steal) round.record.metrics.set(MetricId{"mismatch_s"}, 0);
+  // These estimates assume that each miner computes its share.
+  if (parts_.setup.protocol.dispatch->steal)
+    for (const char* const estimate : {"mismatch_s", "rounding_s"}) round.record.metrics.set(MetricId{estimate}, 0);
   return std::nullopt;
 }
 

@@ -30,8 +30,8 @@ class DispatchChunks final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
-  /// Returns the miners that may work or may join, also if the allocation gives them nothing, in a drawn order.
-  /// \param allocated [miners].
+  /// Returns the miners that may work or may join, also if the allocation gives them nothing, in a drawn order. For
+  /// the queue "guided", larger weights come first. \param allocated [miners].
   [[nodiscard]] std::vector<MinerIndex> draw_order(std::span<const ShardRange> allocated, Round round,
                                                    VirtualTime now) const;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/work/chunk_book.hpp"
 
-#include "stakemine/core/assert.hpp"
 #include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/messages.hpp"
 
@@ -65,7 +64,7 @@ std::size_t ChunkBook::add_to_plan(MinerIndex miner, ShardRange shards) {
   WorkPlan& plan = round_.plan;
   const double weight = parts_.assigner.weight_of(miner, shards);
   if (vacant_.empty()) {
-    STAKEMINE_ASSERT(plan.size() < end_of_updates_, "the store has room for every chunk");
+    if (plan.size() == end_of_updates_) round_.updates.resize(end_of_updates_ += end_of_updates_ / 2 + 1);
     plan.add(miner, shards, weight);
     counted_at_.push_back(kNever);
     return plan.size() - 1;

@@ -30,7 +30,7 @@ class ChunkBook {
   /// \param parts, round must outlive this.
   ChunkBook(RunParts& parts, RoundState& round, const Shape& shape);
 
-  /// The next chunks follow the updates that the plan has now. \param most_chunks that the plan will keep.
+  /// The next chunks follow the updates that the plan has now. \param most_chunks that the plan is expected to keep.
   void begin(std::uint64_t most_chunks, VirtualTime now);
   /// Adds a chunk to the round's plan, and returns its message, which has no timeout yet.
   [[nodiscard]] Errand open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now);

@@ -6,12 +6,24 @@
 #include <algorithm>
 
 namespace stakemine::protocol {
+namespace {
+
+constexpr std::uint64_t kGuidedTurns = 12;  // A miner usually gets so many chunks from the queue "guided".
+
+}  // namespace
+
+std::uint64_t usual_shards(const ProtocolConfig& protocol, std::uint64_t share, double cores) {
+  if (!protocol.dispatch) return std::max<std::uint64_t>(1, share);
+  if (protocol.dispatch->queue == QueueOrder::guided) return std::max<std::uint64_t>(1, share / kGuidedTurns);
+  return protocol.dispatch->chunk * static_cast<std::uint64_t>(cores);
+}
 
 // Only the last chunk of a queue is short. Backups begin when the queues are empty, so if each miner has one open chunk
 // and none returns, there are few. A chunk that returns leaves its place in the plan to the next one.
 std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners) {
   const DispatchConfig& rules = *protocol.dispatch;
-  const std::uint64_t first = std::min(shards, shards / rules.chunk + miners);
+  const std::uint64_t first =
+      std::min(shards, rules.queue == QueueOrder::guided ? kGuidedTurns * miners : shards / rules.chunk + miners);
   const bool has_few_backups = protocol.reassign == 0 && !rules.per_core && rules.prefetch == 0;
   return first * protocol.replication.copies + rules.backups * (has_few_backups ? std::min(first, miners) : first);
 }
@@ -33,6 +45,7 @@ ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRa
     waiting_shards_ += shards.count;
     if (rules_.steal) let_others_take(queues_.size() - 1);
   }
+  all_shards_ = waiting_shards_;
   if (is_shared()) queues_.push_back({{.first = 0, .count = waiting_shards_}});
   const bool has_quorum = protocol.quorum || protocol.over_provisioning > 0;
   needed_shards_ = has_quorum ? protocol.required_responses(waiting_shards_) : waiting_shards_;
@@ -88,16 +101,20 @@ bool ChunkQueues::has_spare_work(Reach reach) {
          (reach == Reach::everything && chunk_to_back_up({}));
 }
 
-// An owner takes from the beginning of its queue, and the others from the end.
+// An owner takes from the beginning of its queue, and the others from the end. A queue may continue at shard 0 after
+// the last shard, but a chunk does not.
 WorkQueue::Offer ChunkQueues::cut(std::size_t index, std::uint64_t most, Source source) {
-  Queue& queue = queues_[index];
-  ShardRange shards{queue.shards.first, std::min(most, queue.shards.count)};
-  queue.shards.count -= shards.count;
+  ShardRange& rest = queues_[index].shards;
+  ShardRange shards{rest.first, std::min(most, rest.count)};
   if (source == Source::own) {
-    queue.shards.first += shards.count;
+    shards.count = std::min(shards.count, all_shards_ - rest.first);
+    rest.first = (rest.first + shards.count) % all_shards_;
   } else {
-    shards.first += queue.shards.count;
+    const std::uint64_t end = (rest.first + rest.count - 1) % all_shards_ + 1;
+    shards.count = std::min(shards.count, end);
+    shards.first = end - shards.count;
   }
+  rest.count -= shards.count;
   return open_chunk({shards}, source);
 }
 

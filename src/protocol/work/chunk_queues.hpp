@@ -19,8 +19,11 @@
 
 namespace stakemine::protocol {
 
-/// An upper bound on the chunks and copies in a round's plan.
+/// The chunks and copies in a round's plan: an upper bound for a fixed size, and an estimate if a policy sizes them.
 [[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
+
+/// The size of a usual assignment, ≥ 1, for a miner with this share of the round's shards.
+[[nodiscard]] std::uint64_t usual_shards(const ProtocolConfig& protocol, std::uint64_t share, double cores);
 
 /// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
 [[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
@@ -71,7 +74,7 @@ class ChunkQueues final : public WorkQueue {
     }
   };
 
-  [[nodiscard]] bool is_shared() const { return rules_.queue == QueueOrder::shared; }
+  [[nodiscard]] bool is_shared() const { return rules_.queue != QueueOrder::by_stake; }
   [[nodiscard]] bool has_own_work(std::uint32_t place) const {
     if (queues_[place].shards.count == 0) return false;
     return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(place) != nullptr;
@@ -106,7 +109,7 @@ class ChunkQueues final : public WorkQueue {
   std::deque<std::size_t> to_replicate_;
   // The chunk and the place of each copy that is under way. Empty unless a miner could be offered a second one.
   std::set<std::pair<std::size_t, std::uint32_t>> holders_;
-  std::uint64_t waiting_shards_ = 0, open_chunks_ = 0, delivered_shards_ = 0, needed_shards_ = 0;
+  std::uint64_t all_shards_ = 0, waiting_shards_ = 0, open_chunks_ = 0, delivered_shards_ = 0, needed_shards_ = 0;
 };
 
 }  // namespace stakemine::protocol

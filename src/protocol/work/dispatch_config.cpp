@@ -5,8 +5,8 @@
 namespace stakemine::protocol {
 
 std::span<const std::pair<std::string_view, QueueOrder>> enum_names(QueueOrder /*order*/) {
-  static constexpr std::pair<std::string_view, QueueOrder> kNames[] = {{"by_stake", QueueOrder::by_stake},
-                                                                       {"shared", QueueOrder::shared}};
+  static constexpr std::pair<std::string_view, QueueOrder> kNames[] = {
+      {"by_stake", QueueOrder::by_stake}, {"shared", QueueOrder::shared}, {"guided", QueueOrder::guided}};
   return kNames;
 }
 
@@ -35,9 +35,14 @@ const config::ObjectDescription& DispatchConfig::description() {
                  {.range = config::between(0, 64)})
           .field("queue", &DispatchConfig::queue,
                  "by_stake: the allocation fills a queue for each miner. shared: there is one queue in the order of "
-                 "the shards, for whoever is free.")
+                 "the shards, for whoever is free. guided: there is one queue, and a free miner gets its share of a "
+                 "part of the waiting shards, so that chunks shrink (guided self-scheduling).")
+          .field("factor", &DispatchConfig::factor,
+                 "For the queue \"guided\": a free miner gets its share of the waiting shards, divided by this. A "
+                 "larger factor tolerates slower miners, and needs more chunks. Default: 3.",
+                 {.range = config::between(1, 1000)})
           .check([](const DispatchConfig& rules, const config::ReportError& report_error) {
-            if (rules.queue == QueueOrder::shared && !rules.steal)
+            if (rules.queue != QueueOrder::by_stake && !rules.steal)
               report_error("steal", R"(cannot be false, because no miner owns a shared queue; remove it or "queue")");
           });
   return described;

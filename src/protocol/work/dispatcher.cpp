@@ -84,8 +84,11 @@ bool Dispatcher::is_available(std::uint32_t place, VirtualTime now) const {
   return false;
 }
 
-Request Dispatcher::hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now) {
+Request Dispatcher::hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now, Scheduler* sizes) {
   queue_ = &queue;
+  sizes_ = sizes;
+  passed_over_.clear();
+  if (sizes != nullptr) sizes->begin_chunks();
   book_.begin(most_chunks, now);
   return {.conversation = this};
 }
@@ -106,7 +109,7 @@ void Dispatcher::begin(Post& post, VirtualTime now) {
   if (is_complete_) return;
   if (parts_.leadership) remind(Event::leader_given_up, 0, parts_.leadership->given_up_at());
   for (std::uint32_t index = 0; index < workers_.size(); ++index) {
-    change_state(workers_[index], [](Worker& worker) { worker.is_away = false; });
+    change_state(workers_[index], [](Worker& worker) { worker.is_away = worker.is_passed_over = false; });
     if (timings_.empty()) continue;
     const VirtualTime fails = std::exchange(timings_[index], {}).absence.fails;
     if (workers_[index].is_overdue) watch(index, fails);
@@ -145,7 +148,9 @@ void Dispatcher::on_response(const Errand& errand, Post& post, VirtualTime now) 
 }
 
 void Dispatcher::check_end() {
+  if (!passed_over_.empty()) ask_again();
   is_complete_ = queue_->is_settled() || (awaited_ == 0 && !expects_a_return());
+  if (is_complete_) refuse_unsent_shards();
 }
 
 void Dispatcher::end(Post& post, VirtualTime now) {
@@ -178,21 +183,23 @@ bool Dispatcher::has_own_shards(const Worker& worker) const {
 }
 
 bool Dispatcher::offer_work(std::uint32_t index) {
-  const Worker& worker = workers_[index];
+  Worker& worker = workers_[index];
   if (queue_->is_settled() || !queue_->has_work_for(taker(worker))) return false;
-  parts_.presence.has_left(worker.miner, now_) ? await_return(index) : send_chunk(index);
+  if (parts_.presence.has_left(worker.miner, now_)) {
+    await_return(index);
+  } else {
+    const std::uint64_t most = size_of_chunk(worker);
+    most > 0 ? send_chunk(index, most) : pass_over(index);
+  }
   return true;
 }
 
-void Dispatcher::send_chunk(std::uint32_t index) {
+void Dispatcher::send_chunk(std::uint32_t index, std::uint64_t most) {
   using enum WorkQueue::Source;
   Worker& worker = workers_[index];
-  const Population& population = parts_.population;
-  const double cores = rules_.per_core ? 1 : population.groups[population.group[worker.miner]].host.cores;
   std::uint32_t slot = index * depth_;
   while (book_.is_open(slot)) ++slot;
-  const WorkQueue::Offer& offer = offers_[slot] =
-      queue_->take(taker(worker), rules_.chunk * static_cast<std::uint64_t>(cores));
+  const WorkQueue::Offer& offer = offers_[slot] = queue_->take(taker(worker), most);
   ++totals_.chunks;
   if (offer.source == stolen) totals_.stolen_shards += offer.shards.count;
   if (offer.source == backup) totals_.backup_shards += offer.shards.count;
@@ -212,7 +219,7 @@ void Dispatcher::send_chunk(std::uint32_t index) {
 
 void Dispatcher::make_free(std::uint32_t index) {
   Worker& worker = workers_[index];
-  change_state(worker, [](Worker& own) { own.is_overdue = own.is_away = false; });
+  change_state(worker, [](Worker& own) { own.is_overdue = own.is_away = own.is_passed_over = false; });
   worker.missed_probes = 0;
   if (rules_.per_core) {
     machines_[worker.place].last_heard = now_;

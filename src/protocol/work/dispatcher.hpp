@@ -37,8 +37,10 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] bool others_can_work(std::span<const std::uint32_t> places) const;
 
   /// Returns the request that hands out the queue's chunks. They are appended to the round's plan. \param queue must
-  /// live until collect(). \param most_chunks as in ChunkBook::begin().
-  [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now);
+  /// live until collect(). \param most_chunks as in ChunkBook::begin(). \param sizes decides the sizes of the
+  /// chunks; null: the config's `chunk` does.
+  [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now,
+                                 Scheduler* sizes = nullptr);
   /// Call it when that request has ended. Only the chunks that count stay in the plan.
   void collect(engine::Context& context) { book_.collect(context); }
 
@@ -56,8 +58,10 @@ class Dispatcher final : private Conversation {
     bool is_overdue = false;  // and has not been heard of since
     bool is_away = false;     // it has left, and a reminder of its return is set
     bool is_probed = false;
+    bool is_passed_over = false;  // a policy has given it no shards
+    bool is_counted = false;      // as present, by the scheduler
 
-    [[nodiscard]] bool is_usable() const { return !is_overdue && !is_away; }
+    [[nodiscard]] bool is_usable() const { return !is_overdue && !is_away && !is_passed_over; }
   };
   struct Machine {
     VirtualTime last_heard{};
@@ -94,7 +98,7 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] bool has_own_shards(const Worker& worker) const;
   /// Returns false if there is no work for the worker yet.
   bool offer_work(std::uint32_t index);
-  void send_chunk(std::uint32_t index);
+  void send_chunk(std::uint32_t index, std::uint64_t most);
   void make_free(std::uint32_t index);
   void list(std::uint32_t index);
   void employ_idle_workers();
@@ -106,12 +110,23 @@ class Dispatcher final : private Conversation {
     change(worker);
     if (worker.is_usable() != was_usable) count_change(worker);
     worker.listed = 0;
+    if (sizes_ != nullptr) count_presence(worker);
   }
   /// Counts a worker that has become usable or unusable.
   void count_change(const Worker& worker);
   /// Begins an event. Returns false if the leader has failed, and so does not notice it.
   [[nodiscard]] bool enter(Post& post, VirtualTime now);
   void check_end();
+
+  // How large a chunk is (dispatcher_sizes.cpp):
+  /// Returns 0 if the worker shall stay idle.
+  [[nodiscard]] std::uint64_t size_of_chunk(Worker& worker);
+  void count_presence(Worker& worker);
+  void pass_over(std::uint32_t index);
+  /// Offers work to the workers that were passed over, if the others cannot do it as planned.
+  void ask_again();
+  /// Ends the run if shards are left only because the policy gave them to nobody.
+  void refuse_unsent_shards() const;
 
   // What becomes of work that does not arrive (dispatcher_faults.cpp):
   void remind(Event event, std::uint32_t index, VirtualTime due);
@@ -148,6 +163,8 @@ class Dispatcher final : private Conversation {
 
   // These members describe the current request.
   WorkQueue* queue_ = nullptr;
+  Scheduler* sizes_ = nullptr;
+  std::vector<std::uint32_t> passed_over_;  // has these workers, and some that have got work since
   Post* post_ = nullptr;
   VirtualTime now_{};
   // [open chunks] the workers without work of their own, the one that has waited longest first.

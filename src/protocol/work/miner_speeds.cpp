@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/work/miner_speeds.hpp"
 
-#include "stakemine/core/running_sum.hpp"
 #include "stakemine/network/tree_network.hpp"
 #include "stakemine/stake/weighting.hpp"
 
@@ -23,11 +22,6 @@ double median_of_measured(std::vector<double> speeds) {
   const auto upper = speeds.begin() + std::ssize(speeds) / 2;
   std::nth_element(speeds.begin(), upper, speeds.end());
   return speeds.size() % 2 == 1 ? *upper : (*std::max_element(speeds.begin(), upper) + *upper) / 2;
-}
-
-double excess_time(double as_divided, double by_speed) {
-  constexpr double kRounding = 1e-12;
-  return as_divided > by_speed * (1 + kRounding) ? as_divided - by_speed : 0;
 }
 
 }  // namespace
@@ -177,33 +171,6 @@ void MinerSpeeds::measure(const Assignment& assignment) {
   add(assignment);
   const double waited_s = tallies_[miner].missing.time_s;
   measured_[miner] = speed_of(miner, waited_s > 0 ? static_cast<double>(assignment.work.shards) / waited_s : 0);
-}
-
-double mismatch_s_of_plan(const Population& population, const Workload& workload, const WorkPlan& plan) {
-  RunningSum total_flop, total_speed;
-  double slowest_s = 0;
-  for (std::size_t update = 0; update < plan.size(); ++update) {
-    const MinerIndex miner = plan.miner[update];
-    const double flop = workload.flops(miner, plan.shards[update]), speed = population.nominal_speed_flops(miner);
-    total_flop.add(flop);
-    total_speed.add(speed);
-    slowest_s = std::max(slowest_s, flop / speed);
-  }
-  return excess_time(slowest_s, total_flop.value() / total_speed.value());
-}
-
-double mismatch_s_per_flop(const Population& population, std::span<const std::uint64_t> weights) {
-  RunningSum total_weight, total_speed;
-  double slowest = 0;  // the largest weight per speed
-  for (MinerIndex miner = 0; miner < weights.size(); ++miner) {
-    if (weights[miner] == 0) continue;
-    const double weight = static_cast<double>(weights[miner]), speed = population.nominal_speed_flops(miner);
-    total_weight.add(weight);
-    total_speed.add(speed);
-    slowest = std::max(slowest, weight / speed);
-  }
-  if (slowest == 0) return 0;
-  return excess_time(slowest / total_weight.value(), 1 / total_speed.value());
 }
 
 }  // namespace stakemine::protocol

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Work by speed: the speeds by which allocation weights are multiplied, and the time that is lost if weights and
-/// speeds differ.
+/// Work by speed: the speeds by which allocation weights are multiplied.
 #pragma once
 
 #include "stakemine/protocol/population.hpp"
@@ -87,11 +86,5 @@ class MinerSpeeds final : public WorkObserver {
   std::vector<Tally> tallies_;          // [miners] of the current round
   std::vector<std::uint32_t> skipped_;  // [miners] offers since the latest shards; empty if not needed
 };
-
-/// Returns max(weight share / speed) − 1 / Σ speed, over the nominal speeds of the miners with a positive weight. This
-/// is the time by which one flop, divided by these weights, takes longer than divided by speed. O(n).
-[[nodiscard]] double mismatch_s_per_flop(const Population& population, std::span<const std::uint64_t> weights);
-/// The same in seconds for the true work of each miner, if shards differ in length. \param plan one update per miner.
-[[nodiscard]] double mismatch_s_of_plan(const Population& population, const Workload& workload, const WorkPlan& plan);
 
 }  // namespace stakemine::protocol

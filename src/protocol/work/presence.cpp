@@ -24,7 +24,9 @@ std::vector<MinerIndex> Presence::idle_miners(std::span<const MinerIndex> busy, 
   const std::span<const std::uint64_t> usual = of_clients.empty() ? setup_.assigner->weights() : of_clients;
   std::vector<MinerIndex> idle;
   for (MinerIndex miner = 0; miner < usual.size(); ++miner)
-    if (usual[miner] > 0 && !std::ranges::binary_search(busy, miner) && may_work(miner, now)) idle.push_back(miner);
+    if (usual[miner] > 0 && !std::ranges::binary_search(busy, miner) && may_work(miner, now) &&
+        (setup_.scheduler == nullptr || setup_.scheduler->weight(miner) > 0))
+      idle.push_back(miner);
   const std::span<const std::uint64_t> stakes = setup_.assigner->stakes();
   std::ranges::sort(idle, [&](MinerIndex a, MinerIndex b) {
     return stakes[a] != stakes[b] ? stakes[a] > stakes[b] : tie_rank(tie_seed, a) < tie_rank(tie_seed, b);
@@ -103,14 +105,18 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   take_attendance(occasion.now);
   assigner.leave_out(absent_);
   weights_.clear();
-  if (attendance_.all_have_left || (absent_.empty() && occasion.reputations == nullptr && setup_.speeds == nullptr))
-    return assigner.assign(occasion.draw, plan, assignments, occasion.runner);
+  const bool is_plain =
+      absent_.empty() && occasion.reputations == nullptr && setup_.speeds == nullptr && setup_.scheduler == nullptr;
+  if (attendance_.all_have_left || is_plain) return assigner.assign(occasion.draw, plan, assignments, occasion.runner);
   const auto plain = assigner.weights();
   weights_.assign(plain.begin(), plain.end());
   if (occasion.reputations != nullptr) occasion.reputations->weigh(weights_);
+  if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
+  if (setup_.scheduler != nullptr)
+    setup_.scheduler->weigh({occasion.round, occasion.draw, occasion.now, assigner.stakes(), occasion.scores, absent_},
+                            weights_);
   for (MinerIndex miner = 0; miner < absent_.size(); ++miner)
     if (absent_[miner] != 0) weights_[miner] = 0;
-  if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
   assigner.use_weights(weights_);
   assigner.assign(occasion.draw, plan, assignments, occasion.runner);
   if (const auto of_clients = assigner.weights_of_clients(); setup_.speeds != nullptr)

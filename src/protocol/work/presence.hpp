@@ -13,6 +13,7 @@
 #include "stakemine/protocol/reputations.hpp"
 
 #include "protocol/work/miner_speeds.hpp"
+#include "protocol/work/scheduler.hpp"
 
 #include <cstdint>
 #include <span>
@@ -49,6 +50,7 @@ class Presence {
     const network::Availability* announced = nullptr;
     network::MessageFaults* messages = nullptr;  ///< whose partitions delay such a notice; may be null
     MinerSpeeds* speeds = nullptr;               ///< that multiply the weights; may be null
+    Scheduler* scheduler = nullptr;              ///< has the last word on the weights; may be null
   };
   explicit Presence(const Setup& setup) : setup_(setup) {
     if (setup.announced != nullptr) outages_ = *setup.announced;
@@ -80,7 +82,8 @@ class Presence {
   /// Whether the miner has left, and would take part in the round otherwise.
   [[nodiscard]] bool may_join(MinerIndex miner, VirtualTime now) const {
     return has_left(miner, now) && setup_.assigner->weights()[miner] > 0 &&
-           setup_.assigner->weights_of_clients().empty();
+           setup_.assigner->weights_of_clients().empty() &&
+           (setup_.scheduler == nullptr || setup_.scheduler->weight(miner) > 0);
   }
   /// The miners that may get further work in this round, except `busy`, the largest stake first. O(n log n).
   /// \param busy ascending. \param tie_seed orders equal stakes.
@@ -109,6 +112,8 @@ class Presence {
     VirtualTime now{};
     const Reputations* reputations = nullptr;  ///< that affect the allocation; may be null
     BlockRunner runner{};
+    Round round = draw;
+    std::span<const double> scores{};  ///< [miners] the reputations that a policy sees; may be empty
   };
   /// Gives work to the miners that may work. If all have left, gives it as if none had.
   void assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments);

@@ -39,7 +39,8 @@ ShardAmounts::ShardAmounts(std::vector<double> amounts) : shards_(amounts.size()
 double ShardAmounts::sum(ShardRange range) const {
   if (are_equal()) return static_cast<double>(range.count) * mean_;
   std::uint64_t first = range.first, end = range.first + range.count;
-  STAKEMINE_ASSERT(end <= shards_, "the shards exist");
+  STAKEMINE_ASSERT(first <= shards_ && range.count <= shards_, "the shards exist");
+  if (end > shards_) return sum({first, shards_ - first}) + sum({0, end - shards_});
   double total = 0;
   for (auto level = levels_.begin(); first < end; ++level, first /= kAmountsInBlock, end /= kAmountsInBlock) {
     while (first < end && first % kAmountsInBlock != 0) total += (*level)[first++];
@@ -62,7 +63,7 @@ double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange
   std::priority_queue<double, std::vector<double>, std::greater<>> ends;  // of the cores that have work
   for (const ShardRange range : ranges) {
     for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard) {
-      double end = work.of(shard);
+      double end = work.of(shard % work.shards());
       if (ends.size() == cores) {
         end += ends.top();
         ends.pop();

@@ -26,7 +26,7 @@ class ShardAmounts {
   [[nodiscard]] bool are_equal() const { return levels_.empty(); }
   [[nodiscard]] std::uint64_t shards() const { return shards_; }
   [[nodiscard]] double of(std::uint64_t shard) const { return are_equal() ? mean_ : levels_.front()[shard]; }
-  /// O(log count).
+  /// After the last shard, the range continues at shard 0. O(log count).
   [[nodiscard]] double sum(ShardRange range) const;
   [[nodiscard]] double mean() const { return mean_; }
   [[nodiscard]] double largest() const { return largest_; }

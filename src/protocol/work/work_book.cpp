@@ -7,6 +7,19 @@
 #include <algorithm>
 
 namespace stakemine::protocol {
+namespace {
+
+std::vector<AssignmentRecord> with_split_ranges(std::span<const AssignmentRecord> records, std::uint64_t shards) {
+  std::vector<AssignmentRecord> split;
+  for (const AssignmentRecord& record : records) {
+    const std::uint64_t until_end = std::min(record.shards.count, shards - record.shards.first);
+    split.emplace_back(record).shards.count = until_end;
+    if (until_end < record.shards.count) split.emplace_back(record).shards = {0, record.shards.count - until_end};
+  }
+  return split;
+}
+
+}  // namespace
 
 double WorkBook::surviving_s() const {
   return tree_sum(compute_s_) - destroyed_s_;
@@ -27,7 +40,7 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
   } else if (!record.is_missed) {
     excuse(record.miner);
   }
-  if (history_ != nullptr) records_.push_back(record);
+  if (keeps_history()) records_.push_back(record);
   if (downtime_ == nullptr) return;
   downtime_->count_asked(record.miner, shards);
   if (record.is_missed) downtime_->count_missed(record.miner, shards);
@@ -61,7 +74,7 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   const bool is_missed = revision.outcome == WorkOutcome::down || revision.outcome == WorkOutcome::late;
   if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
   if (revision.outcome == WorkOutcome::lost) excuse(miner);
-  if (history_ == nullptr) return;
+  if (!keeps_history()) return;
   for (; indexed_ < records_.size(); ++indexed_)
     by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
   const auto [first, last] = by_range_.equal_range({miner, shards.first});
@@ -104,6 +117,8 @@ void WorkBook::lose_round(RoundState& round) {
 void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
   useful_.close_round();
+  if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
+  if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
   if (paid_lengths_) paid_lengths_->clear();
   for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;

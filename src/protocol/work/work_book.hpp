@@ -54,7 +54,13 @@ class WorkBook {
   [[nodiscard]] UsefulTally& useful() { return useful_; }
   /// Enters an assignment that has ended.
   void enter(RoundState& round, const AssignmentRecord& record);
-  [[nodiscard]] bool keeps_history() const { return history_ != nullptr; }
+  [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr; }
+  /// From here on, the scheduler gets the records too. It must outlive this.
+  void show_to(HistoryObserver& scheduler) { scheduler_ = &scheduler; }
+  /// From here on, a range that continues at shard 0 has two records in the history. \param shards of a round.
+  void split_ranges_at(std::uint64_t shards) { wraps_at_ = shards; }
+  /// Those of the current round, if keeps_history().
+  [[nodiscard]] std::span<const AssignmentRecord> records() const { return records_; }
   /// Enters all updates of the last request as counted, without their times. Only without a history.
   void enter_all(RoundState& round);
   /// The same for the updates from `first` to before `end`.
@@ -92,6 +98,8 @@ class WorkBook {
 
   Downtime* downtime_;
   HistoryObserver* history_;
+  HistoryObserver* scheduler_ = nullptr;
+  std::optional<std::uint64_t> wraps_at_;
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
   std::vector<double> compute_s_, shards_done_;  // [miners]
   std::vector<double> idle_cores_s_;             // as in RunOutcome

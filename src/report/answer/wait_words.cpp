@@ -23,10 +23,11 @@ using experiment::WaitCause;
 struct WordsOfCause {
   std::string_view name, alone, with_miner;
 };
-constexpr std::array<WordsOfCause, 24> kWordsOfCauses{{
+constexpr std::array<WordsOfCause, 25> kWordsOfCauses{{
     {"computing", "computing", "the computing of {}"},
     {"slow_miner", "a slow machine", "the slow machine of {}"},
     {"much_work", "a large assignment", "the large assignment of {}"},
+    {"rounding", "a share that was rounded up", "{}, whose share was rounded up"},
     {"messages", "messages", "the messages of {}"},
     {"slow_link", "a slow link", "the slow link of {}"},
     {"exchange", "the exchange among the miners", ""},

@@ -41,6 +41,8 @@ void add_round_columns(FigureTable& table) {
           {"shards", "assigned shards", count, neither, "In this round."},
           {"mismatch_s", "time lost by weights", seconds, lower,
            "Because shares of work and nominal speeds differ; by a formula."},
+          {"rounding_s", "time lost by whole shards", seconds, lower,
+           "Because whole shards differ from exact shares; by a formula."},
           {"results", "arrived updates", count, neither, "Including copies."},
           {"rejected", "invalid updates", count, lower, "Updates with numbers that are not finite."},
           {"staleness_mean", "mean staleness", number, lower,

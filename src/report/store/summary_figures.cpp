@@ -51,6 +51,12 @@ void add_run_figures(FigureTable& table) {
           {"work/total", "assigned shards", count, neither, "Shards assigned over all rounds."},
           {"work/largest_deviation", "deviation from the quota", number, lower,
            "Most shards by which a miner's work in a round missed its quota."},
+          {"work/idle_share", "idle miners", share, neither,
+           "Share of the miners without work in a synchronous round."},
+          {"imbalance/mismatch", "time lost to mismatch", share, lower,
+           "Share of the time that is lost because exact shares of the work do not follow the speeds."},
+          {"imbalance/rounding", "time lost to rounding", share, lower,
+           "Share of the time that is lost because whole shards differ from exact shares."},
       });
   table.add("stop_when/",
             {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stress/checker/checked_run.hpp"
 
+#include "experiment/config/check_allocation.hpp"
 #include "experiment/config/leaders.hpp"
 
+#include <set>
 #include <tuple>
 
 #include <fmt/core.h>
@@ -29,11 +31,34 @@ RunTraits traits_of(const experiment::ExperimentConfig& config) {
           .most_copies = most_copies,
           .is_dispatched = config.protocol.dispatch.has_value(),
           .message_s = config.protocol.message_time_s.value_or(0),
-          .leader_timeout_s = leaders ? leaders->timeout_s : kNoTime};
+          .leader_timeout_s = leaders ? leaders->timeout_s : kNoTime,
+          .has_policy = config.allocation_or_default().has_policy(),
+          .has_sized_chunks = experiment::has_sized_chunks(config)};
 }
 
 auto message_key(const HistoryRow& row) {
   return std::tuple{row.round, row.sent_s, row.miner, row.began_s, row.done_s, row.arrived_s};
+}
+
+// A range that continues at shard 0 after the last shard has two rows. Two ranges that meet there also stand apart.
+std::vector<HistoryRow> with_joined_ranges(const std::vector<HistoryRow>& rows, std::uint64_t shards) {
+  const auto is_last = [&](const HistoryRow& row) {
+    return row.first_shard > 0 && row.first_shard + row.shards == shards;
+  };
+  const auto continues = [&](std::size_t index) {
+    return index + 1 < rows.size() && rows[index + 1].first_shard == 0 &&
+           rows[index + 1].outcome == rows[index].outcome && message_key(rows[index + 1]) == message_key(rows[index]);
+  };
+  std::set<std::pair<std::uint64_t, std::uint64_t>> apart;  // round and first shard
+  for (std::size_t index = 0; index < rows.size(); ++index)
+    if (is_last(rows[index]) && !continues(index)) apart.emplace(rows[index].round, rows[index].first_shard);
+  std::vector<HistoryRow> joined;
+  for (std::size_t index = 0; index < rows.size(); ++index) {
+    HistoryRow& row = joined.emplace_back(rows[index]);
+    if (is_last(row) && continues(index) && !apart.contains({row.round, row.first_shard}))
+      row.shards += rows[++index].shards;
+  }
+  return joined;
 }
 
 // Lets the span also cover the row that follows it.
@@ -133,7 +158,7 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       population(experiment::build_population(config, config.network.make()->link())),
       costs(config),
       outages(list_outages(config, end_s())),
-      rows(tables.history),
+      rows(costs.may_wrap() && !is_dispatched ? with_joined_ranges(tables.history, costs.shards()) : tables.history),
       first_rejection(population.size(), UINT64_MAX) {
   for (HistoryRow& row : rows) row.is_dropped = is_dropped_by_leader(*this, row);
   std::ranges::stable_sort(rows, {}, message_key);
@@ -171,7 +196,7 @@ double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row) {
 bool always_may_work(const CheckedRun& run, std::uint32_t miner) {
   const incentive::IncentivesConfig& rules = run.config.incentives;
   const protocol::Population& miners = run.population;
-  return run.config.task.name() == "synthetic" && !rules.slashing && rules.withdrawals.empty() &&
+  return run.config.task.name() == "synthetic" && !run.has_policy && !rules.slashing && rules.withdrawals.empty() &&
          (miners.refused.empty() || miners.refused[miner] == 0) && miners.stake.units[miner] > 0 &&
          miners.capacity.empty();
 }

@@ -65,6 +65,8 @@ struct RunTraits {
   bool is_dispatched = false;  ///< a round has one wait for its chunks, and one for their verification
   double message_s = 0;
   double leader_timeout_s = kNoTime;  ///< kNoTime: there are no leaders
+  bool has_policy = false;            ///< it may leave any miner without work
+  bool has_sized_chunks = false;      ///< by a policy or by the queue "guided"; a free miner may get none
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.

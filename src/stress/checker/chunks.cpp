@@ -99,7 +99,7 @@ class Attempts {
     latest_[work.first_shard] = own;
     // A copy that is sent together with its chunk has the size for the other miner.
     const double most = chunks_.run.cores_of_assignment(work.miner) * static_cast<double>(chunks_.rules.chunk);
-    if (backups() + replicas() == 0)
+    if (backups() + replicas() == 0 && !chunks_.run.has_sized_chunks)
       law_.expect(static_cast<double>(work.shards) <= most, "a chunk has no more shards than allowed", work, most);
     return is_first;
   }

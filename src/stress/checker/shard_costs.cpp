@@ -13,12 +13,13 @@ namespace {
 
 // A wrong history may name shards that do not exist.
 std::uint64_t end_shard_of(const HistoryRow& range, const protocol::ShardAmounts& amounts) {
-  return std::min(range.first_shard + range.shards, amounts.shards());
+  return range.first_shard + std::min(range.shards, amounts.shards());
 }
 
 double sum_of_range(const HistoryRow& range, const protocol::ShardAmounts& amounts) {
   double sum = 0;
-  for (std::uint64_t shard = range.first_shard; shard < end_shard_of(range, amounts); ++shard) sum += amounts.of(shard);
+  for (std::uint64_t shard = range.first_shard; shard < end_shard_of(range, amounts); ++shard)
+    sum += amounts.of(shard % amounts.shards());
   return sum;
 }
 
@@ -44,11 +45,12 @@ double ShardCosts::flop_of_busiest_core(std::span<const HistoryRow> ranges, doub
   double shards = 0;
   for (const HistoryRow& range : ranges) shards += static_cast<double>(range.shards);
   if (has_equal_work()) return std::ceil(shards / cores) * mean_flop();
+  const std::uint64_t shards_of_round = lengths_->work_flop.shards();
   std::multiset<double> busy{0};  // the work of each core that has begun
   for (const HistoryRow& range : ranges)
     for (std::uint64_t shard = range.first_shard; shard < end_shard_of(range, lengths_->work_flop); ++shard) {
       const double before = static_cast<double>(busy.size()) < cores ? 0 : busy.extract(busy.begin()).value();
-      busy.insert(before + lengths_->work_flop.of(shard));
+      busy.insert(before + lengths_->work_flop.of(shard % shards_of_round));
     }
   return *busy.rbegin();
 }

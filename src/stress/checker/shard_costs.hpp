@@ -15,6 +15,9 @@ class ShardCosts {
   explicit ShardCosts(const experiment::ExperimentConfig& config);
 
   [[nodiscard]] bool are_equal() const { return lengths_ && lengths_->are_equal(); }
+  /// Whether a range may continue at shard 0 after the last of shards().
+  [[nodiscard]] bool may_wrap() const { return lengths_ && !lengths_->are_equal(); }
+  [[nodiscard]] std::uint64_t shards() const { return lengths_->work_flop.shards(); }
   /// False if the work depends on the data or on the miner.
   [[nodiscard]] bool knows_work() const { return mean_flop_.has_value(); }
   [[nodiscard]] double mean_flop() const { return *mean_flop_; }

@@ -11,10 +11,15 @@ struct ShardCount {
   double with_copies = 0, distinct = 0;
 };
 
-ShardCount count_shards(const CheckedRound& round, bool (*is_wanted)(const HistoryRow&)) {
+ShardCount count_shards(const CheckedRun& run, const CheckedRound& round, bool (*is_wanted)(const HistoryRow&)) {
   std::vector<std::pair<std::uint64_t, std::uint64_t>> ranges;
-  for (const HistoryRow& row : round.rows)
-    if (is_wanted(row)) ranges.emplace_back(row.first_shard, row.first_shard + row.shards);
+  const std::uint64_t wraps_at = run.costs.may_wrap() ? run.costs.shards() : UINT64_MAX;
+  for (const HistoryRow& row : round.rows) {
+    if (!is_wanted(row)) continue;
+    const std::uint64_t end = row.first_shard + row.shards;
+    ranges.emplace_back(std::min(row.first_shard, wraps_at), std::min(end, wraps_at));
+    if (end > wraps_at) ranges.emplace_back(0, end - wraps_at);
+  }
   std::ranges::sort(ranges);
   ShardCount count;
   std::uint64_t reached = 0;
@@ -56,12 +61,13 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     const LawCheck::Place place{.round = round.number};
     const auto shards = static_cast<double>(round.shards), lost = static_cast<double>(round.lost_shards);
     const ShardCount counted =
-        count_shards(round, [](const HistoryRow& row) { return row.outcome == Outcome::counted; });
+        count_shards(run, round, [](const HistoryRow& row) { return row.outcome == Outcome::counted; });
     const ShardCount taken =
-        count_shards(round, [](const HistoryRow& row) { return was_taken(row) && !row.is_dropped; });
+        count_shards(run, round, [](const HistoryRow& row) { return was_taken(row) && !row.is_dropped; });
     if (run.is_asynchronous) {
-      const double needed =
-          count_shards(round, [](const HistoryRow& row) { return row.outcome != Outcome::not_needed; }).with_copies;
+      const double needed = count_shards(run, round, [](const HistoryRow& row) {
+                              return row.outcome != Outcome::not_needed;
+                            }).with_copies;
       law.expect_between(shards, counted.with_copies / run.most_copies, taken.with_copies,
                          "a round has the shards of its buffer", place);
       if (!passes_work_on(run))
@@ -69,7 +75,7 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
                            "lost_shards are those that timed out", place);
       continue;
     }
-    const double assigned = count_shards(round, [](const HistoryRow&) { return true; }).distinct;
+    const double assigned = count_shards(run, round, [](const HistoryRow&) { return true; }).distinct;
     // Chunks stay in their queues if no miner is left for them; check_chunks() tests that none was.
     // Nothing is sent without miners or without a leader; check_outages() tests that.
     const bool may_be_unsent =

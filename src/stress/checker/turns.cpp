@@ -85,6 +85,20 @@ void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunk
   }
 }
 
+// A rule that sizes chunks may leave some miners idle, but not all. Only a user's policy may wait for an absent miner.
+void check_somebody_works(const ChunkRound& chunks, double waiting_until_s, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  if (run.outages.empty() || (run.has_policy && !run.config.faults.churn.empty())) return;
+  const OpenChunks count{chunks.first_work};
+  const double until_s = std::min({waiting_until_s, chunks.quorum_s, chunks.round.leader_may_fail_s});
+  for (const Assignment* work : chunks.first_work) {
+    const double free_s = work->arrived_s;
+    if (not_after(until_s, free_s) || run.outages[work->miner].away.first_s(free_s) <= free_s) continue;
+    if (chunks.rules.steal && !chunks.rules.probe && may_steal(chunks, work->miner))
+      law.expect(count.open(free_s) > 0, "shards never wait while all miners are idle", *work);
+  }
+}
+
 void check_busy_miner(const ChunkRound& chunks, const Chunks& own, const LawCheck& law) {
   const OpenChunks count{own};
   const double room = chunks.run.workers_of(own.front()->miner) * (1 + chunks.rules.prefetch);
@@ -135,6 +149,7 @@ void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawChec
   // The history does not show which core is overdue.
   for (const auto& [miner, own] : first_work)
     if (run.workers_of(miner) == 1) check_overdue_miner(chunks, own, waiting_until_s, law);
+  if (run.has_sized_chunks) return check_somebody_works(chunks, waiting_until_s, law);
   for (std::uint32_t miner = 0; miner < run.population.size() && !run.outages.empty(); ++miner)
     if ((first_work.contains(miner) || always_may_work(run, miner)) && may_steal(chunks, miner))
       check_free_miner(chunks, miner, first_work[miner], waiting_until_s, law);

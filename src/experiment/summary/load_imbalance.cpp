@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/load_imbalance.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// The two parts come from formulas that know no deadline and no quorum. Together, they cannot exceed the time for which
+// the rounds really waited for computing, beyond that of a perfect division.
+LoadImbalance parts_of_imbalance(const RunResult& result) {
+  const Summary& summary = result.summary;
+  const double rounding_s = result.totals["rounding_s"].sum.value();
+  const double mismatch_s = std::max(0.0, result.totals["mismatch_s"].sum.value() - (summary.lengths ? rounding_s : 0));
+  if (rounding_s + mismatch_s == 0) return {};
+  const double computing_s = summary.waits->times_s[static_cast<std::size_t>(protocol::WaitKind::compute)];
+  const double waited_s = std::max(0.0, computing_s - *summary.parallel_efficiency * summary.virtual_time_s);
+  const double share_of_second = std::min(1.0, waited_s / (rounding_s + mismatch_s)) / summary.virtual_time_s;
+  return {.mismatch = mismatch_s * share_of_second, .rounding = rounding_s * share_of_second};
+}
+
+std::string rounding_warning(const ExperimentConfig& config, const RunResult& result) {
+  const std::vector<double>& quotas = result.miners.quota;
+  const bool may_round_better = config.allocation_or_default().rule.name() != "dhondt" &&
+                                std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
+  return fmt::format(
+      "rounding to whole shards costs {:.0f} % of the time, because all wait for a miner that has more than its exact "
+      "share; {}{}",
+      std::min(99.0, 100 * result.summary.imbalance->rounding),
+      may_round_better ? R"(set /allocation/type to "dhondt", which gives the smallest miners no work, or )" : "",
+      result.summary.lengths ? "hand out the shards with /protocol/dispatch" : "divide the same job into finer shards");
+}
+
+}  // namespace
+
+void report_imbalance(const ExperimentConfig& config, RunResult& result) {
+  constexpr double kMuchRounding = 1.0 / 3;
+  Summary& summary = result.summary;
+  if (summary.rounds == 0 || config.protocol.is_asynchronous()) return;
+  const double turns = static_cast<double>(summary.rounds) * static_cast<double>(summary.miners);
+  summary.idle_share = std::max(0.0, 1 - result.totals["participants"].sum.value() / turns);
+  const bool is_divided_in_advance =
+      result.totals["rounding_s"].rounds > 0 && !(config.protocol.dispatch && config.protocol.dispatch->steal);
+  if (!is_divided_in_advance || !summary.waits || !summary.parallel_efficiency) return;
+  summary.imbalance = parts_of_imbalance(result);
+  if (summary.imbalance->rounding > kMuchRounding) summary.warnings.push_back(rounding_warning(config, result));
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/scheduler.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/stake/weighting.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::protocol {
+namespace {
+
+constexpr std::uint64_t kStreamOfPolicy = 1;  // Stream 0 of this purpose is the apportionment's.
+
+// The coordinator learns how long a miner has computed only from its update.
+stake::PastAssignment as_coordinator_sees(const AssignmentRecord& record) {
+  const bool has_arrived = record.arrived != kNever;
+  return {.miner = record.miner,
+          .shards = record.shards.count,
+          .sent_s = seconds(record.sent - VirtualTime{}),
+          .time_s = seconds((has_arrived ? record.arrived : record.ended) - record.sent),
+          .compute_s = has_arrived ? seconds(record.done - record.began) : 0,
+          .outcome = record.outcome};
+}
+
+}  // namespace
+
+Scheduler::Scheduler(const Setup& setup)
+    : setup_(setup),
+      policy_(setup.policy ? setup.policy.make() : nullptr),
+      chunk_policy_(dynamic_cast<stake::ChunkPolicy*>(policy_.get())),
+      random_(setup.seed, Purpose::allocation_order),
+      tokens_(setup.population->size()),
+      present_(tokens_.size()),
+      weights_(tokens_.size()) {
+  if (setup.dispatch && setup.dispatch->queue == QueueOrder::guided) guided_.emplace(setup.dispatch->factor);
+  const Population& population = *setup.population;
+  for (MinerIndex miner = 0; miner < population.size(); ++miner)
+    cores_.push_back(population.groups[population.group[miner]].host.cores);
+}
+
+void Scheduler::assignments_ended(Round /*round*/, std::span<const AssignmentRecord> records) {
+  std::ranges::transform(records, std::back_inserter(ended_), as_coordinator_sees);
+}
+
+void Scheduler::serialize(Archive& archive) {
+  if (policy_ == nullptr) return;
+  archive.section("policy");
+  archive(ended_, *policy_);
+}
+
+void Scheduler::fail(std::string_view what) const {
+  STAKEMINE_ASSERT(policy_ != nullptr, "the built-in rules make no mistake");
+  throw RunError(fmt::format(R"(the policy "{}" in round {}: {})", setup_.policy.name(), round_, what));
+}
+
+stake::AllocationRound Scheduler::known(std::span<const stake::PastAssignment> ended, VirtualTime now) {
+  return {round_, seconds(now - VirtualTime{}), setup_.shards, tokens_, cores_, reputation_, present_, ended, random_};
+}
+
+void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights) {
+  round_ = occasion.round;
+  random_ = {setup_.seed, Purpose::allocation_order, kStreamOfPolicy, occasion.draw};
+  reputation_ = occasion.reputation;
+  std::ranges::copy(weights, weights_.begin());
+  const double units_of_token = std::pow(10.0, setup_.population->stake.decimals);
+  for (std::size_t miner = 0; miner < weights.size(); ++miner) {
+    tokens_[miner] = static_cast<double>(occasion.stakes[miner]) / units_of_token;
+    present_[miner] = weights[miner] > 0 && (occasion.absent.empty() || occasion.absent[miner] == 0) ? 1 : 0;
+  }
+  if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
+  std::ranges::copy(weights_, weights.begin());
+  if (!guided_) return;
+  std::vector<double> as_numbers(weights.begin(), weights.end());
+  guided_->weigh(known({}, occasion.now), as_numbers);
+}
+
+void Scheduler::ask_for_weights(VirtualTime now) {
+  std::vector<double> usual(weights_.begin(), weights_.end());
+  const double total = tree_sum(usual);
+  for (double& share : usual) share /= total;
+  std::vector<double> chosen = usual;
+  policy_->weigh(known(ended_, now), chosen);
+  ended_.clear();
+  if (chosen == usual) return;  // The integers are more exact.
+  bool somebody_works = false;
+  for (std::size_t miner = 0; miner < chosen.size(); ++miner) {
+    if (!std::isfinite(chosen[miner]) || chosen[miner] < 0)
+      fail(fmt::format("it gave miner {} the weight {}; expected a finite number of at least 0", miner, chosen[miner]));
+    if (weights_[miner] == 0) chosen[miner] = 0;
+    somebody_works = somebody_works || (chosen[miner] > 0 && present_[miner] != 0);
+  }
+  if (!somebody_works)
+    fail(fmt::format("it gave the weight 0 to all {} miners that are present; expected a positive weight for one",
+                     std::ranges::count(present_, 1)));
+  stake::round_weights(chosen, weights_);
+}
+
+void Scheduler::begin_chunks() {
+  std::ranges::fill(present_, 0);
+  workers_.assign(present_.size(), 0);
+  present_weight_ = most_weight_ = shown_ = 0;
+}
+
+void Scheduler::count_worker(MinerIndex miner, int change) {
+  workers_[miner] += change;
+  const std::uint8_t is_present = workers_[miner] > 0 ? 1 : 0;
+  if (std::exchange(present_[miner], is_present) == is_present) return;
+  present_weight_ = is_present != 0 ? present_weight_ + weights_[miner] : present_weight_ - weights_[miner];
+  most_weight_ = std::max(most_weight_, present_weight_);
+}
+
+bool Scheduler::has_lost_much_weight() {
+  if (4 * present_weight_ >= 3 * most_weight_) return false;
+  most_weight_ = present_weight_;
+  return true;
+}
+
+std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now) {
+  free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
+  if (guided_) free.usual = static_cast<std::uint64_t>(guided_->chunk(known({}, now), free));
+  if (chunk_policy_ == nullptr) return free.usual;
+  std::vector<stake::PastAssignment> ended;
+  std::ranges::transform(of_round.subspan(std::exchange(shown_, of_round.size())), std::back_inserter(ended),
+                         as_coordinator_sees);
+  const std::int64_t shards = chunk_policy_->chunk(known(ended, now), free);
+  if (shards < 0) fail(fmt::format("it gave miner {} a chunk of {} shards; expected at least 0", free.miner, shards));
+  return static_cast<std::uint64_t>(shards);
+}
+
+}  // namespace stakemine::protocol

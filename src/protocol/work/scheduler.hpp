@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Runs the scheduling policies of a run: the user's (/allocation/policy), and the queue "guided". It tells them what
+/// the coordinator knows, and checks their answers.
+#pragma once
+
+#include "stakemine/protocol/population.hpp"
+#include "stakemine/protocol/protocol_config.hpp"
+#include "stakemine/protocol/round_record.hpp"
+#include "stakemine/stake/allocation_policy.hpp"
+#include "stakemine/stake/uint128.hpp"
+
+#include "protocol/work/guided_chunks.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// For the coordinator's thread.
+class Scheduler final : public HistoryObserver {
+ public:
+  struct Setup {
+    std::uint64_t seed = 0, shards = 0;
+    const Population* population = nullptr;          ///< must outlive the run
+    config::Choice<stake::AllocationPolicy> policy;  ///< may be absent
+    std::optional<DispatchConfig> dispatch;
+  };
+  explicit Scheduler(const Setup& setup);
+
+  /// Whether it wants the record of every assignment.
+  [[nodiscard]] bool has_users_policy() const { return policy_ != nullptr; }
+  void assignments_ended(Round round, std::span<const AssignmentRecord> records) override;
+  /// The number of assignments that have ended since the last call of weigh().
+  [[nodiscard]] std::size_t unseen() const { return ended_.size(); }
+  void serialize(Archive& archive) override;
+
+  struct Occasion {
+    Round round = 0, draw = 0;  ///< `draw` keys the random numbers
+    VirtualTime now{};
+    std::span<const std::uint64_t> stakes;  ///< [n] in units
+    std::span<const double> reputation;     ///< [n] or empty
+    std::span<const std::uint8_t> absent;   ///< [n] or empty
+  };
+  /// Begins an allocation. \param[in,out] weights [n], also of the absent miners, who may come back. A weight of 0
+  /// stays 0.
+  void weigh(const Occasion& occasion, std::span<std::uint64_t> weights);
+  /// The result of the latest call of weigh(); 0 before the first.
+  [[nodiscard]] std::uint64_t weight(MinerIndex miner) const { return weights_[miner]; }
+
+  // The rest is for the chunks of a round.
+  [[nodiscard]] bool sizes_chunks() const { return guided_ || chunk_policy_ != nullptr; }
+  /// Nobody is present after this call, until count_worker() says so.
+  void begin_chunks();
+  /// \param change 1 if one more worker of the miner can get chunks, −1 if one fewer can.
+  void count_worker(MinerIndex miner, int change);
+  /// Whether a quarter of the weights has failed or left since this last returned true.
+  [[nodiscard]] bool has_lost_much_weight();
+  /// \param free all but its share. \param of_round the records of this round so far.
+  [[nodiscard]] std::uint64_t chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now);
+  /// Ends the run with an error that names the user's policy and the round.
+  [[noreturn]] void fail(std::string_view what) const;
+
+ private:
+  [[nodiscard]] stake::AllocationRound known(std::span<const stake::PastAssignment> ended, VirtualTime now);
+  void ask_for_weights(VirtualTime now);
+
+  Setup setup_;
+  std::unique_ptr<stake::AllocationPolicy> policy_;
+  stake::ChunkPolicy* chunk_policy_;  // the same object, or null
+  std::optional<GuidedChunks> guided_;
+  std::vector<stake::PastAssignment> ended_;
+
+  // These members describe the latest allocation. The vectors have an entry for each miner.
+  Round round_ = 0;
+  KeyedRandom random_;
+  std::vector<double> tokens_, cores_;
+  std::span<const double> reputation_;
+  std::vector<std::uint8_t> present_;
+  std::vector<std::uint64_t> weights_;
+  std::vector<int> workers_;  // that can get chunks
+  stake::Uint128 present_weight_ = 0, most_weight_ = 0;
+  std::size_t shown_ = 0;  // records of this round that chunk() has passed on
+};
+
+}  // namespace stakemine::protocol
