@@ -8,7 +8,7 @@ stakemine_module(NAME study
           design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
           graph_candidates.cpp
           useful_work.cpp
-          dispatch_designs.cpp
+          balance_designs.cpp dispatch_designs.cpp scaled_values.cpp
           sweep_check.cpp advice_check.cpp confirmation.cpp search_runs.cpp random_draws.cpp
           batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -127,7 +127,7 @@ std::pair<AdviceAim, Evidence> best_aim(std::span<const ProbePair> pairs) {
                           {}, &Aim::second);
 }
 
-Remedy remedy_of_means(std::span<const ProbePair> pairs) {
+Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
   AdviceCheck check{.aim = best_aim(pairs).first,
                     .lost_share = *paired_mean(pairs, &Probe::lost_share),
                     .pay_moved = paired_mean(pairs, &Probe::pay_moved),
@@ -137,6 +137,9 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs) {
     check.worst_lost_share = std::max(check.worst_lost_share, after.lost_share);
     if (after.time_to_target_s) times_s.push_back(*after.time_to_target_s);
   }
+  check.idle_share = paired_mean(pairs, [&](const Probe& one) {
+    return std::max(0.0, 1 - one.participants.value_or(0) / static_cast<double>(nodes));
+  });
   check.reached = times_s.size();
   if (check.reached == pairs.size()) check.time_to_target_s = statistics::mean(times_s);
   Remedy remedy;

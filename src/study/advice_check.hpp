@@ -33,6 +33,6 @@ struct ComparedFigure {
 [[nodiscard]] std::pair<AdviceAim, Evidence> best_aim(std::span<const ProbePair> pairs);
 
 /// Has only the factor and the means, also those of `check`. \param pairs at least one.
-[[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs);
+[[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);
 
 }  // namespace stakemine::study

@@ -10,6 +10,7 @@
 #include "config/known_units.hpp"
 #include "config/unlisted_choices.hpp"
 #include "study/graph_candidates.hpp"
+#include "study/scaled_values.hpp"
 
 #include <algorithm>
 #include <array>
@@ -28,9 +29,9 @@ using ReliefKind = config::Relief::Kind;
 constexpr double kHighestRate_bps = 1e15, kHighestSpeed_flops = 1e18, kShortestTime_s = 1e-9;
 
 // The number of a field; for a distribution, the median of a sample with three digits.
-// \param stake of the group to which the field belongs, for values that follow it.
-double typical_value(const config::Value& value, const config::FieldOptions& options, const config::Quantity& stake,
-                     const config::UnlistedChoices& unlisted) {
+// \param stake of the group to which the field belongs, for values that follow it; absent: one token.
+double typical_value(const config::Value& value, const config::FieldOptions& options,
+                     const std::optional<config::Quantity>& stake, const config::UnlistedChoices& unlisted) {
   constexpr std::uint64_t kDraws = 255;
   config::Reader reader{"", ""};
   reader.unlisted = unlisted;
@@ -39,7 +40,8 @@ double typical_value(const config::Value& value, const config::FieldOptions& opt
   reader.throw_if_errors();
   if (quantity.is_constant()) return quantity.constant();
   const auto* const by_stake = config::ByStake::options_of(quantity);
-  const auto distribution = (by_stake != nullptr ? stake : quantity).make();
+  if (by_stake != nullptr && !stake) return by_stake->value / std::pow(by_stake->at_stake, by_stake->exponent);
+  const auto distribution = (by_stake != nullptr ? *stake : quantity).make();
   const std::uint64_t length = distribution->length().value_or(kDraws), draws = std::min(length, kDraws);
   std::vector<double> sample;
   for (std::uint64_t draw = 0; draw < draws; ++draw) {
@@ -81,6 +83,7 @@ class CandidateFinder {
     // There may be a million groups, so only one at a time becomes a document.
     const std::vector<experiment::MinerGroup> groups = std::exchange(config.miners, {});
     visit_struct(config);
+    find_fields_by_stake(groups);
     for (std::size_t index = 0; index < groups.size(); ++index) {
       path_ = {"miners", std::to_string(index)};
       weight_ = static_cast<double>(groups[index].nodes());
@@ -102,7 +105,7 @@ class CandidateFinder {
         static const config::FieldOptions kScatter{.relief = config::becomes("0", "slow miners")};
         peer.path.emplace_back("sigma");
         found_.push_back({.path = peer.path, .field = &kScatter});
-      } else if (peer.is_drawn || peer.current < peer.target) {
+      } else if ((peer.is_drawn && !peer.keeps_shape) || peer.current < peer.target) {
         found_.push_back(std::move(peer));
       }
     }
@@ -123,6 +126,21 @@ class CandidateFinder {
   Candidates take_multipliers() { return std::move(multipliers_); }
 
  private:
+  // If a field follows stake in all groups, these are compared by their values for one token.
+  void find_fields_by_stake(std::span<const experiment::MinerGroup> groups) {
+    const auto add_if_all = [&](const char* key, auto field) {
+      const auto follows_stake = [&](const experiment::MinerGroup& group) {
+        const std::optional<config::Quantity> quantity = group.*field;
+        return quantity && config::ByStake::options_of(*quantity) != nullptr;
+      };
+      if (std::ranges::all_of(groups, follows_stake)) by_stake_.insert(key);
+    };
+    add_if_all("speed", &experiment::MinerGroup::speed);
+    add_if_all("bandwidth", &experiment::MinerGroup::bandwidth);
+    add_if_all("upload", &experiment::MinerGroup::upload);
+    add_if_all("download", &experiment::MinerGroup::download);
+  }
+
   template <class Struct>
   void visit_struct(const Struct& object) {
     unlisted_ = config::unlisted_choices(Struct::description(), &object);
@@ -182,8 +200,9 @@ class CandidateFinder {
       add_peer({.path = path_, .field = &options, .current = value.is_number() ? value.number() : state});
     } else if (kind != ReliefKind::unstated) {
       const bool is_table = value.is_object() && field.nested() == &network::MatrixFile::description();
+      const auto stake = by_stake_.contains(path_.back()) ? std::nullopt : std::optional{stake_};
       add_number(options, value,
-                 is_table ? median_of_matrix(value, options) : typical_value(value, options, stake_, unlisted_));
+                 is_table ? median_of_matrix(value, options) : typical_value(value, options, stake, unlisted_));
     } else if (field.nested() != nullptr) {
       visit_object(*field.nested(), value);
     } else if (field.family() != nullptr) {
@@ -194,6 +213,11 @@ class CandidateFinder {
   void add_number(const config::FieldOptions& options, const config::Value& value, double current) {
     Candidate candidate{
         .path = path_, .field = &options, .current = current, .target = current, .is_drawn = value.is_object()};
+    if (const config::Value* const type = value.is_object() ? value.find("type") : nullptr;
+        type != nullptr && current > 0) {
+      candidate.distribution = std::make_shared<const config::Value>(value);
+      candidate.keeps_shape = type->string() == "by_stake";  // One value for all would slow the largest stakes down.
+    }
     const ReliefKind kind = options.relief.kind;
     if (kind == ReliefKind::catches_up) {
       add_peer(candidate);
@@ -223,18 +247,16 @@ class CandidateFinder {
   config::UnlistedChoices unlisted_;              // of the present struct
   config::Quantity stake_;                        // of the present group
   std::set<std::vector<std::string>> scattered_;  // the paths of speeds that follow stake only roughly
+  std::set<std::string> by_stake_;                // the keys that follow stake in all groups
   Candidates found_, multipliers_, balanced_;
   Candidates peers_;  // their targets depend on the other groups
 };
 
-// Without a space, a value needs no quotes in a shell.
 config::Value target_value(const Candidate& candidate) {
   if (candidate.kind() == ReliefKind::becomes)
     return candidate.target > 0 ? config::Value{candidate.target} : switched_value(candidate.field->relief);
   if (candidate.field->dimension == config::Dimension::none) return static_cast<std::uint64_t>(candidate.target);
-  std::string text = config::format_rounded_quantity(candidate.target, candidate.field->dimension);
-  std::erase(text, ' ');
-  return text;
+  return quantity_word(candidate.target, candidate.field->dimension);
 }
 
 config::Override without_elements(const Candidate& first, std::span<const Candidate> candidates) {
@@ -295,6 +317,7 @@ Candidates within_factor(Candidates candidates, double factor) {
     return config::parse_quantity(config::format_rounded_quantity(value, dimension), dimension).value_or(value);
   };
   for (Candidate& one : candidates) {
+    one.keeps_shape = one.distribution != nullptr;
     if (one.current <= 0 || one.kind() == ReliefKind::becomes || kind_of_field(one) != AdviceKind::purchase) continue;
     if (one.target > one.current * factor) one.target = tidy(one, one.current * factor);
     if (one.target < one.current / factor) one.target = tidy(one, one.current / factor);
@@ -357,7 +380,10 @@ std::vector<config::Override> overrides_of(std::span<const Candidate> candidates
   std::vector<config::Override> overrides;
   std::vector<const config::Value*> lists;
   for (const Candidate& candidate : candidates) {
-    if (candidate.list == nullptr) {
+    if (!candidate.set.empty() || candidate.keeps_shape) {
+      const auto set = candidate.keeps_shape ? scaled_distribution(candidate) : candidate.set;
+      overrides.insert(overrides.end(), set.begin(), set.end());
+    } else if (candidate.list == nullptr) {
       overrides.push_back({candidate.path, target_value(candidate)});
     } else if (std::ranges::find(lists, candidate.list.get()) == lists.end()) {
       lists.push_back(candidate.list.get());

@@ -27,6 +27,9 @@ struct Candidate {
   /// For an element that is removed: its list and its index.
   std::shared_ptr<const config::Value> list = nullptr;
   std::size_t element = 0;
+  std::shared_ptr<const config::Value> distribution = nullptr;  ///< of a drawn number
+  bool keeps_shape = false;             ///< whether that distribution is multiplied, and not replaced by the target
+  std::vector<config::Override> set{};  ///< if there are any, these values are the change, and belong together
 
   [[nodiscard]] config::Relief::Kind kind() const { return field->relief.kind; }
   [[nodiscard]] std::string_view limit() const { return field->relief.limit; }
@@ -59,7 +62,8 @@ struct Peer {
 /// Returns the most demanding kind of advice among the fields of a change. A change of a number counts as a purchase
 /// here; levelling.hpp finds those that only bring one group to the level of the others.
 [[nodiscard]] AdviceKind advice_kind_of(std::span<const Candidate> candidates);
-/// The same candidates, of which each purchase changes its number by at most `factor`.
+/// The same candidates, of which each purchase changes its number by at most `factor`, and each
+/// distribution keeps its shape.
 [[nodiscard]] Candidates within_factor(Candidates candidates, double factor);
 /// The same candidates with round targets that change each number by at least `factor`, but go no further than before.
 /// A time limit that was made longer stays so, because a shorter one would lose updates.

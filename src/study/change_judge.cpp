@@ -212,7 +212,7 @@ std::optional<Remedy> ChangeJudge::confirmed(Candidates& change) {
       seeds_ == 1 ? Evidence::undecided : confirm({has_time_limit ? seeds_ : 1, seeds_}, most_seeds, test, loosen);
   if (evidence < (seeds_ == 1 || is_dear ? Evidence::undecided : Evidence::held)) return std::nullopt;
 
-  Remedy remedy = remedy_of_means(tested);
+  Remedy remedy = remedy_of_means(tested, nodes_);
   remedy.check->new_seeds = seeds_ == 1 ? 0 : tested.size();
   remedy.check->is_confirmed = evidence == Evidence::held;
   remedy.set = overrides_of(change);

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <span>
@@ -183,10 +184,7 @@ class DesignSearch {
         options_.push_back({.variants = {limit}});  // Another limit may hide this one.
       }
     }
-    const Candidates by_speed = reliefs_.work_by_speed(), without_stake = limit_named(name_of(Limit::stake));
-    if (by_speed.empty()) return;
-    options_.push_back({.variants = {by_speed}});
-    if (!without_stake.empty()) options_.back().variants.push_back(with_addition(without_stake, by_speed));
+    std::ranges::move(balance_designs(config_, judge_.base()), std::back_inserter(options_));
   }
 
   void add_servers() {

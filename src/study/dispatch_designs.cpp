@@ -51,20 +51,12 @@ double chunk_for_turns(const experiment::ExperimentConfig& config, double shards
   return std::floor(round_number(step_at_most(std::clamp(shards / cores / turns, 1.0, 1e9))));
 }
 
-// Whether a round waits clearly longer for computing than it would if all miners ended together.
-bool ends_unevenly(const experiment::ExperimentConfig& config, const Probe& base) {
-  const auto* const column = std::ranges::find(kProbeWaitColumns, std::string_view{"wait_compute_s"});
-  const double even_s =
-      base.speed_up.value_or(0) * base.round_s.value_or(0) / static_cast<double>(config.miner_count());
-  return base.waits_s.at(static_cast<std::size_t>(column - kProbeWaitColumns.begin())) > kLeastGain * even_s;
-}
-
 // The limit that chunks of this size relieve. Also equal miners end unevenly, if shards differ or chunks are few.
 Candidates cause_of_imbalance(const experiment::ExperimentConfig& config, const Candidates& of_miners, double chunk,
                               ChangeJudge& judge) {
   static const config::FieldOptions kLarge{.relief = config::becomes("true", "large chunks")};
   static const config::FieldOptions kFixed{.relief = config::becomes("true", "the fixed division of the work")};
-  if (!ends_unevenly(config, judge.base())) return of_miners;
+  if (!ends_unevenly(judge.base())) return of_miners;
   Candidates own = dispatch_setting("chunk", chunk);
   own.front().field = config.protocol.dispatch ? &kLarge : &kFixed;
   const bool is_explained =
@@ -88,16 +80,24 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
   const double shards = judge.base().shards, present = rules ? static_cast<double>(rules->chunk) : shards;
   std::vector<DesignOption> designs;
+  size.skipped.clear();  // A search in whole runs may follow the screening.
   if (rules && !rules->probe && judge.base().lost_share > 0) designs.push_back(probing());
   if (judge.is_stalled() || config.task.make()->miners_hold_data()) return designs;
+  const bool is_guided = rules && rules->queue == protocol::QueueOrder::guided;
   const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
-    if (numbers.empty() || relieves.empty()) return;
+    if (numbers.empty() || relieves.empty() || (is_guided && std::string_view{key} == "chunk")) return;
     DesignOption& design = designs.emplace_back();
     design.relieves = relieves;
     for (const double number : numbers) design.variants.push_back(dispatch_setting(key, number));
   };
 
+  if (DesignOption guided = guided_design(config, judge); !guided.variants.empty()) {
+    constexpr double kTurnsOfGuided = 12;
+    const double chunks = std::min(shards, kTurnsOfGuided * static_cast<double>(config.miner_count()));
+    chunks <= affordable_chunks(config, most_chunks) ? designs.push_back(std::move(guided))
+                                                     : size.skipped.push_back(overrides_of(guided.relieves));
+  }
   const Candidates imbalance = strongest_of({name_of(Limit::stake), kSlowMiners}, reliefs, judge);
   std::vector<double> smaller, larger;
   for (const double turns : {4, 16})
@@ -106,8 +106,8 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
       smaller.push_back(chunk);
   if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
   if (const double chunk = chunk_for_turns(config, shards, 4);
-      smaller.empty() && chunk < present && ends_unevenly(config, judge.base()))
-    size.skipped = {overrides_of(dispatch_setting("chunk", chunk))};
+      smaller.empty() && chunk < present && ends_unevenly(judge.base()))
+    size.skipped.push_back(overrides_of(dispatch_setting("chunk", chunk)));
   if (!rules) return designs;
 
   const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };

@@ -4,22 +4,14 @@
 
 #include "stakemine/study/limits.hpp"
 
-#include "study/change_judge.hpp"
+#include "study/balance_designs.hpp"
 
 #include <initializer_list>
 #include <vector>
 
 namespace stakemine::study {
 
-/// One way to change the design.
-struct DesignOption {
-  std::vector<Candidates> variants;  ///< the mildest first; they may be illegal
-  /// If this variant does not help, the others are not tried. Absent: all are.
-  std::optional<std::size_t> sample{};
-  Candidates relieves{};  ///< the limit, relieved completely; empty if the option is a limit of its own
-};
-
-/// Without `dispatch` in the config: using it. With it: other sizes of chunks,
+/// Without `dispatch` in the config: using it, with fixed or shrinking chunks. With it: other sizes of chunks,
 /// stealing, backups and probes. \param reliefs the candidates of all limits. \param most_chunks of a whole run.
 /// \param size gets the changes that are too dear to simulate.
 [[nodiscard]] std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& config,

@@ -73,6 +73,15 @@ void name_links(const Change& change, const experiment::ExperimentConfig& config
     limits.push_back(name_of_links(kind.first, of_limit(change.moderate, of_nodes), config));
 }
 
+// Faults hit other updates if the timing changes, so a network that loses work may lose a little more by chance.
+bool loses_more_work(ChangeJudge& judge, const Change& change) {
+  constexpr double kByChance = 1.25;
+  const BeforeAndAfter lost = change.remedy
+                                  ? change.remedy->check->lost_share
+                                  : BeforeAndAfter{judge.base().lost_share, judge.lost_share(change.moderate)};
+  return lost.after > kByChance * lost.before + 1e-12;
+}
+
 // If few updates arrive, many changes have a large gain. So a gain counts as clear only if the changed network also
 // turns nearly `most_useful` of its shards into useful work.
 bool gains_clearly(ChangeJudge& judge, const Change& change, double most_useful) {
@@ -84,14 +93,18 @@ void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
   if (advice.empty()) return;
   std::ranges::stable_sort(
       advice, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
+  auto end =
+      std::ranges::stable_partition(advice, [&](const Change& one) { return !loses_more_work(judge, one); }).begin();
+  if (std::all_of(advice.begin(), end, grows_job)) end = advice.end();
+  const std::ranges::subrange rivals{advice.begin(), end};
   double most = 0;
-  for (const Change& change : advice) most = std::max(most, judge.useful_share(change.moderate));
-  auto first = std::ranges::find_if(advice, [&](const Change& change) { return gains_clearly(judge, change, most); });
-  if (first == advice.end() && !judge.is_stalled())
-    first = std::ranges::find_if(advice,
+  for (const Change& change : rivals) most = std::max(most, judge.useful_share(change.moderate));
+  auto first = std::ranges::find_if(rivals, [&](const Change& change) { return gains_clearly(judge, change, most); });
+  if (first == end && !judge.is_stalled())
+    first = std::ranges::find_if(rivals,
                                  [](const Change& change) { return !grows_job(change) && change.gain >= kClearGain; });
-  if (first == advice.end())
-    first = std::ranges::max_element(advice, {}, [](const Change& change) {
+  if (first == end)
+    first = std::ranges::max_element(rivals, {}, [](const Change& change) {
       return std::pair{!grows_job(change), change.gain};
     });
   std::rotate(advice.begin(), first, first + 1);
@@ -132,7 +145,9 @@ class SizeSearch {
 
  private:
   [[nodiscard]] bool has_clear_gain() {
-    return std::ranges::any_of(advice_, [&](const Change& change) { return gains_clearly(judge_, change, 1); });
+    return std::ranges::any_of(advice_, [&](const Change& change) {
+      return gains_clearly(judge_, change, 1) && !loses_more_work(judge_, change);
+    });
   }
 
   // Halving can leave a field without an effect, and moderate values can take the effect of another away.
@@ -163,6 +178,7 @@ class SizeSearch {
   void advise(std::vector<Change> changes) {
     constexpr std::ptrdiff_t kMostOfAKind = 4;
     std::ranges::stable_sort(changes, std::greater<>{}, &Change::gain);
+    std::ranges::stable_partition(changes, [&](const Change& one) { return !loses_more_work(judge_, one); });
     for (Change& change : changes) {
       drop_idle_fields(change);
       const auto is_repeated = [&](const Change& earlier) { return adds_nothing_to(change, earlier); };
@@ -224,10 +240,11 @@ std::vector<Change> confirmed_advice(ChangeJudge& judge, std::vector<Change> cha
 Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge, const Change& change) {
   Remedy remedy = *change.remedy;
   remedy.kind = change.kind;
+  if (config.protocol.is_asynchronous()) remedy.check->idle_share.reset();  // Such a round has only a few updates.
   for (const Candidate& field : change.moderate) {
     if (std::ranges::count(remedy.limits, field.limit()) == 0) remedy.limits.emplace_back(field.limit());
     add_caution(remedy, field.field->relief.caution);
-    if (field.is_drawn) add_caution(remedy, "One value replaces a whole distribution.");
+    if (field.is_drawn && !field.keeps_shape) add_caution(remedy, "One value replaces a whole table.");
   }
   if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
   name_links(change, config, judge, remedy.limits);
@@ -352,12 +369,30 @@ std::string_view name_of(AdviceAim aim) {
   return kNames.at(static_cast<std::size_t>(aim));
 }
 
+bool is_source_of_mismatch(std::string_view limit) {
+  return limit == name_of(Limit::stake) || limit == name_of(Limit::speed) || limit == "slow miners";
+}
+
 const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
   const auto gain = [](const LimitGain& one) {
     return one.factor.interval && one.factor.interval->low <= 1 ? 0 : one.factor.value;
   };
-  const auto best = std::ranges::max_element(limits, {}, gain);
-  return best != limits.end() && gain(*best) >= kLeastGain ? &*best : nullptr;
+  const auto mismatch = std::ranges::find(limits, kMismatchLimit, &LimitGain::limit);
+  const auto rounding = std::ranges::find(limits, kRoundingLimit, &LimitGain::limit);
+  // If stakes and speeds cancel each other, equal ones help only because their shares are rounded less.
+  const bool is_rounding =
+      mismatch != limits.end() && rounding != limits.end() && gain(*rounding) >= std::max(kLeastGain, gain(*mismatch));
+  const auto merit = [&](const LimitGain& one) {
+    return is_rounding && (one.limit == name_of(Limit::stake) || one.limit == name_of(Limit::speed)) ? 0 : gain(one);
+  };
+  const auto best = std::ranges::max_element(limits, {}, merit);
+  if (best == limits.end() || merit(*best) < kLeastGain) return nullptr;
+  const auto specific = std::ranges::find_if(limits, [&](const LimitGain& one) {
+    const bool explains =
+        best == mismatch ? is_source_of_mismatch(one.limit) : best == rounding && one.limit == "too few shards";
+    return explains && merit(one) >= std::max(kLeastGain, part_of_gain(merit(*best), kAlikeGain));
+  });
+  return specific != limits.end() ? &*specific : &*best;
 }
 
 std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {

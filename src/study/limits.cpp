@@ -39,7 +39,8 @@ bool has_unequal_work(const ExperimentConfig& config) {
     capacities.push_back(group.capacity.get().value_or(1));
   }
   const auto weighting = config.allocation_or_default().weighting.make();
-  return (weighting->reads_capacities() && !is_common(capacities)) || (weighting->reads_stakes() && !is_common(stakes));
+  const bool stakes_differ = !is_common(stakes) || !config.incentives.delegation.empty();
+  return (weighting->reads_capacities() && !is_common(capacities)) || (weighting->reads_stakes() && stakes_differ);
 }
 
 bool has_unequal_speeds(const ExperimentConfig& config) {

@@ -125,7 +125,9 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .rounds_to_target = values[kProbeTargetRounds],
                .target_figure = values[kProbeTargetFigure],
                .shares_a_link = values[kProbeSharedLink] == 1.0,
-               .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency}};
+               .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
+               .parallel_efficiency = values[kProbeEfficiency],
+               .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)]};
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {

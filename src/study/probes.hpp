@@ -45,6 +45,7 @@ struct Probe {
   std::optional<double> target_figure{};                           ///< the last value of the target's column
   bool shares_a_link = false;                                      ///< as experiment::shares_a_link()
   std::vector<std::optional<double>> waits_s{};                    ///< [kProbeWaitColumns] means of a round
+  std::optional<double> parallel_efficiency{}, participants{};     ///< the latter are the miners with work in a round
 };
 
 /// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/relief_search.hpp"
 
+#include "study/balance_designs.hpp"
+
 #include <algorithm>
 #include <functional>
 #include <iterator>
@@ -70,10 +72,11 @@ Candidates joined_changes(std::span<const Candidates> changes) {
 
 ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge)
     : config_(config), judge_(judge) {
-  const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0;
+  // If speeds multiply the weights, equal weights are work by speed, which is a design of its own.
+  const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0 &&
+                               config.allocation_or_default().speed == stake::SpeedSource::none;
   for (Candidate& candidate : candidates_of(config)) {
     if (candidate.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
-    if (candidate.limit() == name_of(Limit::speed)) continue;
     if (candidate.kind() == config::Relief::Kind::shortens) {
       std::optional<Candidate> tuned = judge.tuned(candidate);
       if (!tuned) continue;
@@ -84,11 +87,6 @@ ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, ChangeJud
   }
 }
 
-Candidates ReliefSearch::work_by_speed() const {
-  if (std::ranges::count(limits_of(config_), Limit::speed) == 0) return {};
-  return of_limit(candidates_of(config_), name_of(Limit::speed));
-}
-
 std::vector<LimitGain> ReliefSearch::measure_limits() {
   const std::vector<Limit> released = limits_of(config_);
   std::vector<LimitGain> gains;
@@ -97,6 +95,10 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
     if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
     if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
   }
+  const auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
+  for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}})
+    if (const auto factor = limit.empty() ? std::nullopt : judge_.factor(limit))
+      gains.push_back({std::string{name}, *factor, overrides_of(limit)});
   return gains;
 }
 

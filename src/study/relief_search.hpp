@@ -35,11 +35,8 @@ class ReliefSearch {
  public:
   ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge);
 
-  /// The candidates, grouped by their limits. Unequal stake is a limit only if the stakes differ. Unequal speeds are
-  /// left to work_by_speed().
+  /// The candidates, grouped by their limits. Unequal stake is a limit only if the stakes differ.
   [[nodiscard]] const std::vector<Candidates>& limits() const { return limits_; }
-  /// The change that lets work follow unequal speeds; empty if it does not apply.
-  [[nodiscard]] Candidates work_by_speed() const;
   /// The gains of the limits that the study's own trials do not lift.
   [[nodiscard]] std::vector<LimitGain> measure_limits();
 

@@ -9,6 +9,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
+#include "experiment/config/check_config.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/run/listed_nodes.hpp"
@@ -68,12 +69,24 @@ void divide_rows_again(experiment::ExperimentConfig& config) {
   std::vector<config::Override> shares;
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     const experiment::MinerGroup& group = config.miners[index];
-    if (!group.rows.first_place) continue;
+    if (!group.rows.first_place || group.rows.is_shuffled) continue;
     const double share = static_cast<double>(group.count.value_or(0)) / static_cast<double>(group.rows.total);
     shares.push_back({{"miners", std::to_string(index), "share"},
                       group.share && share > 0 ? config::Value{share} : config::Value{}});
   }
   if (!shares.empty()) config = with_overrides(config, shares);
+}
+
+// Lists of nodes are often sorted, so their first rows would show the order of the file. A trace of outages names its
+// nodes, which must then be the same under every seed.
+void draw_rows_of_long_lists(experiment::ExperimentConfig& config) {
+  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
+  const bool has_trace = std::ranges::any_of(config.faults.churn, is_trace);
+  for (experiment::MinerGroup& group : config.miners) {
+    if (!group.shuffle.value_or(!has_trace)) continue;
+    experiment::shuffle_rows(group);
+    if (group.rows.is_shuffled) group.shuffle = true;
+  }
 }
 
 // Recorded ratings belong to the config's own number of miners. A larger network repeats them, and a smaller one takes
@@ -98,6 +111,7 @@ void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes) {
   stake::Apportionment::family().choose("largest_remainder").make()->apportion(nodes, counts, {}, rescaled);
   for (std::size_t i = 0; i < rescaled.size(); ++i) config.miners[i].count = rescaled[i];
   refuse_short_columns(config, nodes);
+  draw_rows_of_long_lists(config);
   experiment::fit_counts_of_places(config);
   experiment::fit_servers_to_miners(config);
   experiment::name_miners_in_traces(config);

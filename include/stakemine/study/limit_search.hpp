@@ -69,14 +69,15 @@ struct Harm {
 /// What a change does under the seeds of its factor.
 struct AdviceCheck {
   AdviceAim aim = AdviceAim::speed;
-  std::uint64_t new_seeds = 0;                ///< 0: the figures are those of the search's own seed
-  bool is_confirmed = false;                  ///< false if there were too few new seeds
-  BeforeAndAfter lost_share{};                ///< means
-  double worst_lost_share = 0;                ///< of any seed, with the change
-  std::optional<BeforeAndAfter> pay_moved{};  ///< the mean share of the pay that goes to other miners than by stake
-  std::vector<Harm> harms{};                  ///< besides time, lost work and pay
-  std::uint64_t reached = 0;                  ///< the seeds under which the changed network reaches the target
-  std::optional<double> time_to_target_s{};   ///< its mean; absent unless all seeds reach it
+  std::uint64_t new_seeds = 0;                 ///< 0: the figures are those of the search's own seed
+  bool is_confirmed = false;                   ///< false if there were too few new seeds
+  BeforeAndAfter lost_share{};                 ///< means
+  double worst_lost_share = 0;                 ///< of any seed, with the change
+  std::optional<BeforeAndAfter> pay_moved{};   ///< the mean share of the pay that goes to other miners than by stake
+  std::vector<Harm> harms{};                   ///< besides time, lost work and pay
+  std::uint64_t reached = 0;                   ///< the seeds under which the changed network reaches the target
+  std::optional<double> time_to_target_s{};    ///< its mean; absent unless all seeds reach it
+  std::optional<BeforeAndAfter> idle_share{};  ///< the mean share of the miners without work in a round
 };
 
 /// A change of a config that was simulated.
@@ -109,7 +110,13 @@ struct LimitGain {
   std::vector<config::Override> set{};  ///< gives this gain
 };
 
-/// The limit whose removal gains most; null unless one gains a tenth, with an interval above 1.
+/// The names of the two parts of load imbalance, as limits.
+inline constexpr std::string_view kMismatchLimit = "mismatch", kRoundingLimit = "rounding";
+/// Whether this limit is a property of the miners that can cause a mismatch.
+[[nodiscard]] bool is_source_of_mismatch(std::string_view limit);
+
+/// The limit whose removal gains most; null unless one gains a tenth, with an interval above 1. If a more specific
+/// limit gains about as much as a part of load imbalance, it is that one.
 [[nodiscard]] const LimitGain* bottleneck_of(std::span<const LimitGain> limits);
 
 struct SizeLimits {
@@ -117,9 +124,9 @@ struct SizeLimits {
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
   bool is_complete = false;                    ///< whether no run of the search is missing
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
-  /// The first reaches a missed target, or is the best one of the first kind that doubles the speed, or has the largest
-  /// gain. Then comes one for the lost work, and the others by kind and gain. Only the largest size has these others,
-  /// and the largest that reaches a target.
+  /// Changes that lose no further work come before those that do. The first reaches a missed target, or is the best one
+  /// of the first kind that doubles the speed, or has the largest gain. Then comes one for the lost work, and the
+  /// others by kind and gain. Only the largest size has these others, and the largest that reaches a target.
   std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
   double lost_share = 0;             ///< of the unchanged network, under the first seed

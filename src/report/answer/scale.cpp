@@ -104,6 +104,9 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   };
   if (std::ranges::any_of(rows, moves_pay))
     add_checked("pay not by stake", [](const AdviceCheck& check) { return before_and_after("dispatch/pay_moved", check.pay_moved); });
+  add_checked("idle miners", [](const AdviceCheck& check) {
+    return check.idle_share && check.idle_share->after > 0 ? format_result("work/idle_share", check.idle_share->after) : "";
+  });
   add(with_currency("cost", "cost/total", report.currency), [](const study::Remedy& one) {
     return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost);
   });
@@ -123,6 +126,15 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   return table;
 }
 
+// Stakes and speeds hold a round back only by their quotient.
+std::string bottleneck_name(const study::LimitGain& gain, std::span<const study::LimitGain> all) {
+  const auto mismatch = std::ranges::find(all, study::kMismatchLimit, &study::LimitGain::limit);
+  const bool has_mismatch = mismatch != all.end() && mismatch->factor.value >= study::kLeastGain;
+  const bool is_mismatch =
+      gain.limit == name_of(study::Limit::stake) || (has_mismatch && study::is_source_of_mismatch(gain.limit));
+  return is_mismatch ? "load imbalance, a mismatch from " + gain.limit : limit_name(gain);
+}
+
 void add_bottleneck(const ScaleReport& report, Findings& findings) {
   const std::string nodes = plural(std::stoull(report.network.cells.back()[0]), "node");
   const auto gain_of = [](const study::LimitGain& gain, std::string text) -> Clause {
@@ -131,7 +143,7 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
   };
   if (const study::LimitGain* const most = study::bottleneck_of(report.limits)) {
     findings.add("limit", FindingRank::answer,
-                 say("Bottleneck at {}: {} ({} as fast without it).", nodes, limit_name(*most),
+                 say("Bottleneck at {}: {} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
                      gain_of(*most, factor_text(most->factor.value))));
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed, under the seeds of the curve"};
@@ -191,6 +203,8 @@ std::string noise_warning(const std::vector<SizeLimits>& sizes) {
 }  // namespace
 
 std::string limit_name(const study::LimitGain& gain) {
+  if (gain.limit == study::kRoundingLimit) return "load imbalance from rounding to whole shards";
+  if (gain.limit == study::kMismatchLimit) return "load imbalance from shares that do not match the speeds";
   const auto is_between = [](const config::Override& change) { return change.path[0] == "network" && change.path[1] != "link"; };
   const bool has_others = gain.limit == study::name_of(study::Limit::links) && std::ranges::any_of(gain.set, is_between);
   return gain.limit + (has_others ? " and those between places" : "");

@@ -55,6 +55,7 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
     add_figure("mean_lost_share", check->lost_share);
     advice.details.push_back({"worst_lost_share", check->worst_lost_share});
     add_figure("pay_moved", check->pay_moved);
+    add_figure("idle_share", check->idle_share);
     if (check->reached > 0) advice.details.push_back({"reached", check->reached});
     if (check->time_to_target_s) advice.details.push_back({"time_to_target_s", *check->time_to_target_s});
     config::Value harms = config::Value::make_object();

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/balance_designs.hpp"
+
+#include "stakemine/study/limits.hpp"
+#include "stakemine/tasks/task.hpp"
+
+#include "study/relief_search.hpp"
+#include "study/scaled_values.hpp"
+#include "tasks/draw_lengths.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+using experiment::ExperimentConfig;
+
+Candidates whole_design(const config::FieldOptions& field, std::vector<config::Override> set) {
+  return {Candidate{.path = set.front().path, .field = &field, .set = std::move(set)}};
+}
+
+Candidates work_by_speed(const ExperimentConfig& config) {
+  static const config::FieldOptions kDesign{
+      .relief = config::becomes("", name_of(Limit::speed),
+                                "Work and pay then follow the machines, and the coordinator must know their speeds.")};
+  const stake::AllocationConfig allocation = config.allocation_or_default();
+  if (config.task.make()->miners_hold_data() ||
+      allocation.weighting.make()->speed_source() != stake::SpeedSource::none ||
+      std::ranges::count(limits_of(config), Limit::speed) == 0)
+    return {};
+  std::vector<config::Override> set{{{"allocation", "weighting"}, "nominal_speed"}};
+  if (allocation.speed != stake::SpeedSource::none) set.push_back({{"allocation", "speed"}, "none"});
+  return whole_design(kDesign, std::move(set));
+}
+
+// Of all rules, it gives the smallest maximum of shards per weight.
+Candidates dhondt_rule(const ExperimentConfig& config) {
+  static const config::FieldOptions kDesign{
+      .relief = config::becomes("", kRoundingLimit, "A miner whose share is far below one shard never works.")};
+  if (config.allocation_or_default().rule.name() == "dhondt") return {};
+  return whole_design(kDesign, {{{"allocation", "type"}, "dhondt"}});
+}
+
+// Only the task "synthetic" with equal shards says what a part of a shard would cost.
+Candidates finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
+  constexpr double kMostShards = 1e12, kManyBytes = 100;
+  static const config::FieldOptions kDesign{.relief = config::becomes("", kRoundingLimit)};
+  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (task == nullptr || config.allocation_or_default().rule.name() == "quota_method") return {};  // It is too slow.
+  const tasks::LengthRules rules = tasks::length_rules_of(*task);
+  if (!rules.work.is_constant() || !rules.size_bytes.is_constant()) return {};
+  const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
+  const double work = rules.work.constant() / static_cast<double>(parts),
+               bytes = rules.size_bytes.constant() / static_cast<double>(parts);
+  if (static_cast<double>(shards) * static_cast<double>(parts) > kMostShards) return {};
+  if (bytes < kManyBytes && bytes != std::floor(bytes)) return {};  // A shard has whole bytes.
+  using config::Dimension;
+  std::vector<config::Override> set{{{"task", task->shard_time_s ? "shard_time" : "shard_work"},
+                                     quantity_word(work, task->shard_time_s ? Dimension::duration : Dimension::work)},
+                                    {{"task", task->shards ? "shards" : "shards_per_miner"},
+                                     parts * (task->shards ? shards : shards / config.miner_count())}};
+  if (bytes > 0) set.push_back({{"task", "shard_size"}, quantity_word(bytes, Dimension::size)});
+  return whole_design(kDesign, std::move(set));
+}
+
+Candidates guided_queue(const ExperimentConfig& config, std::string_view limit) {
+  constexpr std::string_view kCaution = "Work and pay then follow the machines, and each chunk returns a result.";
+  static const config::FieldOptions kForMismatch{.relief = config::becomes("", kMismatchLimit, kCaution)},
+      kForRounding{.relief = config::becomes("", kRoundingLimit, kCaution)};
+  const protocol::DispatchConfig rules = config.protocol.dispatch.value_or(protocol::DispatchConfig{});
+  if (rules.queue == protocol::QueueOrder::guided) return {};
+  std::vector<config::Override> set{{{"protocol", "dispatch", "queue"}, "guided"}};
+  if (rules.chunk > 1) set.push_back({{"protocol", "dispatch", "chunk"}, 1});
+  if (!rules.steal) set.push_back({{"protocol", "dispatch", "steal"}, true});
+  return whole_design(limit == kMismatchLimit ? kForMismatch : kForRounding, std::move(set));
+}
+
+bool may_be_rounded_better(const ExperimentConfig& config, const Probe& base) {
+  return ends_unevenly(base) && !config.task.make()->miners_hold_data() && !config.protocol.is_asynchronous();
+}
+
+}  // namespace
+
+bool ends_unevenly(const Probe& base) {
+  const auto* const column = std::ranges::find(kProbeWaitColumns, std::string_view{"wait_compute_s"});
+  const double even_s = base.parallel_efficiency.value_or(0) * base.round_s.value_or(0);
+  return base.waits_s.at(static_cast<std::size_t>(column - kProbeWaitColumns.begin())) > kLeastGain * even_s;
+}
+
+ImbalanceLimits imbalance_limits(const ExperimentConfig& config, const Probe& base) {
+  constexpr std::uint64_t kMuchFiner = 100;
+  if (!may_be_rounded_better(config, base) || config.protocol.dispatch) return {};
+  return {.mismatch = work_by_speed(config),
+          .rounding = joined_changes(std::array{dhondt_rule(config), finer_shards(config, kMuchFiner)})};
+}
+
+std::vector<DesignOption> balance_designs(const ExperimentConfig& config, const Probe& base) {
+  const Candidates rounding = imbalance_limits(config, base).rounding;
+  const Candidates dhondt = rounding.empty() ? Candidates{} : dhondt_rule(config), by_speed = work_by_speed(config);
+  std::vector<DesignOption> designs{{.variants = {by_speed}}, {.variants = {dhondt}, .relieves = rounding}};
+  if (!by_speed.empty() && !dhondt.empty())
+    designs.front().variants.push_back(joined_changes(std::array{by_speed, dhondt}));
+  if (!rounding.empty())
+    designs.push_back({.variants = {finer_shards(config, 10), finer_shards(config, 100), finer_shards(config, 1000)},
+                       .relieves = rounding});
+  for (DesignOption& design : designs)
+    std::erase_if(design.variants, [](const Candidates& one) { return one.empty(); });
+  std::erase_if(designs, [](const DesignOption& design) { return design.variants.empty(); });
+  return designs;
+}
+
+DesignOption guided_design(const ExperimentConfig& config, ChangeJudge& judge) {
+  if (!may_be_rounded_better(config, judge.base())) return {};
+  const ImbalanceLimits limits = imbalance_limits(config, judge.base());
+  const auto gain_of = [&](const Candidates& change) { return change.empty() ? 1 : judge.gain(change); };
+  const bool is_rounding =
+      config.protocol.dispatch || gain_of(limits.rounding) > std::max(kLeastGain, gain_of(limits.mismatch));
+  const Candidates guided = guided_queue(config, is_rounding ? kRoundingLimit : kMismatchLimit);
+  return guided.empty() ? DesignOption{} : DesignOption{.variants = {guided}, .relieves = guided};
+}
+
+}  // namespace stakemine::study
