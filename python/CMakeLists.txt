@@ -24,7 +24,7 @@ endif()
 pybind11_add_module(stakemine_python MODULE NO_EXTRAS
   src/array_source.cpp src/arrays.cpp src/calls.cpp src/module.cpp src/own_task.cpp src/strategies.cpp src/torch_model.cpp
   src/own_workload.cpp src/commands.cpp src/studies.cpp src/study_call.cpp src/task_session.cpp src/torch_jobs.cpp
-  src/python_work.cpp)
+  src/python_policy.cpp src/python_work.cpp)
 set(package ${CMAKE_CURRENT_BINARY_DIR}/stakemine)
 set_target_properties(stakemine_python PROPERTIES OUTPUT_NAME _core LIBRARY_OUTPUT_DIRECTORY ${package})
 # A wheel has its libraries there.

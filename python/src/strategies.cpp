@@ -12,6 +12,7 @@
 #include "array_source.hpp"
 #include "arrays.hpp"
 #include "own_task.hpp"
+#include "python_policy.hpp"
 #include "python_work.hpp"
 #include "torch_model.hpp"
 
@@ -436,6 +437,7 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
   for (std::size_t group = 0; group < config.miners.size(); ++group)
     if (const Function behavior = at(fmt::format("/miners/{}/behavior", group)))
       put_behavior(config.miners[group], behavior);
+  if (const Function policy = at("/allocation/policy")) config.allocation->policy = choose_policy(policy);
   const Function model = at("/task/model"), data = at("/task/data");
   if (model) {
     model.callable.attr("is_private") = config.privacy.has_value();

@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _graphs, _learning, _shard_work, _spellings, _task_object, _tree_rule
+from . import _core, _graphs, _learning, _policy, _shard_work, _spellings, _task_object, _tree_rule
 from ._errors import ConfigError
 
 # Where functions are legal, and the built-in strategy that takes their place while the config is read.
@@ -119,6 +119,9 @@ def _plain(value, pointer, functions):
     if functions is not None and pointer in ("/task", "/task/type") and _shard_work.is_work(value):
         functions[_shard_work.PLACE] = _shard_work.WorkCode(value)
         return "own"
+    if functions is not None and pointer.removesuffix("/type") == _policy.PLACE and _policy.is_policy(value):
+        functions[_policy.PLACE] = value
+        return "none"
     if _graphs.is_graph(value):
         return _graphs.section_of(value, pointer)
     if isinstance(value, collections.abc.Mapping):
@@ -141,7 +144,7 @@ def _plain(value, pointer, functions):
                 functions[usual.removesuffix("/type")] = value
                 return stand_in
         raise ConfigError(
-            [f"{pointer}: a function is not legal here; expected one at /aggregation, /incentives/reward, /miners/N/behavior, "
+            [f"{pointer}: a function is not legal here; expected one at /allocation/policy, /aggregation, /incentives/reward, /miners/N/behavior, "
              "/task/training or /task/training/server_optimizer, or an object with a function `train` at /task"]
         )
     shown = value if isinstance(value, float) else f"a value of the type {kind.__name__}"
