@@ -14,10 +14,10 @@ namespace {
 
 // The members of families that draw nothing themselves. The rules of allocation are judged separately.
 constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
-    {"synthetic",  "timing",     "constant",   "zipf",  "explicit", "csv",   "none",       "honest", "star",
-     "regions",    "graph",      "full_mesh",  "drawn", "window",   "trace", "polynomial", "hinge",  "hub",
-     "all_gather", "all_reduce", "tree",       "top_k", "quantize", "sign",  "cast",       "stake",  "power",
-     "capped",     "equal",      "collateral", "mean",  "work",     "weight"});
+    {"synthetic",  "timing",     "constant",   "zipf",  "explicit", "csv",    "none",          "honest",        "star",
+     "regions",    "graph",      "full_mesh",  "drawn", "window",   "trace",  "polynomial",    "hinge",         "hub",
+     "all_gather", "all_reduce", "tree",       "top_k", "quantize", "sign",   "cast",          "stake",         "power",
+     "capped",     "equal",      "collateral", "mean",  "work",     "weight", "nominal_speed", "measured_speed"});
 
 // Looks at each member of a family that a config names.
 class RandomMemberFinder final : public config::JsonWriter {

@@ -49,10 +49,9 @@ void Dispatcher::ask_again() {
 
 void Dispatcher::refuse_unsent_shards() const {
   if (passed_over_.empty() || queue_->is_settled() || queue_->waiting_shards() == 0) return;
-  sizes_->fail(
-      fmt::format("{} shards wait and no chunk is under way, but it gave each free miner a chunk of 0; "
-                  "expected at least 1 for one of them",
-                  queue_->waiting_shards()));
+  sizes_->fail(fmt::format(
+      "gave each free miner a chunk of 0, although {} shards wait and no chunk is under way; expected at least 1",
+      queue_->waiting_shards()));
 }
 
 }  // namespace stakemine::protocol

@@ -5,6 +5,8 @@
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/stake/weighting.hpp"
 
+#include "config/member_calls.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <iterator>
@@ -51,12 +53,13 @@ void Scheduler::assignments_ended(Round /*round*/, std::span<const AssignmentRec
 void Scheduler::serialize(Archive& archive) {
   if (policy_ == nullptr) return;
   archive.section("policy");
-  archive(ended_, *policy_);
+  archive(ended_);
+  config::call_member(*policy_, [&] { archive(*policy_); });
 }
 
 void Scheduler::fail(std::string_view what) const {
   STAKEMINE_ASSERT(policy_ != nullptr, "the built-in rules make no mistake");
-  throw RunError(fmt::format(R"(the policy "{}" in round {}: {})", setup_.policy.name(), round_, what));
+  throw MemberError(fmt::format(R"(your policy "{}" {})", setup_.policy.name(), what));
 }
 
 stake::AllocationRound Scheduler::known(std::span<const stake::PastAssignment> ended, VirtualTime now) {
@@ -85,18 +88,18 @@ void Scheduler::ask_for_weights(VirtualTime now) {
   const double total = tree_sum(usual);
   for (double& share : usual) share /= total;
   std::vector<double> chosen = usual;
-  policy_->weigh(known(ended_, now), chosen);
+  config::call_member(*policy_, [&] { policy_->weigh(known(ended_, now), chosen); });
   ended_.clear();
   if (chosen == usual) return;  // The integers are more exact.
   bool somebody_works = false;
   for (std::size_t miner = 0; miner < chosen.size(); ++miner) {
     if (!std::isfinite(chosen[miner]) || chosen[miner] < 0)
-      fail(fmt::format("it gave miner {} the weight {}; expected a finite number of at least 0", miner, chosen[miner]));
+      fail(fmt::format("gave miner {} the weight {}; expected a finite number of at least 0", miner, chosen[miner]));
     if (weights_[miner] == 0) chosen[miner] = 0;
     somebody_works = somebody_works || (chosen[miner] > 0 && present_[miner] != 0);
   }
   if (!somebody_works)
-    fail(fmt::format("it gave the weight 0 to all {} miners that are present; expected a positive weight for one",
+    fail(fmt::format("gave the weight 0 to all {} miners that are present; expected a positive weight for one",
                      std::ranges::count(present_, 1)));
   stake::round_weights(chosen, weights_);
 }
@@ -128,8 +131,9 @@ std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::span<const Assignment
   std::vector<stake::PastAssignment> ended;
   std::ranges::transform(of_round.subspan(std::exchange(shown_, of_round.size())), std::back_inserter(ended),
                          as_coordinator_sees);
-  const std::int64_t shards = chunk_policy_->chunk(known(ended, now), free);
-  if (shards < 0) fail(fmt::format("it gave miner {} a chunk of {} shards; expected at least 0", free.miner, shards));
+  const std::int64_t shards =
+      config::call_member(*policy_, [&] { return chunk_policy_->chunk(known(ended, now), free); });
+  if (shards < 0) fail(fmt::format("gave miner {} a chunk of {} shards; expected at least 0", free.miner, shards));
   return static_cast<std::uint64_t>(shards);
 }
 

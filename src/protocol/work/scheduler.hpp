@@ -62,7 +62,7 @@ class Scheduler final : public HistoryObserver {
   [[nodiscard]] bool has_lost_much_weight();
   /// \param free all but its share. \param of_round the records of this round so far.
   [[nodiscard]] std::uint64_t chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now);
-  /// Ends the run with an error that names the user's policy and the round.
+  /// Ends the run with an error. \param what continues a sentence whose subject is the user's policy.
   [[noreturn]] void fail(std::string_view what) const;
 
  private:

@@ -43,7 +43,7 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/protocol/dispatch/queue=guided", "guided self-scheduling"},
     {"/protocol/dispatch/chunk=1", "chunks of 1 shard", nullptr, "/protocol/dispatch/queue=guided"},
     {"/protocol/dispatch/chunk=*", "chunks", "chunks of {} shards", "/protocol/dispatch/queue=guided"},
-    {"/protocol/dispatch/steal=*", "work stealing"},
+    {"/protocol/dispatch/steal=*", "work stealing", nullptr, "/protocol/dispatch/queue=guided"},
     {"/protocol/dispatch/backups=*", "backup tasks"},
     {"/protocol/dispatch/prefetch=*", "prefetching", "prefetch depth {}"},
     {"/protocol/dispatch/probe=*", "probing overdue miners"},
