@@ -31,7 +31,9 @@ class SpelledNumber final : public Field {
 
   void read(void* object, const Value& value, Reader& reader) const override {
     T& own = *static_cast<T*>(object);
-    const std::optional<double> number = value.is_string() ? spelling_.parse(value.string()) : std::nullopt;
+    if (spelling_.has_word != nullptr) own.*spelling_.has_word = false;
+    if (!value.is_string()) return Codec<Number>::read(own.*member_, value, options(), reader);
+    const std::optional<double> number = spelling_.parse(value.string());
     if (spelling_.has_word != nullptr) own.*spelling_.has_word = number.has_value();
     if (!number && !unquoted(value).is_string()) return Codec<Number>::read(own.*member_, value, options(), reader);
     if (number && options().range.contains(*number))
