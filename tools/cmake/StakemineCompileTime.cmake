@@ -63,3 +63,12 @@ stakemine_compile_group(NAME directing
   OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
   HEADERS ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
           <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)
+
+# With -O1, g++ 12 falsely warns of the empty optionals in a config that is swapped (GCC bug 80635).
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  foreach(target stakemine_experiment stakemine_calc)
+    if(TARGET ${target})
+      target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
+    endif()
+  endforeach()
+endif()
