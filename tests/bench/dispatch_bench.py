@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Measures `dispatch` beside SimGrid, its growth, `message_time` and unequal shards, as CPU time of processes."""
+"""Measures `dispatch` beside SimGrid, its growth, guided chunks, `message_time` and unequal shards, as CPU time of processes."""
 
 import argparse
 import json
@@ -74,6 +74,19 @@ def growth(options: argparse.Namespace) -> None:
     print(f"{count} miners: {small_s:.3f} s; ten times as many: {large_s:.3f} s, {large_s / small_s:.1f} times")
 
 
+def guided(options: argparse.Namespace) -> None:
+    def config(count: int) -> dict:
+        skewed = json.loads((Path(__file__).resolve().parents[2] / "configs/stake-mine-skewed.json").read_text())
+        skewed["miners"][0] |= {"count": count, "speed": {"type": "by_stake", "value": "100 Mflop/s", "sigma": 0.3}}
+        skewed["task"]["shards"] = 100 * count
+        skewed["network"]["hub"]["bandwidth"] = count * 1e6
+        return skewed | {"rounds": 3, "protocol": {"dispatch": {"queue": "guided"}}}
+
+    count = options.miners or 10_000
+    small_s, large_s = in_turns(options, config(count), config(10 * count))
+    print(f"{count} miners: {small_s:.3f} s; ten times as many: {large_s:.3f} s, {large_s / small_s:.1f} times")
+
+
 def unequal_shards(options: argparse.Namespace) -> None:
     def config(count: int, cores: int) -> dict:
         work = {"type": "lognormal", "median": "2 Gflop", "sigma": 1}
@@ -100,12 +113,13 @@ def message_time(options: argparse.Namespace) -> None:
 
 if __name__ == "__main__":
     measures = {"simgrid": beside_simgrid, "growth": growth, "message_time": message_time, "lengths": unequal_shards}
+    measures["guided"] = guided
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program")
     parser.add_argument("measure", choices=measures)
     parser.add_argument("--peer", default="build/release/tests/bench/simgrid_dispatch")
     parser.add_argument("--updates", choices=("Full", "Lazy"), default="Full", help="how SimGrid updates its rates")
-    parser.add_argument("--miners", type=int, help="default: 1,000, and a million for message_time")
+    parser.add_argument("--miners", type=int, help="default: 1,000, but 10,000 for guided, and a million for message_time")
     parser.add_argument("--runs", type=int, default=3)
     arguments = parser.parse_args()
     measures[arguments.measure](arguments)

@@ -71,6 +71,9 @@ add_test(NAME Round.QueueHasTheKnownAnswers COMMAND ${round_python}/queue_test.p
 set_tests_properties(Round.CoordinatorHasTheKnownAnswers Round.QueueHasTheKnownAnswers
   PROPERTIES LABELS random TIMEOUT 1800)
 
+add_test(NAME Round.GuidedChunksFollowTheModel COMMAND ${round_python}/guided_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.GuidedChunksFollowTheModel PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RetriesFindAnotherMiner COMMAND ${round_python}/retries_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RetriesFindAnotherMiner PROPERTIES LABELS random TIMEOUT 600)
 

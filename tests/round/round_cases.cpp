@@ -183,6 +183,7 @@ class CaseDrawer {
       add_new(
           0.4,
           {R"(/faults/churn=[{"groups": ["validators0"], "effect": "leave", "type": "exponential", "up": 20, "down": 9}])"});
+    if (sets("/protocol/dispatch")) add_new(0.4, {"/protocol/dispatch/queue=guided"});
   }
 
   KeyedRandom random_;

@@ -1,0 +1,132 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Scheduling policies in Python."""
+
+import contextlib
+import io
+import os
+import pathlib
+import re
+import tempfile
+import unittest
+import warnings
+
+import numpy as np
+import stakemine as sm
+
+THREE = {
+    "seed": 1,
+    "rounds": 4,
+    "task": {"type": "synthetic", "shards": 120, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0},
+    "miners": [{"stake": 1, "speed": 3e9}, {"stake": 4, "speed": 2e9}, {"name": "third", "stake": 1, "speed": 1e9}],
+    "network": {"link": {"latency": 0}},
+}
+SHARED = {"dispatch": {"queue": "shared"}}
+
+
+def run(policy, protocol=None, faults=None, **options):
+    config = {**THREE, "allocation": {"policy": policy}, "protocol": protocol or {}, "faults": faults or {}}
+    return sm.run(config, **options)
+
+
+def by_last_rate(r):
+    seen = r.last_shards > 0
+    r.state[0, seen] = r.last_shards[seen] / r.last_time_s[seen]
+    return np.where(r.state[0] > 0, r.state[0], r.tokens)
+
+
+class Growing:
+    def __init__(self):
+        self.size = 0
+
+    def weigh(self, r):
+        self.size += 1
+        return r.weights * (1 + r.rng.random(3))
+
+    def chunk(self, r):
+        return self.size
+
+
+class Fixed:
+    def __init__(self, size):
+        self.size = size
+
+    def chunk(self, r):
+        return self.size
+
+
+class Policies(unittest.TestCase):
+    def setUp(self):
+        self.enterContext(warnings.catch_warnings())
+        warnings.simplefilter("error")
+
+    def test_a_function_learns_the_speeds(self):
+        self.assertEqual(run(by_last_rate).rounds["duration_s"].round().tolist(), [40, 20, 20, 20])
+
+    def test_it_sees_what_has_happened(self):
+        seen = []
+
+        def watch(r):
+            seen.append((r.round, round(r.now_s), r.tokens.tolist(), r.present.tolist(), sorted(r.ended.outcome)))
+            return r.weights
+
+        leaves = {"churn": [{"type": "window", "from": 1, "until": 1e6, "groups": ["third"], "effect": "leave"}]}
+        run(watch, {"deadline": 30}, leaves, rounds=2)
+        self.assertEqual(seen[0], (1, 0, [1, 4, 1], [True] * 3, []))
+        self.assertEqual(seen[1], (2, 30, [1, 4, 1], [True, True, False], ["counted", "down", "late"]))
+
+    def test_an_absent_miner_gets_no_work_whatever_its_weight(self):
+        away = {"churn": [{"type": "window", "from": 0, "until": 1e6, "groups": ["third"], "effect": "leave"}]}
+        shards = run(lambda r: [1, 1, 100], {"deadline": 100}, away).miners["shards"]
+        self.assertEqual(shards.tolist(), [240, 240, 0])
+
+    def test_an_object_sizes_chunks_and_begins_each_run_anew(self):
+        policy = Growing()
+        for _ in range(2):
+            self.assertEqual(run(policy, SHARED).summary["dispatch"]["chunks"], 120 + 60 + 40 + 30)
+        self.assertEqual(run(Fixed(7), SHARED).digest, run("none", {"dispatch": {"queue": "shared", "chunk": 7}}).digest)
+
+    def test_a_resumed_run_has_the_state(self):
+        def stop(done):
+            if done.round == 2:
+                raise StopIteration
+
+        for make, protocol in ((lambda: by_last_rate, None), (Growing, SHARED)):
+            with tempfile.TemporaryDirectory() as folder:
+                run(make(), protocol, out=f"{folder}/run", on_round=stop)
+                resumed = run(make(), protocol, out=f"{folder}/run", resume=True)
+            self.assertEqual(resumed.digest, run(make(), protocol).digest)
+
+    def test_it_is_a_value_of_an_axis(self):
+        table = sm.sweep(THREE, {"/allocation/policy": ["none", by_last_rate]}, seeds=2, metrics=["round_s"])
+        self.assertEqual(sorted(table["round_s"].round()), [25, 25, 40, 40])
+
+    def test_mistakes_are_named(self):
+        for policy, protocol, words in (
+            (lambda r: [1, -2, 1], None, "gave miner 1 the weight -2"),
+            (lambda r: [1, 1], None, "3"),
+            (lambda r: [1, np.nan, 1], None, "finite"),
+            (Fixed(2.5), SHARED, "returned 2.5 for miner"),
+            (Fixed(0), SHARED, "120 shards wait"),
+            (Fixed(1), None, "chooses the sizes of chunks"),
+            (Growing, SHARED, r"such as Growing\(\)"),
+        ):
+            with self.subTest(words), self.assertRaisesRegex(Exception, words):
+                run(policy, protocol)
+
+
+class Tutorial(unittest.TestCase):
+    def test_its_python_runs_and_prints_what_it_shows(self):
+        page = (pathlib.Path(__file__).parents[2] / "docs/tutorial-policy.md").read_text(encoding="utf-8")
+        blocks = re.findall(r"```python\n(.*?)```\n(?:\n```output\n(.*?)```)?", page, re.DOTALL)
+        self.assertGreater(len(blocks), 2)
+        names = {"__name__": "__main__"}
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(self.enterContext(tempfile.TemporaryDirectory()))
+        for code, shown in blocks:
+            with contextlib.redirect_stdout(io.StringIO()) as printed:
+                exec(code, names)
+            self.assertEqual(printed.getvalue(), shown)
+
+
+if __name__ == "__main__":
+    unittest.main()
