@@ -80,17 +80,18 @@ std::string miners_in_step(const Network& network, const NetworkRun& run, const 
 
 // Updates that fill a link overflow its queue, and TCP needs several round trips to recover. Distant senders suffer
 // most if they compete with near ones. docs/validation.md has the measurements behind these numbers.
-std::string packet_loss(const Network& network, const NetworkRun& run, const Summary& summary) {
+std::string packet_loss(const Network& network, const NetworkRun& run, const RunResult& result) {
+  const Summary& summary = result.summary;
   constexpr double kFullShare = 1.0 / 3, kRoundTrips = 8, kNotableIfUnequal = 0.1, kNotableIfEqual = 0.25;
   if (run.upload_link.busy_s < kFullShare * summary.virtual_time_s || shared_link_wait(summary) < kNotableShareOfRun)
     return {};
   std::vector<double> latencies_s;
   for (const auto& [miner, latency_s] : run.upload_latencies_s)
-    if (run.results[miner] > 0) latencies_s.push_back(latency_s);
+    if (result.miners.results[miner] > 0) latencies_s.push_back(latency_s);
   if (latencies_s.size() < 2) return {};
   // In asynchronous mode, a miner's turn takes the place of a round.
   const bool is_asynchronous = network.config.protocol.is_asynchronous();
-  const auto workers = std::ranges::count_if(run.results, [](std::uint64_t results) { return results > 0; });
+  const auto workers = std::ranges::count_if(result.miners.results, [](std::uint64_t results) { return results > 0; });
   const double turns = is_asynchronous ? run.totals["results"].sum.value() / static_cast<double>(workers)
                                        : static_cast<double>(run.totals.rounds());
   const auto [nearest_s, farthest_s] = std::ranges::minmax(latencies_s);
@@ -123,7 +124,7 @@ void keep_busiest_links(const Network& network, const network::Network& links, N
 
 void warn_of_shared_links(const Network& network, const NetworkRun& run, RunResult& result) {
   if (!run.hub || result.summary.virtual_time_s <= 0) return;
-  for (const std::string& warning : {miners_in_step(network, run, result), packet_loss(network, run, result.summary)})
+  for (const std::string& warning : {miners_in_step(network, run, result), packet_loss(network, run, result)})
     if (!warning.empty()) result.summary.warnings.push_back(warning);
 }
 
