@@ -27,6 +27,11 @@ def is_policy(value: object) -> bool:
     return has_methods or callable(value)
 
 
+def is_saved_whole(place: str, value: object) -> bool:
+    """Whether checkpoints keep the attributes of the object at this place."""
+    return place == PLACE and not isinstance(value, types.FunctionType)
+
+
 class Session:
     """Holds the state of a policy in one run."""
 

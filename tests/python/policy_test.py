@@ -97,8 +97,8 @@ class Policies(unittest.TestCase):
             self.assertEqual(resumed.digest, run(make(), protocol).digest)
 
     def test_it_is_a_value_of_an_axis(self):
-        table = sm.sweep(THREE, {"/allocation/policy": ["none", by_last_rate]}, seeds=2, metrics=["round_s"])
-        self.assertEqual(sorted(table["round_s"].round()), [25, 25, 40, 40])
+        sweep = sm.sweep(THREE, {"/allocation/policy": ["none", by_last_rate]}, seeds=2, metrics=["round_s"])
+        self.assertEqual(sorted(sweep.runs["round_s"].round()), [25, 25, 40, 40])
 
     def test_mistakes_are_named(self):
         for policy, protocol, words in (

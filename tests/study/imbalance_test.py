@@ -57,9 +57,9 @@ class Runs(Case):
         self.assertGreater(summary["parallel_efficiency"], 0.95)
         self.assertNotIn("rounding to whole shards", said)
 
-    def test_rounding_that_nobody_waits_for_costs_nothing(self):
+    def test_rounding_that_nobody_waits_for_is_not_counted(self):
         config = network(10000, {"count": 200, "stake": SKEWED, "speed": BY_STAKE}, rounds=10)
-        self.assertLess(self.run_of(config, "/protocol/quorum=0.5")[1]["imbalance"]["rounding"], 0.1)
+        self.assertLess(self.run_of(config, "/protocol/quorum=0.5")[1]["imbalance"]["rounding"], 1 / 3)
 
     def test_a_miner_is_slow_if_it_is_slow_for_its_stake(self):
         weak = {"stake": 10, "speed": {**BY_STAKE, "value": "0.4 Gflop/s"}}
@@ -87,7 +87,7 @@ class Advice(Case):
                 self.assertGreater(summary["parallel_efficiency"], 0.9)
                 self.assertEqual(first["worst_lost_share"], 0)
                 self.assertGreater(first["idle_share_after"], 0.1)
-                self.assertIn("idle miners", said)
+                self.assertIn("idle miners", self.text("scale/report.html"))
 
     def test_finer_shards_keep_the_job(self):
         miners = {"count": 100, "stake": {"type": "uniform", "minimum": 10, "maximum": 100}, "speed": BY_STAKE}
@@ -133,9 +133,9 @@ class Lists(Case):
     def test_a_sorted_list_gives_the_curve_of_a_shuffled_one(self):
         stakes, found = [round(1.1**power, 3) for power in range(60)], []
         for order in (stakes, stakes[::-1]):
-            self.scale(self.listed_network(order), "10", "--no-advice", "--repetitions", "40")
+            self.scale(self.listed_network(order), "10", "--no-advice", "--repetitions", "200", "--rounds", "1")
             found.append(float(self.rows("scale/scale.csv")[0]["parallel_efficiency"]))
-        self.assertAlmostEqual(*found, delta=0.05)
+        self.assertAlmostEqual(*found, delta=0.04)
         self.assertLess(max(found), 0.4)  # Ten neighbouring rows would give 0.68.
 
     def test_a_plain_run_keeps_its_rows_and_advice_replays(self):

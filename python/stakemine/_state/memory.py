@@ -15,6 +15,7 @@ import threading
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from .. import _policy
 from . import source
 from .places import Globals, Missing, Place, Values
 from .reach import Reach
@@ -178,7 +179,7 @@ class Memory:
             if _period.users[key] > 1 and _period.changes(key):
                 problem = f"runs at the same time share the objects that the function changes; use threads=1, or {_REMEDY}"
                 warnings.append((pointer, problem))
-            elif self.is_resumed and _period.changes(key):
+            elif self.is_resumed and _period.changes(key) and not _policy.is_saved_whole(pointer, self._functions[pointer]):
                 problem = f"the function changes objects that no checkpoint has, so a resumed run may differ; {_REMEDY}"
                 warnings.append((pointer, problem))
         return warnings
