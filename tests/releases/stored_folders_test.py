@@ -30,7 +30,22 @@ CORRECTED = pathlib.Path(__file__).resolve().parent / "corrected"
 IS_UPDATING = "--update" in sys.argv
 RUNS = ["run", "validators", "model", "interrupted-run"]
 # These names stated something about a result that a later release has corrected.
-CORRECTED_NAMES = {}
+CORRECTED_NAMES = {
+    # Each round of this run now updates the model.
+    **{
+        (release, "run"): {("summary.json", "/last_refusal"), ("findings.json", "no update")}
+        for release in ("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0")
+    },
+    # A wait now names its miner only for a fault or a straggler.
+    **{
+        ("0.7.0", name): {("summary.json", "/waits/causes/*/miner"), ("summary.json", "/waits/slowest/cause/miner")}
+        for name in ("validators", "model")
+    },
+}
+# A stress test has these names only if it lasts long enough, or if the machine is busy.
+NAMES_BY_CHANCE = {("findings.json", topic) for topic in ("cpu", "length", "unchecked")} | {
+    ("summary.json", f"/cells/*/course/*/{key}") for key in ("elapsed_s", "messages_a_second")
+}
 OTHER_MATH = "was computed with another math library"
 
 
@@ -171,7 +186,7 @@ class Release:
         for name in filter(os.path.exists, ["run", "validators", "model", "sweep", "scale", "stress", "incentives"]):
             with self.subTest(name):
                 corrected = CORRECTED_NAMES.get((self.folders.parent.name, name), set())
-                self.assertEqual(lost_names(name, repeat(name)) - corrected, set())
+                self.assertEqual(lost_names(name, repeat(name)) - corrected - NAMES_BY_CHANCE, set())
 
     def test_diff_opens_studies(self):
         for name in ["sweep", "scale"]:
@@ -304,7 +319,7 @@ class Comparison(unittest.TestCase):
         now = repeat("model")
         replace_in(f"{now}/findings.json", rb'"training loss"', b'"loss"')
         replace_in(f"{now}/summary.json", rb'"lost_share"', b'"lost"')
-        replace_in("model/miners.csv", rb"quota", b"old_quota")
+        rewrite_rows("model/miners.csv", lambda row: row | {"old_quota": "1"})
         planted = {("findings.json", "training loss"), ("summary.json", "/lost_share"), ("miners.csv", "old_quota")}
         self.assertLessEqual(planted, lost_names("model", now))
         self.assertLessEqual(planted, lost_names(now, "model"))
@@ -320,6 +335,11 @@ class Comparison(unittest.TestCase):
         self.assertEqual(stakemine("diff", "old", "new").stdout, "equal\n")
         rewrite_rows("old/scale.csv", lambda row: row | {"messages": "7"} if row["nodes"] == "8" else row)
         self.assertRegex(stakemine("diff", "old", "new", status=1).stdout, r"1 line differs.* line 3\n +messages +7 ")
+
+    def test_the_threads_of_a_scaling_study_are_no_difference(self):
+        for threads in ("1", "2"):
+            stakemine("scale", "network.json", "--nodes", "4", "--no-advice", "--threads", threads, "--out", threads)
+        self.assertRegex(stakemine("diff", "1", "2").stdout, r"(?s)/threads/0.*equal")
 
     def test_only_the_content_of_an_input_is_a_difference(self):
         shutil.copy("rows.csv", "moved.csv")

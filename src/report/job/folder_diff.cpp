@@ -171,6 +171,10 @@ class DifferenceSearch {
     // If a field that only the newer release writes changes a result, the tables show that.
     if (has_two_releases())
       std::erase_if(differences, [&](const ConfigDifference& field) { return field.values[older()].empty(); });
+    // The threads of a scaling study change only real times. Under the wall clock, its tables show that.
+    for (ConfigDifference& field : differences)
+      if (std::string_view{name} == "scale.json" && field.pointer.starts_with("/threads/"))
+        field.changes_results = false;
     write_configs(std::move(differences));
   }
 
