@@ -17,7 +17,7 @@ TIMING = {
     "seed": 1,
     "rounds": 2,
     "task": {"type": "timing", "parameters": 100000, "step_time": "1 s"},
-    "miners": [{"count": 9}, {"count": 1, "speed": "0.25 Gflop/s"}],
+    "miners": [{"count": 8}, {"count": 2, "speed": "0.25 Gflop/s"}],
 }
 DATA = {"type": "make_classification", "n_samples": 200, "n_features": 4}
 LEARNING = {"seed": 1, "rounds": 8, "task": {"type": "learning", "data": DATA}, "miners": [{"count": 6}]}
@@ -62,10 +62,10 @@ class Topics(unittest.TestCase):
     def test_a_sweep_names_its_figures_as_they_were_released(self):
         sweep = {"base": "timing.json", "axes": [DEADLINES], "repetitions": 2}
         records = self.records("sweep", sweep | {"metrics": ["round_s"]})
-        cards = ["best time of a round", "worst time of a round", "cells with failed runs"]
+        cards = ["best time of a round", "cells with failed runs"]
         self.assert_has(records, card=cards, answer=["choice", "failures"], basis=["basis", "tie", "loss"])
         records = self.records("sweep", sweep | {"metrics": ["lost_share"]})
-        self.assert_has(records, card=["best share of lost shards"])
+        self.assert_has(records, card=["best share of lost shards", "worst share of lost shards"])
 
     def test_a_sweep_names_the_price_of_its_choice(self):
         axis = {"pointer": "/task/local_steps", "values": [1, 4]}

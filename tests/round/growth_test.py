@@ -205,7 +205,7 @@ class Memory(unittest.TestCase):
     def test_a_sweep_announces_no_less_than_a_run_takes(self):
         many_cores = {"task": {"shards_per_miner": 64}, "protocol": {"dispatch": {"per_core": True, "prefetch": 3}}}
         config = merged(design("dispatch", 1), many_cores) | {"rounds": 1, "miners": [{"count": 500, "cores": 16}]}
-        shown = on_terminal("sweep", config, "of memory per run")
+        shown = on_terminal("sweep", config, "memory")
         announced = re.search(r"at most ([\d.]+) MB of memory", shown)
         self.assertGreater(1e6 * float(announced[1]), measure(PROGRAM, config).peak_bytes)
 
