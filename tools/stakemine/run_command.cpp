@@ -15,6 +15,7 @@
 
 #include "core/platform/single_heap.hpp"
 #include "engine/parallel_meter.hpp"
+#include "report/text/result_text.hpp"
 
 #include <cstdio>
 #include <cstdlib>
@@ -123,8 +124,8 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
       print_json([&](std::ostream& out) { report::write_summary_json(out, done.result.summary); });
     } else if (!arguments.quiet) {
       const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
-      print_result(printable(std::filesystem::path{config.file}.stem().string()) + ": " +
-                   report::closing_summary(done.result, {}, verbosity));
+      print_result(report::with_config_name(std::filesystem::path{config.file}.stem().string(),
+                                            report::closing_summary(done.result, {}, verbosity)));
       if (!arguments.verbose) print_left_out(config);
       advise_profile(config);
       print_report_line(done.directory, stdout);

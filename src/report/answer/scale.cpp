@@ -11,6 +11,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/plain_number.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -28,7 +29,8 @@ using study::SizeLimits;
 std::string factor_with_interval(const study::SpeedFactor& factor) {
   const auto& interval = factor.interval;
   if (!interval || factor_text(interval->low) == factor_text(interval->high)) return factor_text(factor.value);
-  const auto number = [](double end) { return factor_text(end).substr(0, factor_text(end).find("×")); };
+  const double digit = factor.value >= 9.95 ? 1 : factor.value >= 2 ? 0.1 : 0.01;  // as in the factor
+  const auto number = [&](double end) { return end < 10 * digit ? plain_number(end, first_digit_of(end) / 10) : plain_number(end, digit); };
   return fmt::format("{} ({} to {})", factor_text(factor.value), number(interval->low), number(interval->high));
 }
 
@@ -39,7 +41,11 @@ std::string change_text(const std::vector<config::Override>& set, std::string_vi
 
 std::string before_and_after(std::string_view path, const std::optional<study::BeforeAndAfter>& figure) {
   if (!figure) return {};
-  const std::string before = format_result(path, figure->before), after = format_result(path, figure->after);
+  const auto text = [&](double value) {
+    const std::string usual = format_result(path, value);
+    return usual == "under 0.1 %" ? "0.0 %" : usual;  // The columns of advice have little room.
+  };
+  const std::string before = text(figure->before), after = text(figure->after);
   return before == after ? after : before + " → " + after;
 }
 

@@ -77,7 +77,7 @@ std::string title_of_curve(const ScaleReport& report, const ScaleSizes& sizes) {
   if (sizes.empty()) return title;
   if (have_equal_seeds(sizes)) title += ", " + plural(sizes.front().runs(), "seed");
   if (sizes.front().runs() > 1) title += " (mean ± 95 % CI)";
-  return title + (sizes.front().mean("speed_up") ? "; speed-up over the median miner" : "");
+  return title;
 }
 
 // It has a row for each size. Under the wall clock, each number of threads has its own.
@@ -88,6 +88,7 @@ ResultTable curve_table(const ScaleReport& report) {
     for (std::size_t place = 0; place < threads; ++place)
       rows.emplace_back(threads > 1 ? report.network_by_threads[place] : report.network, size);
   ResultTable table{.topic = "curve"};
+  if (!rows.empty() && rows.front().mean("speed_up")) table.caption = "the speed-up is relative to the median miner";
   table.add_column("nodes", rows, [](const ScaleSize& size) { return format_count(size.nodes()); });
   if (threads > 1) table.add_column("threads", report.simulator.cells, [](const auto& cell) { return cell[1]; });
   if (!have_equal_seeds(rows))

@@ -109,7 +109,9 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
     add_range(head, "round_s", [&](const StressCell& cell) { return repeated_latencies_s(cell, quantile.second); });
   }
   add("max queue depth", [](const StressCell& cell) { return cell.deepest() ? format_count(*cell.deepest()) : ""; });
-  add("migrations", [](const StressCell& cell) { return cell.moves ? format_count(*cell.moves) : ""; });
+  // The offered rate takes the room of the migrations.
+  const bool is_steady = std::ranges::any_of(report.cells, [](const StressCell& cell) { return cell.offered_a_second.has_value(); });
+  (is_steady ? totals : table).add_column("migrations", report.cells, [](const StressCell& cell) { return cell.moves ? format_count(*cell.moves) : ""; });
   if (std::ranges::any_of(report.cells, [](std::string_view state) { return state != "clean"; }, state_of_cell))
     add("invariants", state_of_cell);
   findings.add(std::move(table));

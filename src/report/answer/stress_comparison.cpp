@@ -50,12 +50,14 @@ bool ranges_lie_apart(const std::vector<double>& a, const std::vector<double>& b
   return std::ranges::max(a) < std::ranges::min(b) || std::ranges::max(b) < std::ranges::min(a);
 }
 
+std::uint64_t count_of_stored_cell(const config::Value& cell, std::string_view key) {
+  const config::Value* const value = cell.find(key);
+  return value != nullptr && value->is_unsigned_integer() ? value->unsigned_integer() : 0;
+}
+
 std::string name_of_stored_cell(const config::Value& cell) {
-  const auto count = [&](std::string_view key) {
-    const config::Value* const value = cell.find(key);
-    return value != nullptr && value->is_unsigned_integer() ? value->unsigned_integer() : 0;
-  };
-  return plural(count("nodes"), "node") + " on " + plural(count("threads"), "thread");
+  return plural(count_of_stored_cell(cell, "nodes"), "node") + " on " +
+         plural(count_of_stored_cell(cell, "threads"), "thread");
 }
 
 constexpr std::array<std::string_view, 2> kUndeliveredFigures{"dropped", "refused"};
@@ -74,7 +76,7 @@ double undelivered_in(const config::Value& cell, std::string_view figure) {
 }
 
 ResultTable table_of_tests(std::span<const StoredStress> tests) {
-  ResultTable table{.topic = "invariants", .heads = {"test", "size", "rate", "p50", "p99", "outcome"}};
+  ResultTable table{.topic = "invariants", .heads = {"test", "nodes", "threads", "rate", "p50", "p99", "outcome"}};
   for (const StoredStress& test : tests)
     for (const config::Value& cell : test.cells()) {
       const auto time = [&](std::size_t quantile) {
@@ -82,8 +84,9 @@ ResultTable table_of_tests(std::span<const StoredStress> tests) {
         return time_s > 0 ? format_duration(time_s) : "–";
       };
       const auto rate = static_cast<std::uint64_t>(std::llround(speed_figure_of(cell, {})));
-      table.rows.push_back(
-          {test.name, name_of_stored_cell(cell), format_count(rate) + "/s", time(0), time(2), test.verdict()});
+      table.rows.push_back({test.name, format_count(count_of_stored_cell(cell, "nodes")),
+                            format_count(count_of_stored_cell(cell, "threads")), format_count(rate) + "/s", time(0),
+                            time(2), test.verdict()});
     }
   return table;
 }
@@ -173,6 +176,10 @@ Findings findings_of(std::span<const StoredStress> tests) {
       verdict = is_noise ? "No rate differs by more than the spread of the repetitions."
                          : fmt::format("Change of the rate in `{}`: {} with {} ({}).", other.name, change.change(),
                                        change.cell, change.certainty());
+    }
+    if (first.cells().size() == 1 && other.cells().size() == 1) {  // The table of the tests has their sizes.
+      table.heads.erase(table.heads.begin());
+      for (std::vector<Clause>& row : table.rows) row.erase(row.begin());
     }
     findings.add(std::move(table));
   }

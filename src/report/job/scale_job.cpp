@@ -8,13 +8,13 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/tasks/task.hpp"
 
-#include "core/printable.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/scale_extension.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
+#include "report/text/result_text.hpp"
 #include "report/text/scale_terminal.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -203,7 +203,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   ScaleJobResult result;
   result.report = make_scale_report(study_, session.journal().records());
   if (options_.found)
-    options_.found(printable(std::filesystem::path{config.file}.stem().string()) + ": " + curve_text(result.report));
+    options_.found(with_config_name(std::filesystem::path{config.file}.stem().string(), curve_text(result.report)));
   if (has_curve && result.report.seeks_advice && !result.report.is_in_real_time) {
     seek_advice(study_, estimates_, session.journal(), trials, options_);
     result.report = make_scale_report(study_, session.journal().records());

@@ -40,6 +40,13 @@ std::string paragraph_text(const ResultParts& parts, std::size_t width) {
 
 }  // namespace
 
+std::string with_config_name(const std::string& name, const std::string& text) {
+  const std::size_t end = std::min(text.find("\n\n"), text.size() - 1);
+  std::string title = text.substr(0, end);
+  std::ranges::replace(title, '\n', ' ');
+  return wrapped_lines(printable(name) + ": ", title, 0) + text.substr(end + 1);
+}
+
 std::string table_text(const ResultPart& table, std::size_t width) {
   const std::string caption = table.text.empty() ? "" : wrapped_lines("  ", table.text, 2, width);
   if (!table.has_commands) return caption + aligned_table(table.heads, table.rows, width);

@@ -16,6 +16,8 @@ namespace stakemine::report {
 [[nodiscard]] std::string result_text(const Findings& findings, Verbosity verbosity = Verbosity::brief);
 [[nodiscard]] std::string result_text(const std::string& title, std::span<const ResultPart> parts, Verbosity verbosity,
                                       std::size_t width);
+/// Puts the name of a config before the title of a drawn result, and wraps the title again.
+[[nodiscard]] std::string with_config_name(const std::string& name, const std::string& text);
 /// Returns one table with its caption and its commands.
 [[nodiscard]] std::string table_text(const ResultPart& table, std::size_t width = terminal_width());
 

@@ -30,13 +30,12 @@ bool is_number_with_unit(std::string_view before, std::string_view after) {
 
 // A name such as "10 parameter servers" or "8-bit quantisation" is no number, but "3 tokens" and "under 0.1 %" are.
 bool is_number_cell(std::string_view cell) {
-  constexpr std::size_t kLongestUnit = 7;
-  std::size_t letters = 0;
-  for (const char character : cell.substr(0, cell.find(", "))) {
-    letters = character >= 'a' && character <= 'z' ? letters + 1 : 0;
-    if (letters > kLongestUnit) return false;
-  }
-  return begins_with_number(cell) || (cell.ends_with('%') && (cell.starts_with("under ") || cell.starts_with("over ")));
+  constexpr std::ptrdiff_t kMostLetters = 10;
+  const auto is_letter = [](char character) { return character >= 'a' && character <= 'z'; };
+  if (cell.starts_with("under ") || cell.starts_with("over ")) return cell.find('%') != std::string_view::npos;
+  // An interval or a remark may follow the number.
+  const std::string_view first = cell.substr(0, std::min(cell.find(", "), cell.find(" (")));
+  return begins_with_number(cell) && (first.ends_with('%') || std::ranges::count_if(first, is_letter) <= kMostLetters);
 }
 
 // Whether the space is within a duration such as "6 min 27 s".
@@ -122,7 +121,7 @@ std::size_t width_of_columns(const std::vector<TextColumn>& columns) {
 
 // Wraps the texts as little as possible. If the table is too wide in any case, they only leave room for other columns.
 void wrap_texts(std::vector<TextColumn>& columns, std::size_t width) {
-  constexpr std::size_t kNarrowest = 22;
+  constexpr std::size_t kNarrowest = 18;
   const auto fits_with = [&](std::size_t limit) {
     for (TextColumn& column : columns)
       if (!column.is_number && &column != &columns.back()) column.limit = limit;
