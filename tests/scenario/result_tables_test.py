@@ -278,10 +278,12 @@ class Results(unittest.TestCase):
         self.assertTrue((self.folder / "out/report.html").exists())
 
     def test_comparisons_of_times_have_their_ratio(self):
-        self.write({"seed": 1, "rounds": 1, "task": {"type": "timing", "step_time": "500 s"}, "miners": [{"count": 2}]})
+        # With equal work, the slow miner computes three shards instead of one.
+        task = {"type": "synthetic", "shards": 6, "shard_work": "500 Gflop"}
+        self.write({"seed": 1, "rounds": 1, "task": task, "miners": [{"stake": 5, "speed": 5e9}, {"stake": 1}]})
         self.call("run net.json --out a")
-        self.call("run net.json --set /task/step_time=1500s --out b")
-        axis = {"pointer": "/miners/0/speed", "values": [3e9, 1e9]}
+        self.call("run net.json --set /allocation/weighting=equal --out b")
+        axis = {"pointer": "/allocation/weighting", "values": ["stake", "equal"]}
         self.write({"base": "net.json", "axes": [axis], "repetitions": 1, "metrics": ["round_s"]}, "sweep.json")
         for line in ("report a b", "sweep sweep.json"):
             table = next(part for part in self.parts(line) if "rows" in part)

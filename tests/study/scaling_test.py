@@ -138,7 +138,7 @@ class Curve(Case):
             self.assertAlmostEqual(summary["compute_utilisation"], 16 / 64, 3)
 
     def test_the_answer_fits_a_terminal(self):
-        words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2", "--repetitions", "2"]
+        words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2"]
         done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
         lines = done.stdout.splitlines()
         self.assertLessEqual(len(lines), 30)
