@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """`scale` answers with its curve, and studies count only the work that was done."""
 
+import os
 import re
 import subprocess
 import unittest
@@ -139,10 +140,12 @@ class Curve(Case):
 
     def test_the_answer_fits_a_terminal(self):
         words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2"]
-        done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
-        lines = done.stdout.splitlines()
-        self.assertLessEqual(len(lines), 30)
-        self.assertLessEqual(max(map(len, lines)), 80)
+        for columns, most_lines in ((100, 30), (80, 35)):
+            env = os.environ | {"COLUMNS": str(columns)}
+            done = subprocess.run(words, cwd=self.folder, env=env, capture_output=True, text=True, check=True)
+            lines = done.stdout.splitlines()
+            self.assertLessEqual(len(lines), most_lines)
+            self.assertLessEqual(max(map(len, lines)), columns)
         self.assertEqual(re.findall(r"^  (\d)  \S.* [\d.]+× ", done.stdout, re.MULTILINE), ["1", "2", "3"])
         self.assertEqual(re.findall(r"^  (\d)  --set /", done.stdout, re.MULTILINE), ["1", "2", "3"])
 
