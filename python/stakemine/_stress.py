@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _config, _core, _long_calls, _page, _shard_work
+from . import _config, _core, _long_calls, _page, _policy, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, warn_of, whole_number
 from ._errors import Interrupted
 from ._progress import Line
@@ -80,7 +80,7 @@ def stress(
     """
     changes = {**(set or {}), **({} if seed is None else {"/seed": seed})}
     request = _config.Request(config, changes)
-    if request.functions.keys() - {_shard_work.PLACE}:
+    if request.functions.keys() - {_shard_work.PLACE, _policy.PLACE}:
         request = plain_request(config, changes)
     options = {
         "duration": None if duration is None else real_number("duration", duration),
