@@ -23,7 +23,8 @@ file(WRITE ${folder}/network.json [[{"seed": 1, "rounds": 1, "aggregation": "mea
 step("configuring the manual's program" ${CMAKE_COMMAND} -S ${folder} -B ${folder}/build -G ${GENERATOR}
   -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_PREFIX_PATH=${prefix})
 step("building the manual's program" ${CMAKE_COMMAND} --build ${folder}/build)
-step("running the manual's program" ${CMAKE_COMMAND} -E chdir ${folder} build/my_program)
+step("running the manual's program" ${CMAKE_COMMAND} -E chdir ${folder} build/my_program
+  run network.json --set /aggregation=sign_of_sum --out runs/sign)
 if(NOT output MATCHES "runs/sign/report.html" OR NOT EXISTS ${folder}/runs/sign/report.html)
   message(FATAL_ERROR "the manual's program has no page; it printed: ${output}")
 endif()
