@@ -35,7 +35,7 @@ SpeedSource AllocationConfig::speed_source() const {
 }
 
 bool AllocationConfig::has_policy() const {
-  return policy && &policy.info() != &AllocationPolicy::family().info(0);
+  return policy && *policy.info().type != *AllocationPolicy::family().info(0).type;
 }
 
 }  // namespace stakemine::stake

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/balance_designs.hpp"
 
+#include "stakemine/stake/apportionment_rules.hpp"
 #include "stakemine/study/limits.hpp"
 #include "stakemine/tasks/task.hpp"
 
@@ -39,7 +40,7 @@ Candidates work_by_speed(const ExperimentConfig& config) {
 Candidates dhondt_rule(const ExperimentConfig& config) {
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", kRoundingLimit, "A miner whose share is far below one shard never works.")};
-  if (config.allocation_or_default().rule.name() == "dhondt") return {};
+  if (config.allocation_or_default().rule.is<stake::Dhondt>()) return {};
   return whole_design(kDesign, {{{"allocation", "type"}, "dhondt"}});
 }
 
@@ -48,7 +49,7 @@ Candidates finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
   constexpr double kMostShards = 1e12, kManyBytes = 100;
   static const config::FieldOptions kDesign{.relief = config::becomes("", kRoundingLimit)};
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
-  if (task == nullptr || config.allocation_or_default().rule.name() == "quota_method") return {};  // It is too slow.
+  if (task == nullptr || config.allocation_or_default().rule.is<stake::QuotaMethod>()) return {};  // It is too slow.
   const tasks::LengthRules rules = tasks::length_rules_of(*task);
   if (!rules.work.is_constant() || !rules.size_bytes.is_constant()) return {};
   const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());

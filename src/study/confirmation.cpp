@@ -2,6 +2,8 @@
 #include "study/confirmation.hpp"
 
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/network/outage.hpp"
+#include "stakemine/network/slowdowns.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include <algorithm>
@@ -32,9 +34,10 @@ Evidence evidence_despite_rare_losses(std::span<const double> margins, std::opti
 bool has_rare_faults(const experiment::ExperimentConfig& config) {
   const network::FaultsConfig& faults = config.faults;
   const auto is_drawn = [](const auto& outages) {
-    return outages.process.name() != "window" && outages.process.name() != "trace";
+    return !outages.process.template is<network::WindowOutage>() &&
+           !outages.process.template is<network::TraceOutages>();
   };
-  const auto straggles = [](const auto& group) { return group.slowdown.name() == "share_of_rounds"; };
+  const auto straggles = [](const auto& group) { return group.slowdown.template is<network::ShareOfRounds>(); };
   return faults.concern_messages() || std::ranges::any_of(faults.churn, is_drawn) ||
          std::ranges::any_of(faults.partitions, is_drawn) || std::ranges::any_of(faults.hub_outage, is_drawn) ||
          std::ranges::any_of(config.miners, straggles);

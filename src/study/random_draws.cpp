@@ -3,6 +3,8 @@
 
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/network/star.hpp"
+#include "stakemine/stake/weighting.hpp"
 
 #include <algorithm>
 #include <array>
@@ -56,7 +58,7 @@ bool draws_faults(const network::FaultsConfig& faults) {
 }
 
 bool has_identical_miners(const experiment::ExperimentConfig& config) {
-  if (config.miners.size() != 1 || config.network.name() != "star" || config.faults.any()) return false;
+  if (config.miners.size() != 1 || !config.network.is<network::Star>() || config.faults.any()) return false;
   const experiment::MinerGroup& group = config.miners.front();
   return group.speed.is_constant() &&
          std::ranges::all_of(std::array{&group.stake, &group.latency, &group.bandwidth, &group.upload, &group.download},
@@ -72,9 +74,9 @@ bool draws_among_ties(const protocol::ProtocolConfig& protocol) {
 // A random rule of allocation has nothing to draw if each miner's quota is a whole number of shards.
 bool has_whole_quotas(const experiment::ExperimentConfig& config, const tasks::SyntheticTask::Options& task) {
   const stake::AllocationConfig allocation = config.allocation_or_default();
-  const bool by_stake = allocation.weighting.name() == "stake";
-  if ((!by_stake && allocation.weighting.name() != "equal") || allocation.speed != stake::SpeedSource::none ||
-      !config.faults.churn.empty() || config.incentives.compound)
+  const bool by_stake = allocation.weighting.is<stake::StakeWeighting>();
+  if ((!by_stake && !allocation.weighting.is<stake::EqualWeighting>()) ||
+      allocation.speed != stake::SpeedSource::none || !config.faults.churn.empty() || config.incentives.compound)
     return false;
   const auto weight_of = [&](const experiment::MinerGroup& group) -> double {
     if (!by_stake) return 1;

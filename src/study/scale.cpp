@@ -7,6 +7,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/network/outage.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
 #include "experiment/config/check_config.hpp"
@@ -80,7 +81,7 @@ void divide_rows_again(experiment::ExperimentConfig& config) {
 // Lists of nodes are often sorted, so their first rows would show the order of the file. A trace of outages names its
 // nodes, which must then be the same under every seed.
 void draw_rows_of_long_lists(experiment::ExperimentConfig& config) {
-  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.name() == "trace"; };
+  const auto is_trace = [](const network::ChurnConfig& churn) { return churn.process.is<network::TraceOutages>(); };
   const bool has_trace = std::ranges::any_of(config.faults.churn, is_trace);
   for (experiment::MinerGroup& group : config.miners) {
     if (!group.shuffle.value_or(!has_trace)) continue;

@@ -4,6 +4,7 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/sweep.hpp"
+#include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
 #include "experiment/summary/lost_work.hpp"
@@ -66,7 +67,7 @@ bool changes_number_of_miners(const std::vector<std::string>& path) {
 // More miners then make each shard smaller.
 bool divides_job_among_miners(const experiment::ExperimentConfig& config) {
   const auto* const timing = config.task.options_as<tasks::TimingTask::Options>();
-  return timing != nullptr ? timing->scaling == tasks::Scaling::strong : config.task.name() == "learning";
+  return timing != nullptr ? timing->scaling == tasks::Scaling::strong : config.task.is<tasks::LearningTask>();
 }
 
 bool waits_for_shared_link(const experiment::Summary& summary) {

@@ -35,7 +35,7 @@ LEARNING = {
     ],
     "aggregation": {"type": "aggregation:trimmed_mean", "pre": ["pre_aggregation:bucketing"], "byzantine_share": 0.1},
     "exchange": {"type": "exchange:hub", "compression": ["compression:sign"]},
-    "network": {"type": "network:full_mesh", "paths": "latency_model:coordinates"},
+    "network": {"type": "network:full_mesh", "latency_model": "latency_model:coordinates"},
     "incentives": {"reward": "reward:work"},
     "runtime": {"threads": 1},
 }
@@ -43,14 +43,15 @@ GAME = {
     "deviations": [{"name": "zeros", "group": "m", "set": {"/behavior": "behavior:free_rider"}}],
     "coalitions": False,
     "dynamics": False,
-    "pairs": 16,
+    "pairs": 64,
+    "repairs": [{"pointer": "/incentives/slashing/wrong_result", "values": [0, 0.5]}],
 }
 SHARDS = {
     "seed": 1,
     "rounds": 5,
     "task": {"type": "task:synthetic", "shards": 40, "result_size": "10 MB"},
     "miners": [{"name": "m", "count": 5, "stake": STAKES, "work_cost": 15_000_000}],
-    "allocation": {"type": "allocation:webster", "weighting": "weighting:power"},
+    "allocation": {"type": "allocation:webster", "weighting": "weighting:power", "policy": "policy:none"},
     "protocol": {
         "verification": {"type": "verification:audit", "probability": 0.2},
         "reputation": {"rule": "reputation:moving_average"},
@@ -64,7 +65,7 @@ RATED = {
     **SHARDS,
     "miners": [{"name": "m", "count": 5, "stake": STAKES, "identities": 2}],
     "validators": [{"count": 3, "behavior": "validator_behavior:random"}],
-    "consensus": "consensus:yuma",
+    "consensus": "consensus:quorum",
     "faults": {"churn": [{"type": "outage:exponential", "up": "20 s", "down": "1 s"}]},
     "protocol": {"deadline": "10 s"},
     "report": {"split_pairs": 2},
@@ -162,8 +163,8 @@ class Aliases(WithMembers):
 
     def test_incentives(self) -> None:
         found = self.compare(SHARDS, ("incentives", "network.json"), "deviations.csv", "repairs.csv")
-        self.assertGreater(len(found["repairs.csv"]), 1)
-        self.compare({**LEARNING, "rounds": 2, "game": GAME}, ("incentives", "network.json"), "deviations.csv")
+        self.assertEqual(found["repairs.csv"][0]["high"], "0.5")
+        self.compare({**LEARNING, "rounds": 1, "game": {**GAME, "repairs": []}}, ("incentives", "network.json"), "deviations.csv")
 
     def test_stress(self) -> None:
         self.write(LOAD, "my_")
@@ -192,7 +193,7 @@ class Edits(WithMembers):
             *("/miners/0/stake/maximum=90", "/allocation/weighting/exponent=0.25", "/incentives/emission_per_epoch=99"),
             *("/aggregation/weighting=equal", "/miners/1/speed=2Gflop/s"),
         ]
-        for further, coded in (([], 10), (["/miners/1/behavior=honest", "/allocation/type=dhondt"], 8)):
+        for further, coded in (([], 9), (["/miners/1/behavior=honest", "/allocation/type=dhondt"], 7)):
             self.simulate(*(f"--set={edit}" for edit in edits + further), program=PLAIN)
             digest, _, text = self.call(PROGRAM, "edit", "network.json", *edits, *further).partition(" ")
             self.assertEqual(digest, self.stored("summary")["digest"])

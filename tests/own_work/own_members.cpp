@@ -108,8 +108,8 @@ void add_members() {
               incentive::RewardRule, learning::ClientSampling, learning::Compression, learning::DataSource,
               learning::LocalOptimizer, learning::Model, learning::Placement, learning::Training,
               network::ExchangePattern, network::NetworkModel, network::OutageProcess, network::PairLatency,
-              network::Slowdown, protocol::Staleness, protocol::Verification, stake::Apportionment, stake::Weighting,
-              stress::Load, tasks::Task>();
+              network::Slowdown, protocol::Staleness, protocol::Verification, stake::AllocationPolicy,
+              stake::Apportionment, stake::Weighting, stress::Load, tasks::Task>();
   add_member<Root, stake::Weighting>("root", "A root of the stake.");
   add_member<Moody, incentive::RewardRule>("moody", "Pays by work, at first.");
   add_member<Floor, stake::Apportionment>("floor", "Forgets the remainder.");
@@ -141,7 +141,7 @@ void edit_in_code(const std::string& file, std::span<char*> edits) {
   take_out_of_table(network.aggregation.rule);
   for (experiment::MinerGroup& group : network.miners) {
     take_out_of_table(group.behavior);
-    if (group.stake->is_constant()) continue;
+    if (group.stake->is_constant() || group.table != nullptr) continue;
     config::Choice<config::Distribution> stakes = group.stake->distribution();
     take_out_of_table(stakes);
     group.stake = config::Quantity{stakes};

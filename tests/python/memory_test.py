@@ -228,7 +228,8 @@ class Rewards(unittest.TestCase):
             np.testing.assert_allclose(run.miners.reward / run.miners.reward.sum(), np.array([1, 9, 25]) / 35, 1e-6)
 
     def test_survive_the_changes_of_a_study(self):
-        game = {"deviations": [{"name": "zeros", "group": "m", "set": {"/behavior": "free_rider"}}], "pairs": 16}
+        game = {"deviations": [{"name": "zeros", "group": "m", "set": {"/behavior": "free_rider"}}], "pairs": 64}
+        game["repairs"] = [{"pointer": "/incentives/slashing/wrong_result", "values": [0, 0.5]}]
         network = {
             **SHARDS,
             "miners": [{"name": "m", "count": 5, "stake": 10, "work_cost": 12_000_000}],
@@ -237,7 +238,7 @@ class Rewards(unittest.TestCase):
         }
         named, own = (sm.incentives(network, set={REWARD: one}).repairs for one in ("work", lambda r: r.work))
         self.assertTrue(own.equals(named))
-        self.assertTrue(own.set_index("pointer")["high"].notna()["/incentives/slashing/wrong_result"])
+        self.assertEqual(float(own["high"].iloc[0]), 0.5)
 
 
 if __name__ == "__main__":

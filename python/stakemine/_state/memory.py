@@ -35,6 +35,7 @@ class _Trace(NamedTuple):
 
 
 _traces: dict[int, _Trace] = {}  # by the id of the object
+_iterators: dict[int, Any] = {}  # those that earlier runs could reach, by their ids
 _lock = threading.RLock()
 
 
@@ -100,9 +101,11 @@ _period = _Period()
 
 
 def _forget_unused_objects() -> None:
-    """Lists and dicts have no weak references. Two references are left if only the trace has the object."""
+    """Lists and dicts have no weak references. Two references are left if only this module has the object."""
     for key in [key for key, trace in _traces.items() if sys.getrefcount(trace.place.target) <= 2]:
         del _traces[key]
+    for key in [key for key in _iterators if sys.getrefcount(_iterators[key]) <= 2]:
+        del _iterators[key]
 
 
 def _roots_of(value: Any) -> list[Any]:
@@ -123,13 +126,11 @@ class Memory:
     def __init__(self, functions: Mapping[str, Any]) -> None:
         self.is_resumed = False  # whether the next run continues from a checkpoint
         self._functions = functions
-        self._runs = 0
         self._watched: dict[int, dict[int, str]] = {}  # by thread: the objects with memory, and who reaches each
 
     def begin_run(self) -> Warnings:
         with _lock:
             _period.runs += 1
-            self._runs += 1
             watched = self._watched[threading.get_ident()] = {}
             warnings = [(place, text) for place in self._functions for text in self._watch(place, watched)]
             _period.users.update(watched.keys())
@@ -157,16 +158,19 @@ class Memory:
         for function in reach.functions:
             for name, use in source.uses_in(function.__code__):
                 uses[name].add(use)
-        logs, counted = set(), set()
+        logs, counted, iterators = set(), set(), {}
         for name, value in _named_values(reach):
             if isinstance(value, list) and uses[name] == {"append"}:
                 logs.add(id(value))
             elif isinstance(value, list) and uses[name] == {"append", "len"}:  # It may count the calls of all runs.
                 counted.add(id(value))
                 if value:
-                    yield f"the list `{name}` keeps the calls of earlier runs; if the result depends on its length, {_REMEDY}"
-            elif isinstance(value, Iterator) and not isinstance(value, io.IOBase) and uses[name] and self._runs > 1:
-                yield f"the iterator `{name}` cannot be set back, so this run continues an earlier one; {_REMEDY}"
+                    yield f"the list `{name}` keeps the calls of earlier runs; if its length matters, {_REMEDY}"
+            elif isinstance(value, Iterator) and not isinstance(value, io.IOBase) and uses[name]:
+                iterators[id(value)] = value
+                if id(value) in _iterators:
+                    yield f"the iterator `{name}` cannot be set back, so this run continues an earlier one; {_REMEDY}"
+        _iterators.update(iterators)
         for place in reach.places:
             if id(place.target) not in counted and not hasattr(place.target, "cache_info"):
                 _period.watch(place)
@@ -177,7 +181,7 @@ class Memory:
         warnings = []
         for key, pointer in watched.items():
             if _period.users[key] > 1 and _period.changes(key):
-                problem = f"runs at the same time share the objects that the function changes; use threads=1, or {_REMEDY}"
+                problem = f"runs at the same time share what the function changes; use threads=1, or {_REMEDY}"
                 warnings.append((pointer, problem))
             elif self.is_resumed and _period.changes(key) and not _policy.is_saved_whole(pointer, self._functions[pointer]):
                 problem = f"the function changes objects that no checkpoint has, so a resumed run may differ; {_REMEDY}"

@@ -3,6 +3,7 @@
 
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/experiment/config.hpp"
+#include "stakemine/stake/weighting.hpp"
 
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/config/check_tree.hpp"
@@ -174,7 +175,7 @@ void warn_of_unused_quorum_of(const ExperimentConfig& config, ConfigWarnings& wa
   if (rules.quorum_of != protocol::QuorumOf::stake) return;
   if (!rules.quorum) {
     warnings.emplace_back(R"(/protocol/quorum_of has no effect without a "quorum"; set that, or remove it)");
-  } else if (rules.dispatch && config.allocation_or_default().weighting.name() != "stake") {
+  } else if (rules.dispatch && !config.allocation_or_default().weighting.is<stake::StakeWeighting>()) {
     warnings.emplace_back(
         R"(/protocol/quorum_of has no effect, because with "dispatch" a quorum counts shards, and this weighting does )"
         "not divide them by stake; remove it");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/load_imbalance.hpp"
 
+#include "stakemine/stake/apportionment_rules.hpp"
+
 #include <algorithm>
 #include <functional>
 
@@ -24,7 +26,7 @@ LoadImbalance parts_of_imbalance(const RunResult& result) {
 
 std::string rounding_warning(const ExperimentConfig& config, const RunResult& result) {
   const std::vector<double>& quotas = result.miners.quota;
-  const bool may_round_better = config.allocation_or_default().rule.name() != "dhondt" &&
+  const bool may_round_better = !config.allocation_or_default().rule.is<stake::Dhondt>() &&
                                 std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
   return fmt::format(
       "rounding to whole shards costs {:.0f} % of the time, because all wait for a miner that has more than its exact "

@@ -2,6 +2,7 @@
 #include "experiment/summary/shared_links.hpp"
 
 #include "stakemine/config/cell_text.hpp"
+#include "stakemine/network/star.hpp"
 
 #include "experiment/run/wait_totals.hpp"
 #include "experiment/summary/equal_miners.hpp"
@@ -110,7 +111,7 @@ void keep_busiest_links(const Network& network, const network::Network& links, N
   run.upload_link = {std::string{kHubLink}, hub.busy_to_hub_s};
   run.busiest_link = {std::string{kHubLink}, std::max(hub.busy_to_hub_s, hub.busy_to_nodes_s)};
   if (network.config.exchange.is_tree() || network.config.exchange.is_direct()) return;
-  if (network.config.network.name() != "star") {
+  if (!network.config.network.is<network::Star>()) {
     std::map<std::size_t, LinkLoad> loads;  // A link may carry both directions together.
     for (const auto& [direction, busiest] : {std::pair{network::Direction::to_hub, &run.upload_link},
                                              std::pair{network::Direction::to_node, &run.busiest_link}}) {
