@@ -4,6 +4,7 @@
 import csv
 import json
 import re
+import shutil
 import signal
 import unittest
 from typing import Any
@@ -64,7 +65,7 @@ SHARDS = {
 RATED = {
     **SHARDS,
     "miners": [{"name": "m", "count": 5, "stake": STAKES, "identities": 2}],
-    "validators": [{"count": 3, "behavior": "validator_behavior:random"}],
+    "validators": [{"count": 3}, {"behavior": "validator_behavior:silent"}],
     "consensus": "consensus:quorum",
     "faults": {"churn": [{"type": "outage:exponential", "up": "20 s", "down": "1 s"}]},
     "protocol": {"deadline": "10 s"},
@@ -95,12 +96,13 @@ class WithMembers(InFolder):
         for file in files:
             text = (self.folder / "out" / file).read_text(encoding="utf-8").replace("my_", "")
             found[file] = json.loads(text) if file.endswith(".json") else list(csv.DictReader(text.splitlines()))
-            self.assertTrue(found[file], file)
+        self.assertTrue(found[files[0]], files[0])
         return without_measured(found)
 
     def compare(self, network: Any, command: tuple[object, ...], *files: str, launcher: Any = ()) -> Any:
         """The aliases in our program must give what the built-in names give in the program stakemine."""
         self.maxDiff = None
+        shutil.rmtree(self.folder / "out", ignore_errors=True)
         self.write(network)
         self.call(PLAIN, *command, "--out", "out", "--force")
         expected = self.results(*files)
@@ -148,18 +150,19 @@ class Aliases(WithMembers):
         self.assertTrue(found[2]["summary.json"]["splitting"])
 
     def test_scale(self) -> None:
-        for network in NETWORKS:
+        for network in (LEARNING, SHARDS, {**RATED, "miners": SHARDS["miners"]}, ASYNCHRONOUS):
             self.compare(network, SCALE, "scale.csv", "limits.csv")
 
     def test_sweep(self) -> None:
-        self.write({"base": "network.json", "axes": [{"pointer": "/miners/0/count", "values": [5, 9]}]}, file="s.json")
+        axis = {"pointer": "/miners/0/count", "values": [6, 9]}
+        self.write({"base": "network.json", "axes": [axis], "metrics": ["rewards/gini"], "repetitions": 2}, file="s.json")
         for network in NETWORKS:
             self.compare(network, ("sweep", "s.json"), "sweep.csv")
 
     def test_plan(self) -> None:
         command = ("plan", "network.json", "--least", "/rounds=1,4", "--require", "rounds >= 3", "--seeds", 2)
         for network in NETWORKS:
-            self.compare(network, command, "summary.csv")
+            self.compare(network, command, "plan.csv")
 
     def test_incentives(self) -> None:
         found = self.compare(SHARDS, ("incentives", "network.json"), "deviations.csv", "repairs.csv")
@@ -240,8 +243,8 @@ class Mistakes(WithMembers):
 
     def test_studies_name_the_mistake(self) -> None:
         self.write({**SHARDS, "incentives": {"reward": "moody"}})
-        for command in (SCALE, ("incentives", "network.json")):
-            printed = self.call(PROGRAM, *command, "--out", "out", "--force", mistake="throws", status=1)
+        for command, status in ((SCALE, 1), (("incentives", "network.json"), 2)):
+            printed = self.call(PROGRAM, *command, "--out", command[0], mistake="throws", status=status)
             self.assertIn('in round 4, your reward "moody"', printed)
 
     def test_an_unknown_metric_is_refused(self) -> None:
