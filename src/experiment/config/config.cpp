@@ -15,6 +15,7 @@
 #include "experiment/config/conflict_advice.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/indexed_edits.hpp"
+#include "experiment/config/joined_files.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/config/own_work_reading.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
@@ -27,7 +28,6 @@
 #include <array>
 #include <cmath>
 #include <filesystem>
-#include <set>
 #include <utility>
 
 #include <fmt/core.h>
@@ -140,20 +140,6 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
   check_game(config, reader);
   check_stop_when(config, reader);
   check_validators(config, reader);
-}
-
-// Returns the files of a config, and those that only the same config with edits names. A file that both name keeps its
-// name and stamp; in the edited config, its path is absolute.
-std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files,
-                                            std::vector<config::NamedFile> edited) {
-  const auto path_of = [](const config::NamedFile& named) {
-    return std::filesystem::absolute(named.file.path).lexically_normal();
-  };
-  std::set<std::filesystem::path> known;
-  for (const config::NamedFile& named : files) known.insert(path_of(named));
-  for (config::NamedFile& named : edited)
-    if (known.insert(path_of(named)).second) files.push_back(std::move(named));
-  return files;
 }
 
 template <class Read>
