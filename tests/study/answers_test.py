@@ -165,10 +165,13 @@ class NewSeeds(Case):
         goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
         text = self.study("sweep", network, "/prices/server_hour", [1, 2], **goal, repetitions=1)
         self.assertIn("Refuted on 1 new seed: it misses round_s", text)
-        # Under the next seed, this deadline loses the work of the slowest miner.
-        ends = ("/protocol", [{"deadline": limit}, {"quorum": 0.95}])
-        text = self.study("sweep", network, *ends, metrics=["lost_share"], repetitions=1)
-        self.assertIn("Refuted on 1 new seed: its lead", text)
+        # One seed finds no lead. Under the next two seeds, this deadline loses the work of the slowest miner.
+        self.study("sweep", UNEQUAL | {"seed": 0}, "/rounds", [TIMING["rounds"]], metrics=["round_s"], repetitions=40)
+        times = [float(row["round_s"]) for row in self.rows("out/sweep.csv")]
+        lucky = next(seed for seed in range(37) if min(times[seed + 2 : seed + 4]) > 1.06 * max(times[seed : seed + 2]))
+        ends = ("/protocol", [{"deadline": 1.03 * max(times[lucky : lucky + 2])}, {"quorum": 0.95}])
+        text = self.study("sweep", UNEQUAL | {"seed": lucky}, *ends, metrics=["lost_share"], repetitions=2)
+        self.assertIn("Refuted on 2 new seeds: its lead", text)
 
     def test_a_limit_within_the_scatter_of_the_seeds_is_named(self):
         self.write("network.json", TIMING | UNEQUAL)

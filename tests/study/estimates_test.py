@@ -20,11 +20,11 @@ def total_over_total(rows, column):
 
 
 class Case(StudyCase):
-    def sweep(self, network, pointer, values, *metrics, command="sweep", **keys):
+    def sweep(self, network, pointer, values, *metrics, command="sweep", status=0, **keys):
         self.write("network.json", network)
         axes = [{"name": "x", "pointer": pointer, "values": values}]
         self.write("sweep.json", {"base": "network.json", "axes": axes, "metrics": list(metrics)} | keys)
-        return self.call(command, "sweep.json", "--out=out", "--force")
+        return self.call(command, "sweep.json", "--out=out", "--force", status=status)
 
     def scale(self, network, nodes, seeds, *words, out="out", status=0):
         self.write("network.json", network)
@@ -55,10 +55,11 @@ class Rates(Case):
 
         condition = f"parallel_efficiency >= {(rate + mean) / 2}"
         words = (f"--least={COUNT}=4,5", f"--require={condition}", "--seeds=12", "--out=plan")
-        self.assertIn("No value that was tried meets", self.call("plan", "network.json", *words))
+        self.assertIn("No value that was tried meets", self.call("plan", "network.json", *words, status=1))
         self.assertEqual(self.table("values", "plan")[0]["parallel efficiency"], printed)
-        for command in ("sweep", "plan"):
-            text = self.sweep(STALLS, COUNT, [4], command=command, repetitions=12, least="bytes", require=[condition])
+        goal = {"repetitions": 12, "least": "bytes", "require": [condition]}
+        for command, status in (("sweep", 0), ("plan", 1)):
+            text = self.sweep(STALLS, COUNT, [4], command=command, status=status, **goal)
             self.assertIn("No design that was tried meets", text)
 
     def test_a_fixed_job_is_ranked_by_its_work_and_not_by_its_shards(self):
@@ -85,6 +86,12 @@ class Intervals(Case):
     def test_seeds_without_a_loss_do_not_prove_that_there_is_none(self):
         self.sweep(STALLS, "/faults/loss/rate", [0, 1e-6], "lost_share", repetitions=5)
         self.assertEqual([float(row["estimate_high"]) for row in self.summary("lost_share")], [0, 3 / (5 * 4)])
+
+    def test_runs_without_destroyed_work_count_as_zero(self):
+        self.sweep(STALLS, "/faults/loss/rate", [0.15], "destroyed_work", repetitions=12)
+        values = [float(row["destroyed_work"]) for row in self.rows("out/sweep.csv")]
+        self.assertTrue(min(values) == 0 < max(values))
+        self.assertAlmostEqual(float(self.summary("destroyed_work")[0]["estimate"]), fmean(values))
 
     def test_the_interval_of_a_loss_is_a_share_and_reaches_upwards(self):
         self.scale(STALLS, 4, 12)

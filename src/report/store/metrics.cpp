@@ -189,6 +189,8 @@ std::vector<std::optional<double>> Metrics::measure(const RunResult& result) con
       continue;
     }
     values.push_back(find_number(summary, metric.field).value);
+    // A summary omits it if it is 0, but a mean must count the runs that the faults have spared.
+    if (!values.back() && result.summary.faults && without_slash(metric.field) == "destroyed_work") values.back() = 0;
   }
   return values;
 }
