@@ -16,18 +16,22 @@ namespace {
 
 // The members of families that draw nothing themselves. The rules of allocation are judged separately.
 constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
-    {"synthetic",  "timing",     "constant",   "zipf",  "explicit", "csv",    "none",          "honest",        "star",
-     "regions",    "graph",      "full_mesh",  "drawn", "window",   "trace",  "polynomial",    "hinge",         "hub",
-     "all_gather", "all_reduce", "tree",       "top_k", "quantize", "sign",   "cast",          "stake",         "power",
-     "capped",     "equal",      "collateral", "mean",  "work",     "weight", "nominal_speed", "measured_speed"});
+    {"synthetic",  "timing", "constant",      "zipf",          "by_stake",   "explicit", "csv",        "none",
+     "honest",     "star",   "regions",       "graph",         "full_mesh",  "drawn",    "window",     "trace",
+     "polynomial", "hinge",  "hub",           "all_gather",    "all_reduce", "tree",     "top_k",      "quantize",
+     "sign",       "cast",   "stake",         "power",         "capped",     "equal",    "collateral", "mean",
+     "work",       "weight", "nominal_speed", "measured_speed"});
 
-// Looks at each member of a family that a config names.
+// Looks at each member of a family that a config names, and at the scatter of "by_stake".
 class RandomMemberFinder final : public config::JsonWriter {
  public:
   explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
   [[nodiscard]] bool has_found() const { return has_found_; }
 
-  void key(std::string_view name) override { is_at_type_ = name == "type"; }
+  void key(std::string_view name) override {
+    is_at_type_ = name == "type";
+    is_at_scatter_ = name == "sigma";
+  }
   void string(std::string_view name) override {
     if (is_at_type_ && name != allocation_rule_ && std::ranges::count(kMembersWithoutDraws, name) == 0)
       has_found_ = true;
@@ -38,13 +42,13 @@ class RandomMemberFinder final : public config::JsonWriter {
   void end_array() override {}
   void null() override {}
   void boolean(bool /*value*/) override {}
-  void integer(std::int64_t /*value*/) override {}
-  void unsigned_integer(std::uint64_t /*value*/) override {}
-  void number(double /*value*/) override {}
+  void integer(std::int64_t value) override { number(static_cast<double>(value)); }
+  void unsigned_integer(std::uint64_t value) override { number(static_cast<double>(value)); }
+  void number(double value) override { has_found_ = has_found_ || (is_at_scatter_ && value > 0); }
 
  private:
   std::string_view allocation_rule_;
-  bool is_at_type_ = false, has_found_ = false;
+  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false;
 };
 
 bool draws_faults(const network::FaultsConfig& faults) {
