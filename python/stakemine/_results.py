@@ -250,7 +250,7 @@ class Plan(Study):
              conditions, the closest
     figures  of a sweep file: that design's objective and the figures of its conditions
     value    of one field: its value in base units; None if the search has found none
-    safer    of one field: the nearest value that held on new seeds, if `value` did not; else None
+    safer    of one field: the nearest value that held on new seeds and with a margin, if `value` did not; else None
     summary  the content of summary.json
     runs     plan.csv as a DataFrame
     """
