@@ -84,14 +84,26 @@ std::string miners_in_step(const Network& network, const NetworkRun& run, const 
 std::string packet_loss(const Network& network, const NetworkRun& run, const RunResult& result) {
   const Summary& summary = result.summary;
   constexpr double kFullShare = 1.0 / 3, kRoundTrips = 8, kNotableIfUnequal = 0.1, kNotableIfEqual = 0.25;
-  if (run.upload_link.busy_s < kFullShare * summary.virtual_time_s || shared_link_wait(summary) < kNotableShareOfRun)
-    return {};
-  std::vector<double> latencies_s;
-  for (const auto& [miner, latency_s] : run.upload_latencies_s)
-    if (result.miners.results[miner] > 0) latencies_s.push_back(latency_s);
-  if (latencies_s.size() < 2) return {};
-  // In asynchronous mode, a miner's turn takes the place of a round.
+  constexpr double kLeastOverload = 2, kBitsPerByte = 8;
+  const double full_s = run.upload_link.busy_s;
+  if (full_s < kFullShare * summary.virtual_time_s) return {};
+  // Miners that work at their own pace may use a link in turns.
   const bool is_asynchronous = network.config.protocol.is_asynchronous();
+  if ((is_asynchronous || network.config.protocol.dispatch) && shared_link_wait(summary) < kNotableShareOfRun)
+    return {};
+  const protocol::Population& miners = network.population;
+  std::vector<double> latencies_s;
+  double own_bps = 0;
+  for (const auto& [miner, latency_s] : run.upload_latencies_s) {
+    if (result.miners.results[miner] == 0) continue;
+    latencies_s.push_back(latency_s);
+    own_bps += (miners.upload_bps.empty() ? miners.bandwidth_bps : miners.upload_bps)[miner];
+  }
+  if (latencies_s.size() < 2) return {};
+  // No queue overflows unless the miners' own links are together much wider than the shared one.
+  const double own_bits = kBitsPerByte * run.hub.value_or(network::HubTraffic{}).received_bytes / miners.size();
+  if (full_s < kLeastOverload * own_bits * static_cast<double>(latencies_s.size()) / own_bps) return {};
+  // In asynchronous mode, a miner's turn takes the place of a round.
   const auto workers = std::ranges::count_if(result.miners.results, [](std::uint64_t results) { return results > 0; });
   const double turns = is_asynchronous ? run.totals["results"].sum.value() / static_cast<double>(workers)
                                        : static_cast<double>(run.totals.rounds());
