@@ -20,7 +20,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <cstdlib>
 #include <utility>
 
 #include <fmt/core.h>
@@ -47,10 +46,6 @@ config::AxisConfig axis_of_plan(const PlanConfig& plan) {
   return axis;
 }
 
-double with_digits(double number, std::uint64_t digits) {
-  return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);
-}
-
 // The search tries only round values, so its answer needs no rounding. A value must stay between its neighbours.
 config::Value rounded_between(const PlanConfig& plan, const config::Value& value, const config::Value& one,
                               const config::Value& other) {
@@ -63,13 +58,6 @@ config::Value rounded_between(const PlanConfig& plan, const config::Value& value
 std::optional<config::Value> middle_of(const PlanConfig& plan, const config::Value& one, const config::Value& other) {
   const std::optional<config::Value> middle = config::halfway(axis_of_plan(plan), one, other);
   return middle ? std::optional{rounded_between(plan, *middle, one, other)} : std::nullopt;
-}
-
-// Moves a time limit as far as the slower hardware moves all times, and rounds it to two digits on the safe side.
-double with_margin(PlanGoal goal, double limit_s) {
-  const double exact = goal == PlanGoal::least ? limit_s / kSlowerSpeed : limit_s * kSlowerSpeed;
-  const double step = std::pow(10, std::floor(std::log10(exact)) - 1);
-  return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
 }
 
 RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, const config::Value& value, SeedRange seeds,
@@ -237,7 +225,8 @@ class PlanSearch {
   // The values of the check. The first is the next of the nine values that fails, or else the end of the range. Each
   // further one is half as far from the answer. For a time limit, they approach the limit with its margin instead.
   [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const CheckRules& rules) const {
-    constexpr std::size_t kMostValues = 7;
+    constexpr std::size_t kMostValues = 7, kMostWithSteps = 16;
+    constexpr double kLargestStep = 3;
     const auto is_beyond = [&](double number, double other) {
       return plan_.goal == PlanGoal::least ? number > other : number < other;
     };
@@ -258,6 +247,15 @@ class PlanSearch {
       values.push_back(middle.front());
     }
     values.insert(values.end(), nearest.begin(), nearest.end());
+    // In a wide range, the last steps would go much too far.
+    for (std::size_t i = values.size() - 1; !rules.is_before_0_9 && i > 0 && values.size() < kMostWithSteps; --i) {
+      const double one = config::number_in_base_unit(values[i - 1]), other = config::number_in_base_unit(values[i]);
+      if (one * other <= 0 || std::max(one / other, other / one) <= kLargestStep) continue;
+      if (const auto middle = middle_of(plan_, values[i - 1], values[i])) {
+        values.insert(values.begin() + static_cast<std::ptrdiff_t>(i), *middle);
+        i += 2;
+      }
+    }
     return values;
   }
 

@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/plan_check.hpp"
 
+#include "stakemine/statistics/statistics.hpp"
+
 #include "study/random_draws.hpp"
 #include "study/time_limits.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <cstdlib>
+
+#include <fmt/core.h>
 
 namespace stakemine::study {
 namespace {
@@ -77,14 +83,26 @@ class AnswerCheck {
     return with_at_least(kFewest, evidence_despite_rare_losses(margins, spread.worst_miss));
   }
 
+  // Whether only a few seeds have lost anything, and the whole budget would decide if they stayed as rare.
+  [[nodiscard]] bool may_yet_hold(const std::vector<double>& margins) const {
+    const auto interval = statistics::student_interval(margins);
+    if (!interval || 2 * std::ranges::count(margins, std::ranges::max(margins)) <= std::ssize(margins)) return false;
+    const double mean = statistics::mean(margins);
+    const double share_of_budget = static_cast<double>(margins.size()) / static_cast<double>(rules_.most_seeds);
+    return (mean - interval->low) * std::sqrt(share_of_budget) < mean;
+  }
+
   // Judges `last_`. Beyond kMostNewSeeds, only the doubt about a rare loss is worth more runs.
   Evidence judge_last() {
     if (!last_.meets) return Evidence::refuted;
     if (!rules_.has_draws) return Evidence::held;
     const std::vector<std::vector<double>> all = tools_.margins(last_);
     const auto is_undecided = [](const auto& margins) { return evidence_of(margins) == Evidence::undecided; };
-    if (std::ranges::any_of(all, is_undecided))
-      return last_.runs.size() < kMostNewSeeds ? Evidence::undecided : Evidence::refuted;
+    if (std::ranges::any_of(all, is_undecided)) {
+      const auto is_hopeless = [&](const auto& margins) { return is_undecided(margins) && !may_yet_hold(margins); };
+      return last_.runs.size() >= kMostNewSeeds && std::ranges::any_of(all, is_hopeless) ? Evidence::refuted
+                                                                                         : Evidence::undecided;
+    }
     if (rules_.is_before_0_9) return Evidence::held;
     Evidence evidence = Evidence::held;
     for (std::size_t i = 0; i < all.size(); ++i) {
@@ -153,6 +171,16 @@ CheckRules CheckRules::from_journal(std::vector<std::optional<double>> values) {
 
 std::vector<std::optional<double>> CheckRules::for_journal() const {
   return {has_draws ? 1.0 : 0.0, has_rare_faults ? 1.0 : 0.0, static_cast<double>(most_seeds)};
+}
+
+double with_digits(double number, std::uint64_t digits) {
+  return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);
+}
+
+double with_margin(PlanGoal goal, double limit_s) {
+  const double exact = goal == PlanGoal::least ? limit_s / kSlowerSpeed : limit_s * kSlowerSpeed;
+  const double step = std::pow(10, std::floor(std::log10(exact)) - 1);
+  return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
 }
 
 bool check_answer(const PlanConfig& plan, const CheckRules& rules, CheckTools tools, PlanResult& result) {

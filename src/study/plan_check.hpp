@@ -37,6 +37,11 @@ struct CheckTools {
   std::vector<config::Value> values;
 };
 
+/// The nearest number with so many significant digits.
+[[nodiscard]] double with_digits(double number, std::uint64_t digits);
+/// Moves a time limit as far as the slower hardware moves all times, and rounds it to two digits on the safe side.
+[[nodiscard]] double with_margin(PlanGoal goal, double limit_s);
+
 /// Completes a result that has an answer. \return false if a run is missing.
 [[nodiscard]] bool check_answer(const PlanConfig& plan, const CheckRules& rules, CheckTools tools, PlanResult& result);
 

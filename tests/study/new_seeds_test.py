@@ -184,7 +184,7 @@ class Plans(Case):
         # The miners compute for 4 s, and their updates then fill the shared link for 6 s.
         link = {"bandwidth": "1 Gbit/s", "latency": 0}
         shared = [{"name": "home", "share": 0}, {"name": "away", "share": 1, "uplink": "8 Mbit/s"}]
-        for network in ({"hub": {"bandwidth": "8 Mbit/s"}}, {"type": "regions", "regions": shared}):
+        for network in ({"hub": {"bandwidth": "8 Mbit/s"}}, {"type": "regions", "regions": shared, "latency": 0}):
             task = STEADY["task"] | {"shard_size": 0, "result_size": "1 MB"}
             config = STEADY | {"task": task, "network": network | {"link": link}}
             plan = self.plan(config, "network.json", "--least=/protocol/deadline=1,100", "--require=lost_share <= 1%")

@@ -346,10 +346,11 @@ class EqualMiners(Case):
 
     def test_a_run_warns_behind_any_shared_link(self):
         places = [{"name": "home", "share": 0}, {"name": "away", "share": 1}]
+        regions = [places[0], places[1] | {"downlink": "1 Gbit/s"}]
         bus = {"name": "bus", "from": "home", "to": "away", "bandwidth": "1 Gbit/s", "sharing": "shared"}
         for name, network in {
             "bus": {"type": "graph", "nodes": places, "links": [bus]},
-            "downlink of away": {"type": "regions", "regions": [places[0], places[1] | {"downlink": "1 Gbit/s"}]},
+            "downlink of away": {"type": "regions", "regions": regions, "latency": 0},
         }.items():
             config = IN_STEP | {"network": IN_STEP["network"] | network | {"hub": {"bandwidth": "100 Gbit/s"}}}
             self.assertRegex(" ".join(self.plain(config)["warnings"]), f'"{name}" is full for 51 % .* stay in step')
