@@ -26,9 +26,9 @@ OTHER_SEEDS, FIRST_OTHER_SEED = 300, 100_000
 STUDENT_T = 1.97  # for a 95 % interval of 300 values
 MOST_MISSES, LEAST_ANSWERED, MOST_TIME = 2 / 40, 30 / 40, 1.5
 PLANS = {
-    "sizing/cheapest": ("sizing/cheapest",),
-    "leaders": ("leaders", "--least=/consensus/leader/check=0.1,1", "--require=quorum/forgeries_committed <= 0.5"),
-    "stake-mine": ("stake-mine", "--most=/miners/0/count=1,1000", "--require=parallel_efficiency >= 80%"),
+    "sizing/cheapest": (),
+    "leaders": ("--least=/consensus/leader/check=0.1,1", "--require=quorum/forgeries_committed <= 0.5"),
+    "stake-mine": ("--most=/miners/0/count=1,1000", "--require=parallel_efficiency >= 80%"),
 }
 
 
@@ -111,11 +111,16 @@ def measure_answers(program: Program, cases: int) -> bool:
 
 
 def measure_time(new: Program, old: Program, names: list[str]) -> bool:
-    studies = {f"sweeps/{path.stem}": ("sweep", f"sweeps/{path.stem}") for path in sorted(CONFIGS.glob("sweeps/*.json"))}
-    studies |= {name: ("plan", *words) for name, words in PLANS.items()}
+    sweeps = [f"sweeps/{path.stem}" for path in sorted(CONFIGS.glob("sweeps/*.json"))]
     times = []
-    for name in names or studies:
-        times.append([program.cpu_s(*studies[name]) for program in (new, old)])
+    for name in names or [*sweeps, *PLANS]:
+        words = ("plan" if name in PLANS else "sweep", CONFIGS / f"{name}.json", *PLANS.get(name, ()))
+        try:
+            older_s = old.cpu_s(*words)
+        except subprocess.CalledProcessError as error:
+            print(f"{name}: left out, because the older program fails: {error.stderr.strip()}", flush=True)
+            continue
+        times.append([new.cpu_s(*words), older_s])
         print(f"{name}: {times[-1][0]:.1f} s; the older program takes {times[-1][1]:.1f} s", flush=True)
     ratio = sum(pair[0] for pair in times) / sum(pair[1] for pair in times)
     print(f"time: {ratio:.2f} times that of the older program")

@@ -98,7 +98,7 @@ class UsefulWork(Case):
 
     def test_a_plan_of_one_field_says_why_a_fast_value_is_out(self):
         search = ("--least", "/consensus/timeout=10ms,10s", "--require", "round_s <= 1 h", "--seeds", "1")
-        self.assertRegex(self.on_network("plan", VOTES, *search), r"596.199 ms [\d. ms]*too little useful work")
+        self.assertRegex(self.on_network("plan", VOTES, *search), r"596 ms [\d. ms]*too little useful work")
 
     def compare(self, network, *changes):
         self.write("network.json", TIMING | network)
@@ -188,7 +188,8 @@ class NewSeeds(Case):
 
     def test_the_plan_of_one_field_is_checked(self):
         self.on_network("plan", UNEQUAL, "--most", "/rounds=3,4", "--require", "round_s <= 1 h", "--seeds", "2")
-        fresh = statistics.fmean(self.plain("--seed", seed)["round_s"] for seed in "34")
+        # Two new seeds are doubled until they are at least ten.
+        fresh = statistics.fmean(self.plain("--seed", str(seed))["round_s"] for seed in range(3, 3 + 16))
         self.assertAlmostEqual(self.read("out/summary.json")["check"]["mean"], fresh)
         self.assertAlmostEqual(self.quoted(), self.read("out/summary.json")["meets"]["mean"])
 
