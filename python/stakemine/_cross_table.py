@@ -61,9 +61,11 @@ def cross_table(runs: pandas.DataFrame, summary: pandas.DataFrame, measure: str,
     for row in summary[summary["measure"] == measure].to_dict("records"):
         # The mean leaves out the runs that have failed, diverged or missed the target.
         counted = f" ({row['runs']} of {seeds} runs)" if row["runs"] < seeds else ""
-        keys = ("estimate", "estimate_low", "estimate_high") if "estimate" in row else ("mean", "low", "high")
-        value, low, high = (row[key] for key in keys)
-        cells[tuple(row[axis] for axis in axes)] = _with_interval(value, max(high - value, value - low)) + counted
+        value = row.get("estimate", row["mean"])  # Sweeps that earlier releases pickled have no estimates.
+        # Student's interval of a mean does not end at the figure's range, so a margin is never cut short.
+        half = row["high"] - value if value == row["mean"] else 0
+        half = max(row.get("estimate_high", row["high"]) - value, value - row.get("estimate_low", row["low"]), half)
+        cells[tuple(row[axis] for axis in axes)] = _with_interval(value, half) + counted
     values = [list(dict.fromkeys(runs[axis].tolist())) for axis in axes]
     columns: Sequence[tuple[object, ...]] = [(value,) for value in values[1]] if len(axes) == 2 else [()]
     head = [" / ".join(axes), *(str(column[0]) if column else measure for column in columns)]

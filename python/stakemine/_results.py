@@ -96,7 +96,7 @@ class Sweep(Study):
 
     runs     a DataFrame with a row for each run: the values of the axes, repetition, seed, digest, and the metrics
     summary  a DataFrame with a row for each cell and measure: the number of runs, their mean, median and standard
-             deviation, and the 95 % interval of the mean, from `low` to `high`. `estimate`, `estimate_low`
+             deviation, and Student's 95 % interval of the mean, from `low` to `high`. `estimate`, `estimate_low`
              and `estimate_high` are what tables and pages show: for a rate, total work over total time.
     """
 
@@ -143,12 +143,9 @@ class Sweep(Study):
         if "estimate_high" not in head:
             return {}
         axes, of_runs = head.index("measure"), next(_csv_rows(self._files["sweep.csv"]))
-        columns = {"low": "student_low", "high": "student_high", **{name: name for name in head[-3:]}}
         cell_of = self._cell_reader(of_runs[:axes])
         return {
-            (tuple(cell_of(row).items()), row[axes]): {
-                name: float(row[head.index(column)] or "nan") for name, column in columns.items()
-            }
+            (tuple(cell_of(row).items()), row[axes]): dict(zip(head[-3:], (float(cell or "nan") for cell in row[-3:])))
             for row in rows
         }
 
