@@ -111,7 +111,8 @@ class Tables(InFolder):
 
     def test_inspect_takes_the_column_of_durations(self):
         pathlib.Path("log.csv").write_text("name,load_ms,fit_ms\na,1,5\nb,2,7\n")
-        self.assert_refused("--column", sm.inspect, "log.csv", kind="tasks")
+        with self.assertWarnsRegex(RuntimeWarning, 'a guess that the column "fit_ms".*--column.*"load_ms"'):
+            sm.inspect("log.csv", kind="tasks")
         times = sm.inspect("log.csv", kind="tasks", column="load_ms")["task"]["shard_time"]
         self.assertEqual((times["column"], times["unit"]), ("load_ms", "ms"))
 

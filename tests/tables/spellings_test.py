@@ -70,7 +70,8 @@ class Spellings(InFolder):
         self.command("sweep", "s.json", "--out=sweep")
         self.assertEqual(column_of("sweep/summary.csv", "mean", float), [4, 8])
         plan = self.command("plan", "c.json", "--least=/miners/asia/count=1,9", "--require=miners >= 8", "--seeds=1")
-        self.assertRegex(plan.stdout, "/miners/asia/count=5")
+        self.assertRegex(plan.stdout, r"\n +5 +8 .*meets")
+        self.assertNotRegex(plan.stdout, r"\n +4 +7 .*meets")
 
     def test_a_dash_is_standard_input(self):
         Path("stakes.csv").write_text("stake\n3\n5\n")

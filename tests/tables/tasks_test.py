@@ -197,12 +197,14 @@ class KnownFormats(Replayed):
         self.assert_times("JobID|Elapsed\n1|00:01:00\n2|00:00:07\n3_[1-4]|00:00:00\n", [60, 7])
         self.assertIn("no column State", self.said_by_run)
         self.assert_times("JobID|Elapsed|End\n1|00:01:00|2025-02-28T10:00:00\n2|00:00:07|Unknown\n", [60])
-        self.assertRegex(self.said_by_run, "^(?!.*no column State).*\nwarning: .*these are 1 of 2")
+        self.assertRegex(self.said_by_run, "warning: .*these are 1 of 2")
+        self.assertNotIn("no column State", self.said_by_run)
 
     def test_the_steps_of_a_single_job_are_its_tasks(self):
         steps = (("", 9), (".batch", 9), (".extern", 9), (".0", 2), (".1", 3), (".2", 1), (".3", 2))
         text = "JobID|Elapsed|State\n" + "".join(f"5{step}|00:00:0{s}|COMPLETED\n" for step, s in steps)
-        self.assert_times(text, [2, 3, 1, 2])
+        Path("log").write_text(text)
+        self.assertCountEqual(self.replay("log"), [2, 3, 1, 2])
         self.assertIn("only one job", self.said_by_run)
         more = "".join(f"5.{step}|00:00:01|COMPLETED\n" for step in range(4, 1200))
         self.assert_times(text + more + "6|00:00:04|COMPLETED\n", [9, 4])

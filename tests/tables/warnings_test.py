@@ -2,6 +2,7 @@
 """A warning about an input stays with every result that depends on this input."""
 
 import json
+import shutil
 import subprocess
 import unittest
 from pathlib import Path
@@ -10,6 +11,7 @@ from table_files import HEADER, PROGRAM, InFolder, patients, regions_config, wri
 
 TRACE = "task_id\thash\trealtime\t%cpu\n1\ta/1\t2ms\t390%\n2\ta/2\t3ms\t390%\n3\ta/3\t-\t-\n"
 OF_TRACE = ("dependencies of a workflow", "tasks used several cores", "rows without a time")
+METRICS = {"metrics": [{"field": "virtual_time_s"}]}
 SMALL = {"seed": 1, "rounds": 1, "task": "synthetic", "miners": [{"count": 2}]}
 
 
@@ -27,13 +29,15 @@ class Results(InFolder):
     def warnings_of(self, command, config, *words):
         """Returns the warnings of the findings, which the terminal and the page must have too."""
         Path("c.json").write_text(json.dumps(config))
-        self.printed = subprocess.run(
+        done = subprocess.run(
             [PROGRAM, command, "c.json", "--out=out", "--force", *words],
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            check=True,
-        ).stdout
+            check=False,
+        )
+        self.printed = done.stdout
+        self.assertEqual(done.returncode, 0, self.printed)
         findings = json.loads(Path("out/findings.json").read_text())
         return [finding["clause"] for finding in findings if finding["rank"] == "warning"]
 
@@ -44,7 +48,7 @@ class Results(InFolder):
                 self.assertEqual(sum(phrase in warning for warning in warnings), 1, (phrase, warnings))
                 self.assertEqual(" ".join(self.printed.split()).count(phrase), 1, self.printed)
                 self.assertIn(phrase, Path("out/report.html").read_text())
-            subprocess.run(["rm", "-r", "out"], check=True)
+            shutil.rmtree("out")
 
     def test_every_command_has_those_of_a_log_and_of_data(self):
         Path("trace.txt").write_text(TRACE)
@@ -52,7 +56,7 @@ class Results(InFolder):
         of_data = learning(write_patients_with_total("rows.csv"))
         for config, phrases in ((of_log, OF_TRACE), (of_data, ["looks like a total"])):
             Path("base.json").write_text(json.dumps(config))
-            sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [1, 2]}], "repetitions": 2}
+            sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [1, 2]}], "repetitions": 2} | METRICS
             self.assert_shown_once(phrases, "run", config, "--threads=1")
             self.assert_shown_once(phrases, "sweep", sweep)
             self.assert_shown_once(phrases, "scale", config, "--nodes=1,2", "--repetitions=1", "--no-advice")
@@ -65,7 +69,7 @@ class Results(InFolder):
         write_csv("clean.csv", [HEADER, *patients(40)])
         Path("base.json").write_text(json.dumps(learning(write_patients_with_total("total.csv"))))
         axes = [{"pointer": "/task/data/path", "values": ["total.csv", "clean.csv"]}]
-        warnings = self.warnings_of("sweep", {"base": "base.json", "axes": axes, "repetitions": 3})
+        warnings = self.warnings_of("sweep", {"base": "base.json", "axes": axes, "repetitions": 3} | METRICS)
         (warning,) = (one for one in warnings if "looks like a total" in one)
         self.assertRegex(warning, r"^total.csv: .*\[`path = total.csv`\]$")
 

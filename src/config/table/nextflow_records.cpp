@@ -62,9 +62,10 @@ bool continues_trace_record(std::span<const std::string> header, const TraceFiel
   if (fields.size() < header.size() || next.size() <= before.size() ||
       !std::equal(before.begin(), before.end(), next.begin(), fits_trace_column))
     return true;
-  // A record with a bad cell must not swallow the next one.
-  return std::ranges::none_of(before, has_known_form) && !complete_record(header, fields) &&
-         !complete_record(header, next);
+  // A line of a script may begin with one fitting cell by chance. But a record with a bad cell must not swallow the
+  // next one.
+  return std::ranges::count_if(before, has_known_form) < 2 && !complete_record(header, fields) &&
+         (before.empty() || !complete_record(header, next));
 }
 
 TraceFields with_whole_texts(std::span<const std::string> header, const TraceFields& fields) {

@@ -78,6 +78,17 @@ bool looks_like_trace(const config::TableReader& table) {
          (columns->time < *columns->event && *columns->event < columns->miner);
 }
 
+// Such a column, as the frames of a film have it, is nothing to learn from.
+bool numbers_rows(const config::TableReader& table, std::size_t column) {
+  std::optional<double> last;
+  for (const auto& row : table.sample()) {
+    const std::optional<double> number = table.parse(column, row[column]);
+    if (!number || (last && *number != *last + 1)) return false;
+    last = number;
+  }
+  return true;
+}
+
 // Data to learn from often has a "duration" or a "time" too, but hardly a column about jobs.
 bool looks_like_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
@@ -93,7 +104,8 @@ bool looks_like_tasks(const config::TableReader& table) {
     return true;
   const std::optional<std::size_t> of_task = config::column_for(header, task);
   if (of_task) return config::name_key(header[*of_task]) != "job" || header.size() <= 4;  // It may be a profession.
-  return header.size() == 1 || (header.size() == 2 && config::column_for(header, name));
+  return header.size() == 1 ||
+         (header.size() == 2 && (config::column_for(header, name) || numbers_rows(table, 1 - *times)));
 }
 
 bool looks_like_weights(const config::TableReader& table) {

@@ -338,7 +338,7 @@ class MinerProposal {
         options.unit = config::name_key(options.column) == "cpumilli" ? "Mflop/s" : "Gflop/s";
       } else {
         options.unit = guess_unit(table_.path(), fmt::format(R"(column "{}")", config::shown_text(options.column)),
-                                  config::median_of(cells.sample()), dimension);
+                                  config::median_of(cells.sample()), dimension, distances_of_pings(cells.sample()));
       }
       remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
     }

@@ -39,7 +39,7 @@ bool speaks_of_bandwidth(const std::string& title) {
 }
 
 // The machines of a cluster have private addresses, or one name with numbers, such as node1 and node2.
-Distances distances_of(const std::vector<std::string>& names) {
+Distances distances_of(const std::vector<std::string>& names, const std::vector<double>& sample) {
   const auto stem_of = [](const std::string& name) { return name.substr(0, name.find_first_of("0123456789")); };
   const auto is_machine = [&](const std::string& name) {
     const std::string stem = config::name_key(stem_of(name));
@@ -47,7 +47,7 @@ Distances distances_of(const std::vector<std::string>& names) {
                          stem == "cn" || stem == "rack";
     return name.starts_with("10.") || name.starts_with("192.168.") || (is_host && stem_of(name) != name);
   };
-  return std::ranges::all_of(names, is_machine) ? Distances::within_cluster : Distances::unknown;
+  return std::ranges::all_of(names, is_machine) ? Distances::within_cluster : distances_of_pings(sample);
 }
 
 // The columns of a list of pairs.
@@ -79,8 +79,8 @@ struct PairColumns {
 // The latencies or the bandwidths of a file.
 class MeasuredValues {
  public:
-  // \param file lacks its unit if nothing states one.
-  MeasuredValues(network::MatrixFile file, config::Dimension dimension)
+  // \param file lacks its unit if nothing states one. \param sample some of its numbers.
+  MeasuredValues(network::MatrixFile file, config::Dimension dimension, const std::vector<double>& sample)
       : file_(std::move(file)), dimension_(dimension) {
     const config::FieldOptions cell{.dimension = dimension,
                                     .range = is_time() ? config::at_least(0) : config::above(0)};
@@ -92,8 +92,8 @@ class MeasuredValues {
       const network::PairTable numbers{bare, cell};
       const std::string subject =
           file_.columns ? fmt::format(R"(column "{}")", config::shown_text(file_.columns->back())) : "the matrix";
-      file_.unit =
-          guess_unit(file_.path.path, subject, numbers.median(), dimension, distances_of(numbers.region_names()));
+      file_.unit = guess_unit(file_.path.path, subject, numbers.median(), dimension,
+                              distances_of(numbers.region_names(), sample));
       is_unit_guessed_ = true;
     }
     file_.table = std::make_shared<const network::PairTable>(file_, cell);
@@ -155,7 +155,11 @@ MeasuredValues values_of_matrix(const config::TableReader& table, const config::
   file.unit = config::unit_in_name(title, dimension);
   if (file.unit == "" && config::in_base_unit(1, unit_of_cells, dimension)) file.unit = unit_of_cells;
   file.round_trip = !is_bandwidth;
-  return {file, dimension};
+  std::vector<double> sample;
+  for (const auto& row : table.sample())
+    for (std::size_t column = layout.first_value; column < row.size(); ++column)
+      sample.push_back(table.parse(column, row[column]).value_or(0));
+  return {file, dimension, sample};
 }
 
 // The latencies come first.
@@ -185,7 +189,7 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
     file.columns = {table.header()[columns.ends.from], table.header()[columns.ends.to], table.header()[*column]};
     if (config::QuantityCells{table, *column, dimension}.sample_lacks_unit()) file.unit = "";
     file.round_trip = columns.is_round_trip && dimension == config::Dimension::duration;
-    all.emplace_back(file, dimension);
+    all.emplace_back(file, dimension, config::QuantityCells{table, *column, dimension}.sample());
     used.insert(*column);
   }
   if (all.empty()) ask_for_column(table, options, "pings", "no column's name says that it has latencies or bandwidths");

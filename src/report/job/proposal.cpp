@@ -105,6 +105,14 @@ void warn_of_guessed_unit(const std::string& file, std::string_view subject, std
                             subject, guess.unit, example, reading(guess.unit), reading(guess.other), guess.other));
 }
 
+Distances distances_of_pings(const std::vector<double>& numbers) {
+  constexpr double kLongestPing_s = 3;
+  const auto large = std::ranges::count_if(numbers, [](double number) { return number >= kLongestPing_s; });
+  const auto measured = std::ranges::count_if(numbers, [](double number) { return number > 0; });
+  // A matrix has each pair twice, so only a third number shows a second pair.
+  return large > 2 && 20 * large > measured ? Distances::within_cluster : Distances::unknown;
+}
+
 std::string guess_unit(const std::string& file, std::string_view subject, double median, config::Dimension dimension,
                        Distances distances) {
   constexpr double kShortestPing_ms = 0.02, kLongestPing_ms = 5000;

@@ -68,6 +68,8 @@ struct UnitGuess {
 void warn_of_guessed_unit(const std::string& file, std::string_view subject, std::string_view example, double number,
                           const UnitGuess& guess, config::Dimension dimension);
 enum class Distances : std::uint8_t { unknown, within_cluster };
+/// Few pings take three seconds. If many numbers reach 3, those below 1 are milliseconds between near machines.
+[[nodiscard]] Distances distances_of_pings(const std::vector<double>& numbers);
 /// The likely unit of latencies, bandwidths or speeds with this median. Warns if another one is plausible too.
 [[nodiscard]] std::string guess_unit(const std::string& file, std::string_view subject, double median,
                                      config::Dimension dimension, Distances distances = Distances::unknown);
