@@ -143,9 +143,9 @@ class Limits(ProgramTest):
         self.assertIn("/network/regions: the run would need", done.stderr)
 
     def test_a_wrong_option_is_one_error(self):
-        self.write("network.json", {**TIMING, "exchange": {"type": "tree", "fan_in": 1, "latency": 0, "fanin": 2}})
+        self.write("network.json", {**TIMING, "exchange": {"type": "tree", "fan_in": 1, "latency": 0, "fan_on": 2}})
         lines = self.call("validate", "network.json", status=2).stderr.splitlines()
-        self.assertEqual([line.split(": ")[1] for line in lines], ["/exchange/fan_in", "/exchange/fanin"])
+        self.assertEqual([line.split(": ")[1] for line in lines], ["/exchange/fan_in", "/exchange/fan_on"])
 
 
 if __name__ == "__main__":
