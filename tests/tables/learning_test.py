@@ -126,7 +126,7 @@ class SeveralFiles(InFolder):
         config, _ = self.inspect(write_csv("a.csv", [HEADER, *rows]))
         Path("a.json").write_text(json.dumps(config))
         said = self.command("run", "a.json", "--rounds=2", "--threads=1").stdout
-        self.assertRegex(said, 'test rows +with "well"')
+        self.assertRegex(said, r'test +with .*\n +hospital +rows +"well"')
 
     def test_every_file_that_differs_is_named(self):
         for name, sexes, scale in (("a.csv", "MF", 1), ("b.csv", "mf", 100), ("c.csv", "12", 100), ("d.csv", "MF", 1)):
