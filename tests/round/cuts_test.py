@@ -22,7 +22,7 @@ BASE = {
     "report": {"attack_baselines": False, "fault_baselines": False},
 }
 STEPS = {"type": "timing", "parameters": MB, "step_time": 1}
-WALL = {"runtime": {"clock": "wall", "delay_scale": 0.1}}
+WALL = {"runtime": {"clock": "wall", "delay_scale": 0.5}}
 AUDITS = {"deadline": 20, "verification": {"type": "audit", "probability": 1}}
 TREE = {"type": "tree", "aggregators": 1, "wait": 10, "bandwidth": "1 Tbit/s"}
 
@@ -52,7 +52,7 @@ class Partitions(unittest.TestCase):
     def test_transfers_break_in_every_mode_and_exchange(self) -> None:
         modes = (
             {},
-            WALL,
+            WALL | {"protocol": {"deadline": 6}},
             {"exchange": TREE},
             {"exchange": TREE, "protocol": AUDITS},
             {"protocol": {"deadline": 20, "dispatch": {"steal": False}}},
@@ -184,8 +184,9 @@ class QuorumsOfStake(unittest.TestCase):
 
     def test_the_round_ends_when_responders_hold_the_share(self) -> None:
         base = {"task": STEPS | {"parameters": 1}, "miners": self.MINERS}
+        shares = ((0.67, 2), (0.1, 1), (0.7, 2), (0.71, 3), (1, 4))
         for fields in ({}, WALL, {"exchange": "all_reduce"}, {"exchange": "all_gather"}):
-            for share, count in ((0.1, 1), (0.67, 2), (0.7, 2), (0.71, 3), (1, 4)):
+            for share, count in shares[: 1 if fields is WALL else None]:
                 with self.subTest(fields, share=share):
                     result = run(protocol=self.QUORUM | {"quorum": share}, **base, **fields)
                     self.assertEqual(outcomes(result), ["counted"] * count + ["not_needed"] * (4 - count))

@@ -159,6 +159,12 @@ def audited(probability, miners, deviations=(RIDE,), **game):
     return config | {"protocol": {"verification": {"type": "audit", "probability": probability}}}
 
 
+def with_a_cheat(shards):
+    """Four miners, for each of which a quarter of the shards costs an eighth of a token."""
+    each = {"stake": 10, "work_cost": 500_000_000 / shards}
+    return [{"name": "miners", "count": 3, **each}, {"name": "cheats", "count": 1, "behavior": "free_rider", **each}]
+
+
 def one_costly_miner():
     """Every update is audited. Work costs miner 2 more than it earns, and the others nothing."""
     audits = {"verification": {"type": "audit", "probability": 1}}
@@ -215,16 +221,22 @@ class Cases(unittest.TestCase):
 
     # Work costs half of its pay, and a free rider loses the share of its pay that is audited.
     def test_a_group_that_cheats_in_the_config_is_measured_against_honest_work(self):
-        cheats = {"name": "cheats", "count": 1, "stake": 10, "work_cost": 125_000_000, "behavior": "free_rider"}
         own = [RIDE | {"group": "cheats"}, SPLIT | {"group": "cheats"}]
-        config = audited(1, {}, own, dynamics=True, repairs=[])
-        config["miners"] = [cheats | {"name": "miners", "count": 3, "behavior": "honest"}, cheats]
-        study = play(config)
-        gains = {row["strategy"]["name"]: row["gain"] for row in study["summary.json"]["deviations"]}
-        self.assertAlmostEqual(gains["ride"], -0.5)
-        self.assertAlmostEqual(gains["split"], 0, delta=0.1)
+        audits = {"verification": {"type": "audit", "probability": 1}}
+        config = network({}, own, game={"dynamics": True, "repairs": []}, protocol=audits)
+        study = play(config | {"miners": with_a_cheat(840), "allocation": "largest_remainder"})
+        gains = {row["name"]: row["gain"] for row in study["summary.json"]["deviations"]}
+        self.assertAlmostEqual(gains["ride"], -0.5, places=4)
+        self.assertAlmostEqual(gains["split"], 0, delta=0.005)
         self.assertEqual(study["summary.json"]["honesty"], "best_response")
-        self.assertEqual([row["strategy"] for row in study["path"] if row["group"] == "cheats"][0], "as_configured")
+        path = [row["name"] for row in study["path"] if row["group"] == "cheats"]
+        self.assertEqual((path[0], len(path)), ("as_configured", 2))
+
+    # If all updates are audited, three honest miners share the token, and keep 1 - 3/8 of their pay.
+    def test_what_honest_members_keep_leaves_out_the_cheats(self):
+        rule = {"pointer": "/protocol/verification/probability", "values": [0.01, 1]}
+        config = audited(0.01, {}, repairs=[rule]) | {"miners": with_a_cheat(4)}
+        self.assertAlmostEqual(play(config)["summary.json"]["repairs"][0]["profit_after"], 5 / 8)
 
     def test_free_riders_with_identities_do_not_stand_for_splitting(self):
         many = RIDE | {"axes": [{"pointer": "/identities", "values": [1, 3]}]}
