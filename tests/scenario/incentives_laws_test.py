@@ -317,9 +317,12 @@ class Cases(unittest.TestCase):
         game = {"deviations": [SPLIT], "repairs": [{"pointer": "/protocol/verification", "values": [None, audits]}]}
         study = play(config | {"game": game})
         self.assertEqual((study["summary.json"]["honesty"], study["advice.json"]), ("exploitable", []))
-        audited = play(config | {"protocol": {"verification": audits}})
-        self.assertEqual(audited["summary.json"]["honesty"], "undecided")
-        self.assertIn("is unknown, because no miner is paid", words(audited))
+        # With the audits, no miner is paid, and the cabal earns twice what honest ratings would bring it.
+        only_gains = {"coalitions": False, "dynamics": False, "repairs": [], "pairs": 64}
+        audited = play(config | {"protocol": {"verification": audits}, "game": only_gains})
+        self.assertEqual(audited["summary.json"]["honesty"], "exploitable")
+        self.assertIn("as_configured among cabal gains 100 % of honest pay", words(audited))
+        self.assertIn("leave for workers (honest members earn nothing)", words(audited))
 
     def test_advice_says_what_it_does_not_stop(self):
         rule = {"pointer": "/identity/registration_cost", "range": {"from": 0, "to": 1}}

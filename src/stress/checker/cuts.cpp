@@ -39,7 +39,8 @@ void check_cut_messages(const CheckedRun& run, const Cut& cut, const LawCheck& l
     };
     // A chunk may wait for its core, or for the model.
     if (!run.has_own_clocks) check(work.sent_s, work.began_s, is_exact && !run.is_dispatched);
-    if (!run.is_ring && !run.overlaps) check(work.done_s, work.arrived_s, is_exact);
+    // A miner that has worked ahead keeps its update until the round asks for it.
+    if (!run.is_ring && !run.overlaps) check(work.done_s, work.arrived_s, is_exact && !run.has_own_clocks);
   }
 }
 

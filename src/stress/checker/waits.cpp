@@ -21,6 +21,7 @@ double responses_with_stake(const CheckedRun& run, const Wait& wait) {
     // A ring may lose a member after it has counted for the quorum.
     const bool is_member = run.is_ring && work->outcome != Outcome::not_needed && work->done_s != kNoTime;
     if (was_taken(*work) || is_member) ready.push_back(work);
+    has_spare |= work->outcome == Outcome::not_needed;
     has_spare |= !was_taken(*work) && !not_after(wait.sent_s + run.deadline_s, work->ended_s) &&
                  (work->outcome != Outcome::down || same_time(work->ended_s, wait.ended_s));
   }
