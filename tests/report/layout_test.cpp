@@ -95,10 +95,10 @@ TEST(Layout, NumbersTheRowsAndPutsTheirCommandsBelow) {
                {"10 parameter servers", "6.9×", "--set /servers=10"}},
       .has_commands = true};
   EXPECT_EQ(table_text(table, 40),
-            "  #  option                         gain\n"
-            "  1  10 parameter servers + tree     12×\n"
+            "  #  option                       gain\n"
+            "  1  10 parameter servers + tree   12×\n"
             "       of 50 aggregators\n"
-            "  2  10 parameter servers           6.9×\n"
+            "  2  10 parameter servers         6.9×\n"
             "\n"
             "  1  --set /servers=10 \\\n"
             "     --set /tree/aggregators=50\n"
