@@ -42,7 +42,7 @@ TEST(EveryWeighting, AcceptsNoMinersAndZeroStakes) {
     const auto weighting = Weighting::family().choose(row.info.name).make();
     EXPECT_THAT(weigh(*weighting, {}), ElementsAre());
     if (weighting->reads_capacities()) continue;  // collateral_test.cpp has its miners without stake.
-    const std::uint64_t of_zero = row.info.name == "equal" ? 1 : 0;
+    const std::uint64_t of_zero = row.info.name == "equal" || row.info.name.ends_with("_speed") ? 1 : 0;
     EXPECT_THAT(weigh(*weighting, {0, 0}), ElementsAre(of_zero, of_zero)) << row.info.name;
   }
 }
