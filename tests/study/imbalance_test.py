@@ -134,7 +134,8 @@ class Lists(Case):
         stakes, found = [round(1.1**power, 3) for power in range(60)], []
         for order in (stakes, stakes[::-1]):
             self.scale(self.listed_network(order), "10", "--no-advice", "--repetitions", "200", "--rounds", "1")
-            found.append(float(self.rows("scale/scale.csv")[0]["parallel_efficiency"]))
+            runs = [float(row["parallel_efficiency"]) for row in self.rows("scale/scale.csv")]
+            found.append(sum(runs) / len(runs))
         self.assertAlmostEqual(*found, delta=0.04)
         self.assertLess(max(found), 0.4)  # Ten neighbouring rows would give 0.68.
 

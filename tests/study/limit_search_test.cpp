@@ -243,7 +243,7 @@ TEST(LimitSearch, FindsWorkBySpeed) {
   const auto remedy =
       std::ranges::find(found.size.remedies, std::vector<std::string>{"unequal speeds"}, &Remedy::limits);
   ASSERT_NE(remedy, found.size.remedies.end());
-  EXPECT_EQ(config::pointer_of(remedy->set.at(0).path), "/allocation/speed");
+  EXPECT_EQ(config::pointer_of(remedy->set.at(0).path), "/allocation/weighting");
   EXPECT_NEAR(remedy->before / remedy->after, 20, 0.1);
 }
 

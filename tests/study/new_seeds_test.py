@@ -100,10 +100,10 @@ class Advice(Case):
         miners = [{"count": 8, "speed": 1e13, "stake": 1000}, {"count": 40, "speed": 5e11, "stake": 200}]
         task = {"type": "synthetic", "shards": 1000, "shard_work": 2e12, "shard_size": 0}
         advice = self.advice(JOB | {"task": task, "miners": miners}, "48", "--repetitions=1")
-        [both] = [one for one in advice if set(one["set"]) == {"/allocation/weighting", "/allocation/speed"}]
-        self.assertAlmostEqual(both["round_s_after"], 20, delta=0.5)
-        self.assertAlmostEqual(both["pay_moved_after"], 0.3)
-        self.assertEqual((both["new_seeds"], both["confirmed"]), (0, False))
+        [by_speed] = [one for one in advice if one["set"] == {"/allocation/weighting": "nominal_speed"}]
+        self.assertAlmostEqual(by_speed["round_s_after"], 20, delta=0.5)
+        self.assertAlmostEqual(by_speed["pay_moved_after"], 0.3)
+        self.assertEqual((by_speed["new_seeds"], by_speed["confirmed"]), (0, False))
 
     def test_more_servers_show_their_cost(self):
         network = JOB | {"task": TASK | {"result_size": 1e7}, "network": {"hub": {"bandwidth": 1e8}}}

@@ -228,7 +228,8 @@ class Advice(Case):
 
     def test_a_larger_job_is_not_the_first_advice(self):
         self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")
-        self.assertNotIn("/task/shards", self.read("out/advice.json")[0]["set"])
+        first = self.read("out/advice.json")[0]["set"]
+        self.assertEqual((first["/task/shards"], first["/task/shard_work"]), (1000, "100Mflop"))  # the same 100 Gflop
 
     def test_miners_that_return_get_probes(self):
         protocol = {"dispatch": {"probe": False}, "reassign": 16, "deadline": "1.5 s"}
@@ -251,7 +252,7 @@ class Causes(Case):
 
     def test_too_few_shards_are_named(self):
         text = self.scale(JOB | {"rounds": 1, "miners": [{"cores": 4}]}, "5,200")
-        self.assertRegex(text, "only 100 shards for 800 cores.*too few shards.*More shards are a larger job")
+        self.assertRegex(text, "only 100 shards for 800 cores.*finer shards.*More shards are a larger job")
 
     def test_equal_miners_that_end_unevenly_get_small_chunks(self):
         lengths = {"shards": 400, "shard_work": {"type": "lognormal", "median": "30 Gflop", "sigma": 0.7}}
@@ -260,7 +261,7 @@ class Causes(Case):
         self.assertIn("/protocol/dispatch/chunk=", self.table("limit")[0]["change"])
         protocol = {"dispatch": {"queue": "shared", "chunk": 25}}
         self.scale(network | {"protocol": protocol}, "20", "--force")
-        self.assertEqual(self.table("limit")[0]["change"], "--set /protocol/dispatch/chunk=1")
+        self.assertRegex(self.table("limit")[0]["change"], "queue=guided --set /protocol/dispatch/chunk=1$")
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}

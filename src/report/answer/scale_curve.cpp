@@ -185,10 +185,10 @@ class CurveVerdict {
       const ScaleSize &more = is_time ? size : leader, &less = is_time ? leader : size;
       if (mean(more) - mean(less) <= study::kLeastDifference * mean(more)) {
         tied.push_back(size);
-      } else if (!study::is_clearly_more(more.estimate(column), less.estimate(column))) {
-        few_seeds.push_back(size);
       } else if (may_be_slower_by_start(size, leader, mean(more) / mean(less))) {
         few_rounds.push_back(size);
+      } else if (!study::is_clearly_more(more.estimate(column), less.estimate(column))) {
+        few_seeds.push_back(size);
       }
     }
     const ScaleSize best = tied.empty() ? leader : tied.front();  // Further nodes gain nothing.

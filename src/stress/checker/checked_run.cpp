@@ -40,8 +40,10 @@ auto message_key(const HistoryRow& row) {
   return std::tuple{row.round, row.sent_s, row.miner, row.began_s, row.done_s, row.arrived_s};
 }
 
-// A range that continues at shard 0 after the last shard has two rows. Two ranges that meet there also stand apart.
-std::vector<HistoryRow> with_joined_ranges(const std::vector<HistoryRow>& rows, std::uint64_t shards) {
+// A range that continues at shard 0 after the last shard has two rows. Two ranges that meet there also stand apart, but
+// an asynchronous assignment has only one range.
+std::vector<HistoryRow> with_joined_ranges(const std::vector<HistoryRow>& rows, std::uint64_t shards,
+                                           bool is_asynchronous) {
   const auto is_last = [&](const HistoryRow& row) {
     return row.first_shard > 0 && row.first_shard + row.shards == shards;
   };
@@ -51,7 +53,8 @@ std::vector<HistoryRow> with_joined_ranges(const std::vector<HistoryRow>& rows, 
   };
   std::set<std::pair<std::uint64_t, std::uint64_t>> apart;  // round and first shard
   for (std::size_t index = 0; index < rows.size(); ++index)
-    if (is_last(rows[index]) && !continues(index)) apart.emplace(rows[index].round, rows[index].first_shard);
+    if (!is_asynchronous && is_last(rows[index]) && !continues(index))
+      apart.emplace(rows[index].round, rows[index].first_shard);
   std::vector<HistoryRow> joined;
   for (std::size_t index = 0; index < rows.size(); ++index) {
     HistoryRow& row = joined.emplace_back(rows[index]);
@@ -158,7 +161,9 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       population(experiment::build_population(config, config.network.make()->link())),
       costs(config),
       outages(list_outages(config, end_s())),
-      rows(costs.may_wrap() && !is_dispatched ? with_joined_ranges(tables.history, costs.shards()) : tables.history),
+      rows(costs.may_wrap() && !is_dispatched
+               ? with_joined_ranges(tables.history, costs.shards(), config.protocol.is_asynchronous())
+               : tables.history),
       first_rejection(population.size(), UINT64_MAX) {
   for (HistoryRow& row : rows) row.is_dropped = is_dropped_by_leader(*this, row);
   std::ranges::stable_sort(rows, {}, message_key);
