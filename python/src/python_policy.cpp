@@ -12,7 +12,7 @@ namespace stakemine::python {
 namespace {
 
 namespace py = pybind11;
-using namespace py::literals;
+using py::literals::operator""_a;  // NOLINT(misc-unused-using-decls): clang-tidy 16 does not see the uses of literals.
 
 // The fields of PastAssignment, as rows of numbers.
 py::array_t<double> ended_rows(std::span<const stake::PastAssignment> ended) {

@@ -99,8 +99,11 @@ std::optional<std::size_t> list_index(std::string_view token) {
 }
 
 std::vector<std::size_t> elements_named(const Value::Array& list, std::string_view key, std::string_view token) {
-  if (const auto index = list_index(token)) return std::vector<std::size_t>(*index < list.size() ? 1 : 0, *index);
   std::vector<std::size_t> found;
+  if (const auto index = list_index(token)) {
+    if (*index < list.size()) found.push_back(*index);
+    return found;
+  }
   for (std::size_t index = 0; index < list.size(); ++index) {
     const Value* const name = list[index].find("name");
     const bool has_name = name != nullptr && name->is_string() && !name->string().empty();

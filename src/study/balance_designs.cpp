@@ -19,7 +19,9 @@ namespace {
 using experiment::ExperimentConfig;
 
 Candidates whole_design(const config::FieldOptions& field, std::vector<config::Override> set) {
-  return {Candidate{.path = set.front().path, .field = &field, .set = std::move(set)}};
+  Candidate design{.path = set.front().path, .field = &field};
+  design.set = std::move(set);
+  return {std::move(design)};
 }
 
 Candidates work_by_speed(const ExperimentConfig& config) {

@@ -42,7 +42,7 @@ class AnswerCheck {
     if (evidence != Evidence::held) return evidence != Evidence::missing;
     result_->unconfirmed.reset();
     if (!is_at_answer()) result_->safer = last_;
-    result_->is_confirmed = is_at_answer() && !(rules_.is_before_0_9 && plan_->seeds == 1);
+    result_->is_confirmed = is_at_answer() && (!rules_.is_before_0_9 || plan_->seeds != 1);
     return true;
   }
 

@@ -169,7 +169,7 @@ TEST_F(Variants, NameThePlaceOfAMistake) {
   const auto edit_member = [&](const std::string& group, const Override& edit) {
     return refusal({.name = "x", .members = {{group, {0}, {edit}}}});
   };
-  EXPECT_THAT(edit_member("c", {{"behavior"}, "freerider"}), HasSubstr("/miners/2/behavior: "));
+  EXPECT_THAT(edit_member("c", {{"behavior"}, "freeloader"}), HasSubstr("/miners/2/behavior: "));
   EXPECT_THAT(edit_member("c", {{"count"}, 7}),
               HasSubstr("/miners/2: edits of single members cannot change the name or count"));
   EXPECT_THAT(edit_member("d", {{"speed"}, 7}), HasSubstr("unknown group \"d\"; expected the name of a group"));

@@ -15,7 +15,7 @@
 namespace stakemine_test {
 namespace {
 
-using namespace stakemine;
+using namespace stakemine;  // NOLINT(google-build-using-namespace): it has members of every module.
 using In = std::span<const std::uint64_t>;
 using Out = std::span<std::uint64_t>;
 constexpr double kNoNumber = std::numeric_limits<double>::quiet_NaN();

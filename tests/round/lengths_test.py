@@ -11,9 +11,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from drawn_order import draws_for_ranges
 from stored_run import read_table, run_tables
 
 PROGRAM = str(Path(sys.argv.pop(1)).absolute())
+# With this seed, the first of two miners gets the second half of the shards in round 1.
 BASE = {"seed": 1, "rounds": 1, "network": {"link": {"latency": 0}}, "miners": [{"count": 2}]}
 NO_SIZES = {"type": "synthetic", "shard_size": 0, "result_size": 0}
 LOGNORMAL = {"type": "lognormal", "median": 2, "sigma": 1}
@@ -73,7 +75,7 @@ class Command:
 class Times(unittest.TestCase):
     def test_shards_are_divided_by_number(self):
         tables = run(job(1, 1, 3, 5))
-        self.assertEqual(column(tables["miners"], "compute_s"), [2, 8])
+        self.assertEqual(column(tables["miners"], "compute_s"), [8, 2])
         self.assertEqual(column(tables["rounds"], "virtual_time_s"), [8])
         self.assertEqual(column(tables["rounds"], "mismatch_s"), [3])
 
@@ -94,10 +96,12 @@ class Times(unittest.TestCase):
     def test_cores_agree_with_a_list_scheduler(self):
         draw = random.Random(1)
         seconds = [draw.lognormvariate(0, 1) for _ in range(600)]
+        start = int(600 * draws_for_ranges(1, 1, 3)[2])
+        ring = (seconds + seconds)[start:]
         for cores in (1, 2, 7, 1000):
             miners = [{"count": 3, "cores": cores, "speed": 4e9, "background": 0.5}]
             found_s = column(run(job(*seconds), miners=miners)["miners"], "compute_s")
-            expected_s = [list_schedule_s(seconds[first:][:200], cores) / 2 for first in (0, 200, 400)]
+            expected_s = [list_schedule_s(ring[first:][:200], cores) / 2 for first in (0, 200, 400)]
             for time_s, right_s in zip(sorted(found_s), sorted(expected_s), strict=True):
                 self.assertAlmostEqual(time_s, right_s, places=4)
         fetching = {"dispatch": {"queue": "shared", "per_core": True}}
@@ -133,14 +137,14 @@ class Times(unittest.TestCase):
 
     def test_a_short_shard_keeps_its_time_behind_a_very_long_one(self):
         task = NO_SIZES | {"shard_work": listed(1e30, 3)}
-        self.assertEqual(column(run(task, miners=[{"speed": 1e30}, {"speed": 1}])["miners"], "compute_s"), [1, 3])
+        self.assertEqual(column(run(task, miners=[{"speed": 1}, {"speed": 1e30}])["miners"], "compute_s"), [3, 1])
 
 
 class Pay(unittest.TestCase):
     def test_it_follows_the_lengths_on_both_clocks(self):
-        # The first miner draws the short shards in the first of four rounds only.
+        # In four rounds, the first miner draws 24 of 40 seconds of work.
         epochs = {"rounds": 4, "incentives": {"rounds_per_epoch": 2}}
-        for fields, shares in (({}, [0.2, 0.8]), (epochs, [0.65, 0.35]), ({"runtime": {"clock": "wall"}}, [0.2, 0.8])):
+        for fields, shares in (({}, [0.8, 0.2]), (epochs, [0.6, 0.4]), ({"runtime": {"clock": "wall"}}, [0.8, 0.2])):
             with self.subTest(fields):
                 self.assertEqual(shares_of_pay(run(job(1, 1, 3, 5), **fields)), shares)
 
@@ -158,7 +162,7 @@ class Pay(unittest.TestCase):
 
     def test_work_cost_is_that_of_a_mean_shard(self):
         miners = run(job(1, 1, 3, 5), miners=[{"count": 2, "work_cost": 1000}])["miners"]
-        self.assertEqual([float(row["reward"]) - float(row["profit"]) for row in miners], [800, 3200])
+        self.assertEqual([float(row["reward"]) - float(row["profit"]) for row in miners], [3200, 800])
 
     def test_speed_up_counts_work(self):
         self.assertAlmostEqual(Command("run", job(1, 1, 3, 5)).summary["speed_up"], 10 / 8)
@@ -201,7 +205,7 @@ class Values(unittest.TestCase):
         task = NO_SIZES | {"shard_time": {"type": "csv", "path": "log.csv", "column": "seconds"}}
         log = "task,seconds\na,1\nb,1\nc,3\nd,5\n"
         whole = Command("run", task, log=log)
-        self.assertEqual(column(read_table(whole.files["miners.csv"]), "compute_s"), [2, 8])
+        self.assertEqual(column(read_table(whole.files["miners.csv"]), "compute_s"), [8, 2])
         expected = {"mean_flop": 2.5e9, "longest_shard": 3, "longest_flop": 5e9, "longest_s": 5}
         self.assertEqual(whole.summary["lengths"], expected)
         self.assertIn("the first of 4 listed", Command("run", task | {"shards": 2}, log=log).summary["task"])
@@ -238,7 +242,7 @@ class Answers(unittest.TestCase):
         self.assertIn("needs 30 s or more, and 1 other shard is too long as well; raise /protocol/deadline", said)
 
     def test_a_shard_that_a_fast_miner_could_finish_is_not_named(self):
-        ended = Command("run", job(1, 1, 30, 1), miners=[{"speed": 4e9}, {}], protocol={"deadline": 10})
+        ended = Command("run", job(1, 1, 30, 1), miners=[{}, {"speed": 4e9}], protocol={"deadline": 10})
         self.assertEqual(ended.summary["faults"]["lost_shards"], 2)
         self.assertNotIn("no miner can finish", ended.said)
 

@@ -348,7 +348,7 @@ class UnequalShards(unittest.TestCase):
 
     def test_shards_are_divided_by_number_and_paid_by_length(self):
         result = run(task=timed(1, 1, 3, 5), miners=[{"count": 2}], network=INSTANT)
-        self.assertEqual((round(end_s(result), 5), result.column("miners", "reward")), (8, [2e8, 8e8]))
+        self.assertEqual((round(end_s(result), 5), result.column("miners", "reward")), (8, [8e8, 2e8]))
 
     def test_a_shared_queue_keeps_the_order_of_the_shards(self):
         for lengths, expected_s in (((4, 1, 1, 1, 1), 4), ((1, 1, 1, 1, 4), 6)):

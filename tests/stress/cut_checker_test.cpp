@@ -41,8 +41,8 @@ RunTables both_count() {
 TEST(CutChecker, CatchesAMessageThatCrossesAnyKindOfCut) {
   for (const std::string list : {"/faults/partitions", "/faults/hub_outage", "/faults/loss/windows"}) {
     const auto cut = [&](const std::string& period) {
-      return violations(both_count(),
-                        {list + "=[{" + (list == "/faults/hub_outage" ? "" : R"("groups": ["b"], )") + period + "}]"});
+      std::string change = list + (list == "/faults/hub_outage" ? "=[{" : R"(=[{"groups": ["b"], )");
+      return violations(both_count(), {change.append(period).append("}]")});
     };
     EXPECT_THAT(cut(R"("from": 3.1, "until": 4.4)"), IsEmpty()) << list;
     EXPECT_THAT(cut(R"("from": 0.2, "until": 0.3)"), Contains(HasSubstr("no message crosses a cut"))) << list;

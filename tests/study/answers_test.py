@@ -252,11 +252,15 @@ class Scale(Case):
     def test_each_factor_and_the_advised_curve_replay(self):
         speeds = {"task": {"type": "synthetic"}, "miners": [{"count": 6, "speed": 1e7}, {"count": 2, "speed": 1e6}]}
         self.on_network("scale", speeds, "--nodes", "8", "--repetitions", "1")
-        data, before = self.page_data("out"), self.plain()["useful_rate"]
+
+        def rate(*words):  # Finer shards are the same job.
+            summary = self.plain(*words)
+            return summary["useful_flop"] / summary["virtual_time_s"]
+
+        data, before = self.page_data("out"), rate()
         self.assertIn("unequal speeds", [gain["without"] for gain in data["gains"]])
         for gain in data["gains"]:
-            after = self.plain(*shlex.split(gain["change"]))["useful_rate"]
-            self.assertAlmostEqual(after / before, gain["factor"]["value"], msg=gain)
+            self.assertAlmostEqual(rate(*shlex.split(gain["change"])) / before, gain["factor"]["value"], msg=gain)
         self.assertAlmostEqual(data["advised"][0]["round_s"], self.read("out/advice.json")[0]["round_s_after"])
 
     def test_a_tree_that_loses_messages_gets_a_wait(self):

@@ -73,6 +73,7 @@ void expect_ranking(const std::vector<Remedy>& remedies) {
     const Remedy& first = remedies.front();
     if (!first.factor) return;
     if (config::pointer_of(other.set.front().path) == "/task/shards") continue;
+    if (other.lost_share > first.lost_share) continue;  // Changes that lose no work come first.
     if (gain_of(first) < 2 || other.kind == first.kind) {
       EXPECT_LE(gain_of(other), gain_of(first));
     } else if (other.kind < first.kind) {
@@ -211,12 +212,12 @@ TEST(LimitSearch, FindsTheKeyAgreementOfSecureAggregation) {
   EXPECT_EQ(found.best.set.at(0).value.string(), "100ms") << "at most ten times as fast";
 }
 
-TEST(LimitSearch, GivesIdleMinersShardsAndMeasuresThatByTheSpeedUp) {
+TEST(LimitSearch, GivesIdleMinersFinerShardsOfTheSameJob) {
   const Found found = find(study_of({R"(/task={"type": "synthetic", "shards": 2, "shard_work": "10 Gflop"})"}));
   const Remedy& more = found.best;
-  EXPECT_EQ(text_of(more), "/task/shards=20");
-  EXPECT_EQ(more.metric, "speed_up");
-  EXPECT_NEAR(more.factor.value_or(SpeedFactor{}).value, 10, 0.1);
+  EXPECT_EQ(text_of(more), "/task/shard_work=1Gflop /task/shards=20 /task/shard_size=25kB");
+  EXPECT_EQ(more.metric, "virtual_time_s");
+  EXPECT_NEAR(more.factor.value_or(SpeedFactor{}).value, 10, 0.2);
 }
 
 TEST(LimitSearch, PrefersAShorterDeadlineToANetworkWithoutLosses) {
@@ -237,14 +238,14 @@ TEST(LimitSearch, CutsOffAtMostATenthOfTheWork) {
 }
 
 TEST(LimitSearch, FindsWorkBySpeed) {
-  // The slow miner's quota of 1.051 has the largest remainder, so it gets 2 of the 800 shards instead of 40.
+  // The slow miner needs 1,600 s for its 40 of the 800 shards. Afterwards it has one, and the others have up to 43.
   const Found found = find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "25 Mflop/s"}])",
                                      "/task/shards_per_miner=40", "/allocation=largest_remainder"}));
   const auto remedy =
       std::ranges::find(found.size.remedies, std::vector<std::string>{"unequal speeds"}, &Remedy::limits);
   ASSERT_NE(remedy, found.size.remedies.end());
   EXPECT_EQ(config::pointer_of(remedy->set.at(0).path), "/allocation/weighting");
-  EXPECT_NEAR(remedy->before / remedy->after, 20, 0.1);
+  EXPECT_NEAR(remedy->before / remedy->after, 1600.0 / 43, 0.1);
 }
 
 TEST(LimitSearch, RemovesOnlyTheFaultThatCosts) {

@@ -201,10 +201,11 @@ TEST(Tree, AnAggregatorWithoutUpdatesSaysSo) {
 }
 
 // Everything that departs in this time is lost. Without losses, the coordinator sends at 0 s, the aggregators at
-// 2.005 s, the miners at 7.23 s, and the aggregators again at 10.455 s.
+// 2.005 s, the miners at 7.23 s, and the aggregators again at 10.455 s. A rate of 1 would also break transfers under
+// way.
 Changes losing(const std::string& from, const std::string& until) {
-  return {"/protocol/deadline=30 s", "/faults/loss/windows=[{}]", "/faults/loss/windows/0/from=" + from,
-          "/faults/loss/windows/0/until=" + until};
+  return {"/protocol/deadline=30 s", R"(/faults/loss/windows=[{"rate": 0.999999999}])",
+          "/faults/loss/windows/0/from=" + from, "/faults/loss/windows/0/until=" + until};
 }
 
 TEST(Tree, LosesAndRetransmitsMessagesOnEachHop) {

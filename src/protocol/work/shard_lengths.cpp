@@ -39,7 +39,7 @@ ShardAmounts::ShardAmounts(std::vector<double> amounts) : shards_(amounts.size()
 double ShardAmounts::sum(ShardRange range) const {
   if (are_equal()) return static_cast<double>(range.count) * mean_;
   std::uint64_t first = range.first, end = range.first + range.count;
-  STAKEMINE_ASSERT(first <= shards_ && range.count <= shards_, "the shards exist");
+  STAKEMINE_ASSERT(std::max(first, range.count) <= shards_, "the shards exist");
   if (end > shards_) return sum({first, shards_ - first}) + sum({0, end - shards_});
   double total = 0;
   for (auto level = levels_.begin(); first < end; ++level, first /= kAmountsInBlock, end /= kAmountsInBlock) {

@@ -32,8 +32,10 @@ double responses_with_stake(const CheckedRun& run, const Wait& wait) {
   std::ranges::sort(ready, {}, [&](const Assignment* work) {
     return std::pair{run.is_ring ? work->done_s : work->arrived_s, stake_of(work)};
   });
-  for (std::size_t taken = 0; taken < ready.size() && missing > 0; ++taken)
-    if ((missing -= stake_of(ready[taken])) <= 0) return static_cast<double>(taken + 1);
+  for (std::size_t taken = 0; taken < ready.size() && missing > 0; ++taken) {
+    missing -= stake_of(ready[taken]);
+    if (missing <= 0) return static_cast<double>(taken + 1);
+  }
   return asked;
 }
 

@@ -98,12 +98,16 @@ std::size_t quorum_of(const Network& network, std::size_t asked) {
 }
 
 void print_row(const Network& network, std::size_t round, const Node& miner, const Range& range, const Times& times) {
-  std::cout << round << ',' << &miner - network.miners.data() << ',' << range.first << ',' << range.count << ',';
+  // A range that continues at shard 0 has two rows.
+  const std::uint64_t shards = network.shard_flops.size(), first = range.first % shards;
+  const std::uint64_t count = std::min(range.count, shards - first);
+  std::cout << round << ',' << &miner - network.miners.data() << ',' << first << ',' << count << ',';
   for (const double time_s : {times.sent_s, times.began_s, times.done_s, times.arrived_s, times.ended_s}) {
     if (time_s != kNever) std::cout << time_s;
     std::cout << ',';
   }
   std::cout << times.outcome << '\n';
+  if (count < range.count) print_row(network, round, miner, {0, range.count - count}, times);
 }
 
 }  // namespace reference

@@ -10,7 +10,7 @@ std::uint64_t bytes_of(const Network& network, const std::vector<Range>& ranges)
   std::uint64_t bytes = 0;
   for (const Range& range : ranges)
     for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard)
-      bytes += network.shard_bytes[shard];
+      bytes += network.shard_bytes[shard % network.shard_bytes.size()];
   return bytes;
 }
 
@@ -18,7 +18,7 @@ double flop_of_busiest_core(const Network& network, const std::vector<Range>& ra
   std::vector<double> busy(cores);
   for (const Range& range : ranges)
     for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard)
-      *std::ranges::min_element(busy) += network.shard_flops[shard];
+      *std::ranges::min_element(busy) += network.shard_flops[shard % network.shard_flops.size()];
   return std::ranges::max(busy);
 }
 
@@ -45,8 +45,11 @@ std::vector<Range> allocate(const Network& network, std::size_t round) {
     const double drawn = network.shuffles[round - 1][order.size() - size];
     std::swap(order[size - 1], order[static_cast<std::size_t>(drawn * static_cast<double>(size))]);
   }
+  if (order.size() > 1 && !network.shuffles.empty())
+    order[0]->first =
+        static_cast<std::uint64_t>(network.shuffles[round - 1][order.size() - 1] * static_cast<double>(shards));
   for (std::size_t next = 1; next < order.size(); ++next)
-    order[next]->first = order[next - 1]->first + order[next - 1]->count;
+    order[next]->first = (order[next - 1]->first + order[next - 1]->count) % shards;
   return ranges;
 }
 
