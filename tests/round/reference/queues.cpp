@@ -45,14 +45,16 @@ Chunk* Queues::cut(const Node& miner, std::uint64_t most_shards) {
   Queue* from = &own;
   for (Queue& other : queues_)
     if (own.shards.count == 0 && may_take(miner, other) && other.shards.count > from->shards.count) from = &other;
-  const std::uint64_t count = std::min(most_shards, from->shards.count);
-  if (count == 0) return nullptr;
-  from->shards.count -= count;
+  if (std::min(most_shards, from->shards.count) == 0) return nullptr;
   const bool takes_beginning = from == &own && (own.miner != nullptr || from == &queues_.front());
-  chunks_.push_back(
-      {{from->shards.first + (takes_beginning ? 0 : from->shards.count), count}, from->returns, network_.copies - 1});
+  // A queue may continue at shard 0, but a chunk does not.
+  const std::uint64_t all = network_.shard_flops.size(), first = from->shards.first;
+  const std::uint64_t end = (first + from->shards.count - 1) % all + 1;
+  const std::uint64_t count = std::min({most_shards, from->shards.count, takes_beginning ? all - first : end});
+  from->shards.count -= count;
+  chunks_.push_back({{takes_beginning ? first : end - count, count}, from->returns, network_.copies - 1});
   chunks_.back().failed = from->failed;
-  if (takes_beginning) own.shards.first += count;
+  if (takes_beginning) own.shards.first = (first + count) % all;
   return &chunks_.back();
 }
 
