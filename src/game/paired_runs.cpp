@@ -237,7 +237,7 @@ PairedRuns::Honest PairedRuns::run_honest(const Setting& setting, experiment::Se
   for (const auto& group : config.miners) add(group.name);
   for (const auto& group : config.validators) add(group.name);
   if (!honest.costs || setting.baselines.empty()) return honest;
-  // What cheats earn and save says nothing about honest members.
+  // Counts only honest groups, because cheating groups have other pay and other costs.
   double pay = 0, profit = 0;
   for (const auto& [name, columns] : honest.groups) {
     if (setting.baselines.contains(name)) continue;

@@ -47,7 +47,7 @@ class AnswerCheck {
   }
 
  private:
-  // What the runs so far have shown about one condition.
+  // Describes how the figure of one condition has varied in the runs so far.
   struct Spread {
     bool varies = false;
     std::optional<double> worst_miss;

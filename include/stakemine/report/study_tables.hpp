@@ -30,7 +30,7 @@ struct StudyResult {
   [[nodiscard]] const study::MeasureSummary& summary(std::uint64_t cell, std::size_t measure) const {
     return summaries[cell * measures.size() + measure];
   }
-  /// What tables and pages show.
+  /// Returns the value and the interval that tables and pages show for this cell.
   [[nodiscard]] const study::MeasureSummary& estimate(std::uint64_t cell, std::size_t measure) const {
     return estimates.empty() ? summary(cell, measure) : estimates[cell * measures.size() + measure];
   }

@@ -19,8 +19,9 @@ namespace stakemine::experiment {
 [[nodiscard]] double comparison_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task,
                                       double checkpoint_bytes);
 
-/// What the chunks of a round, with their copies, and the timers of a long deadline may need beyond that sum.
+/// Returns the most bytes that the chunks of a round and their copies may need beyond that sum.
 [[nodiscard]] double further_chunk_bytes(const ExperimentConfig& config, const tasks::TaskNeeds& task);
+/// Returns the most bytes that the timers of a long deadline may need beyond that sum.
 [[nodiscard]] double further_timer_bytes(const ExperimentConfig& config);
 
 struct Network;

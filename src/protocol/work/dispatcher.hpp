@@ -118,7 +118,7 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] bool enter(Post& post, VirtualTime now);
   void check_end();
 
-  // How large a chunk is (dispatcher_sizes.cpp):
+  // These functions choose the size of a chunk. They are defined in dispatcher_sizes.cpp.
   /// Returns 0 if the worker shall stay idle.
   [[nodiscard]] std::uint64_t size_of_chunk(Worker& worker);
   void count_presence(Worker& worker);

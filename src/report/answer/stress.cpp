@@ -21,7 +21,7 @@ Clause count_of_cell(const StressReport& report, const stress::StressCell& cell,
                            format_count(static_cast<std::uint64_t>(std::llround(value))));
 }
 
-// What the rate counts.
+// Returns the name of the event that the rate counts.
 std::string counted_event(const StressReport& report) {
   return std::ranges::any_of(report.cells, &stress::StressCell::counts_timers) ? "timer" : "message";
 }

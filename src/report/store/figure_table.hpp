@@ -44,7 +44,7 @@ class FigureTable {
   std::vector<ResultFigure> figures_;
 };
 
-/// How studies combine the seeds of this figure.
+/// Returns the rule by which studies combine the seeds of this figure.
 [[nodiscard]] study::Estimator estimator_of(std::string_view path);
 
 void add_summary_figures(FigureTable& table);

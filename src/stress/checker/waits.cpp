@@ -28,7 +28,7 @@ double responses_with_stake(const CheckedRun& run, const Wait& wait) {
   const auto asked = static_cast<double>(wait.assignments.size());
   if (!keeps_stakes(run) || run.overlaps)
     return has_spare && !ready.empty() ? static_cast<double>(ready.size()) : asked;
-  // Of simultaneous responses, the largest may have come last.
+  // Sorts simultaneous responses by stake, because the one with the largest stake may have come last.
   std::ranges::sort(ready, {}, [&](const Assignment* work) {
     return std::pair{run.is_ring ? work->done_s : work->arrived_s, stake_of(work)};
   });
