@@ -9,8 +9,9 @@
 namespace stakemine::study {
 namespace {
 
-std::uint64_t number_of_design_run(const Design& design, std::uint64_t repetition) {
-  return search_trial_number(std::to_string(repetition) + text_of_changes(design.changes));
+std::uint64_t number_of_design_run(const WantedRuns& wanted, std::uint64_t repetition) {
+  const char* const hardware = wanted.hardware == Hardware::slower ? "slower" : "";
+  return search_trial_number(hardware + std::to_string(repetition) + text_of_changes(wanted.design->changes));
 }
 
 // The last value of a record is the outcome.
@@ -36,15 +37,20 @@ Meter with_outcome(DesignRuns::Measure measure) {
 }  // namespace
 
 DesignRuns::DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options)
-    : sweep_(&sweep), runs_({&journal, std::move(options), with_outcome(std::move(measure)), sweep.wanted_rounds()}) {}
+    : sweep_(&sweep),
+      runs_({&journal, std::move(options), with_outcome(std::move(measure)), sweep.wanted_rounds()}),
+      simulates_(true) {}
 
 bool DesignRuns::fill(std::span<const WantedRuns> wanted) {
   std::vector<RunRequest> requests;
   for (const WantedRuns& one : wanted) {
     one.design->poolings = poolings_of(sweep_->sweep_config());
-    requests.push_back({[this, &one] { return sweep_->config_with(one.design->changes); }});
+    requests.push_back({[this, &one] {
+      experiment::ExperimentConfig config = sweep_->config_with(one.design->changes);
+      return one.hardware == Hardware::slower ? on_slower_hardware(std::move(config)) : config;
+    }});
     for (std::uint64_t k = one.first; k < one.first + one.count; ++k)
-      requests.back().runs.push_back({number_of_design_run(*one.design, k), {.seed = sweep_->first_seed() + k}});
+      requests.back().runs.push_back({number_of_design_run(one, k), {.seed = sweep_->first_seed() + k}});
   }
   const bool has_all = runs_.prepare(requests);
   for (std::size_t i = 0; i < wanted.size(); ++i)

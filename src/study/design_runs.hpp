@@ -4,6 +4,7 @@
 
 #include "study/goal.hpp"
 #include "study/search_runs.hpp"
+#include "study/time_limits.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -17,6 +18,7 @@ namespace stakemine::study {
 struct WantedRuns {
   Design* design = nullptr;
   std::uint64_t first = 0, count = 1;
+  Hardware hardware = Hardware::as_described;
 };
 
 class DesignRuns {
@@ -31,10 +33,12 @@ class DesignRuns {
 
   /// Appends the runs to their designs. Returns false if some are missing; the others are appended all the same.
   [[nodiscard]] bool fill(std::span<const WantedRuns> wanted);
+  [[nodiscard]] bool simulates() const { return simulates_; }
 
  private:
   const Sweep* sweep_;
   SearchRuns runs_;
+  bool simulates_ = false;
 };
 
 }  // namespace stakemine::study

@@ -4,6 +4,7 @@
 #include "stakemine/config/changes.hpp"
 
 #include "config/value_like.hpp"
+#include "study/plan_check.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -82,6 +83,15 @@ std::vector<double> SearchAxis::neighbours(double value) const {
     if (rank_.empty() ? i != own : rank_[i] + 1 == rank_[own] || rank_[own] + 1 == rank_[i])
       others.push_back(static_cast<double>(i));
   return others;
+}
+
+double SearchAxis::with_margin(double value) const {
+  const std::vector<config::AxisPoint>& points = axis_->points;
+  if (is_unordered() || std::ranges::none_of(points.front().changes, is_time_limit)) return value;
+  if (is_range()) return value > 0 ? rounded(std::min(study::with_margin(PlanGoal::least, value), high_)) : value;
+  const auto own = static_cast<std::size_t>(value);
+  const auto next = std::ranges::find(rank_, rank_[own] + 1);
+  return next == rank_.end() ? value : static_cast<double>(next - rank_.begin());
 }
 
 void SearchAxis::describe(double value, Design& design) const {

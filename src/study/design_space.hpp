@@ -38,6 +38,9 @@ class SearchAxis {
   [[nodiscard]] double moved(double value, double steps) const;
   /// The choices beside this one: all others if they are unordered. Empty for a range.
   [[nodiscard]] std::vector<double> neighbours(double value) const;
+  /// If the axis is a time limit: the next choice, or on a range a value that is long enough for slower hardware.
+  /// At its end, and on any other axis, it is the value itself.
+  [[nodiscard]] double with_margin(double value) const;
   /// Appends the label and the changes of a value.
   void describe(double value, Design& design) const;
 

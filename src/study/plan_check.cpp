@@ -4,7 +4,6 @@
 #include "stakemine/statistics/statistics.hpp"
 
 #include "study/random_draws.hpp"
-#include "study/time_limits.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>

@@ -6,14 +6,13 @@
 #include "stakemine/study/plan.hpp"
 
 #include "study/confirmation.hpp"
+#include "study/time_limits.hpp"
 
 #include <functional>
 #include <optional>
 #include <vector>
 
 namespace stakemine::study {
-
-enum class Hardware : std::uint8_t { as_described, slower };
 
 /// What the check must know about the config of the answer. The journal keeps it, because a report has no config.
 struct CheckRules {

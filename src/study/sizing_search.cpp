@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/sizing_search.hpp"
 
+#include "config/value_like.hpp"
 #include "study/confirmation.hpp"
 #include "study/design_guide.hpp"
 #include "study/design_space.hpp"
@@ -76,12 +77,16 @@ class SizingSearch {
         polish(goal_);
       }
       result_.chosen = best(goal_);
-      if (is_met(goal_)) check();
+      if (is_met(goal_)) {
+        check();
+        check_margin();
+      }
       conclude();
     } catch (const RunsAreMissing&) {
       result_.chosen = best(goal_);
       result_.checks.clear();
       result_.safer_checks.clear();
+      result_.slower_checks.clear();
     }
     return std::move(result_);
   }
@@ -361,8 +366,12 @@ class SizingSearch {
     return std::nullopt;
   }
 
-  void check() {
+  [[nodiscard]] SeedRange new_seeds() const {
     constexpr std::uint64_t kFewestSeeds = 3;
+    return {seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
+  }
+
+  void check() {
     constexpr std::size_t kMostChecks = 5;
     constexpr double kMostSacrificed = 0.03;
     const auto objective_of = [&](std::size_t index) {
@@ -389,10 +398,53 @@ class SizingSearch {
       if (!is_worth_a_check(index)) index = next_best().value_or(index);
       return is_worth_a_check(index);
     };
-    const SeedRange seeds{seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
+    const SeedRange seeds = new_seeds();
     if (confirm(seeds, seeds.count, test, retreat) == Evidence::held && checks != &result_.checks)
       result_.safer = index;
     result_.chosen = result_.checks.back().index;
+  }
+
+  // Returns the requirements that a design misses on slower hardware. Absent if it has no result there.
+  std::optional<std::vector<std::size_t>> misses_if_slower(std::size_t index, Design design) {
+    const bool has_runs = runs_->fill({{{&design, seeds_, new_seeds().count, Hardware::slower}}});
+    if (!has_runs && runs_->simulates()) throw RunsAreMissing{};
+    if (!has_runs) return std::nullopt;  // A plan before 0.9.0 has no such runs.
+    const auto criteria = criteria_of(goal_, result_.slower_checks.emplace_back(index, std::move(design)).design);
+    return criteria ? std::optional{missed_requirements(goal_, *criteria)} : std::nullopt;
+  }
+
+  // A condition that slower hardware misses even with very long time limits says nothing about their margin.
+  void check_margin() {
+    constexpr double kVeryLong = 4;
+    constexpr std::size_t kMostSteps = 4;
+    const std::size_t first = result_.safer.value_or(result_.chosen.value_or(0));
+    Design patient = space_.design_at(points_[first]);
+    if (std::ranges::none_of(patient.changes, is_time_limit)) return;
+    for (config::Override& change : patient.changes)
+      if (is_time_limit(change)) change.value = kVeryLong * config::number_in_base_unit(change.value);
+    const auto missed_anyway = misses_if_slower(first, std::move(patient));
+    for (std::size_t index = first, step = 0; missed_anyway && step < kMostSteps; ++step) {
+      const auto missed = misses_if_slower(index, space_.design_at(points_[index]));
+      result_.has_margin = missed && std::ranges::includes(*missed_anyway, *missed);
+      if (result_.has_margin && index != first) check_as_safer(index);
+      DesignPoint point = points_[index];
+      for (std::size_t axis = 0; axis < point.size(); ++axis)
+        point[axis] = space_.axes()[axis].with_margin(point[axis]);
+      if (result_.has_margin || point == points_[index]) return;
+      try_points({point});
+      index = static_cast<std::size_t>(std::ranges::find(points_, point) - points_.begin());
+    }
+  }
+
+  void check_as_safer(std::size_t index) {
+    DesignCheck fresh{index, space_.design_at(points_[index])};
+    fill({{&fresh.design, seeds_, new_seeds().count}});
+    Design& design = result_.designs[index];
+    if (!std::exchange(design.has_all_seeds, true)) fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
+    result_.has_margin = standing_of(goal_, fresh.design).meets();
+    if (!result_.has_margin) return;
+    result_.safer_checks.push_back(std::move(fresh));
+    result_.safer = index;
   }
 
   // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.
@@ -423,6 +475,12 @@ class SizingSearch {
 };
 
 }  // namespace
+
+const DesignCheck* SearchResult::slower_check_of(std::optional<std::size_t> index) const {
+  for (std::size_t i = 1; i < slower_checks.size(); ++i)
+    if (slower_checks[i].index == index) return &slower_checks[i];
+  return nullptr;
+}
 
 SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs) {
   return SizingSearch{sweep, goal, runs}.run();

@@ -10,6 +10,7 @@
 ///  3. It searches briefly with each limit a tenth looser and tighter.
 ///  4. It checks the best design under new seeds. If that misses a condition, it steps back from the limit, and checks
 ///     again. The new design replaces the answer if it costs at most 3 % of the objective.
+///  5. If an axis is a time limit, it checks the design on slower hardware too, and lengthens the limit until it holds.
 #pragma once
 
 #include "study/design_runs.hpp"
@@ -38,6 +39,16 @@ struct SearchResult {
   std::optional<std::size_t> safer{};
   std::vector<std::size_t> axes_at_end{};   ///< the ranges at whose end the chosen design lies
   std::vector<DesignCheck> safer_checks{};  ///< of such designs; if there is `safer`, the last one is its check
+  /// The runs of step 5: first with time limits that are far too long, then those of each design that it has tried.
+  std::vector<DesignCheck> slower_checks{};
+  bool has_margin = false;  ///< whether the last of these held
+
+  /// Null if the design with this index was not run on slower hardware.
+  [[nodiscard]] const DesignCheck* slower_check_of(std::optional<std::size_t> index) const;
+  /// Whether this design held on slower hardware.
+  [[nodiscard]] bool holds_if_slower(std::optional<std::size_t> index) const {
+    return has_margin && slower_checks.back().index == index;
+  }
 };
 
 /// The result is unfinished if `runs` lacks a run that the search needs.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/time_limits.hpp"
 
+#include "stakemine/config/document.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/network/full_mesh.hpp"
@@ -35,6 +36,10 @@ bool slow_down_links(config::Choice<network::NetworkModel>& model) {
 bool is_time_limit_field(std::string_view pointer) {
   return std::ranges::any_of(std::array{"/deadline", "/rating_deadline", "/timeout", "/wait"},
                              [&](const char* key) { return pointer.ends_with(key); });
+}
+
+bool is_time_limit(const config::Override& change) {
+  return !change.value.is_null() && is_time_limit_field(config::pointer_of(change.path));
 }
 
 experiment::ExperimentConfig on_slower_hardware(experiment::ExperimentConfig config) {

@@ -3,13 +3,19 @@
 /// late. New seeds do not show this, so a plan also tests a time limit on slower hardware.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
+namespace stakemine::config {
+struct Override;
+}
 namespace stakemine::experiment {
 struct ExperimentConfig;
 }
 
 namespace stakemine::study {
+
+enum class Hardware : std::uint8_t { as_described, slower };
 
 /// The slower hardware has this share of every bandwidth and every computing speed.
 inline constexpr double kSlowerSpeed = 0.85;
@@ -17,6 +23,8 @@ inline constexpr const char* kOnSlowerHardware = "with links and computers that 
 
 /// Whether the field with this JSON pointer is a deadline or a timeout.
 [[nodiscard]] bool is_time_limit_field(std::string_view pointer);
+/// Whether the change gives such a field a time.
+[[nodiscard]] bool is_time_limit(const config::Override& change);
 
 /// Latencies and the times of faults stay as they are. \throws UserError for a user's own network model.
 [[nodiscard]] experiment::ExperimentConfig on_slower_hardware(experiment::ExperimentConfig config);

@@ -199,6 +199,23 @@ class Plans(Case):
             self.assertTrue(plan["confirmed"])
             self.assertAlmostEqual(plan["slower"]["mean"], 10 / 0.85, delta=0.01)
 
+    def test_a_time_limit_among_several_axes_gets_a_margin(self):
+        # The miners compute for 4 s, and their updates then fill the shared link for 6 s or more.
+        task = STEADY["task"] | {"shard_size": 0, "result_size": "1 MB"}
+        config = STEADY | {"task": task, "network": {"link": {"bandwidth": "1 Gbit/s", "latency": 0}}}
+        hub = {"pointer": "/network/hub/bandwidth", "values": ["4 Mbit/s", "8 Mbit/s"]}
+        # Slower hardware misses the limit on the round time whatever the deadline is.
+        goal = {"base": "network.json", "least": "round_s", "require": ["lost_share <= 1 %", "round_s <= 10.5"]}
+        for values, safer in (([11, 13], 13), ([11], None)):
+            self.write("designs.json", goal | {"axes": [hub, {"pointer": "/protocol/deadline", "values": values}]})
+            plan = self.plan(config, "designs.json")
+            self.assertEqual((plan["set"]["/protocol/deadline"], plan["check"]["slower"]["lost_share"]), (11, 1))
+            self.assertIn("No margin", plan["answer"])
+            self.assertEqual(plan["check"].get("safer", {"set": {}})["set"].get("/protocol/deadline"), safer)
+            page = self.text("out/report.html")
+            self.call("report", "out")
+            self.assertEqual(self.text("out/report.html"), page)
+
 
 if __name__ == "__main__":
     unittest.main()

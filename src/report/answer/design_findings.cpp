@@ -187,22 +187,41 @@ class DesignFindings {
     if (result.checks.empty()) return add_evidence(findings_, missing, 0, "");
     const study::Design& fresh = result.checks.back().design;
     const Clause doubts = doubts_about(fresh);
+    const study::DesignCheck* const slower = result.slower_check_of(result.chosen);
     if (const std::string fault = study_->fault_of(fresh); !fault.empty()) {
       add_evidence(findings_, refuted, fresh.runs.size(), "it " + fault);
+    } else if (slower != nullptr && !result.holds_if_slower(result.chosen)) {
+      findings_.add("margin", FindingRank::answer,
+                    say("No margin: {}, it {}.", study::kOnSlowerHardware, study_->fault_of(slower->design)));
     } else {
       const bool is_single = fresh.estimate(goal_->objective.metric).rests_on_one_seed();
       add_evidence(findings_, doubts.text.empty() && !is_single ? held : undecided, fresh.runs.size(), doubts);
     }
-    for (const config::Override& change : chosen().changes)
-      if (const std::string pointer = config::pointer_of(change.path); study::is_time_limit_field(pointer))
-        basis("margin", say("`{}` was not tested {}; a plan of this one field finds its margin.", pointer,
-                            study::kOnSlowerHardware));
+    add_margin(result.safer ? result.safer : result.chosen);
     if (!result.safer) return;
     const study::Design &safer = result.designs[*result.safer], &checked = result.safer_checks.back().design;
     findings_.add(
         "check", FindingRank::answer,
         say("Safer: `{}`, {}, which held on {}.", study_->name_of(safer), mean(safer, goal_->objective.metric),
             join_clauses({plural(checked.runs.size(), "new seed"), doubts_about(checked)}, ", but ")));
+  }
+
+  // Says whether the time limits of the recommended design leave room for errors of the model.
+  void add_margin(std::optional<std::size_t> index) {
+    const study::SearchResult& result = study_->result;
+    const std::vector<config::Override>& changes = result.designs[index.value_or(0)].changes;
+    const auto limit = std::ranges::find_if(changes, study::is_time_limit);
+    if (limit == changes.end()) return;
+    const std::string pointer = config::pointer_of(limit->path);
+    const char* const whose = result.safer ? " of the safer design" : "";
+    if (result.slower_check_of(index) == nullptr)
+      basis("margin", say("`{}` was not tested {}; a plan of this one field finds its margin.", pointer,
+                          study::kOnSlowerHardware));
+    else if (result.holds_if_slower(index))
+      basis("margin", say("`{}`{} is also long enough {}.", pointer, whose, study::kOnSlowerHardware));
+    else
+      basis("margin",
+            say("No tried value of `{}`{} held {}; allow longer ones.", pointer, whose, study::kOnSlowerHardware));
   }
 
   void add_facts() {

@@ -55,8 +55,8 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
 std::uint64_t DesignStudy::run_count() const {
   std::uint64_t count = 0;
   for (const study::Design& design : result.designs) count += design.runs.size();
-  for (const study::DesignCheck& check : result.checks) count += check.design.runs.size();
-  for (const study::DesignCheck& check : result.safer_checks) count += check.design.runs.size();
+  for (const auto* checks : {&result.checks, &result.safer_checks, &result.slower_checks})
+    for (const study::DesignCheck& check : *checks) count += check.design.runs.size();
   return count;
 }
 

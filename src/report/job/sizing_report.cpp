@@ -53,6 +53,9 @@ void write_designs_csv(std::ostream& out, const DesignStudy& designs) {
   for (const study::DesignCheck& check : designs.result.checks) write_design_rows(csv, designs, check.design, "check");
   for (const study::DesignCheck& check : designs.result.safer_checks)
     write_design_rows(csv, designs, check.design, "check");
+  for (const study::DesignCheck& check : designs.result.slower_checks)
+    write_design_rows(csv, designs, check.design,
+                      &check == designs.result.slower_checks.data() ? "slower, long limits" : "slower");
 }
 
 // Numbers the runs as write_designs_csv() lists them.
@@ -111,6 +114,8 @@ Value check_as_json(const DesignStudy& designs) {
   Value check = Value::make_object({{"seeds", seeds},
                                     {"meets", study::standing_of(designs.goal, fresh).meets()},
                                     {"figures", figures_as_json(designs.goal, fresh)}});
+  if (const study::DesignCheck* slower = designs.result.slower_check_of(designs.result.chosen))
+    check.set("slower", figures_as_json(designs.goal, slower->design));
   if (designs.result.safer) check.set("safer", design_as_json(designs, designs.result.designs[*designs.result.safer]));
   return check;
 }
