@@ -218,12 +218,20 @@ class DesignSearch {
     return {tree, link};
   }
 
+  // Lists of stakes are often sorted, and then a few aggregators would get all the miners that work.
+  [[nodiscard]] Candidates miners_in_turn() const {
+    static const config::FieldOptions kAssignment{.relief = config::becomes("round_robin", "the shape of the tree")};
+    const auto is_listed = [](const experiment::MinerGroup& group) { return group.stake.value_or(1).length() > 1U; };
+    if (std::ranges::none_of(config_.miners, is_listed)) return {};
+    return {{.path = {"exchange", "assignment"}, .field = &kAssignment}};
+  }
+
   void add_tree() {
     constexpr int kFewest = 3, kUsual = 6, kMost = 9;
     DesignOption option;
     Candidates type;
     if (averages_at_hub() && is_legal(new_tree())) {
-      type = new_tree();
+      type = with_addition(new_tree(), miners_in_turn());
       option.sample = kUsual - kFewest;
       option.relieves =
           strongest_of({name_of(Limit::hub), name_of(Limit::messages)}, joined_changes(reliefs_.limits()), judge_);
@@ -245,6 +253,7 @@ class DesignSearch {
               balanced(number, config_.miner_count(), number.path.back() == "fan_in" ? twelfths : 12 - twelfths));
       }
     if (!option.variants.empty()) options_.push_back(std::move(option));
+    if (config_.exchange.is_tree() && !miners_in_turn().empty()) options_.push_back({.variants = {miners_in_turn()}});
   }
 
   // Without a wait, one lost message holds back all updates of its aggregator until the deadline.

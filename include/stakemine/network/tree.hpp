@@ -8,17 +8,27 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 namespace stakemine::network {
 
+/// How the miners of a region are divided among its lowest aggregators.
+enum class TreeAssignment : std::uint8_t {
+  blocks,       ///< miner i of n belongs to aggregator ⌊i · aggregators / n⌋
+  round_robin,  ///< miner i belongs to aggregator i mod aggregators
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, TreeAssignment>> enum_names(TreeAssignment);
+
 struct TreeOptions {
   /// Lowest aggregators in each region, ≥ 1, and at most one per miner. Absent: ⌈miners / fan_in⌉, or else 1.
   std::optional<std::uint64_t> aggregators{};
-  std::optional<std::uint64_t> fan_in{};  ///< ≥ 2: the most aggregators below one parent; absent: unlimited
-  double bandwidth_bps = 10e9;            ///< of each aggregator's link, in each direction, > 0
-  double latency_s = 1e-3;                ///< of that link, ≥ 0
-  std::optional<double> wait_s{};         ///< > 0: level k waits at most k times as long; absent: unlimited
+  std::optional<std::uint64_t> fan_in{};       ///< ≥ 2: the most aggregators below one parent; absent: unlimited
+  double bandwidth_bps = 10e9;                 ///< of each aggregator's link, in each direction, > 0
+  double latency_s = 1e-3;                     ///< of that link, ≥ 0
+  std::optional<double> wait_s{};              ///< > 0: level k waits at most k times as long; absent: unlimited
+  std::optional<TreeAssignment> assignment{};  ///< absent: blocks
   static const config::ObjectDescription& description();
 };
 
@@ -36,8 +46,8 @@ class TreeExchange final : public ExchangePattern {
 
 /// Gives each node its parent while no aggregator has left. The lowest level is 1.
 /// Aggregators are numbered from 0, by level and then by region. The coordinator has the number aggregators() and the
-/// level levels() + 1. Child i of n belongs to parent ⌊i · parents / n⌋. The object is immutable, and its size does not
-/// depend on the number of miners.
+/// level levels() + 1. Child i of n belongs to parent ⌊i · parents / n⌋, unless TreeOptions::assignment says otherwise
+/// for miners. The object is immutable, and its size does not depend on the number of miners.
 class TreeShape {
  public:
   /// \param miners [regions] the number of miners in each; at least one and fewer than 2^31 in all.
@@ -67,6 +77,7 @@ class TreeShape {
   std::vector<std::uint64_t> miners_;        // [regions]
   std::vector<std::uint32_t> region_first_;  // [regions + 1] the first of each region's lowest aggregators
   std::vector<std::uint32_t> level_first_;   // [levels + 2]
+  TreeAssignment assignment_;
 };
 
 }  // namespace stakemine::network

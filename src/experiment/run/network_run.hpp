@@ -62,6 +62,7 @@ struct NetworkRun : protocol::RunOutcome {
   std::vector<std::string> warnings;           ///< as in the summary
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
+  double imbalance_of_aggregators = 1;
   std::optional<std::uint64_t> messages_of_aggregators;
   std::optional<LengthReport> lengths;         ///< as in the summary
   double absent_s = 0;                         ///< with prices: the sum of the times for which miners had left

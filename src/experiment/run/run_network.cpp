@@ -387,6 +387,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   if (parts.tree != nullptr) {
     run.tree = report_tree(*parts.tree, run.rounds.empty() ? 0 : run.rounds.back()["virtual_time_s"].value_or(0));
     run.late_in_tree = explain_late_updates(config, *parts.tree, run.totals["participants"].sum.value());
+    run.imbalance_of_aggregators = imbalance_of_aggregators(*parts.tree, run.results);
     run.messages_of_aggregators = parts.tree->messages_of_aggregators();
   }
   // A run that does not evaluate each round relies on its last configured round, which a failed run has not reached.

@@ -3,6 +3,7 @@
 
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/network/star.hpp"
+#include "stakemine/statistics/statistics.hpp"
 
 #include "experiment/config/check_tree.hpp"
 
@@ -62,6 +63,18 @@ std::string explain_late_updates(const ExperimentConfig& config, const network::
   return std::string{"updates reached their aggregators in time, but were not passed on before the deadline; "} +
          (config.exchange.may_end_early() ? "shorten /exchange/wait, or lengthen /protocol/deadline"
                                           : "set /exchange/wait, so that an aggregator goes on without late messages");
+}
+
+double imbalance_of_aggregators(const network::TreeNetwork& tree, std::span<const std::uint64_t> updates) {
+  const network::TreeShape& shape = tree.shape();
+  std::vector<double> served(shape.aggregators() + 1), in_region;
+  for (std::uint32_t miner = 0; miner < updates.size(); ++miner)
+    served[tree.parent_of_miner(miner)] += static_cast<double>(updates[miner]);
+  served.resize(shape.size_of(1));
+  const auto busiest = static_cast<std::uint32_t>(std::ranges::max_element(served) - served.begin());
+  for (std::uint32_t other = 0; other < served.size(); ++other)
+    if (shape.region_of(other) == shape.region_of(busiest)) in_region.push_back(served[other]);
+  return served[busiest] > 0 ? served[busiest] / statistics::mean(in_region) : 1;
 }
 
 TreeReport report_tree(const network::TreeNetwork& tree, double time_s) {

@@ -8,6 +8,7 @@
 #include "experiment/run/network_run.hpp"
 
 #include <memory>
+#include <span>
 #include <string>
 
 namespace stakemine::experiment {
@@ -19,6 +20,10 @@ namespace stakemine::experiment {
 /// A clause that names the time limit which has cost most updates, and its remedy; empty if none has cost many.
 [[nodiscard]] std::string explain_late_updates(const ExperimentConfig& config, const network::TreeNetwork& tree,
                                                double assignments);
+
+/// The updates that the busiest of the lowest aggregators has served, over the mean of those in its region.
+/// \param updates [miners]
+[[nodiscard]] double imbalance_of_aggregators(const network::TreeNetwork& tree, std::span<const std::uint64_t> updates);
 
 /// \param time_s the simulated time of the run.
 [[nodiscard]] TreeReport report_tree(const network::TreeNetwork& tree, double time_s);

@@ -3,6 +3,7 @@
 
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/network/star.hpp"
+#include "stakemine/network/tree.hpp"
 
 #include "experiment/run/wait_totals.hpp"
 #include "experiment/summary/equal_miners.hpp"
@@ -116,6 +117,18 @@ std::string packet_loss(const Network& network, const NetworkRun& run, const Run
       100 * excess, words_for_link(run.upload_link.name));
 }
 
+// In a sorted list of stakes, the miners that get work stand together.
+std::string uneven_aggregators(const Network& network, const NetworkRun& run, const RunResult& result) {
+  constexpr double kNotableImbalance = 2;
+  const auto* const tree = network.config.exchange.pattern.options_as<network::TreeOptions>();
+  if (tree == nullptr || tree->assignment || run.imbalance_of_aggregators < kNotableImbalance ||
+      shared_link_wait(result.summary) < kNotableShareOfRun)
+    return {};
+  return fmt::format(R"(one aggregator serves {:.1f} times its share of the updates, because each has consecutive )"
+                     R"(miners, and not all miners work; set /exchange/assignment to "round_robin")",
+                     run.imbalance_of_aggregators);
+}
+
 }  // namespace
 
 void keep_busiest_links(const Network& network, const network::Network& links, NetworkRun& run) {
@@ -137,7 +150,8 @@ void keep_busiest_links(const Network& network, const network::Network& links, N
 
 void warn_of_shared_links(const Network& network, const NetworkRun& run, RunResult& result) {
   if (!run.hub || result.summary.virtual_time_s <= 0) return;
-  for (const std::string& warning : {miners_in_step(network, run, result), packet_loss(network, run, result)})
+  for (const std::string& warning : {miners_in_step(network, run, result), packet_loss(network, run, result),
+                                     uneven_aggregators(network, run, result)})
     if (!warning.empty()) result.summary.warnings.push_back(warning);
 }
 

@@ -11,7 +11,7 @@ namespace stakemine::experiment {
 /// Sets NetworkRun::busiest_link and NetworkRun::upload_link. \param links at the end of the run.
 void keep_busiest_links(const Network& network, const network::Network& links, NetworkRun& run);
 
-/// Adds the warnings about miners in step and about packet loss. \param result with its waits.
+/// Adds the warnings about miners in step, packet loss and uneven aggregators. \param result with its waits.
 void warn_of_shared_links(const Network& network, const NetworkRun& run, RunResult& result);
 
 }  // namespace stakemine::experiment

@@ -22,6 +22,12 @@ std::uint32_t range_with(std::uint32_t number, const std::vector<std::uint32_t>&
 
 }  // namespace
 
+std::span<const std::pair<std::string_view, TreeAssignment>> enum_names(TreeAssignment) {
+  static constexpr std::pair<std::string_view, TreeAssignment> kNames[] = {
+      {"blocks", TreeAssignment::blocks}, {"round_robin", TreeAssignment::round_robin}};
+  return kNames;
+}
+
 const config::ObjectDescription& TreeOptions::description() {
   constexpr std::string_view kLinks = "the aggregators' links", kShape = "the shape of the tree";
   static const auto described =
@@ -45,7 +51,10 @@ const config::ObjectDescription& TreeOptions::description() {
                  "waits k times as long. Default: unlimited.",
                  {.dimension = config::Dimension::duration,
                   .range = config::above(0),
-                  .relief = config::shortens("time limits")});
+                  .relief = config::shortens("time limits")})
+          .field("assignment", &TreeOptions::assignment,
+                 "blocks: each lowest aggregator serves consecutive miners. round_robin: miners are dealt to them in "
+                 "turn, which spreads a sorted list evenly. Default: blocks.");
   return described;
 }
 
@@ -54,7 +63,10 @@ ExchangeCost TreeExchange::do_cost(const Exchange&) const {
 }
 
 TreeShape::TreeShape(const TreeOptions& options, std::span<const std::uint64_t> miners)
-    : miners_(miners.begin(), miners.end()), region_first_{0}, level_first_{0} {
+    : miners_(miners.begin(), miners.end()),
+      region_first_{0},
+      level_first_{0},
+      assignment_(options.assignment.value_or(TreeAssignment::blocks)) {
   std::uint64_t total = 0;
   const auto append = [&](std::vector<std::uint32_t>& firsts, std::uint64_t count) {
     total += count;
@@ -79,7 +91,9 @@ std::uint32_t TreeShape::level_of(std::uint32_t parent) const {
 
 std::uint32_t TreeShape::parent_of_miner(std::uint32_t region, std::uint64_t index) const {
   const std::uint64_t parents = region_first_[region + 1] - region_first_[region];
-  return region_first_[region] + static_cast<std::uint32_t>(index * parents / miners_[region]);
+  const std::uint64_t parent =
+      assignment_ == TreeAssignment::blocks ? index * parents / miners_[region] : index % parents;
+  return region_first_[region] + static_cast<std::uint32_t>(parent);
 }
 
 std::uint32_t TreeShape::parent_of(std::uint32_t aggregator) const {
