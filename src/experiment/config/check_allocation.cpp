@@ -4,6 +4,8 @@
 #include "stakemine/config/distributions.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <numeric>
 
 #include <fmt/core.h>
 
@@ -17,6 +19,29 @@ bool has_chunk_policy(const ExperimentConfig& config) {
 
 bool has_queue(const ExperimentConfig& config, protocol::QueueOrder queue) {
   return config.protocol.dispatch && config.protocol.dispatch->queue == queue;
+}
+
+// The first rows of a sorted list are its richest or its poorest owners, and no sample of the network.
+void warn_of_sorted_stakes(const ExperimentConfig& config, std::vector<std::string>& warnings) {
+  constexpr double kNotableFactor = 1.5;
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    const MinerGroup& group = config.miners[index];
+    if (group.shuffle || group.rows.first_place || !group.stake || group.stake->is_constant()) continue;
+    const auto* const column = group.stake->distribution().options_as<config::CsvColumn::Options>();
+    const std::uint64_t count = group.count.value_or(0);
+    if (column == nullptr || count == 0 || count >= group.stake->length()) continue;
+    const std::span<const double> stakes = *column->values;
+    if (!std::ranges::is_sorted(stakes) && !std::ranges::is_sorted(stakes, std::greater{})) continue;
+    const auto mean_of = [](std::span<const double> some) {
+      return std::reduce(some.begin(), some.end()) / static_cast<double>(some.size());
+    };
+    const double taken = mean_of(stakes.first(count)), all = mean_of(stakes);
+    if (std::max(taken, all) > kNotableFactor * std::min(taken, all))
+      warnings.push_back(fmt::format(
+          R"(/miners/{} has the {} {} of {} stakes, because their list is sorted; set its "shuffle" to true to draw )"
+          "the rows as `scale` does, or to false to keep these",
+          index, count, taken > all ? "largest" : "smallest", stakes.size()));
+  }
 }
 
 }  // namespace
@@ -49,6 +74,7 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
 }
 
 void warn_of_allocation(const ExperimentConfig& config, std::vector<std::string>& warnings) {
+  warn_of_sorted_stakes(config, warnings);
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const auto speed_follows_stake = [](const MinerGroup& group) {
     const auto* const rule = config::ByStake::options_of(group.speed);
