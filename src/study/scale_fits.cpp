@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <cmath>
 #include <map>
+#include <numbers>
 #include <set>
 #include <utility>
 
@@ -45,11 +47,19 @@ std::vector<statistics::ScalingPoint> distinct_observations(const std::vector<st
   return distinct;
 }
 
+// \param logarithms [sizes][seeds] of the median miner's speed.
+bool differ_by_size(const std::map<double, std::vector<double>>& logarithms) {
+  std::vector<double> means;
+  for (const auto& [nodes, of_seeds] : logarithms) means.push_back(statistics::mean(of_seeds));
+  return !means.empty() && std::ranges::max(means) - std::ranges::min(means) > std::numbers::ln2;
+}
+
 }  // namespace
 
 ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> records) {
   std::vector<statistics::ScalingPoint> speed_ups, flop, shards;
   std::vector<std::map<double, std::vector<double>>> times(study.threads().size());  // [threads] real times by size
+  std::map<double, std::vector<double>> log_medians;
   const auto largest = static_cast<double>(study.sizes().back());
   for (const TrialRecord& record : records) {
     if (!record.failure.empty() || record.trial >= study.grid_trials()) continue;
@@ -60,6 +70,9 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
     // Simulated times do not depend on the number of threads, so only runs with the first number are used.
     if (cell % times.size() != 0) continue;
     speed_ups.push_back({nodes, value_of(record, ScaleMeasure::speed_up).value_or(0)});
+    if (const double work = value_of(record, ScaleMeasure::work_flop).value_or(0); work > 0 && speed_ups.back().value > 0)
+      log_medians[nodes].push_back(
+          std::log(work / value_of(record, ScaleMeasure::round_time_s).value_or(1) / speed_ups.back().value));
     flop.push_back({nodes, assigned_flop(record)});
     shards.push_back({nodes, value_of(record, ScaleMeasure::shards).value_or(0)});
   }
@@ -68,6 +81,11 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
   fits.kind = kind_of(flop.empty() ? shards : flop);
   fits.universal = statistics::fit_universal_scalability(speed_ups);
   fits.amdahl = statistics::fit_amdahl(speed_ups);
+  fits.has_unlike_medians = differ_by_size(log_medians);
+  if (constexpr const char* kWhy = "the median miner differs between the sizes"; fits.has_unlike_medians) {
+    fits.universal = {{}, kWhy};
+    fits.amdahl = {{}, kWhy};
+  }
   for (const auto& by_size : times) {
     // Medians, because other programs on the machine can make some runs much slower.
     std::vector<statistics::ScalingPoint> costs;

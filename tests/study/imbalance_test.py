@@ -151,5 +151,43 @@ class Lists(Case):
             self.assertEqual(float(row["name"].removeprefix("node")), float(row["stake"]))
 
 
+class RealStakes(Case):
+    """The list is sorted and spans six orders of magnitude, as real ones do."""
+
+    def setUp(self):
+        super().setUp()
+        self.write("stakes.csv", "stake\n" + "".join(f"{10 ** (6 - row / 16):.0f}\n" for row in range(96)))
+        stake = {"type": "csv", "path": "stakes.csv", "column": "stake"}
+        self.group = {"stake": stake, "speed": BY_STAKE | {"at_stake": 1e5}}
+
+    def test_the_top_of_the_list_is_taken_with_a_warning(self):
+        config = network(1000, self.group | {"count": 10})
+        self.assertIn("has the 10 largest of 96 stakes", self.run_of(config)[0])
+        for change in ("/miners/0/shuffle=false", "/miners/0/shuffle=true", "/miners/0/count=96"):
+            self.assertNotIn("is sorted", self.run_of(config, change)[0])
+
+    def test_sizes_with_unlike_median_miners_are_ranked_by_throughput(self):
+        config = network(0, self.group | {"shuffle": False}, result_size="10 MB", shards_per_miner=20)
+        del config["task"]["shards"]
+        config["network"]["hub"] = {"bandwidth": "100 Mbit/s"}
+        said = self.scale(config, "8,96", "--no-advice", "--metric=useful_rate")
+        rates = {row["nodes"]: float(row["useful_rate"]) for row in self.rows("scale/scale.csv")}
+        speed_ups = {row["nodes"]: float(row["speed_up"]) for row in self.rows("scale/scale.csv")}
+        self.assertEqual((max(rates, key=rates.get), max(speed_ups, key=speed_ups.get)), ("8", "96"))
+        self.assertIn("Highest throughput: 8 nodes", said)
+        self.assertIn("no speed-up is shown", said)
+
+    def test_aggregators_can_share_the_working_miners_evenly(self):
+        config = network(100, self.group, result_size="100 MB") | {"allocation": "dhondt"}
+        config["exchange"] = {"type": "tree", "aggregators": 4, "bandwidth": "100 Mbit/s"}
+        said, blocks = self.run_of(config)
+        self.assertIn('set /exchange/assignment to "round_robin"', said)
+        said, dealt = self.run_of(config, "/exchange/assignment=round_robin")
+        self.assertNotIn("round_robin", said)
+        self.assertLess(dealt["round_s"], blocks["round_s"] / 2)
+        self.scale(config, "96", "--repetitions=1")
+        self.assertIn({"/exchange/assignment": "round_robin"}, [one["set"] for one in self.advice()])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -138,6 +138,9 @@ struct ScaleFits {
   /// Growth of a run's median real time, for each entry of ScaleStudy::threads(). Excludes sizes below 100 nodes or a
   /// thousandth of the largest size, where fixed costs dominate.
   std::vector<statistics::Fitted<statistics::PowerLaw>> cost_growth;
+  /// Whether the median miner, which is the unit of the speed-up, differs between sizes by more than a factor of two.
+  /// Their speed-ups cannot be compared then, and no law is fitted.
+  bool has_unlike_medians = false;
 };
 /// Ignores records that are not of the grid.
 [[nodiscard]] ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> records);

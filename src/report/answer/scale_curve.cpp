@@ -66,6 +66,12 @@ Clause mean_of_size(const ScaleSize& size, const std::string& column) {
                          format_estimate(path, values.mean, values.student));
 }
 
+Clause throughput_text(const ScaleSize& size) {
+  if (!size.mean("work_flop")) return {};
+  const study::FigureEstimate rate = size.throughput();
+  return format_estimate("useful_flop_rate", rate.value, rate.interval);
+}
+
 bool have_equal_seeds(const ScaleSizes& sizes) {
   return std::ranges::adjacent_find(sizes, std::not_equal_to{}, &ScaleSize::runs) == sizes.end();
 }
@@ -88,7 +94,10 @@ ResultTable curve_table(const ScaleReport& report) {
     for (std::size_t place = 0; place < threads; ++place)
       rows.emplace_back(threads > 1 ? report.network_by_threads[place] : report.network, size);
   ResultTable table{.topic = "curve"};
-  if (!rows.empty() && rows.front().mean("speed_up")) table.caption = "the speed-up is relative to the median miner";
+  const bool is_unlike = report.fits.has_unlike_medians;
+  if (!rows.empty() && rows.front().mean("speed_up"))
+    table.caption = is_unlike ? "no speed-up is shown, because the median miner differs between the sizes"
+                              : "the speed-up is relative to the median miner";
   table.add_column("nodes", rows, [](const ScaleSize& size) { return format_count(size.nodes()); });
   if (threads > 1) table.add_column("threads", report.simulator.cells, [](const auto& cell) { return cell[1]; });
   if (!have_equal_seeds(rows))
@@ -105,7 +114,12 @@ ResultTable curve_table(const ScaleReport& report) {
     if (table.heads.size() > before) shown.push_back(path);
   };
   if (report.target) add(kTargetColumn, "time to " + target_words(report));
-  for (const char* column : {kRoundColumn, "speed_up", "parallel_efficiency"}) add(column);
+  add(kRoundColumn);
+  if (is_unlike)
+    table.add_column("throughput", rows, throughput_text);
+  else
+    add("speed_up");
+  add("parallel_efficiency");
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
   for (const std::string& column : report.metrics)
@@ -178,7 +192,11 @@ class CurveVerdict {
 
   [[nodiscard]] Clause best_of(const ScaleSizes& sizes, const std::string& column, const std::string& measure) const {
     const bool is_time = column != "speed_up";
-    const auto mean = [&](const ScaleSize& size) { return size.mean(column).value_or(0); };
+    const bool is_rate = !is_time && report_.fits.has_unlike_medians;
+    const auto estimate = [&](const ScaleSize& size) { return is_rate ? size.throughput() : size.estimate(column); };
+    const auto mean = [&](const ScaleSize& size) {
+      return is_rate ? estimate(size).value : size.mean(column).value_or(0);
+    };
     const ScaleSize leader = is_time ? std::ranges::min(sizes, {}, mean) : std::ranges::max(sizes, {}, mean);
     ScaleSizes tied, few_seeds, few_rounds;
     for (const ScaleSize& size : sizes) {
@@ -187,14 +205,15 @@ class CurveVerdict {
         tied.push_back(size);
       } else if (may_be_slower_by_start(size, leader, mean(more) / mean(less))) {
         few_rounds.push_back(size);
-      } else if (!study::is_clearly_more(more.estimate(column), less.estimate(column))) {
+      } else if (!study::is_clearly_more(estimate(more), estimate(less))) {
         few_seeds.push_back(size);
       }
     }
     const ScaleSize best = tied.empty() ? leader : tied.front();  // Further nodes gain nothing.
     std::erase_if(tied, [&](const ScaleSize& size) { return size.nodes() == best.nodes(); });
-    Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time ? "" : "speed-up ",
-                         mean_of_size(best, column), harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
+    Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time || is_rate ? "" : "speed-up ",
+                         is_rate ? throughput_text(best) : mean_of_size(best, column),
+                         harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
     if (report_.network_by_threads.size() > 1) verdict += say(" (threads: {})", report_.simulator.cells.front()[1]);
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
     const auto has_one_seed = [](const ScaleSize& size) { return size.runs() == 1; };
@@ -233,13 +252,26 @@ std::optional<double> ScaleSize::mean(std::string_view measure) const {
   return values.count > 0 ? std::optional{values.mean} : std::nullopt;
 }
 
-study::FigureEstimate ScaleSize::estimate(const std::string& measure) const {
+std::vector<study::Observation> ScaleSize::observations(std::string_view measure) const {
   const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
   std::vector<study::Observation> runs;
   for (const study::TrialRecord& record : sizes_->records)
     if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == index_ && record.values[place])
       runs.push_back({*record.values[place], trial.seed, facts_of_scale_run(*sizes_, record)});
-  return study::estimate_figure(estimator_of_scale_column(measure), runs);
+  return runs;
+}
+
+study::FigureEstimate ScaleSize::estimate(const std::string& measure) const {
+  return study::estimate_figure(estimator_of_scale_column(measure), observations(measure));
+}
+
+study::FigureEstimate ScaleSize::throughput() const {
+  std::vector<study::Observation> runs = observations("work_flop");
+  const std::vector<study::Observation> rounds = observations(kRoundColumn);
+  for (study::Observation& run : runs)
+    if (const auto own = std::ranges::find(rounds, run.seed, &study::Observation::seed); own != rounds.end())
+      run.value /= own->value;
+  return study::estimate_figure(estimator_of("useful_flop_rate"), runs);
 }
 
 RowRuns ScaleSize::row() const {

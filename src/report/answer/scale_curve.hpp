@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace stakemine::report {
 
@@ -27,12 +28,16 @@ class ScaleSize {
   [[nodiscard]] std::optional<double> mean(std::string_view measure) const;
   /// From the runs that have the figure, which the study must have as a measure.
   [[nodiscard]] study::FigureEstimate estimate(const std::string& measure) const;
+  /// The accepted flop per second. Unlike the speed-up, it does not depend on the median miner of the size.
+  [[nodiscard]] study::FigureEstimate throughput() const;
   /// The number of its runs with a result.
   [[nodiscard]] std::uint64_t runs() const { return summary("round_time_s").count; }
   [[nodiscard]] bool always_reaches_target() const { return runs() > 0 && summary("time_to_target_s").count == runs(); }
   [[nodiscard]] RowRuns row() const;
 
  private:
+  [[nodiscard]] std::vector<study::Observation> observations(std::string_view measure) const;
+
   const StudyResult* sizes_;
   std::size_t index_;
 };

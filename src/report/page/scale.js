@@ -8,7 +8,7 @@ const withLosses = (measure) => ofNetwork(measure).map((point, i) => ({...point,
 const known = (points) => points.filter((p) => p.y !== null);
 const onFewestThreads = simulator.length > 1 && simulator.find((run) => run.measures.thread_speed_up?.mean[0] === 1);
 const largest = nodes[nodes.length - 1];
-const speedUps = known(withLosses('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
+const speedUps = data.has_unlike_medians ? [] : known(withLosses('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
 
 // The numbers of nodes at which fitted curves are drawn: enough of them to look smooth.
 function grid() {
@@ -69,7 +69,7 @@ function addAdvisedCharts(id) {
       'Where a point is missing, the change fails or loses work.';
   for (const [title, measure, key] of [['Speed-up with the advice', 'speed_up', 'speed_up'], ['Duration of a round with the advice', 'round_time_s', 'round_s']]) {
     const advised = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
-    if (!advised.length) continue;
+    if (!advised.length || (measure === 'speed_up' && data.has_unlike_medians)) continue;
     addNodeChart(id, {title, measure, gist, series: [
       {name: 'unchanged', colour: 'run', points: withLosses(measure)}, {name: `with the advice for ${nodeCount(largest)}`, colour: 'good', symbol: 'rect', points: advised}]});
   }

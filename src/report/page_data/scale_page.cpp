@@ -104,6 +104,7 @@ void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
   PageMembers members{json};
   members.flag("notice", !report.is_complete || failures > 0 || !report.diverged.empty());
   members.flag("is_in_real_time", report.is_in_real_time);
+  members.flag("has_unlike_medians", report.fits.has_unlike_medians);
   members.texts("story", story);
   members.text("kind_text", sentences.front());
   members.texts("growth_text", std::vector<std::string>(sentences.begin() + 1, sentences.end()));
