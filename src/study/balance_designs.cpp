@@ -29,13 +29,16 @@ Candidates work_by_speed(const ExperimentConfig& config) {
       .relief = config::becomes("", name_of(Limit::speed),
                                 "Work and pay then follow the machines, and the coordinator must know their speeds.")};
   const stake::AllocationConfig allocation = config.allocation_or_default();
-  if (config.task.make()->miners_hold_data() ||
-      allocation.weighting.make()->speed_source() != stake::SpeedSource::none ||
-      std::ranges::count(limits_of(config), Limit::speed) == 0)
-    return {};
-  std::vector<config::Override> set{{{"allocation", "weighting"}, "nominal_speed"}};
-  if (allocation.speed != stake::SpeedSource::none) set.push_back({{"allocation", "speed"}, "none"});
-  return whole_design(kDesign, std::move(set));
+  if (config.task.make()->miners_hold_data()) return {};
+  std::vector<config::Override> set;
+  if (allocation.weighting.make()->speed_source() == stake::SpeedSource::none &&
+      std::ranges::count(limits_of(config), Limit::speed) > 0) {
+    set.push_back({{"allocation", "weighting"}, "nominal_speed"});
+    if (allocation.speed != stake::SpeedSource::none) set.push_back({{"allocation", "speed"}, "none"});
+  }
+  // A policy has the last word on the weights, so it may be the cause.
+  if (allocation.has_policy()) set.push_back({{"allocation", "policy"}, "none"});
+  return set.empty() ? Candidates{} : whole_design(kDesign, std::move(set));
 }
 
 // Of all rules, it gives the smallest maximum of shards per weight.

@@ -95,7 +95,9 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
     if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
     if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
   }
-  const auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
+  auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
+  // Finer shards give more miners work, and their results may cost more than the better balance gains.
+  if (rounding.size() > 1 && judge_.gain({rounding.front()}) > judge_.gain(rounding)) rounding.resize(1);
   for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}})
     if (const auto factor = limit.empty() ? std::nullopt : judge_.factor(limit))
       gains.push_back({std::string{name}, *factor, overrides_of(limit)});

@@ -114,6 +114,18 @@ class Policies(unittest.TestCase):
                 run(policy, protocol)
 
 
+class Advice(unittest.TestCase):
+    def test_scale_finds_the_imbalance_that_a_policy_causes(self):
+        def nearly_equal(r):
+            return r.tokens**0.1
+
+        miners = [{"stake": stake, "speed": {"type": "by_stake", "value": 1e9}} for stake in (1, 10, 100)]
+        with tempfile.TemporaryDirectory() as folder:
+            study = sm.scale(THREE | {"miners": miners}, nodes=[3], set={"/allocation/policy": nearly_equal}, out=folder)
+            self.assertIn("load imbalance", str(study))
+            self.assertTrue(any(one["set"].get("/allocation/policy") == "none" for one in study.advice))
+
+
 class Tutorial(unittest.TestCase):
     def test_its_python_runs_and_prints_what_it_shows(self):
         page = (pathlib.Path(__file__).parents[2] / "docs/tutorial-policy.md").read_text(encoding="utf-8")
