@@ -51,7 +51,7 @@ class ScalingEngineer : public testing::Test {
 };
 
 TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised) {
-  EXPECT_THAT(scale("first"), AllOf(HasSubstr("Bottleneck at 1,000 nodes: load imbalance, a mismatch from unequal stake"),
+  EXPECT_THAT(scale("first"), AllOf(HasSubstr("Bottleneck at 1,000 nodes: load imbalance from unequal stake"),
                                     HasSubstr("--set /allocation/weighting=equal")));
   changes_.emplace_back("/allocation/weighting=equal");
   EXPECT_THAT(scale("equal"), HasSubstr("Bottleneck at 1,000 nodes: the coordinator's link"));

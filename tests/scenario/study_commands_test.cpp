@@ -87,7 +87,7 @@ TEST_F(Scale, WritesTablesAndPage) {
   EXPECT_EQ(rows_of(folder_ / "s" / "times.csv").size(), 40U) << "each trial runs with one thread and with two";
   // The printed table has a line for each size and number of threads.
   EXPECT_THAT(outcome.out, testing::ContainsRegex("\n +1,000 +2 "));
-  EXPECT_THAT(outcome.out, HasSubstr("Bottleneck at 1,000 nodes: load imbalance from shares that do not match"));
+  EXPECT_THAT(outcome.out, HasSubstr("Bottleneck at 1,000 nodes: load imbalance from mismatched shares"));
   EXPECT_THAT(outcome.out, HasSubstr("weak scaling"));
   EXPECT_THAT(outcome.err, HasSubstr("report.html"));
   EXPECT_TRUE(page_has("\"nodes\":[10,30,100,1000]"));

@@ -122,7 +122,7 @@ class Advice(Case):
     def test_delegation_makes_stakes_unequal(self):
         config = network(1000, {"name": "pool", "count": 2, "stake": 100}, {"count": 8, "stake": 100})
         config["incentives"] = {"delegation": [{"to": "pool", "delegators": [{"count": 10, "stake": 100}]}]}
-        self.assertIn("a mismatch from unequal stake", self.scale(config, "10"))
+        self.assertIn("load imbalance from unequal stake", self.scale(config, "10"))
 
 
 class Lists(Case):

@@ -138,7 +138,7 @@ std::string bottleneck_name(const study::LimitGain& gain, std::span<const study:
   const bool has_mismatch = mismatch != all.end() && mismatch->factor.value >= study::kLeastGain;
   const bool is_mismatch =
       gain.limit == name_of(study::Limit::stake) || (has_mismatch && study::is_source_of_mismatch(gain.limit));
-  return is_mismatch ? "load imbalance, a mismatch from " + gain.limit : limit_name(gain);
+  return is_mismatch ? "load imbalance from " + gain.limit : limit_name(gain);
 }
 
 void add_bottleneck(const ScaleReport& report, Findings& findings) {
@@ -209,8 +209,8 @@ std::string noise_warning(const std::vector<SizeLimits>& sizes) {
 }  // namespace
 
 std::string limit_name(const study::LimitGain& gain) {
-  if (gain.limit == study::kRoundingLimit) return "load imbalance from rounding to whole shards";
-  if (gain.limit == study::kMismatchLimit) return "load imbalance from shares that do not match the speeds";
+  if (gain.limit == study::kRoundingLimit) return "load imbalance from rounding";
+  if (gain.limit == study::kMismatchLimit) return "load imbalance from mismatched shares";
   const auto is_between = [](const config::Override& change) { return change.path[0] == "network" && change.path[1] != "link"; };
   const bool has_others = gain.limit == study::name_of(study::Limit::links) && std::ranges::any_of(gain.set, is_between);
   return gain.limit + (has_others ? " and those between places" : "");
