@@ -290,6 +290,11 @@ class Results(unittest.TestCase):
             self.assertEqual([row[2] for row in table["rows"]], ["1.00×", "3.0×"], table)
             self.assertEqual(len({row[1].split()[-1] for row in table["rows"]}), 1, table)
 
+    def test_advice_names_the_field_of_a_distribution(self):
+        latency = {"type": "lognormal", "median": "10 s", "sigma": 0.1}
+        self.write(PLAIN | {"network": {"link": {"latency": latency}}})
+        self.assertIn("median latency of", self.call("scale net.json --nodes 6 --repetitions 2", "120"))
+
     def test_a_named_bottleneck_gains_what_was_said(self):
         def rate(change=""):
             return json.loads(self.call(f"run net.json --json --quiet {change}"))["useful_flop_rate"]

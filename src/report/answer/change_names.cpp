@@ -72,6 +72,8 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/miners/background=*", "no background load"},
     {"/miners/slowdown=*", "no slowdowns"},
     {"*/latency=*", "lower latency", "latency of {}"},
+    {"*/latency/median=*", "lower latency", "median latency of {}"},
+    {"*/latency/*", "lower latency"},
     {"*/jitter=*", "less jitter"},
     {"*/upload=*", "faster uploads", "upload of {}"},
     {"*/download=*", "faster downloads", "download of {}"},
