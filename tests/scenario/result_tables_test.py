@@ -290,6 +290,25 @@ class Results(unittest.TestCase):
             self.assertEqual([row[2] for row in table["rows"]], ["1.00×", "3.0×"], table)
             self.assertEqual(len({row[1].split()[-1] for row in table["rows"]}), 1, table)
 
+    def test_a_sweep_that_ranks_nothing_has_ratios_and_groups_the_digits_of_its_axis(self):
+        # Ten times as many equal miners share the same work.
+        task = {"type": "synthetic", "shards": 1000, "shard_work": "5000 Gflop"}
+        self.write({"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 2}]})
+        for labels, shown in (({}, ["100", "1,000"]), ({"labels": ["2024", "2030"]}, ["2024", "2030"])):
+            axis = {"pointer": "/miners/0/count", "values": [100, 1000]} | labels
+            self.write({"base": "net.json", "axes": [axis], "repetitions": 1, "metrics": ["round_s"]}, "sweep.json")
+            table = next(part for part in self.parts("sweep sweep.json") if "rows" in part)
+            self.assertEqual([row[0] for row in table["rows"]], shown)
+            self.assertEqual((table["heads"][2], table["rows"][1][2]), ("ratio to lowest", "1.00×"))
+            self.assertAlmostEqual(float(table["rows"][0][2].removesuffix("×")), 10, delta=0.1)
+
+    def test_a_plan_groups_the_digits_of_its_axis(self):
+        self.write(PLAIN)
+        axis = {"pointer": "/task/shards", "values": [1000, 2000]}
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 1, "least": "round_s"}, "sweep.json")
+        table = next(part for part in self.parts("plan sweep.json") if "rows" in part)
+        self.assertEqual(table["rows"][0][0], "1,000")
+
     def test_advice_names_the_field_of_a_distribution(self):
         latency = {"type": "lognormal", "median": "10 s", "sigma": 0.1}
         self.write(PLAIN | {"network": {"link": {"latency": latency}}})

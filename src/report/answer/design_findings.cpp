@@ -99,7 +99,8 @@ class DesignFindings {
     if (designs.size() < study_->result.designs.size())
       table.caption = fmt::format("{} of the designs, the best first", designs.size());
     for (std::size_t axis = 0; axis < study_->sweep->axes().size(); ++axis)
-      table.add_column(study_->sweep->axes()[axis].name, designs, [&](const auto* one) { return one->labels[axis]; });
+      table.add_column(study_->sweep->axes()[axis].name, designs,
+                       [&](const auto* one) { return shown_label(*study_->sweep, axis, one->labels[axis]); });
     std::vector<std::string> shown;
     for (std::size_t metric = 0; metric < metrics.size(); ++metric) {
       // A sweep adds these two for itself. The first is a key figure, and the second is in the row of the machines.

@@ -100,11 +100,15 @@ class SweepFindings {
   [[nodiscard]] std::vector<std::optional<double>> ratios_to_best(const std::vector<Candidate>& rows, bool is_averaged) const {
     std::vector<std::optional<double>> ratios(rows.size());
     const auto is_whole = [](const Candidate& one) { return !one.estimate.by_seed.empty() && one.missing == 0 && one.failures.failed == 0; };
-    if (!ranking_ || !ranking_->unfit.empty() || ranking_->is_averaged != is_averaged || !is_whole(ranking_->best()) ||
-        judged_.figure().unit != FigureUnit::seconds)
+    if (judged_.figure().unit != FigureUnit::seconds) return ratios;
+    if (ranking_ && (!ranking_->unfit.empty() || ranking_->is_averaged != is_averaged || !is_whole(ranking_->best())))
       return ratios;
+    double lowest = INFINITY;
+    for (const Candidate& one : rows)
+      if (is_whole(one)) lowest = std::min(lowest, one.estimate.value);
+    const double reference = ranking_ ? ranking_->best().estimate.value : lowest;
     for (std::size_t row = 0; row < rows.size(); ++row)
-      if (is_whole(rows[row])) ratios[row] = rows[row].estimate.value / ranking_->best().estimate.value;
+      if (is_whole(rows[row])) ratios[row] = rows[row].estimate.value / reference;
     return ratios;
   }
 
@@ -115,7 +119,8 @@ class SweepFindings {
     const bool is_averaged = axes != all_axes_, is_brief = rank == FindingRank::line;
     ResultTable table{.topic = is_averaged ? "choices" : "cells"};
     for (const std::size_t axis : axes)
-      table.add_column(result.axes[axis], rows, [&](const Candidate& one) { return result.cells[one.cell][axis]; });
+      table.add_column(result.axes[axis], rows,
+                       [&](const Candidate& one) { return shown_label(sweep_, axis, result.cells[one.cell][axis]); });
     table.add_column(measure_, rows, [&](const Candidate& one) { return measure_of(one, axes); });
     std::vector<std::string> shown{judged_.figure().path};
     for (std::size_t metric = 0; !is_averaged && metric < std::min(metrics_.size(), result.measures.size()); ++metric) {
@@ -133,7 +138,7 @@ class SweepFindings {
       });
     }
     if (!is_averaged) add_key_columns(table, runs_of(report_, rows), shown, judged_.currency());
-    table.add_ratios(measure_, "ratio to best", ratios_to_best(rows, is_averaged));
+    table.add_ratios(measure_, ranking_ ? "ratio to best" : "ratio to lowest", ratios_to_best(rows, is_averaged));
     table.add_column("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
       return join_clauses({is_ranked ? name_of(one.place) : "", one.failures.failed > 0 ? one.failures.text() : ""},

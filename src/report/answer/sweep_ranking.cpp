@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/sweep_ranking.hpp"
 
+#include "stakemine/config/csv.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/verdicts.hpp"
@@ -401,6 +402,16 @@ std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& repor
       leads.empty() || best.estimate.value == rival.estimate.value ? refuted : study::evidence_of(leads);
   return {evidence, fmt::format("its lead over `{}`{}", tested.back()->name,
                                 evidence == held ? "" : "; use more seeds (`repetitions`)")};
+}
+
+std::string shown_label(const study::Sweep& sweep, std::size_t axis, const std::string& label) {
+  const config::AxisConfig& written = sweep.sweep_config().axes[axis];
+  double number = 0;
+  const bool is_count =
+      config::parse_number(label, number) && number >= 1e3 && number < 1e15 && number == std::floor(number);
+  return is_count && written.labels.empty() && written.pointer != "/seed"
+             ? format_count(static_cast<std::uint64_t>(number))
+             : label;
 }
 
 std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {

@@ -145,6 +145,8 @@ struct Ranking {
 /// Whether the field of a config describes the circumstances of a network, which its designer does not choose.
 [[nodiscard]] bool is_circumstance(const std::vector<std::string>& path);
 [[nodiscard]] std::vector<std::size_t> other_axes(const study::Sweep& sweep, const std::vector<std::size_t>& axes);
+/// A value of an axis in a table: "10,000" for 10000. Seeds and the user's own labels stay as they are.
+[[nodiscard]] std::string shown_label(const study::Sweep& sweep, std::size_t axis, const std::string& label);
 /// The first cell that agrees with this one on these axes.
 [[nodiscard]] std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell,
                                          const std::vector<std::size_t>& axes);
