@@ -309,6 +309,15 @@ class Results(unittest.TestCase):
         table = next(part for part in self.parts("plan sweep.json") if "rows" in part)
         self.assertEqual(table["rows"][0][0], "1,000")
 
+    def test_each_part_of_a_split_table_tells_its_rows_apart(self):
+        names = [f"a-folder-with-a-long-name-{number}" for number in (1, 2)]
+        for name in names:
+            self.call(f"stress stress/burst --nodes 2 --threads 1,2 --messages 1 --out {name}")
+        printed = self.call(f"report {' '.join(names)}")
+        rows = [line for line in printed.splitlines() if line.endswith("passed")]
+        self.assertEqual(len(set(rows)), 4, printed)
+        self.assertEqual(len(re.findall(r"^  test +nodes +threads", printed, re.M)), 2, printed)
+
     def test_advice_names_the_field_of_a_distribution(self):
         latency = {"type": "lognormal", "median": "10 s", "sigma": 0.1}
         self.write(PLAIN | {"network": {"link": {"latency": latency}}})

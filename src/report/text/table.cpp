@@ -223,7 +223,7 @@ std::string aligned_table(const std::vector<std::string>& heads, const TextRows&
   // Each part of a split table repeats the columns that name the rows, as far as they leave room for others.
   std::vector<TextColumn> names = columns, shown;
   names.resize(naming_columns(rows));
-  while (names.size() > 1 && 2 * width_of_columns(names) > width) names.pop_back();
+  while (names.size() > 1 && 3 * width_of_columns(names) > 2 * width) names.pop_back();
   std::string text;
   for (const TextColumn& column : columns) {
     shown.push_back(column);
