@@ -309,6 +309,12 @@ class Results(unittest.TestCase):
         table = next(part for part in self.parts("plan sweep.json") if "rows" in part)
         self.assertEqual(table["rows"][0][0], "1,000")
 
+    def test_show_does_not_call_the_wait_for_a_thread_work(self):
+        self.write(PLAIN)
+        for clock in ("wall", "virtual"):
+            self.call(f"run net.json --clock {clock} --history --out {clock}")
+            self.assertEqual("queued or working" in self.call(f"show {clock}", "120"), clock == "wall")
+
     def test_each_part_of_a_split_table_tells_its_rows_apart(self):
         names = [f"a-folder-with-a-long-name-{number}" for number in (1, 2)]
         for name in names:

@@ -98,7 +98,8 @@ class ShownAssignments final : public protocol::HistoryObserver {
     }
   }
 
-  void write(std::ostream& out) const {
+  // On the wall clock, the history does not separate the wait for a thread from the work.
+  void write(std::ostream& out, bool is_real_time) const {
     std::vector<Row> shown = rows_;
     if (last_) shown.push_back(*last_);
     std::ranges::stable_sort(shown, {}, [](const Row& row) { return row.record.ended; });
@@ -116,9 +117,9 @@ class ShownAssignments final : public protocol::HistoryObserver {
       out << "No assignment has ended.\n";
       return;
     }
-    out << aligned_table(
-        {"round", "miner", "shards", "sent at", "receiving", "working", "sending", "in all", "outcome"},
-        in_column_units(std::move(table)));
+    out << aligned_table({"round", "miner", "shards", "sent at", "receiving",
+                          is_real_time ? "queued or working" : "working", "sending", "in all", "outcome"},
+                         in_column_units(std::move(table)));
     if (count_ > shown.size())
       out << fmt::format("These are {} of {}; failed and long ones are preferred.\n", shown.size(),
                          plural(count_, "assignment"));
@@ -184,7 +185,7 @@ void show_run(const ShowOptions& options, std::ostream& out) {
   ShownAssignments assignments{wanted, show_waits(run, wanted, out)};
   out.flush();
   replay_history(run, wanted.round.value_or(summary.rounds), assignments, options.notify);
-  assignments.write(out);
+  assignments.write(out, summary.clock == "wall");
 }
 
 }  // namespace stakemine::report
