@@ -309,6 +309,14 @@ class Results(unittest.TestCase):
         table = next(part for part in self.parts("plan sweep.json") if "rows" in part)
         self.assertEqual(table["rows"][0][0], "1,000")
 
+    def test_lists_wrap_for_a_terminal_but_not_for_a_script(self):
+        for line in ("list", "list configs"):
+            whole, wrapped = self.call(line, "80"), self.on_terminal(line, 80)
+            self.assertGreater(max(map(len, whole.splitlines())), 100)
+            self.assertLessEqual(max(map(len, wrapped.splitlines())), 80)
+            self.assertEqual(wrapped.split(), whole.split())
+        self.assertEqual(self.on_terminal("list results", 80).splitlines(), self.call("list results").splitlines())
+
     def test_show_does_not_call_the_wait_for_a_thread_work(self):
         self.write(PLAIN)
         for clock in ("wall", "virtual"):
