@@ -23,6 +23,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import few_or_all  # noqa: E402
+from needs import needs, skip_without  # noqa: E402
 from planted_networks import EARLIER_RUNS, FEW_PLANTED, FILES, FORGERS, LEARNING, PLAIN, PLANTED, texts_of  # noqa: E402
 
 FARM = {
@@ -336,6 +337,26 @@ class Results(unittest.TestCase):
         latency = {"type": "lognormal", "median": "10 s", "sigma": 0.1}
         self.write(PLAIN | {"network": {"link": {"latency": latency}}})
         self.assertIn("median latency of", self.call("scale net.json --nodes 6 --repetitions 2", "120"))
+
+    def drawn_page(self, line):
+        """The command's page after its scripts have run, without them."""
+        self.call(f"{line} --out out")
+        page = self.folder / "out/report.html"
+        if "Apache ECharts, which draws" not in page.read_text(encoding="utf-8"):
+            skip_without(self, "the chart library, which `tools/bootstrap --page` installs")
+        options = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-background-networking", "--dump-dom"]
+        options += ["--window-size=1200,9000", "--virtual-time-budget=3000", f"--user-data-dir={self.folder}/profile"]
+        done = subprocess.run(["chromium", *options, page.as_uri()], capture_output=True, encoding="utf-8", check=True)
+        return re.sub(r"<script.*?</script>", "", done.stdout, flags=re.S)
+
+    @needs("Chromium", shutil.which("chromium"))
+    def test_a_logarithmic_axis_ends_near_its_values(self):
+        # A round takes 180 s, or 60 s.
+        task = {"type": "synthetic", "shards": 6, "shard_work": "60 Gflop"}
+        self.write({"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 2, "speed": 1e9}]})
+        page = self.drawn_page("scale net.json --nodes 2,6 --repetitions 1 --no-advice")
+        chart = next(one for one in page.split("<figure") if "Duration of a round" in one)
+        self.assertEqual(re.findall(r">([\d,]+)\ss</text>", chart), ["50", "100", "200"])
 
     def test_a_named_bottleneck_gains_what_was_said(self):
         def rate(change=""):

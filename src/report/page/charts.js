@@ -101,12 +101,14 @@ function baseOption(colours) {
 // The ticks of a time axis are round numbers of seconds, which would look odd as "3 min 20 s".
 const tickSeconds = (seconds) => (seconds >= 1 ? `${significant(seconds)} s` : duration(seconds));
 
+// more.axis.ticks: the values of the labels and grid lines, if the library should not choose them.
 function axis(colours, more) {
+  const {ticks: customValues, axisTick = {lineStyle: {color: colours.line}}, ...options} = more.axis;
   return {
-    axisLine: {lineStyle: {color: colours.line}, onZero: false}, axisTick: {lineStyle: {color: colours.line}},
+    axisLine: {lineStyle: {color: colours.line}, onZero: false}, axisTick: {...axisTick, customValues},
     splitLine: {lineStyle: {color: colours.line, opacity: 0.6}}, minorSplitLine: {show: false},
-    axisLabel: {color: colours.label, fontSize: 12, hideOverlap: true, ...more.label, ...(more.label?.formatter === duration && {formatter: tickSeconds})},
-    nameLocation: 'middle', nameGap: 26, nameTextStyle: {color: colours.label, fontSize: 12}, ...more.axis,
+    axisLabel: {color: colours.label, fontSize: 12, hideOverlap: true, customValues, ...more.label, ...(more.label?.formatter === duration && {formatter: tickSeconds})},
+    nameLocation: 'middle', nameGap: 26, nameTextStyle: {color: colours.label, fontSize: 12}, ...options,
   };
 }
 
@@ -148,10 +150,23 @@ function shareAxis(values) {
   return {min: Math.max(0, Math.floor(low / step - 1e-9) * step), max: Math.min(1, Math.ceil(high / step + 1e-9) * step), interval: step};
 }
 
+// A logarithmic axis ends at 1, 2 or 5 times a power of ten. A long one has ticks only at the powers.
+function logAxis(values) {
+  const positive = values.filter((x) => x > 0 && Number.isFinite(x));
+  if (!positive.length) return {type: 'log'};
+  const least = positive.reduce((a, b) => Math.min(a, b)), most = positive.reduce((a, b) => Math.max(a, b));
+  const steps = [];
+  for (let power = Math.floor(Math.log10(least)) - 1; power <= Math.log10(most) + 1; ++power)
+    steps.push(...[1, 2, 5].map((digit) => Number(`${digit}e${power}`)));
+  const min = steps.findLast((x) => x <= least && x < most), max = steps.find((x) => x >= most);
+  const ticks = steps.filter((x, i) => x >= min && x <= max && (max / min <= 500 || i % 3 === 0));
+  return max / min > 1e7 ? {type: 'log'} : {type: 'log', min, max, ticks};
+}
+
 // The options of every value axis. A share's axis covers its values. All others include 0, as is the default, so that small differences look small.
 // least: where the axis ends, also if an interval reaches further.
 function valueAxis(values, {log = false, isShare = false, least}) {
-  if (log) return {type: 'log'};
+  if (log) return logAxis(values);
   const known = values.filter((x) => x !== null);
   if (isShare && known.length) return {type: 'value', ...shareAxis(known)};
   return {type: 'value', min: least};

@@ -65,14 +65,15 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
     if (known.some((p) => p.loss)) drawn.push(lossMarks(colours, known.filter((p) => p.loss), middle));
     const spread = known.filter((p) => finite(p.low) !== null && finite(p.high) !== null);
     if (!spread.length) return;
-    const encode = {x: 0, y: logY ? [2] : [1, 2]};  // a lower end near 0 would stretch a logarithmic axis
+    const encode = {x: 0, y: logY ? [2] : [1, 2]};
     const isBand = bands && spread.length > 1 && spread.length === one.points.length;
     drawn.push({type: 'custom', silent: true, z: isBand ? 1 : 20 - i, renderItem: isBand ? bandShape(spread, colours[one.colour]) : intervalShape(spread, colours[one.colour]), encode,
                 data: spread.map((p) => [p.x, p.low, p.high]), tooltip: {show: false}});
   });
   const find = (name, x) => series.find((one) => one.name === name).points.find((p) => p.x === x);
   const label = (write) => ({formatter: write});
-  const heights = series.flatMap((one) => one.points.flatMap((p) => [p.y, finite(p.low), finite(p.high)]));
+  const lowEnd = (p) => (logY && finite(p.low) !== null ? Math.max(p.low, p.y / 2) : finite(p.low));  // an end near 0 would stretch a logarithmic axis
+  const heights = series.flatMap((one) => one.points.flatMap((p) => [p.y, lowEnd(p), finite(p.high)]));
   return {
     ...baseOption(colours),
     tooltip: {...baseOption(colours).tooltip, trigger: 'axis', formatter: (shown) => hint(colours, xTitle(shown[0].axisValue),
