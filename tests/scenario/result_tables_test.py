@@ -358,6 +358,13 @@ class Results(unittest.TestCase):
         chart = next(one for one in page.split("<figure") if "Duration of a round" in one)
         self.assertEqual(re.findall(r">([\d,]+)\ss</text>", chart), ["50", "100", "200"])
 
+    @needs("Chromium", shutil.which("chromium"))
+    def test_the_page_of_a_stress_test_keeps_default_bounds_among_its_details(self):
+        page = self.drawn_page("stress stress/burst --nodes 2 --threads 1 --messages 1")
+        self.assertIn("depth bound", page)
+        shown = re.sub(r"<details.*?</details>", "", page, flags=re.S).lower()
+        self.assertEqual(("max queue depth" in shown, "depth bound" in shown), (True, False))
+
     def test_a_named_bottleneck_gains_what_was_said(self):
         def rate(change=""):
             return json.loads(self.call(f"run net.json --json --quiet {change}"))["useful_flop_rate"]

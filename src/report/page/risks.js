@@ -27,7 +27,7 @@ function addRocCurve() {
   addChart('classes-charts', {
     title: 'ROC curve', quantity: 'sensitivity at each threshold', square: true,
     gist: `The dot has a sensitivity of ${percent(sensitivity)} and a specificity of ${percent(specificity)} ` +
-        `for “${summary.scores.positive}”. The dashed line is a guess.`,
+        `for “${summary.scores.positive}”. The dashed line is a random classifier.`,
     key: [{name: 'all thresholds', colour: 'run', dash: 'solid'}, {name: rule, colour: 'bad', symbol: 'circle'}],
     option: (colours) => diagonalOption(colours,
       {x: 'other rows flagged (1 − specificity)', y: 'rows found (sensitivity)', most: 1, series: [

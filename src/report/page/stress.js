@@ -66,8 +66,7 @@ function addTables() {
     ...test, column('Nodes', (cell) => cell.nodes, count, false), column('Threads', (cell) => cell.threads, count, false),
     column('Max queue depth', (cell) => cell.mailboxes?.deepest ?? cell.deepest_queue, count, false), column('Median of the max depths', (cell) => cell.mailboxes?.median_deepest, count), column('Sends that waited', (cell) => cell.mailboxes?.blocked, count),
     column('Messages refused', (cell) => cell.mailboxes?.refused, count), column('Messages dropped', (cell) => cell.mailboxes?.dropped, count), column('Messages above capacity', (cell) => cell.mailboxes?.overflowed, count),
-    column('Max actor backlog', (cell) => cell.mailboxes?.most_for_one_actor, count), column('Backlog bound', (cell) => cell.mailboxes?.actor_bound, count),
-    column('Depth bound', (cell) => cell.mailboxes?.mailbox_bound, count),
+    column('Max actor backlog', (cell) => cell.mailboxes?.most_for_one_actor, count),
     column('Migrations between threads', (cell) => cell.moves, count), column('Voluntary context switches', (cell) => cell.voluntary_switches, count),
     column('Involuntary context switches', (cell) => cell.involuntary_switches, count), column('CPU time', (cell) => cell.cpu_s, duration), column('Peak memory', (cell) => cell.peak_memory_bytes, (x) => bytes(Math.round(x)))]}));
 }
