@@ -10,6 +10,7 @@
 #pragma once
 
 #include "stakemine/config/family.hpp"
+#include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
 
 #include <string>

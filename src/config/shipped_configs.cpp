@@ -10,6 +10,11 @@
 #include <fstream>
 #include <utility>
 
+namespace stakemine::detail {
+// Only a user's program defines it. In other programs, its address is null.
+[[gnu::weak]] extern const char* const kConfigsOfPackage;
+}  // namespace stakemine::detail
+
 namespace stakemine::config {
 
 namespace fs = std::filesystem;
@@ -22,7 +27,8 @@ std::string shipped_folder(const std::string& program) {
     for (const char* folder : {"share/stakemine/configs", "configs"})
       if (fs::is_regular_file(above / folder / "quickstart.json", ignored)) return (above / folder).string();
   }
-  return {};
+  const char* const* const of_package = &stakemine::detail::kConfigsOfPackage;
+  return of_package != nullptr && fs::is_directory(*of_package, ignored) ? *of_package : "";
 }
 
 std::string find_config(const std::string& name, const std::string& folder) {

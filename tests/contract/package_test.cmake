@@ -12,7 +12,8 @@ endfunction()
 
 file(REMOVE_RECURSE ${SCRATCH})
 set(prefix ${SCRATCH}/prefix)
-step("installing" ${CMAKE_COMMAND} --install ${BUILD} --prefix ${prefix})
+step("installing" ${CMAKE_COMMAND} --install ${BUILD} --prefix ${SCRATCH}/before_the_move)
+file(RENAME ${SCRATCH}/before_the_move ${prefix})
 
 # Configures the project in `source`. Sets `name`, and `build` to its build folder.
 macro(configure_program source)
@@ -60,6 +61,23 @@ string(JOIN "\n" old_output
   "6 rounds, 0 without update, 101 of 101 messages, 17 lost shards, 42 results, 5.93008 s in vain"
   "3 answers\n$")
 check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_UNITY_BUILD=ON)
+
+# The program of the policy tutorial must find the package's configs. It runs from a temporary folder, because below the
+# checkout it would find those of the checkout.
+set(build ${SCRATCH}/tutorial/build)
+file(READ ${tests}/../docs/tutorial-policy.md page)
+string(REGEX MATCH "```cmake\n([^`]*)```" block "${page}")
+file(WRITE ${SCRATCH}/tutorial/CMakeLists.txt "${CMAKE_MATCH_1}")
+file(COPY ${tests}/../docs/examples/by_rate.cpp DESTINATION ${SCRATCH}/tutorial)
+step("configuring the tutorial's program" ${CMAKE_COMMAND} -S ${SCRATCH}/tutorial -B ${build} -G ${GENERATOR}
+  -DCMAKE_CXX_COMPILER=${COMPILER} -DCMAKE_PREFIX_PATH=${prefix})
+step("building the tutorial's program" ${CMAKE_COMMAND} --build ${build})
+file(WRITE ${SCRATCH}/sweep.json [[{"base": "stake-mine", "set": {"/rounds": 1}, "repetitions": 1,
+  "metrics": ["round_s"], "axes": [{"pointer": "/miners/0/count", "values": [2]}]}]])
+step("running the tutorial's program" bash -ec [[
+  folder=$(mktemp -d) && trap 'rm -r "$folder"' EXIT && cp "$0" "$1" "$folder" && cd "$folder" &&
+  ./by_rate run stake-mine --rounds 1 --set /allocation/policy=by_rate && ./by_rate sweep sweep.json &&
+  ./by_rate new && ./by_rate list configs]] ${build}/by_rate ${SCRATCH}/sweep.json)
 
 if(all_cases)
   include(${CMAKE_CURRENT_LIST_DIR}/manual_program.cmake)

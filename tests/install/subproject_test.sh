@@ -27,6 +27,7 @@ commands=$(ninja -C build -t commands all)
 [[ $commands != *FetchCharts* && $commands != *libstakemine_report.a* ]]
 [[ $(ninja -C build -t commands stakemine_report) == *FetchCharts* ]]
 [[ $(ninja -C build -t commands whole | tail -n 1) == *libstakemine_report.a*libstakemine_core.a* ]]
+[[ $(ninja -C build -t commands words | grep 'word_count\.cpp\.o -c') == *STAKEMINE_CONFIGS=*/_deps/stakemine-src/configs* ]]
 own=$(grep -m 1 'stakemine_core\.dir.* -c' <<<"$commands")
 parents=$(grep 'draw\.cpp\.o -c' <<<"$commands")
 for option in -O3 -fno-semantic-interposition -ffp-contract=off; do

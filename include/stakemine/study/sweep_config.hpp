@@ -13,6 +13,7 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/forward.hpp"
 #include "stakemine/config/input_file.hpp"
+#include "stakemine/config/shipped_configs.hpp"
 
 #include <cstdint>
 #include <filesystem>

@@ -118,7 +118,10 @@ std::vector<const config::FamilyBase*> families(const std::string& name) {
 
 std::vector<config::ShippedConfig> shipped_configs(const std::string& folder) {
   std::vector<config::ShippedConfig> configs = config::list_shipped_configs(folder);
-  if (configs.empty()) throw RunError("the folder with the configs that come with the program is missing");
+  if (configs.empty())
+    throw RunError(
+        "the folder with the configs that come with the program is missing; install stakemine again, and "
+        "then rebuild a program of your own");
   return configs;
 }
 
