@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 _MOST_NAMED = 3
+_MIXED = "changed"  # It replaces a hash once the folder may have results of several versions of that part.
 
 # The hashes after the latest run in each folder. What a run itself changes in an object is no change of the user's.
 _left: dict[str, dict[str, str]] = {}
@@ -30,13 +31,15 @@ def _stored_lines(folder: str) -> list[str] | None:
     return None
 
 
-def _warn_of_changes(folder: str, lines: Sequence[str], now: Mapping[str, str]) -> None:
+def _warn_of_changes(folder: str, lines: Sequence[str], now: Mapping[str, str]) -> list[str]:
+    """Returns the names of the changed parts."""
     stored = {name: digest for digest, _, name in (line.partition(" ") for line in lines)}
-    left = _left.get(folder, stored)
+    left = {**_left.get(folder, stored), **{name: _MIXED for name in stored if stored[name] == _MIXED}}
     changed = [name for name in {**now, **stored} if now.get(name) not in (stored.get(name), left.get(name))]
     if changed:
         named = ", ".join(changed[:_MOST_NAMED]) + (" and more" if len(changed) > _MOST_NAMED else "")
         _warn(f"{folder}: what is stored was computed before a change of {named}")
+    return changed
 
 
 def _warn(problem: str) -> None:
@@ -53,12 +56,11 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
         yield []
         return
     folder, now = os.path.abspath(out), _hashes(objects)
-    lines = [f"{digest} {name}" for name, digest in now.items()]
     stored = _stored_lines(folder) if start == "resume" else None
     was_killed = start == "resume" and stored is None and os.path.isdir(f"{folder}.checkpoints")
-    if stored is not None:
-        _warn_of_changes(folder, stored, now)
-    elif was_killed and task is None and now:
+    changed = [] if stored is None else _warn_of_changes(folder, stored, now)
+    lines = [f"{digest} {name}" for name, digest in (now | dict.fromkeys(changed, _MIXED)).items()]
+    if was_killed and task is None and now:
         _warn(f"{folder}: the run was killed before it stored hashes of your code, so a change of it is not noticed")
     if task is not None:
         task.hashes = lines

@@ -191,6 +191,20 @@ class OtherMemory(Quiet):
         with self.assertWarnsRegex(RuntimeWarning, "the iterator `numbers` cannot be set back"):
             digests_of(lambda r: r.work + next(numbers))
 
+    def test_gets_a_warning_if_it_is_a_generator(self):
+        own = np.random.default_rng(1)
+
+        def notes_of(place, function):
+            with warnings.catch_warnings():
+                warnings.simplefilter("ignore")
+                return str(sm.sweep(SHARDS, {place: [function]}, seeds=2, metrics=["round_s"]).findings)
+
+        self.assertRegex(notes_of("/allocation/policy", lambda r: own.random(6)), "repeat the same draws.*`r.rng`")
+        self.assertRegex(notes_of(REWARD, lambda r: own.random(6)), "repeat the same draws.*several generators")
+        self.assertNotIn("same draws", notes_of("/allocation/policy", lambda r: (r.rng or own).random(6)))
+        with self.assertRaisesRegex(AttributeError, "get no `rng`"):
+            sm.run(SHARDS, set={REWARD: lambda r: r.rng.random(6)})
+
     def test_gets_a_warning_in_runs_at_the_same_time(self):
         if len(os.sched_getaffinity(0)) < 2:
             self.skipTest("one core runs one run at a time")

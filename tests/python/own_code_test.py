@@ -120,7 +120,12 @@ class Resuming(unittest.TestCase):
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
             self.assertIsInstance(sm.open(self.out), sm.Sweep)
-        with self.assertWarnsRegex(RuntimeWarning, "`factor` at /aggregation"):
+        for _ in range(2):
+            with self.assertWarnsRegex(RuntimeWarning, "`factor` at /aggregation"):
+                sweep(2, resume=True)
+        with warnings.catch_warnings():
+            warnings.simplefilter("error", RuntimeWarning)
+            sweep(2, force=True)
             sweep(2, resume=True)
 
 

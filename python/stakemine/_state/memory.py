@@ -15,9 +15,9 @@ import threading
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .. import _policy
+from .. import _call, _policy
 from . import source
-from .places import Globals, Missing, Place, Values
+from .places import Generator, Globals, Missing, Place, Values
 from .reach import Reach
 
 _MOST_NUMBERS = 2_000_000  # A larger array counts as data.
@@ -180,6 +180,13 @@ class Memory:
     def _doubts(self, watched: dict[int, str]) -> Warnings:
         warnings = []
         for key, pointer in watched.items():
+            if key in _period.first and isinstance(_period.first[key][0], Generator) and _period.changes(key):
+                problem = (
+                    "the function draws from a generator of its own, which is set back before each run, so all seeds "
+                    "repeat the same draws and intervals are too narrow"
+                )
+                remedy = "use `r.rng` instead" if _call.has_rng(pointer) else "judge it by runs with several generators"
+                warnings.append((pointer, f"{problem}; {remedy}"))
             if _period.users[key] > 1 and _period.changes(key):
                 problem = f"runs at the same time share what the function changes; use threads=1, or {_REMEDY}"
                 warnings.append((pointer, problem))

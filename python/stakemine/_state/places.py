@@ -131,7 +131,7 @@ def _form_of(tensor: Any) -> tuple[Any, ...]:
     return tensor.shape, tensor.dtype, tensor.device
 
 
-class _Generator(_Compared):
+class Generator(_Compared):
     def read(self) -> Values:
         if isinstance(self.target, numpy.random.Generator):
             state = self.target.bit_generator.state
@@ -171,7 +171,7 @@ def place_of(value: Any, most_numbers: int) -> Place | None:
     if type(value) is numpy.ndarray:
         return _Array(value) if 0 < value.size <= most_numbers and not value.dtype.hasobject else None
     if type(value) in (random.Random, numpy.random.Generator, numpy.random.RandomState, torch and torch.Generator):
-        return _Generator(value)
+        return Generator(value)
     if torch and type(value) in (torch.Tensor, torch.nn.Parameter):
         is_plain = value.is_leaf and value.layout == torch.strided and not value.is_meta
         return _Tensor(value) if is_plain and value.numel() <= most_numbers else None
