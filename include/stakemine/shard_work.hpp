@@ -221,7 +221,10 @@ class WorkOfConfigs {
 }  // namespace detail
 
 /// For the jobs of stakemine/stakemine.hpp: while it lives, every config that the process reads has this work as its
-/// task. Such a config keeps the work afterwards. Of several that live, the latest counts; read_config() chooses one.
+/// task. Such a config keeps the work afterwards. Of several that live, the latest counts.
+///
+/// To choose one, call its members `read_config(file)`, `read_config(file, overrides)` or `read_config_text(text,
+/// name)`. They work as experiment::read_config() and experiment::read_config_text() do, but give the config this work.
 template <class Work>
 class OwnWork : public detail::WorkOfConfigs {
  public:

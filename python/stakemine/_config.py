@@ -147,6 +147,8 @@ def _plain(value, pointer, functions):
             [f"{pointer}: a function is not legal here; expected one at /allocation/policy, /aggregation, /incentives/reward, /miners/N/behavior, "
              "/task/training or /task/training/server_optimizer, or an object with a function `train` at /task"]
         )
+    if functions is not None and pointer.removesuffix("/type") == _policy.PLACE and kind is not float:
+        raise ConfigError([f"{pointer}: {kind.__name__} has no method `weigh` or `chunk`; expected one, or a function"])
     shown = value if isinstance(value, float) else f"a value of the type {kind.__name__}"
     raise ConfigError([f"{pointer}: {shown} is not legal; expected a text, a finite number, a list or a dict"])
 

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 PLACE = "/task/work"  # among the functions of a Request
 _MOST_SHARDS = 2**53
+_UNUSED = "/task: apply has left `state` unchanged, and what it returns is not used; assign it to `self.state`"
 _MOST_STARTED = 4  # copies of works that a worker keeps
 
 
@@ -120,6 +121,7 @@ class WorkCode:
         self._start: _Start | None = None
         self.workers: Workers | None = None
         self._key, self._saved = 0, b""
+        self._encoded_state = b""  # as the compiled half has last seen it
         # All copies share these.
         self.notes: list[str] = []
         self.raised: list[Exception] = []
@@ -174,10 +176,11 @@ class WorkCode:
 
     def apply(self, merged: _Result, missing: list[tuple[int, int]]) -> None:
         before = dict(getattr(self.work, "__dict__", {}))
-        if self._learns_missing:
-            self.work.apply(merged.value, [range(first, first + count) for first, count in missing])
-        else:
-            self.work.apply(merged.value)
+        further = [[range(first, first + count) for first, count in missing]] if self._learns_missing else []
+        returned = self.work.apply(merged.value, *further)
+        is_unused = returned is not None and returned is not self.work.state and _UNUSED not in self.notes
+        if is_unused and encoded(self.work.state) == self._encoded_state:
+            self.notes.append(_UNUSED)
         if _shards_of(self.work) != self.shards:
             raise ValueError("the number of shards has changed; it must stay the same")
         for name, value in getattr(self.work, "__dict__", {}).items():
@@ -190,7 +193,8 @@ class WorkCode:
         return encoded(result.value) if content is None else content
 
     def state_bytes(self) -> bytes:
-        return encoded(self.work.state)
+        self._encoded_state = encoded(self.work.state)
+        return self._encoded_state
 
     def save_state(self) -> bytes:
         try:

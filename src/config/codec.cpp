@@ -222,7 +222,7 @@ void write_input_file(const InputFile& value, JsonWriter& writer) {
 std::optional<std::size_t> read_name(const Value& value, std::span<const std::string_view> legal, Reader& reader) {
   if (const auto found = value.is_string() ? find_spelling(legal, value.string()) : std::nullopt) return found;
   if (value.is_string() && value.string().ends_with(kPythonMark)) {
-    reader.error(value, fmt::format("{} was written in Python; run this config with the Python module, where it is",
+    reader.error(value, fmt::format("{} was written in Python; in Python, pass that function or object again with `set`",
                                     shown(value)));
     return std::nullopt;
   }

@@ -161,6 +161,19 @@ class Costs(WithOptions):
                 findings = json.loads((self.folder / words[0] / "findings.json").read_text(encoding="utf-8"))
                 self.assertEqual([one["rank"] for one in findings if "is assumed" in one["clause"]], ["warning"])
 
+    def test_one_file_of_costs_is_not_advised_for_several_options(self):
+        axes = [{"pointer": "/task/options/size", "values": [4, 8]}]
+        sweep = {"base": "network.json", "axes": axes, "repetitions": 1, "metrics": ["round_s"]}
+        self.write("sweep.json", sweep)
+        printed = self.call(OPTIONS, "sweep", "sweep.json")
+        self.assertNotIn("Then add", printed)
+        self.assertIn("linked values of /task/costs", printed)
+        for size in (4, 8):
+            self.call(OPTIONS, "profile", "network.json", f"--set=/task/options/size={size}", "--out", f"{size}.json")
+        linked = [*axes, {"pointer": "/task/costs", "values": ["4.json", "8.json"]}]
+        self.write("sweep.json", sweep | {"axes": [{"name": "size", "linked": linked}]})
+        self.assertNotIn("assumed", self.call(OPTIONS, "sweep", "sweep.json"))
+
     def test_profile_finds_the_slow_shards_and_the_sizes(self):
         self.network(task={"options": {"slow_ms": 10}, "costs": "costs.json"})
         self.assertIn("--set /task/costs=costs.json", self.call(OPTIONS, "profile", "network.json"))

@@ -134,6 +134,8 @@ class OwnWork(unittest.TestCase):
             sm.run(network(listing_with(apply=lambda own, _: own.state.append(own.state))))
         with self.assertWarnsRegex(RuntimeWarning, "apply changes `latest`"):
             sm.run(network(listing_with(apply=lambda own, merged: setattr(own, "latest", merged))))
+        with self.assertWarnsRegex(RuntimeWarning, "assign it to `self.state`"):
+            sm.run(network(listing_with(apply=lambda _, merged: merged)), rounds=1)
 
     def test_stress_finds_a_dependence_on_the_division(self) -> None:
         self.assertTrue(sm.stress(network(Listing()), messages=1).passed)

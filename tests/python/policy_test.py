@@ -108,6 +108,7 @@ class Policies(unittest.TestCase):
             (Fixed(2.5), SHARED, "returned 2.5 for miner"),
             (Fixed(0), SHARED, "120 shards wait"),
             (Fixed(1), None, "chooses the sizes of chunks"),
+            (object(), None, "no method `weigh` or `chunk`"),
             (Growing, SHARED, r"such as Growing\(\)"),
         ):
             with self.subTest(words), self.assertRaisesRegex(Exception, words):

@@ -42,7 +42,7 @@ class Slurm(StudyFolders):
         self.wait_until(has_begun, job)
         self.call("scancel --name=cancelled")
         errors = job.communicate()[1]
-        self.assertIn("Interrupted. The finished runs are saved", errors)
+        self.assertIn(f"Interrupted. The finished {'runs' if 'sweep' in command else 'rounds'} are saved", errors)
         self.assertNotIn("has died", errors)
         self.call(f"srun -n 3 --mpi=pmix {command} --out out --resume")
         self.call(f"{command} --out alone")

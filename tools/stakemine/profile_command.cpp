@@ -35,7 +35,15 @@ void print_profile_advice(const std::string& file, const experiment::ExperimentC
   if (const auto& options = tasks::own_work_of(config.task)->options)
     words.insert(words.end(), {"--set", "/task/options=" + config::to_json(options->values)});
   print_note("To measure the assumed time of your work: " + report::shell_command(words));
-  print_note("Then add: " + afterwards);
+  print_note(afterwards);
+}
+
+bool varies_work_options(const study::Sweep& sweep) {
+  for (const config::Axis& axis : sweep.axes())
+    for (const config::AxisPoint& point : axis.points)
+      for (const config::Override& change : point.changes)
+        if (change.path.front() == "task" && (change.path.size() == 1 || change.path[1] == "options")) return true;
+  return false;
 }
 
 }  // namespace
@@ -86,7 +94,7 @@ int profile_command(const ProfileArguments& arguments) {
 
 void advise_profile(const experiment::ExperimentConfig& config) {
   if (tasks::WorkScope::current() != nullptr)
-    print_profile_advice(config.file, config, option_for_costs("costs.json", config.file));
+    print_profile_advice(config.file, config, "Then add: " + option_for_costs("costs.json", config.file));
 }
 
 void advise_profile(const std::string& file, const std::vector<std::string>& sets) {
@@ -95,7 +103,10 @@ void advise_profile(const std::string& file, const std::vector<std::string>& set
   const study::Sweep sweep{study::read_sweep_config(file, parse_overrides(sets))};
   const std::string costs = std::filesystem::absolute("costs.json").string();
   print_profile_advice(sweep.sweep_config().base.path, sweep.config(sweep.valid_cell()),
-                       report::shell_command({"--set", "/set/~1task~1costs=" + costs}));
+                       varies_work_options(sweep)
+                           ? "These costs hold only for these options, which an axis changes. Measure each value into "
+                             "its own file, and give that axis the files as linked values of /task/costs."
+                           : "Then add: " + report::shell_command({"--set", "/set/~1task~1costs=" + costs}));
 }
 
 }  // namespace stakemine::tools

@@ -67,7 +67,9 @@ report::RunStart start_of(const RunArguments& arguments) {
 
 /// Says what is left of an interrupted run, and how to continue.
 std::string interruption_note(const experiment::ExperimentConfig& config, const report::RunJobResult& job) {
-  if (job.has_checkpoints) return resume_hint(job.target);
+  if (job.has_checkpoints) 
+    return fmt::format("Interrupted. The finished rounds are saved; to continue, repeat the command with {}\n",
+                       resume_options(job.target));
   if (job.result.summary.rounds == 0)
     return "Interrupted before a round had ended: nothing was kept. The same command starts again.\n";
   if (config.runtime.clock == experiment::Clock::wall)
