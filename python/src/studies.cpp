@@ -107,8 +107,9 @@ py::dict plan_file(const py::dict& given, const py::dict& plan) {
     throw UserError(file + ": /base: is missing; expected a sweep file, or else require with least or most");
   }
   const std::vector<config::Override> overrides = overrides_in(plan["changes"]);
-  const report::SizingOptions how{.threads = plan["threads"].cast<std::optional<std::uint32_t>>().value_or(0)};
   StudyCall call{given};
+  const report::SizingOptions how{.threads = plan["threads"].cast<std::optional<std::uint32_t>>().value_or(0),
+                                  .figures = figures_in(plan["figures"], call)};
   return call.run([&] {
     return report::SizingJob{study::read_sweep_config(file, overrides), how, call.options()}.run(call.stop());
   });
@@ -180,6 +181,7 @@ py::dict plan_network(const py::dict& given, const py::object& request, const py
       .threads = plan["threads"].cast<std::optional<std::uint32_t>>(),
       .also_require = plan["also_require"].cast<Strings>()};
   StudyCall call{given};
+  question.figures = figures_in(plan["figures"], call);
   if (!request_of.is_none()) {
     question.make_config = [make = maker_of_cells(call, request_of)](const config::Value& value) {
       return make(config::to_json(value));

@@ -6,6 +6,8 @@ from __future__ import annotations
 import itertools
 import json
 import pathlib
+import re
+import tempfile
 import warnings
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
@@ -110,6 +112,33 @@ def goal_changes(goal: Mapping[str, Any]) -> dict[str, Any]:
     return {f"/{key}": goal[key] for key in keys}
 
 
+def job_of_sweep_file(
+    function: Callable[..., Any], config: Config, changes: Mapping[str, Any], how: dict[str, Any]
+) -> Job:
+    """Gives a function of the compiled half a sweep file and its changes. A dict becomes a temporary file."""
+    if isinstance(config, Mapping) and isinstance(config["base"], str):
+        config = {**config, "base": pathlib.Path(_config.find(config["base"]))}
+    try:
+        content = _config.to_json(config) if isinstance(config, Mapping) else ""
+        texts = [f"{pointer}={_config.to_json(value, pointer)}" for pointer, value in changes.items()]
+    except ConfigError as error:
+        remedy = "a sweep file has only JSON; for Python objects, use sm.sweep(network, axes, set=, require=, least=)"
+        raise ConfigError([*error.errors, remedy]) from None
+    if not isinstance(config, Mapping):
+        return lambda given: function(given, {**how, "file": _config.find(config), "changes": texts})
+
+    def job(given: dict[str, Any]) -> Any:
+        with tempfile.TemporaryDirectory() as folder:
+            file = pathlib.Path(folder, "sweep.json")
+            file.write_text(content)
+            try:
+                return function(given, {**how, "file": str(file), "changes": texts})
+            except ConfigError as error:
+                raise ConfigError([re.sub(re.escape(str(file)) + r"(:1)?: ", "", one) for one in error.errors]) from None
+
+    return job
+
+
 def network_request(config: Config, changes: Mapping[str, Any] | None, **fields: int | None) -> _config.Request:
     """The config of a study that changes the miners. `fields` replace values at its top level, unless they are None."""
     given = {f"/{key}": value for key, value in fields.items() if value is not None}
@@ -191,31 +220,35 @@ def plan(
     force: bool = False,
     resume: bool = False,
     progress: bool | None = None,
+    metrics: Metric | Iterable[Metric] | None = None,
 ) -> Plan:
     """Finds the best design of a sweep file, or the least or the most of one field, whose means meet conditions.
 
-    config       a sweep file with "least" or "most", whose keys the other arguments replace; or a network
+    config       a sweep file or its dict, with "least" or "most", whose keys the other arguments replace; or a network
     require      a number of summary.json and its limit, such as "round_s <= 20 s", or a list of these
     least, most  one of the two: the field and the ends of its range, such as {"/exchange/aggregators": (1, 1000)};
                  for a sweep file, a figure
     seeds        number of runs with each value; default: 5, or the file's
     threads      number of runs at the same time; default: the config's, or 1 if the config has functions
+    metrics      functions of a Run, as for `sweep`, which `require`, `least` and `most` can then name
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed attempts.
     """
     count = None if threads is None else thread_count(threads)
-    if not isinstance(config, Mapping) and all(one is None or isinstance(one, str) for one in (least, most)):
-        keys = {"/repetitions": seeds, "/seed": seed, "/set/~1rounds": rounds}
+    chosen = metrics_of(metrics)
+    may_be_sweep = not isinstance(config, Mapping) or "base" in config
+    if may_be_sweep and all(one is None or isinstance(one, str) for one in (least, most)):
+        keys = {"/repetitions": seeds, "/seed": seed, "/set/~1rounds": rounds, "/metrics": chosen.names or None}
         edits = {**(set or {}), **goal_changes(goal_of(require, least, most))}
         edits |= {key: value for key, value in keys.items() if value is not None}
-        texts = [f"{key}={_config.to_json(value, key)}" for key, value in edits.items()]
-        how = {"file": _config.find(config), "changes": texts, "threads": count}
-        return run_job(
-            Plan, lambda given: _core.plan_file(given, how), out=out, force=force, resume=resume, progress=progress
-        )
+        job = job_of_sweep_file(_core.plan_file, config, edits, {"threads": count, "figures": chosen.of_parts()})
+        return run_job(Plan, job, objects=chosen.objects(), out=out, force=force, resume=resume, progress=progress)
     conditions = [] if require is None else [str(condition) for condition in _as_list(require)]
     if not conditions:
         raise ConfigError(['require: is missing; expected a condition such as "round_s <= 20 s"'])
+    for name in chosen.names:
+        if not any(condition.lstrip().startswith(name) for condition in conditions):
+            raise ConfigError([f"metrics: a plan of one field measures only its conditions; name {name} in `require`"])
     ranges = [
         (name, pointer, ends)
         for name, given in (("least", least), ("most", most))
@@ -236,6 +269,7 @@ def plan(
         "also_require": conditions[1:],
         "seeds": 5 if seeds is None else whole_number("seeds", seeds),
         "threads": count,
+        "figures": chosen.of_parts(),
     }
 
     notes = []
@@ -248,7 +282,7 @@ def plan(
     return run_job(
         Plan,
         lambda given: _core.plan(given, request, question, request_of if request.functions else None),
-        objects=request.objects,
+        objects={**request.objects, **chosen.objects()},
         out=out,
         force=force,
         resume=resume,

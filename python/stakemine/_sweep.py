@@ -13,7 +13,7 @@ from ._errors import ConfigError
 from ._figures import Metric, metrics_of
 from ._labels import labels_of
 from ._results import Sweep
-from ._study import Job, goal_changes, goal_of, run_job, thread_count, values_by_pointer
+from ._study import Job, goal_changes, goal_of, job_of_sweep_file, run_job, thread_count, values_by_pointer
 
 if TYPE_CHECKING:
     from concurrent.futures import Executor
@@ -53,7 +53,7 @@ def sweep(
 ) -> Sweep:
     """Runs a network with all combinations of the `axes`, each with the same seeds, and returns a Sweep.
 
-    config   as for run(); without `axes`, a sweep file
+    config   as for run(); without `axes`, a sweep file or its dict
     axes     lists of values by JSON pointer, such as {"/miners/1/count": [0, 4, 8]}
     labels   names for the values of some axes, by the same pointers; default: short names that follow from the values
     seeds    number of runs in each cell, with the config's seed and those after it; default: 5, or the file's
@@ -86,7 +86,10 @@ def sweep(
     if axes is None:
         names = None if metrics is None else chosen.names
         fields = {"/repetitions": seeds, "/metrics": names, "/target": target, "/new_seeds": new_seeds}
-        job = _job_of_file(config, {**(set or {}), **goal_changes(goal)}, fields, how)
+        if isinstance(config, Mapping) and "base" not in config:
+            raise ConfigError(["axes: are missing; expected lists of values by JSON pointer, or a sweep file for the dict"])
+        given = {pointer: value for pointer, value in fields.items() if value is not None}
+        job = job_of_sweep_file(_core.sweep_file, config, {**(set or {}), **goal_changes(goal), **given}, how)
     else:
         if require is not None and least is None and most is None:
             raise ConfigError(['require: needs least or most, such as least="cost/per_round"'])
@@ -100,14 +103,6 @@ def sweep(
     objects |= chosen.objects()
     with _shard_work.session(workers) as how["session"]:
         return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
-
-
-def _job_of_file(file: Config, changes: Mapping[str, Any], fields: dict[str, Any], how: dict[str, Any]) -> Job:
-    if isinstance(file, Mapping):
-        raise ConfigError(["axes: are missing; expected lists of values by JSON pointer, or a sweep file for the dict"])
-    changes = {**changes, **{pointer: value for pointer, value in fields.items() if value is not None}}
-    texts = [f"{pointer}={_config.to_json(value, pointer)}" for pointer, value in changes.items()]
-    return lambda given: _core.sweep_file(given, {**how, "file": _config.find(file), "changes": texts})
 
 
 def _job_of_axes(

@@ -27,8 +27,8 @@ DesignRun design_run_of(const TrialRecord& record, std::uint64_t seed) {
 }
 
 Meter with_outcome(DesignRuns::Measure measure) {
-  return [own = std::move(measure)](const Trial&, const auto& /*config*/, const experiment::RunResult& result) {
-    std::vector<std::optional<double>> values = own(result);
+  return [own = std::move(measure)](const Trial&, const auto& config, const experiment::RunResult& result) {
+    std::vector<std::optional<double>> values = own(result, config);
     values.emplace_back(static_cast<double>(experiment::judge(result.summary).outcome));
     return values;
   };

@@ -23,7 +23,8 @@ struct WantedRuns {
 
 class DesignRuns {
  public:
-  using Measure = std::function<std::vector<std::optional<double>>(const experiment::RunResult&)>;
+  using Measure = std::function<std::vector<std::optional<double>>(const experiment::RunResult&,
+                                                                   const experiment::ExperimentConfig&)>;
 
   /// Only looks up these records. \param sweep must outlive this.
   DesignRuns(const Sweep& sweep, std::span<const TrialRecord> records) : sweep_(&sweep), runs_(records) {}

@@ -82,12 +82,13 @@ std::vector<RunRequest> first_requests(const PlanConfig& plan, const PlanSubject
 
 enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
 
-std::vector<std::optional<double>> plan_values(const PlanSubject& subject, const experiment::RunResult& result) {
-  std::vector<std::optional<double>> values(kPlanValues);
-  values[kPlanFigure] = subject.figure(result);
+std::vector<std::optional<double>> plan_values(const PlanSubject& subject, const experiment::RunResult& result,
+                                               const experiment::ExperimentConfig& config) {
+  auto values = subject.all_figures ? subject.all_figures(result, config) : std::vector{subject.figure(result)};
+  values.insert(values.begin() + kPlanOutcome, kPlanValues - kPlanOutcome, std::nullopt);
   values[kPlanOutcome] = static_cast<double>(experiment::judge(result.summary).outcome);
   values[kPlanLostShare] = experiment::lost_share(result.summary);
-  if (subject.further_figures)
+  if (subject.further_figures && !subject.all_figures)
     for (const std::optional<double>& figure : subject.further_figures(result)) values.push_back(figure);
   return values;
 }
@@ -472,7 +473,9 @@ void check_plan(const PlanConfig& plan, const PlanSubject& subject, config::Inpu
 
 PlanResult run_plan(const PlanConfig& plan, const config::Condition& condition, const PlanSubject& subject,
                     Journal& journal, const StudyOptions& options) {
-  const auto measure = [&](const Trial&, const auto& /*config*/, const auto& run) { return plan_values(subject, run); };
+  const auto measure = [&](const Trial&, const auto& config, const auto& run) {
+    return plan_values(subject, run, config);
+  };
   std::size_t finished = journal.records().size();
   // The number of values is not known in advance, so the share approaches 1 without reaching it.
   const auto observer = [&](const TrialRecord& record, const Trial&) {

@@ -25,7 +25,7 @@ set(members python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/members_test.py ${PROJECT_BIN
 add_test(NAME OwnMembers COMMAND ${members} Names Aliases Edits Mistakes)
 set_tests_properties(OwnMembers PROPERTIES TIMEOUT 300)
 set(policies python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/policies_test.py ${PROJECT_BINARY_DIR})
-add_test(NAME OwnPolicies COMMAND ${policies} Tutorial Results Mistakes)
+add_test(NAME OwnPolicies COMMAND ${policies} Tutorial Results Mistakes Figures)
 set_tests_properties(OwnPolicies PROPERTIES TIMEOUT 300)
 if(TARGET stakemine_mpi)
   stakemine_add_test_with_tools(NAME OwnPolicies.Ranks TOOLS open-mpi COMMAND ${policies} Ranks)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// A program with scheduling policies, most of which make a planted mistake in round 3.
+// A program with figures and scheduling policies. Most policies make a planted mistake in round 3.
 #include "stakemine/members.hpp"
 #include "stakemine/stake/allocation_policy.hpp"
+#include "stakemine/study/own_figure.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -70,5 +71,11 @@ int main(int argc, char** argv) {
   stakemine::add_member<Gives<-1>, AllocationPolicy>("negative_chunk", "Gives negative chunks.");
   stakemine::add_member<Gives<0>, AllocationPolicy>("no_chunk", "Hands out nothing.");
   stakemine::add_member<Throws, AllocationPolicy>("throws", "Throws an exception.");
+  stakemine::add_figure({"most_shards", [](const stakemine::experiment::RunResult& run) {
+                           return static_cast<double>(std::ranges::max(run.miners.shards));
+                         }});
+  stakemine::add_figure({"broken", [](const stakemine::experiment::RunResult& /*run*/) -> double {
+                           throw std::out_of_range("no such miner");
+                         }});
   return stakemine::run_main(argc, argv);
 }

@@ -2,7 +2,9 @@
 """Runs programs with scheduling policies in C++. Usage: policies_test.py BUILD [TEST…]"""
 
 import csv
+import json
 import re
+import shutil
 import signal
 import unittest
 from collections import Counter
@@ -120,6 +122,49 @@ class Mistakes(WithPolicies):
         ):
             self.network(task=task, allocation={"policy": policy}, protocol=protocol)
             self.assertIn(words, self.simulate(program=PROGRAM, status=2))
+
+
+class Figures(WithPolicies):
+    STUDIES = (
+        ("sweep", "goal.json"),
+        ("plan", "goal.json", "--require", "most_shards <= 45"),
+        ("plan", "network.json", "--least", "/miners/0/count=1,6", "--require", "most_shards <= 45", "--seeds", 1),
+        ("scale", "network.json", "--nodes", "2,4", "--repetitions", 1, "--no-advice", "--metric", "most_shards"),
+    )
+
+    def setUp(self):
+        super().setUp()
+        self.network(rounds=1, task=TASK, miners=[{"count": 2}])
+        axes = [{"name": "count", "pointer": "/miners/0/count", "values": [1, 2, 3, 4]}]
+        goal = {"base": "network.json", "axes": axes, "repetitions": 1, "require": ["most_shards <= 70"], "least": "bytes"}
+        (self.folder / "goal.json").write_text(json.dumps(goal))
+
+    def test_each_study_can_name_an_added_figure(self):
+        sweep, plan, of_field, scale = self.STUDIES
+        self.call(PROGRAM, *sweep, "--out", "out")
+        self.assertEqual([row["most_shards"] for row in self.table("sweep")], ["120", "60", "40", "30"])
+        self.assertNotIn("broken", self.table("sweep")[0])
+        shutil.rmtree(self.folder / "out")
+        self.call(PROGRAM, *scale, "--out", "out")
+        self.assertEqual([row["most_shards"] for row in self.table("scale")], ["60", "30"])
+        for words in (plan, of_field):
+            shutil.rmtree(self.folder / "out")
+            self.call(PROGRAM, *words, "--out", "out")
+            self.assertEqual(self.stored("meets/summary")["miners"], 3)
+            self.call(BY_RATE, "report", "out")
+
+    def test_no_study_is_resumed_with_another_program(self):
+        with open(shutil.copy(PROGRAM, self.folder / "changed"), "ab") as changed:
+            changed.write(b"other code")
+        for number, words in enumerate(self.STUDIES):
+            with self.subTest(words):
+                self.call(PROGRAM, *words, "--out", number)
+                self.call(PROGRAM, *words, "--out", number, "--resume")
+                self.assertIn("your program", self.call("./changed", *words, "--out", number, "--resume", status=2))
+
+    def test_an_exception_names_the_figure(self):
+        for words in (("sweep", "goal.json", '--set=/metrics=["broken"]'), (*self.STUDIES[-1], "--metric", "broken")):
+            self.assertIn('your figure "broken" threw an exception: no such miner', self.call(PROGRAM, *words, status=1))
 
 
 class Ranks(WithPolicies):

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """A sweep and a scaling study take the user's functions of a run as metrics."""
 
+import json
+import os
 import pathlib
 import subprocess
 import tempfile
@@ -44,6 +46,22 @@ class OwnFigures(unittest.TestCase):
         sweep = sm.sweep(NETWORK, {COUNT: [1, 8, 30]}, seeds=2, metrics=richest, least="bytes", require="richest <= 0.9")
         self.assertIn("`count = 8`", sweep.answer)
         self.assertIn("`count = 30`", sm.sweep(NETWORK, {COUNT: [1, 30]}, metrics=richest, least="richest").answer)
+
+    def test_a_plan_can_name_one(self):
+        goal = {"require": "richest <= 0.9", "metrics": richest, "seeds": 2}
+        self.assertEqual(sm.plan(NETWORK, least={COUNT: (1, 30)}, **goal | {"require": "richest <= 0.999"}).value, 2)
+        with self.assertRaisesRegex(sm.ConfigError, "name richest in `require`"):
+            sm.plan(NETWORK, least={COUNT: (1, 30)}, **goal | {"require": "bytes >= 1"})
+        base = self.out.with_name("network.json")
+        base.write_text(json.dumps(NETWORK))
+        sweep = {"base": os.path.relpath(base), "axes": [{"pointer": COUNT, "values": [1, 8, 30]}], "least": "bytes"}
+        self.assertEqual(sm.plan(sweep, out=self.out, **goal).set, {COUNT: 8})
+        self.assertEqual(sm.plan(sweep, out=self.out, resume=True, **goal).set, sm.open(self.out).set)
+        self.assertEqual(sm.sweep(sweep, **goal).advice[0]["set"], {COUNT: 8})
+        with self.assertRaisesRegex(sm.ConfigError, "^/repetitions"):
+            sm.plan(sweep | {"repetitions": 0})
+        with self.assertRaisesRegex(sm.ConfigError, r"use sm.sweep\(network, axes"):
+            sm.plan(sweep, set={"/allocation/policy": lambda r: r.weights})
 
     def test_scale_has_it_in_its_tables_and_resumes(self):
         options = {"repetitions": 2, "metrics": [richest, "rewards/gini"], "out": self.out}

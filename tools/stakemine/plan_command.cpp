@@ -9,6 +9,7 @@
 #include "stakemine/terminal.hpp"
 
 #include "report/answer/findings_of.hpp"
+#include "report/job/own_figures.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/text/result_text.hpp"
 
@@ -32,7 +33,8 @@ study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
   for (const std::string& condition : sweep.require.value_or(std::vector<std::string>{}))
     conditions.emplace_back(condition);
   for (const std::string& condition : arguments.require) {
-    (void)report::read_requirement(report::with_work_metric(condition), "--require");
+    if (report::figures_of_study({}, {&condition, 1}).empty())
+      (void)report::read_requirement(report::with_work_metric(condition), "--require");
     conditions.emplace_back(condition);
   }
   overrides.push_back({{"require"}, conditions});

@@ -7,6 +7,7 @@
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/plan_report.hpp"
 #include "stakemine/report/study_job.hpp"
+#include "stakemine/study/own_figure.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -38,6 +39,7 @@ struct PlanQuestion {
   /// it. Called from several threads at once.
   std::function<experiment::ExperimentConfig(const config::Value&)> make_config = {};
   std::vector<std::string> also_require = {};  ///< further conditions
+  std::vector<study::OwnFigure> figures = {};  ///< that the conditions may name
 };
 
 struct PlanJobResult : StudyJobResult {

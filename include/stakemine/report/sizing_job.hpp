@@ -10,6 +10,7 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/study_job.hpp"
+#include "stakemine/study/own_figure.hpp"
 #include "stakemine/study/plan.hpp"
 #include "stakemine/study/sweep.hpp"
 
@@ -23,7 +24,8 @@ namespace stakemine::report {
 
 struct SizingOptions {
   std::uint32_t threads = 0;  ///< number of runs at the same time; 0: one per core. No result depends on it.
-  Verbosity verbosity = Verbosity::brief;  ///< of SizingJobResult::text
+  Verbosity verbosity = Verbosity::brief;      ///< of SizingJobResult::text
+  std::vector<study::OwnFigure> figures = {};  ///< further metrics, which the goal may name
 };
 
 struct SizingJobResult : StudyJobResult {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// A figure of your own, which a sweep or a scaling study computes for each run and shows like a built-in one.
+/// A figure of your own, which a study computes for each run and shows like a built-in one.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace stakemine::study {
 
@@ -39,3 +40,21 @@ class OwnFigure {
 };
 
 }  // namespace stakemine::study
+
+namespace stakemine {
+namespace detail {
+
+[[nodiscard]] inline std::vector<study::OwnFigure>& added_figures() {
+  static std::vector<study::OwnFigure> figures;
+  return figures;
+}
+
+}  // namespace detail
+
+/// Lets every sweep, scaling study and plan of your program name this figure, also on the command line. Call it before
+/// a study begins, and before other threads use the library.
+inline void add_figure(study::OwnFigure figure) {
+  detail::added_figures().push_back(std::move(figure));
+}
+
+}  // namespace stakemine

@@ -133,6 +133,9 @@ struct PlanSubject {
   std::function<std::optional<double>(const experiment::RunResult&)> figure;
   /// Those of the further conditions; may be empty if there are none.
   std::function<std::vector<std::optional<double>>(const experiment::RunResult&)> further_figures{};
+  /// Replaces both, for figures that need the run's config: it returns the first one, and then the further ones.
+  std::function<std::vector<std::optional<double>>(const experiment::RunResult&, const experiment::ExperimentConfig&)>
+      all_figures{};
 };
 
 /// Checks the first values. \param inputs receives the files that their configs name. \throws UserError

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/condition.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/result_figures.hpp"
 
@@ -16,6 +18,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <set>
 
 #include <fmt/core.h>
@@ -66,16 +69,73 @@ study::OwnFigure figure_of_metric(const std::string& name, const experiment::Exp
           [metrics](const experiment::RunResult& result) { return metrics.measure(result).front(); }};
 }
 
+// \param text a figure, or a condition that begins with one.
+void write_out_own_figure(std::string& text, const std::string& name) {
+  if (config::figure_of_condition(text) == name) text.insert(text.find(name), kOwnFigures);
+}
+
+std::optional<double> value_of_own_figure(const study::OwnFigure& figure, const experiment::RunResult& result,
+                                          const experiment::ExperimentConfig& config) try {
+  return figure.value(result, config);
+} catch (const Interrupted&) {  // An exception in Python also arrives as this one.
+  throw;
+} catch (const std::exception& error) {
+  throw MemberError(fmt::format(R"(your figure "{}" threw an exception: {})", figure.name(), printable(error.what())));
+}
+
 }  // namespace
+
+std::vector<study::OwnFigure> figures_of_study(std::vector<study::OwnFigure> given,
+                                               std::span<const std::string> texts) {
+  std::set<std::string_view> named;
+  for (const std::string& text : texts) {
+    const std::string_view figure = config::figure_of_condition(text);
+    named.insert({figure, own_figure_in(figure)});
+  }
+  for (const study::OwnFigure& figure : given) named.erase(figure.name());
+  for (const study::OwnFigure& figure : stakemine::detail::added_figures())
+    if (named.contains(figure.name())) given.push_back(figure);
+  return given;
+}
+
+std::vector<study::OwnFigure> figures_of_study(std::vector<study::OwnFigure> given, const study::SweepConfig& sweep) {
+  std::vector<std::string> texts = sweep.require.value_or(std::vector<std::string>{});
+  texts.push_back(sweep.least.value_or(sweep.most.value_or("")));
+  for (const study::MetricConfig& metric : sweep.metrics) texts.push_back(metric.field);
+  return figures_of_study(std::move(given), texts);
+}
+
+void note_program_of_figures(std::span<const study::OwnFigure> figures, const StudyJobOptions& options,
+                             config::InputFiles& inputs) {
+  if (figures.empty() || options.command_line == std::vector<std::string>{"python"}) return;
+  inputs.add({{{"your program", platform::program_file()}, config::FileStamp::of(platform::program_file())}});
+}
+
+void measure_own_figures(std::span<const study::MetricConfig> metrics, std::span<const study::OwnFigure> figures,
+                         const experiment::RunResult& result, const experiment::ExperimentConfig& config,
+                         std::span<std::optional<double>> values) {
+  for (std::size_t i = 0; i < metrics.size(); ++i)
+    for (const study::OwnFigure& figure : figures)
+      if (own_figure_in(metrics[i].field) == figure.name()) values[i] = value_of_own_figure(figure, result, config);
+}
+
+PlanQuestion with_own_figures(PlanQuestion question) {
+  question.figures =
+      figures_of_study(figures_of_study(std::move(question.figures), {&question.require, 1}), question.also_require);
+  check_names_of_figures(question.figures);
+  for (const study::OwnFigure& figure : question.figures) {
+    write_out_own_figure(question.require, figure.name());
+    for (std::string& condition : question.also_require) write_out_own_figure(condition, figure.name());
+  }
+  return question;
+}
 
 study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const study::OwnFigure> figures) {
   check_names_of_figures(figures);
   for (const study::OwnFigure& figure : figures) {
     const std::string& name = figure.name();
     const std::string path = std::string{kOwnFigures} + name;
-    const auto write_out = [&](std::string& text) {
-      if (config::figure_of_condition(text) == name) text.insert(text.find(name), kOwnFigures);
-    };
+    const auto write_out = [&](std::string& text) { write_out_own_figure(text, name); };
     for (study::MetricConfig& metric : sweep.metrics) write_out(metric.field);
     if (sweep.least) write_out(*sweep.least);
     if (sweep.most) write_out(*sweep.most);
@@ -99,20 +159,19 @@ study::Meter with_own_figures(study::Meter meter, const study::SweepConfig& swee
       [meter = std::move(meter), &metrics = sweep.metrics, figures](
           const study::Trial& trial, const experiment::ExperimentConfig& config, const experiment::RunResult& result) {
         std::vector<std::optional<double>> values = meter(trial, config, result);
-        for (std::size_t i = 0; i < metrics.size(); ++i)
-          for (const study::OwnFigure& figure : figures)
-            if (own_figure_in(metrics[i].field) == figure.name()) values[i] = figure.value(result, config);
+        measure_own_figures(metrics, figures, result, config, values);
         return values;
       };
 }
 
 study::ScaleOptions with_figures_of_metrics(study::ScaleOptions scale, const experiment::ExperimentConfig& config) {
-  check_names_of_figures(scale.figures);
-  const std::vector<study::OwnFigure> own = std::exchange(scale.figures, {});
+  const std::vector<study::OwnFigure> own = figures_of_study(std::exchange(scale.figures, {}), scale.metrics);
+  check_names_of_figures(own);
   const auto add = [&](const study::OwnFigure& figure) {
     if (std::ranges::count(scale.metrics, figure.name()) > 0) return;
     scale.metrics.push_back(figure.name());
-    scale.figures.push_back(figure);
+    scale.figures.emplace_back(figure.name(),
+                               study::OwnFigure::OfResultAndConfig{std::bind_front(value_of_own_figure, figure)});
   };
   for (const std::string& name : std::exchange(scale.metrics, {})) {
     const auto found = std::ranges::find(own, name, &study::OwnFigure::name);

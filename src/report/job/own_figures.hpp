@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Gives sweeps and scaling studies the figures that their user has chosen or written.
+/// Gives studies the figures that their user has chosen or written.
 #pragma once
 
+#include "stakemine/report/plan_job.hpp"
 #include "stakemine/study/scale.hpp"
 #include "stakemine/study/sweep.hpp"
 
@@ -9,6 +10,21 @@
 
 namespace stakemine::report {
 
+/// Returns the given figures, and those of add_figure() that a metric or a condition among `texts` names.
+[[nodiscard]] std::vector<study::OwnFigure> figures_of_study(std::vector<study::OwnFigure> given,
+                                                             std::span<const std::string> texts);
+[[nodiscard]] std::vector<study::OwnFigure> figures_of_study(std::vector<study::OwnFigure> given,
+                                                             const study::SweepConfig& sweep);
+/// Figures in C++ are a part of the program. That is then an input, so that no study is resumed with other code.
+void note_program_of_figures(std::span<const study::OwnFigure> figures, const StudyJobOptions& options,
+                             config::InputFiles& inputs);
+/// Computes the values of those metrics that are among `figures`. \throws MemberError if a figure throws.
+void measure_own_figures(std::span<const study::MetricConfig> metrics, std::span<const study::OwnFigure> figures,
+                         const experiment::RunResult& result, const experiment::ExperimentConfig& config,
+                         std::span<std::optional<double>> values);
+
+/// Completes the figures, and replaces their names in the conditions by their paths.
+[[nodiscard]] PlanQuestion with_own_figures(PlanQuestion question);
 /// Makes each figure a metric, and replaces its name by its path wherever the sweep has it.
 /// \throws UserError if a name is not legal, or if the sweep names a figure whose function is missing.
 [[nodiscard]] study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const study::OwnFigure> figures);

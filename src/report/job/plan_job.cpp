@@ -15,6 +15,7 @@
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
+#include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "study/candidates.hpp"
@@ -145,7 +146,7 @@ PlanRange PlanRange::parse(study::PlanGoal goal, std::string_view text) {
 }
 
 PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
-    : question_(with_work_metrics(std::move(question))),
+    : question_(with_work_metrics(with_own_figures(std::move(question)))),
       options_(std::move(options)),
       document_(question_.make_config ? config::Value{} : document_of_network(question_.network)),
       report_{
@@ -163,6 +164,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
   for (const std::string& text : question_.also_require) check_currency(text, config_with(plan.from), "--require");
   plan.whole = takes_only_whole_numbers();
   study::check_plan(plan, subject(), inputs_);
+  note_program_of_figures(question_.figures, options_, inputs_);
 }
 
 experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) const {
@@ -177,13 +179,14 @@ experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) co
 study::PlanSubject PlanJob::subject() const {
   const auto config = [this](const config::Value& value) {
     experiment::ExperimentConfig made = config_with(value);
-    if (!metrics_.need_attack_baselines() && !question_.make_config) made.report.attack_baselines = false;
+    if (!metrics_.need_attack_baselines() && !question_.make_config && question_.figures.empty())
+      made.report.attack_baselines = false;
     if (question_.threads) made.runtime.threads = *question_.threads;
     return made;
   };
-  const auto further = [this](const experiment::RunResult& result) {
+  const auto measure = [this](const experiment::RunResult& result, const experiment::ExperimentConfig& of_run) {
     std::vector<std::optional<double>> figures = metrics_.measure(result);
-    figures.erase(figures.begin());
+    measure_own_figures(figures_of_conditions(report_), question_.figures, result, of_run, figures);
     const experiment::Summary& run = result.summary;  // The next three are those of PlanEnding.
     const bool is_cut_off = !run.stop_when && run.failure.empty() && !experiment::has_all_rounds(run);
     figures.emplace_back(run.stop_when && !run.stop_when->reached ? 1.0 : 0.0);
@@ -192,9 +195,7 @@ study::PlanSubject PlanJob::subject() const {
     metrics_.append_work(result, figures);
     return figures;
   };
-  return {.config = config,
-          .figure = [this](const experiment::RunResult& result) { return metrics_.measure(result).front(); },
-          .further_figures = further};
+  return {.config = config, .figure = {}, .all_figures = measure};
 }
 
 bool PlanJob::takes_only_whole_numbers() const {
@@ -245,6 +246,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   PlanProgress progress{options_, 0};
   trials.stop = stop;
   trials.asks_only_times = are_only_times(figures_of_conditions(report_));
+  trials.keeps_rounds = !question_.figures.empty();
   trials.observer = &progress;
   trials.inputs = &inputs_;
   report.result = study::run_plan(plan, report.condition, subject(), session.journal(), trials);

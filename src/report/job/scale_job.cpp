@@ -172,9 +172,11 @@ void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEs
 
 ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options)
     : options_(std::move(options)),
-      study_(config, checked_options(std::move(scale), config, options_)),
+      study_(config, checked_options(scale, config, options_)),
       inputs_(config.files),
-      estimates_(study::check_cells(study_)) {}
+      estimates_(study::check_cells(study_)) {
+  note_program_of_figures(figures_of_study(std::move(scale.figures), scale.metrics), options_, inputs_);
+}
 
 ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const experiment::ExperimentConfig& config = study_.base();

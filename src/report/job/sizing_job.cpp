@@ -6,6 +6,7 @@
 
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
+#include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
@@ -26,6 +27,11 @@ study::SweepConfig with_a_goal(study::SweepConfig sweep) {
     throw UserError(fmt::format(
         R"({}: has neither "least" nor "most"; add a figure, such as "least": "cost/per_round")", sweep.file));
   return sweep;
+}
+
+SizingOptions with_added_figures(SizingOptions how, const study::SweepConfig& sweep) {
+  how.figures = figures_of_study(std::move(how.figures), sweep);
+  return how;
 }
 
 Metrics metrics_of_goal(const study::Sweep& sweep) {
@@ -51,12 +57,13 @@ bool keep_chosen_run(const DesignStudy& designs, const std::filesystem::path& fo
 }  // namespace
 
 SizingJob::SizingJob(study::SweepConfig sweep, SizingOptions how, StudyJobOptions options)
-    : how_(how),
+    : how_(with_added_figures(std::move(how), sweep)),
       options_(std::move(options)),
-      sweep_(with_a_goal(with_work_metrics(std::move(sweep)))),
+      sweep_(with_a_goal(with_work_metrics(with_own_figures(std::move(sweep), how_.figures)))),
       metrics_(metrics_of_goal(sweep_)) {
-  if (!metrics_.need_attack_baselines()) sweep_.leave_out_attack_baselines();
+  if (!metrics_.need_attack_baselines() && how_.figures.empty()) sweep_.leave_out_attack_baselines();
   collect_files();
+  note_program_of_figures(how_.figures, options_, inputs_);
   const experiment::ExperimentConfig valid = sweep_.config(sweep_.valid_cell());
   tasks::check_work_options(valid.task, valid.seed, valid.file);
 }
@@ -107,9 +114,11 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
   trials.observer = &progress;
   trials.target_accuracy = definition.target;
   trials.asks_only_times = are_only_times(definition.metrics);
+  trials.keeps_rounds = !how_.figures.empty();
   trials.inputs = &inputs_;
-  const auto measure = [this](const experiment::RunResult& one) {
+  const auto measure = [this](const experiment::RunResult& one, const experiment::ExperimentConfig& config) {
     std::vector<std::optional<double>> values = metrics_.measure(one);
+    measure_own_figures(sweep_.sweep_config().metrics, how_.figures, one, config, values);
     metrics_.append_work(one, values);
     return values;
   };

@@ -33,8 +33,9 @@ namespace {
 
 constexpr const char* kOwnBase = "config.json";
 
-SweepOptions with_base(SweepOptions how, const study::SweepConfig& sweep) {
+SweepOptions completed_options(SweepOptions how, const study::SweepConfig& sweep) {
   if (!sweep.base.path.empty()) how.base = config::parse_json_file(sweep.base.path);
+  how.figures = figures_of_study(std::move(how.figures), sweep);
   return how;
 }
 
@@ -207,7 +208,7 @@ std::vector<std::string> usual_metrics() {
 }
 
 SweepJob::SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions options)
-    : how_(with_base(std::move(how), sweep)),
+    : how_(completed_options(std::move(how), sweep)),
       options_(std::move(options)),
       sweep_(with_work_metrics(with_own_figures(std::move(sweep), how_.figures), how_.make_cell), how_.base,
              how_.make_cell),
@@ -232,6 +233,7 @@ void SweepJob::check_cells() {
         sweep_.sweep_config().file, study::kMostTrials));
   if (!how_.make_cell && !metrics_.need_attack_baselines() && how_.figures.empty()) sweep_.leave_out_attack_baselines();
   inputs_ = {};
+  note_program_of_figures(how_.figures, options_, inputs_);
   estimates_.clear();
   if (!how_.make_cell) estimates_ = study::check_cells(sweep_, &inputs_, how_.part.value_or(study::Part{}));
   // A made config may hold a copy of a large model, so there is only one at a time.
