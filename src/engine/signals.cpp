@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/engine/signals.hpp"
 
+#include <chrono>
 #include <csignal>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -27,15 +29,18 @@ struct InterruptHandler::Waiter {
     signals.async_wait([this](const boost::system::error_code& error, int) {
       if (error) return;
       constexpr int kInterrupted = 130;
-      if (asked) ::_exit(kInterrupted);
-      asked = true;
+      // The command `timeout` sends its signal twice at once: to the process and to its group.
+      constexpr std::chrono::milliseconds kSameRequest{100};
+      const auto now = std::chrono::steady_clock::now();
+      if (!asked) asked = now;
+      if (now - *asked > kSameRequest) ::_exit(kInterrupted);
       source.request_stop();
       wait();
     });
   }
 
   std::stop_source source;
-  bool asked = false;
+  std::optional<std::chrono::steady_clock::time_point> asked;
   asio::io_context io{1};
   asio::signal_set signals{io, SIGINT, SIGTERM};
   std::jthread thread;

@@ -34,6 +34,7 @@ TEST(InterruptHandlerDeathTest, TheSecondSignalEndsTheProcess) {
     const InterruptHandler handler(source);
     std::raise(SIGINT);
     wait_for_stop(source);
+    std::this_thread::sleep_for(std::chrono::milliseconds{200});
     std::raise(SIGINT);
     std::this_thread::sleep_for(std::chrono::seconds{20});
     std::_Exit(1);

@@ -7,9 +7,9 @@
 
 namespace stakemine::engine {
 
-/// During its lifetime, the first SIGINT or SIGTERM requests a stop of the source; the second one ends the process
-/// immediately with status 130. It waits on its own thread, so no code runs in signal context. At most one instance per
-/// process.
+/// During its lifetime, the first SIGINT or SIGTERM requests a stop of the source; one that comes over 0.1 s later
+/// ends the process immediately with status 130. It waits on its own thread, so no code runs in signal context. At most
+/// one instance per process.
 class InterruptHandler {
  public:
   explicit InterruptHandler(std::stop_source source);
