@@ -171,6 +171,13 @@ class Results(unittest.TestCase):
             self.call("stress net.json --set /task/result_size=1GB --duration 0.2"), "no effect +result_size"
         )
 
+    def test_sizes_have_an_effect_with_a_delay_scale(self):
+        self.write(PLAIN)
+        sized = "net.json --set /task/result_size=1kB"
+        self.assertIn("no effect", self.call(f"run {sized} --clock wall"))
+        self.assertNotIn("no effect", self.call(f"run {sized} --clock wall --set /runtime/delay_scale=0.001"))
+        self.assertNotIn("no effect", self.call(f"stress {sized} --messages 1 --set /protocol/deadline=100"))
+
     def test_scale_has_the_cost_of_each_size(self):
         self.write(PLAIN | {"prices": {"miner_hour": 3600}})
         self.parts("scale net.json --nodes 6 --repetitions 1 --no-advice")

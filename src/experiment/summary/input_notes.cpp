@@ -2,6 +2,7 @@
 #include "experiment/summary/input_notes.hpp"
 
 #include "stakemine/config/changes.hpp"
+#include "stakemine/config/units.hpp"
 #include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
@@ -94,7 +95,8 @@ std::vector<std::string> input_warnings_after(const std::vector<config::Override
 std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
   std::string list;
   for (const char* size : {"shard_size", "result_size", "parameters", "number_size"})
-    if (clock == Clock::wall && is_written(config, fmt::format("/task/{}", size))) append_input(list, size);
+    if (clock == Clock::wall && config.runtime.delay_scale == 0 && is_written(config, fmt::format("/task/{}", size)))
+      append_input(list, size);
   if (!list.empty()) list += " (real messages carry no bytes; sizes only set the delays of a delay_scale)";
   const auto has_cores = [](const MinerGroup& group) { return group.cores > 1; };
   if (config.task.is<tasks::TimingTask>() && std::ranges::any_of(config.miners, has_cores))

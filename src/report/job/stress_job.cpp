@@ -16,6 +16,7 @@
 #include "core/platform/crash_catcher.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "experiment/run/wall_run.hpp"
 #include "experiment/summary/input_notes.hpp"
 #include "report/answer/stored_findings.hpp"
 #include "report/job/stress_limits.hpp"
@@ -137,7 +138,10 @@ class NetworkSubject final : public StressSubject {
     StressReport report{
         .title = network_.config.description_text, .load = "network", .seed = network_.config.seed, .cells = {}};
     report.runs_users_code = tasks::runs_users_code(network_.config.task);
-    report.without_effect = experiment::inputs_without_effect(network_.config, experiment::Clock::wall);
+    // If timing can change the result, the test chooses a delay_scale, so all inputs act as in a simulation.
+    report.without_effect = experiment::inputs_without_effect(
+        network_.config,
+        experiment::timing_decides(network_.config) ? experiment::Clock::simulated : experiment::Clock::wall);
     report.warnings = input_warnings();
     for (std::string& warning : experiment::config_warnings(network_.config))
       report.warnings.push_back(std::move(warning));
