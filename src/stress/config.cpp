@@ -31,7 +31,7 @@ void check(const StressConfig& config, const ReportError& report_error) {
   if (config.runtime.mailbox.when_full != experiment::WhenFull::block && !load->tolerates_losses())
     report_error("runtime",
                  fmt::format("{} stops if a mailbox drops or refuses messages; expected when_full \"block\", or "
-                             "the load full_mailbox",
+                             "the load full_mailbox (with \"receiver\": \"single\" and \"work\" for one slow consumer)",
                              config.load.name()));
 }
 

@@ -35,7 +35,7 @@ const config::Family<Load>& Load::family() {
                                      "Like many_to_one, but the receiver works for some time on each message.",
                                      "back-pressure"),
           member<FullMailbox, Load>("full_mailbox",
-                                    "Timers trigger bursts of messages, even if the mailboxes are full.",
+                                    "A steady load: actors send on a fixed schedule, even if the mailboxes are full.",
                                     "include/stakemine/engine/mailbox.hpp"),
           member<Churn, Load>("churn", "Like burst, but actors leave and return. An absent actor returns its messages.",
                               "Stutzbach and Rejaie 2006, doi:10.1145/1177080.1177105"),

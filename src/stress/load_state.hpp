@@ -121,6 +121,10 @@ class BasicLoadRun : public LoadRun {
   [[nodiscard]] std::uint64_t senders() const override { return load_state_.request().actors; }
   [[nodiscard]] Waiting waiting() const final { return load_state_.waiting().result(); }
   [[nodiscard]] std::optional<double> rate_before_cut() const { return load_state_.rate_before_cut(); }
+  /// The latencies from the times at which a schedule wanted the messages to be sent; null without a schedule.
+  [[nodiscard]] virtual const LatencyRecorder* latencies_since_due() const { return nullptr; }
+  /// The messages that should have started an actor, and did not arrive. To be called after the run.
+  [[nodiscard]] virtual std::uint64_t lost_wakes() const { return 0; }
 
  protected:
   [[nodiscard]] LoadState& load_state() noexcept { return load_state_; }

@@ -85,7 +85,11 @@ void report_latencies(const LoadRun& load_run, StressCell& cell) {
   const std::uint64_t count = std::max<std::uint64_t>(1, seen.count());
   // The interval between two messages of a sender if all messages were evenly spread over senders and time.
   const double interval_s = cell.elapsed_s * static_cast<double>(load_run.senders()) / static_cast<double>(count);
-  const Histogram corrected = seen.corrected(std::max<std::int64_t>(1, duration_from_seconds(interval_s).count()));
+  const auto* const basic = dynamic_cast<const BasicLoadRun*>(&load_run);
+  const LatencyRecorder* const since_due = basic != nullptr ? basic->latencies_since_due() : nullptr;
+  const Histogram corrected =
+      since_due != nullptr ? since_due->sum()
+                           : seen.corrected(std::max<std::int64_t>(1, duration_from_seconds(interval_s).count()));
   for (std::size_t i = 0; i < kQuantiles.size(); ++i) {
     cell.latency_s[i] = 1e-9 * static_cast<double>(seen.quantile_ns(kQuantiles[i]));
     cell.corrected_s[i] = std::max(cell.latency_s[i], 1e-9 * static_cast<double>(corrected.quantile_ns(kQuantiles[i])));
@@ -111,6 +115,7 @@ StressConfig short_version_of(StressConfig config) {
   limit_option(config.load, &SlowConsumer::Options::work_s, kLongestWork_s);
   limit_option(config.load, &FullMailbox::Options::size, kMostEach);
   limit_option(config.load, &FullMailbox::Options::gap_s, kLongestWait_s);
+  limit_option(config.load, &FullMailbox::Options::work_s, kLongestWork_s);
   limit_option(config.load, &Churn::Options::size, kMostEach);
   limit_option(config.load, &Churn::Options::stay_s, kLongestWait_s);
   limit_option(config.load, &Timers::Options::each, kMostEach);
@@ -167,7 +172,9 @@ void report_cut(const StressConfig& config, const LoadRun& load_run, StressCell&
   const auto* const basic = dynamic_cast<const BasicLoadRun*>(&load_run);
   if (const std::optional<double> rate = basic != nullptr ? basic->rate_before_cut() : std::nullopt) {
     // After the cut, a slow consumer no longer works on its messages.
-    if (config.load.options_as<SlowConsumer::Options>() != nullptr) cell.messages_a_second = *rate;
+    const auto* const steady = config.load.options_as<FullMailbox::Options>();
+    if (config.load.options_as<SlowConsumer::Options>() != nullptr || (steady != nullptr && steady->work_s > 0))
+      cell.messages_a_second = *rate;
     cell.is_out_of_time = !cell.interrupted;
   }
   if (cell.is_out_of_time)
@@ -217,12 +224,17 @@ StressCell run_load(const StressConfig& config, const StressOptions& options) {
   cell.messages = load_run->progress();
   cell.counts_timers = load_run->counts_timers();
   cell.offered_a_second = load_run->offered_rate();
-  cell.messages_a_second = static_cast<double>(cell.messages) / cell.elapsed_s;
+  cell.queues = figures_of(report);
+  if (const auto* const basic = dynamic_cast<const BasicLoadRun*>(load_run.get()))
+    cell.queues->dropped -= std::min(cell.queues->dropped, basic->lost_wakes());
+  // The last burst of a steady load stands for a whole gap, even if the test ends earlier.
+  const double scheduled_s =
+      cell.offered_a_second ? static_cast<double>(cell.messages + cell.queues->dropped) / *cell.offered_a_second : 0;
+  cell.messages_a_second = static_cast<double>(cell.messages) / std::max(cell.elapsed_s, scheduled_s);
   const bool is_stopped = report.interrupted() && !watchdog.stuck();
   cell.interrupted = is_stopped && options.stop.stop_requested();
   cell.is_out_of_time = is_stopped && !cell.interrupted;
   if (cell.interrupted) cell.elapsed_s = seconds(Duration{now_ns() - began_ns});
-  cell.queues = figures_of(report);
   if (is_stopped) {
     close_interrupted(*load_run, cell);
   } else {

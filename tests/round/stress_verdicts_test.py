@@ -82,10 +82,31 @@ class StressVerdicts(unittest.TestCase):
         self.assertGreater(refused, 0)
         self.assertRegex(text, f"sent again .* 0 {refused:,} .*no message lost: held")
 
-    def steady(self, gap, *words):
-        load = {"load": {"type": "full_mailbox", "size": 1, "gap": gap}, "actors": 100}
+    def steady(self, gap, *words, status=0, **options):
+        load = {"load": {"type": "full_mailbox", "size": 1, "gap": gap} | options, "actors": 100}
         (self.folder / "steady.json").write_text(json.dumps(load))
-        return self.said("stress", "steady.json", *words, "--out", "out", "--force"), self.summary("out")["cells"][0]
+        text = self.said("stress", "steady.json", *words, "--out", "out", "--force", status=status)
+        return text, self.summary("out")["cells"][0]
+
+    def test_latencies_of_a_steady_load_count_from_its_schedule(self):
+        # All 500 messages are due at once. With 1 ms for each, the last ones cannot begin before 0.49 s.
+        words = ("--nodes", "2", "--messages", "500", "--fail-if", "p99 > 0.4 s")
+        small = ("--set=/runtime/mailbox/capacity=64", "--set=/runtime/mailbox/when_full=refuse")
+        text, _ = self.steady("1 ns", *words, *small, receiver="single", work="1 ms", status=1)
+        self.assertIn("corrected for coordinated omission", text)
+
+    def test_each_offered_message_is_delivered_or_dropped(self):
+        small = ("--set=/runtime/mailbox/capacity=64", "--set=/runtime/mailbox/when_full=drop_oldest", "--threads=1")
+        for nodes, receiver, senders in ((200, "next", 200), (3000, "next", 3000), (200, "single", 199)):
+            words = (*small, f"--nodes={nodes}", f"--messages={100 * senders}", "--fail-if", "dropped > 0")
+            text, cell = self.steady("1 s", *words, size=100, receiver=receiver, work="2 us", status=1)
+            dropped = cell["mailboxes"]["dropped"]
+            self.assertEqual((cell["messages"] + dropped, cell["offered_a_second"]), (100 * senders, 100 * senders))
+            self.assertIn(f"dropped is {dropped:,}", text)
+            self.assertEqual("fell behind" in text, (cell["messages_a_second"] + dropped / cell["elapsed_s"]) < 90 * senders)
+
+    def test_a_steady_load_achieves_no_more_than_it_offers(self):
+        self.assertLessEqual(self.steady("1 s", "--duration", "0.01")[1]["messages_a_second"], 100)
 
     def test_a_steady_load_counts_no_timers_and_shows_what_it_offered(self):
         text, cell = self.steady("10 ms", "--messages", "2000")
@@ -93,7 +114,7 @@ class StressVerdicts(unittest.TestCase):
         self.assertLessEqual(cell["messages_a_second"], 10000)
         self.assertRegex(text, "offered achieved .* 10,000 ")
         self.assertEqual("fell behind" in text, cell["messages_a_second"] < 9000)
-        self.assertIn("the load fell behind", self.steady("1 ns", "--messages", "2000")[0])
+        self.assertIn("but the load fell behind.", self.steady("1 ns", "--messages", "2000")[0])
 
     def test_a_pattern_of_timers_shows_their_rate(self):
         text = self.said("stress", "stress/timers", "--nodes", "10", "--messages", "2000", "--fail-if", "rate < 1")
@@ -116,7 +137,7 @@ class StressVerdicts(unittest.TestCase):
         self.assertIn("capacity", self.said(*words, "--set", "/runtime/mailbox/capacity=100000"))
 
     def test_a_rate_may_have_its_unit(self):
-        for rate in ("1e15/s", "1,000,000,000,000 messages per second"):
+        for rate in ("1e15/s", "900000M", "900000000k/s", "1,000,000,000,000 messages per second"):
             self.assertIn("The test failed on", self.said("stress", *LOAD, "--fail-if", f"rate < {rate}", status=1))
         for condition in ("rate < 1,5/s", "rate < 5/h", "deepest > 5/s"):
             self.said("stress", *LOAD, "--fail-if", condition, status=2)
@@ -200,6 +221,16 @@ class StressVerdicts(unittest.TestCase):
         self.assertEqual(test.returncode, 130)
         self.assertRegex(text, "order: held.*not checked: lost messages.*The test was interrupted after .* of 10 min")
         self.assertNotIn("passed", text)
+
+    def test_two_signals_at_once_are_one_interruption(self):
+        words = [PROGRAM, "stress", "stress/timers", "--nodes", "2", "--duration", "10 min", "--out", "out"]
+        pipe = subprocess.PIPE
+        with subprocess.Popen(words, cwd=self.folder, stdout=pipe, stderr=pipe, text=True) as test:
+            test.stderr.readline()  # This is its progress.
+            for number in (signal.SIGSTOP, signal.SIGINT, signal.SIGTERM, signal.SIGCONT):
+                test.send_signal(number)
+            test.communicate()
+        self.assertEqual((test.returncode, self.summary("out")["interrupted"]), (130, True))
 
     def test_the_duration_interrupts_a_round(self):
         network = self.network(runtime={"delay_scale": 1}, network={"link": {"latency": "1 h"}})

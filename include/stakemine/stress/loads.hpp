@@ -6,6 +6,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
+#include <string_view>
+#include <utility>
 
 namespace stakemine::stress {
 
@@ -79,13 +82,22 @@ class SlowConsumer final : public Load {
   Options options_;
 };
 
-/// Each actor repeatedly sends `size` messages to the next actor when a timer fires, even if the mailbox is full.
+/// Where the actors of FullMailbox send their messages.
+enum class Receiver : std::uint8_t {
+  next,    ///< each actor sends to the next one, in a ring
+  single,  ///< N − 1 producers send to one consumer, which has its own thread and mailbox
+};
+[[nodiscard]] std::span<const std::pair<std::string_view, Receiver>> enum_names(Receiver);
+
+/// Each actor repeatedly sends `size` messages to its receiver when a timer fires, even if the mailbox is full.
 /// Tolerates losses.
 class FullMailbox final : public Load {
  public:
   struct Options {
     std::uint64_t size = 512;
     double gap_s = 1e-5;  ///< [0, 1] time between two bursts of an actor
+    Receiver receiver = Receiver::next;
+    double work_s = 0;  ///< [0, 1] time that the receiver works on each message
     static const config::ObjectDescription& description();
   };
   explicit FullMailbox(const Options& options) : options_(options) {}
@@ -95,7 +107,7 @@ class FullMailbox final : public Load {
  private:
   [[nodiscard]] std::unique_ptr<LoadRun> do_build(const LoadRequest& request) const override;
   [[nodiscard]] std::uint64_t do_messages_a_round(std::uint64_t actors) const override {
-    return actors * options_.size;
+    return (options_.receiver == Receiver::single ? actors - 1 : actors) * options_.size;
   }
   Options options_;
 };

@@ -38,17 +38,29 @@ bool has_notable_bounds(const stress::StressCell& cell) {
   return capacity != engine::MailboxOptions{}.capacity || cell.queues->deepest >= capacity;
 }
 
+// The messages that were delivered or dropped, as a share of those that a steady load should have sent in that time.
+double share_of_offered(const stress::StressCell& cell) {
+  if (cell.interrupted || !cell.offered_a_second || !cell.queues) return 1;
+  const double dropped_a_second = static_cast<double>(cell.queues->dropped) / cell.elapsed_s;
+  return (cell.messages_a_second + dropped_a_second) / *cell.offered_a_second;
+}
+
+bool fell_behind(const stress::StressCell& cell) {
+  constexpr double kKeptUp = 0.9;
+  return share_of_offered(cell) < kKeptUp;
+}
+
 // Empty unless the user's code explains everything that was violated.
 std::string fault_of_users_code(const StressReport& report) {
   std::vector<stress::Outcome> broken = sum_of_outcomes(report.cells);
   std::erase_if(broken, [](const stress::Outcome& outcome) { return outcome.broken == 0; });
-  if (!report.runs_users_code || broken.empty() || broken.front().examples.empty()) return {};
+  if (broken.empty() || broken.front().examples.empty()) return {};
   const std::string& example = broken.front().examples.front();
   if (broken.front().invariant == stress::Invariant::work_ends)
     return fmt::format("The fault is most likely in your code. {}.", example);
   if (broken.front().invariant >= stress::Invariant::work_repeats) return fmt::format("The fault is in your code. {}.", example);
   const stress::Invariant first = broken.front().invariant;
-  if (broken.size() > 1 || (first != stress::Invariant::equals_virtual && first != stress::Invariant::equals_replay)) return {};
+  if (!report.runs_users_code || broken.size() > 1 || (first != stress::Invariant::equals_virtual && first != stress::Invariant::equals_replay)) return {};
   return fmt::format("The fault is most likely a data race in your code, since only results differ: {}.", example);
 }
 
@@ -76,7 +88,8 @@ std::string stress_verdict(const StressReport& report) {
   if (!report.failed_limits.empty()) return fmt::format("The test failed on {}.", report.failed_limits.front());
   const std::string end = early_end_of_test(report);
   if (checked == 0) return join_clauses({end, "Nothing was checked."}, " ").text;
-  return fmt::format("{} {} held for {}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, counted_event(report)));
+  return fmt::format("{} {} held for {}{}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, counted_event(report)),
+                     std::ranges::any_of(report.cells, fell_behind) ? ", but the load fell behind" : "");
 }
 
 void add_stress_tables(const StressReport& report, Findings& findings) {
@@ -116,6 +129,8 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
     add("invariants", state_of_cell);
   findings.add(std::move(table));
   findings.add(std::move(totals), FindingRank::detail);
+  if (std::ranges::any_of(report.cells, [](const StressCell& cell) { return cell.latencies > 0 && cell.corrected_s != cell.latency_s; }))
+    findings.add("throughput", FindingRank::line, "corrected for coordinated omission", "percentiles");
   spread.topic = "spread";
   spread.caption = "range of the repetitions; the table above has their medians";
   if (spread.heads.size() > 2) findings.add(std::move(spread));
@@ -184,19 +199,20 @@ void add_stress_warnings(const StressReport& report, Findings& findings) {
   if (const StressCell* const cell = first([](const StressCell& one) { return one.low_cpu_share().has_value(); }))
     warn("cpu", say("the machine is busy or has too few cores: the threads got only {} of the CPU time that they asked for",
                     format_percent(cell->low_cpu_share().value_or(0))));
-  constexpr double kKeptUp = 0.9;
-  if (const StressCell* const cell = first([](const StressCell& one) { return !one.interrupted && one.messages_a_second < kKeptUp * one.offered_a_second.value_or(0); }))
-    warn("offered", say("the load fell behind: {} on {} achieved {} of the offered rate, so the latencies are those of a lower rate",
+  if (const StressCell* const cell = first(fell_behind))
+    warn("offered", say("the load fell behind: {} on {} handled {} of the offered rate, so the latencies grow with the duration",
                         plural(cell->nodes, "node"), plural(cell->threads, "thread"),
-                        format_percent(cell->messages_a_second / cell->offered_a_second.value_or(1))));
+                        format_percent(share_of_offered(*cell))));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.rounding.empty(); }))
     warn("rounding", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));
   if (report.load == "network" && (has_kept_limit("p") || has_kept_limit("longest")))
     warn("limits", "`--fail-if` has judged real rounds on this machine; `run` gives the round time of your network");
   if ((has_kept_limit("deepest") || has_kept_limit("max_queue_depth")) && first([](const StressCell& cell) { return cell.deepest_queue != 0U; }) == nullptr)
     warn("limits", "no message waited; a limit on the queue's depth tests the coordinator only if /protocol/message_time is set");
-  if (first([](const StressCell& cell) { return cell.queues && cell.queues->dropped > 0; }) != nullptr)
-    warn("mailboxes", "full mailboxes dropped messages, as their policy allows");
+  if (const StressCell* const cell = first([](const StressCell& one) { return one.queues && one.queues->dropped > 0; }))
+    warn("mailboxes", say("full mailboxes dropped {} of the messages with {} on {}, as their policy allows",
+                          format_percent(static_cast<double>(cell->queues->dropped) / static_cast<double>(cell->queues->dropped + cell->messages)),
+                          plural(cell->nodes, "node"), plural(cell->threads, "thread")));
   warn("mailboxes", describe_excess(report));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.left_out.empty(); }))
     warn("left out", "the test in real time left out what needs simulated time: " + listed_words(cell->left_out));

@@ -6,6 +6,8 @@
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/known_units.hpp"
+
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -44,6 +46,8 @@ constexpr std::array kStressFigures{
                  [](const StressCell& cell) { return std::optional<double>{cell.deepest()}; }},
     StressFigure{"max_queue_depth", config::Dimension::none,
                  [](const StressCell& cell) { return std::optional<double>{cell.deepest()}; }},
+    StressFigure{"dropped", config::Dimension::none,
+                 [](const StressCell& cell) { return cell.queues ? std::optional<double>{cell.queues->dropped} : std::nullopt; }},
 };
 
 std::string stress_figure_text(const StressFigure& figure, double value) {
@@ -52,7 +56,7 @@ std::string stress_figure_text(const StressFigure& figure, double value) {
                                                          : format_count(static_cast<std::uint64_t>(value));
 }
 
-// A count may be written as the answers show it, such as "15,000/s".
+// A count may be written as the answers show it, such as "15,000/s", or as in a config, such as "90k".
 std::string without_unit_of_count(std::string text, const StressFigure& figure) {
   if (figure.dimension != config::Dimension::none) return text;
   const auto remove_one_of = [&](std::initializer_list<std::string_view> endings) {
@@ -64,6 +68,9 @@ std::string without_unit_of_count(std::string text, const StressFigure& figure) 
   remove_one_of({"messages", "msgs", "msg", "timers"});
   for (std::size_t comma = text.find(','); comma != std::string::npos; comma = text.find(',', comma + 1))
     if (std::min(text.find_first_not_of("0123456789", comma + 1), text.size()) == comma + 4) text.erase(comma, 1);
+  const std::size_t number = text.find_last_of("<>=") + 1;
+  if (const auto count = config::parse_short_count(std::string_view{text}.substr(number)))
+    return fmt::format("{}{}", text.substr(0, number), *count);
   return text;
 }
 

@@ -29,11 +29,22 @@ const config::ObjectDescription& SlowConsumer::Options::description() {
   return described;
 }
 
+std::span<const std::pair<std::string_view, Receiver>> enum_names(Receiver) {
+  static constexpr std::pair<std::string_view, Receiver> kNames[] = {{"next", Receiver::next},
+                                                                     {"single", Receiver::single}};
+  return kNames;
+}
+
 const config::ObjectDescription& FullMailbox::Options::description() {
   static const auto described =
       Description<Options>("full_mailbox", "Bursts that do not wait for free space in the mailbox.")
           .field("size", &Options::size, "Number of messages in a burst.", {.range = kSizes})
           .field("gap", &Options::gap_s, "Time between two bursts of an actor.",
+                 {.dimension = Dimension::duration, .range = config::between(0, 1)})
+          .field("receiver", &Options::receiver,
+                 "next: each actor sends to the next one. single: all others send to one consumer, which has its own "
+                 "thread and mailbox.")
+          .field("work", &Options::work_s, "Time that the receiver works on each message.",
                  {.dimension = Dimension::duration, .range = config::between(0, 1)});
   return described;
 }
@@ -65,8 +76,10 @@ std::unique_ptr<LoadRun> SlowConsumer::do_build(const LoadRequest& request) cons
 }
 
 std::unique_ptr<LoadRun> FullMailbox::do_build(const LoadRequest& request) const {
-  return make_volleys(request, {.partner = VolleyPlan::Partner::next,
+  using enum VolleyPlan::Partner;
+  return make_volleys(request, {.partner = options_.receiver == Receiver::single ? first : next,
                                 .size = options_.size,
+                                .work = duration_from_seconds(options_.work_s),
                                 .gap = duration_from_seconds(options_.gap_s),
                                 .stay = {}});
 }
