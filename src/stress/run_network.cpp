@@ -7,6 +7,8 @@
 #include "stress/delivery_record.hpp"
 #include "stress/early_ends.hpp"
 #include "stress/network_trials.hpp"
+#include "stress/own/policy_check.hpp"
+#include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"
 #include "stress/random_faults.hpp"
 #include "stress/time_limit.hpp"
@@ -171,6 +173,8 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   RoundClock first_rounds;
   if (simulates_queue)
     check_first_rounds(whole, {.stop = limited.stop, .observers = {&first_rounds}, .data = &trials.data()}, of_simulations);
+  const std::string loss_in_policy =
+      network.replay.empty() ? find_loss_in_policy(whole, {.stop = limited.stop, .data = &trials.data()}) : "";
   preparing.reset();
 
   const auto messages = [&] { return measured.messages() + disturbed.messages() + others.messages(); };
@@ -223,6 +227,8 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   if (simulates_queue) cell.deepest_queue = first_rounds.deepest_queue();
   add_violations(of_simulations, verdicts);
   cell.outcomes = verdicts.outcomes();
+  // Any other violation may also explain why two runs differ.
+  if (verdicts.clean() && !loss_in_policy.empty()) blame_work(cell, Invariant::policy_resumes, loss_in_policy);
   return cell;
 }
 

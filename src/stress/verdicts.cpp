@@ -13,6 +13,7 @@ std::string_view invariant_name(Invariant invariant) {
   if (invariant == Invariant::work_divides) return "your merge equals one compute";
   if (invariant == Invariant::work_returns) return "your code throws nothing";
   if (invariant == Invariant::work_ends) return "your code neither crashes nor hangs";
+  if (invariant == Invariant::policy_resumes) return "your policy resumes";
   static constexpr std::array<std::string_view, kInvariants> kNames{
       "no message lost",     "no message duplicated", "no message invented", "no message torn",
       "messages in order",   "one message at a time", "mailbox bounds held", "books agree",

@@ -41,6 +41,22 @@ class Restless final : public ChunkPolicy {
   std::uint64_t calls_ = 0;
 };
 
+// It has no `serialize`.
+template <class Base>
+class Forgetful : public Base {
+  void weigh(const AllocationRound& /*round*/, std::span<double> weights) override { weights.front() *= ++calls_; }
+
+  double calls_ = 0;
+};
+
+class ForgetfulChunks final : public Forgetful<ChunkPolicy> {
+  std::int64_t chunk(const AllocationRound& /*round*/, const FreeMiner& /*free*/) override {
+    return 1 + chunks_++ / 50;
+  }
+
+  std::int64_t chunks_ = 0;
+};
+
 template <int Weight>
 class Weighs final : public AllocationPolicy {
   void weigh(const AllocationRound& round, std::span<double> weights) override {
@@ -66,6 +82,8 @@ class Throws final : public AllocationPolicy {
 int main(int argc, char** argv) {
   stakemine::add_member<Same, AllocationPolicy>("same", "Changes nothing.");
   stakemine::add_member<Restless, AllocationPolicy>("restless", "Draws weights and chunks.");
+  stakemine::add_member<Forgetful<AllocationPolicy>, AllocationPolicy>("forgetful", "Does not save its state.");
+  stakemine::add_member<ForgetfulChunks, AllocationPolicy>("forgetful_chunks", "Does not save its state.");
   stakemine::add_member<Weighs<-1>, AllocationPolicy>("negative", "Gives negative weights.");
   stakemine::add_member<Weighs<0>, AllocationPolicy>("nobody", "Gives no weight.");
   stakemine::add_member<Gives<-1>, AllocationPolicy>("negative_chunk", "Gives negative chunks.");

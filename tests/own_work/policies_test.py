@@ -113,6 +113,12 @@ class Mistakes(WithPolicies):
                 self.assertIn(words, printed)
                 self.assertEqual(self.stored("summary")["rounds"], 2)
 
+    def test_stress_finds_state_that_a_checkpoint_would_lose(self):
+        for name, protocol in (("forgetful", {}), ("forgetful_chunks", CHUNKS)):
+            self.network(task=TASK, allocation={"policy": name}, protocol=protocol)
+            printed = self.call(PROGRAM, "stress", "network.json", "--messages", 1, "--out", name, status=1)
+            self.assertIn(f'The fault is in your code. Your policy "{name}" gave another result', printed)
+
     def test_a_mode_without_an_effect_refuses_it(self):
         held = {"type": "timing", "parameters": 10, "step_time": 1}
         for task, policy, protocol, words in (

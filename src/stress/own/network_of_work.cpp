@@ -12,6 +12,7 @@
 #include "tasks/own/started_work.hpp"
 #include "tasks/own/users_call.hpp"
 
+#include <algorithm>
 #include <mutex>
 
 #include <fmt/core.h>
@@ -126,7 +127,7 @@ StressCell unchecked_cell(const NetworkStress& network) {
 void blame_work(StressCell& cell, Invariant invariant, const std::string& mistake) {
   using enum Invariant;
   std::size_t row = kInvariants;
-  for (const Invariant next : {work_repeats, work_divides, work_returns, work_ends}) {
+  for (const Invariant next : {work_repeats, work_divides, work_returns, work_ends, policy_resumes}) {
     if (row == cell.outcomes.size()) cell.outcomes.push_back({next, 0, 0, {}});
     if (next == invariant) break;
     ++row;
@@ -154,7 +155,9 @@ StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, co
   cell.elapsed_s += check.elapsed_s;
   cell.is_out_of_time = cell.is_out_of_time || check.is_out_of_time;
   cell.rounding = check.rounding.empty() ? first.notes.rounding() : check.rounding;
-  cell.outcomes.insert(cell.outcomes.end(), check.outcomes.begin(), check.outcomes.end());
+  // The mistake of a policy has already added empty rows for these.
+  cell.outcomes.resize(std::max(cell.outcomes.size(), kInvariants + check.outcomes.size()));
+  std::ranges::copy(check.outcomes, cell.outcomes.begin() + kInvariants);
   if (!exception.empty()) blame_work(cell, Invariant::work_returns, exception);
   // The test holds results of its own, so a lack of memory is no verdict on the user's code.
   for (const Outcome& outcome : cell.outcomes)
