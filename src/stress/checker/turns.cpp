@@ -112,7 +112,9 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
   const CheckedRun& run = chunks.run;
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
   std::uint64_t missed = 0, largest_delivered = 0;
+  std::uint64_t missed_in_a_row = 0;  // A return from an absence earns one more chunk, but no more probes.
   for (const Assignment* work : own) {
+    missed_in_a_row = work->arrived_s != kNoTime ? 0 : missed_in_a_row + (chunks.is_overdue(*work) ? 1 : 0);
     // A response that overtakes the overdue chunk ends the series of misses before that chunk.
     if (missed > 0 && work->arrived_s <= overdue->ended_s) missed = 1;
     // It was prefetched, or taken back at once.
@@ -128,7 +130,7 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
     if (work->arrived_s != kNoTime) largest_delivered = std::max(largest_delivered, work->shards);
   }
   if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
-  if (missed > 0 && missed < patience_of(run) && overdue->shards <= largest_delivered &&
+  if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
       !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
     law.expect(not_after(overdue->ended_s + patience_of(run) * run.deadline_s, chunks.round.virtual_time_s),
                "an overdue miner is probed while shards wait", *overdue, chunks.round.virtual_time_s);
