@@ -17,6 +17,7 @@
 #include "protocol/as_model_workload.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <string_view>
 
@@ -25,20 +26,51 @@
 namespace stakemine::experiment {
 namespace {
 
-// Adds a warning for each recorded trace whose first outage comes too late to happen.
-void add_late_traces(const network::FaultsConfig& faults, const NetworkRun& run, std::vector<std::string>& warnings) {
+// The first outage of a recorded trace may come too late to happen.
+std::string late_trace(const config::Choice<network::OutageProcess>& process, double end_s) {
+  const auto* options = process.options_as<network::TraceOutages::Options>();
+  const VirtualTime begin = options == nullptr ? kNever : network::TraceOutages{*options}.first_begin();
+  if (begin == kNever || seconds(begin) <= end_s) return {};
+  return fmt::format(
+      "the trace's first outage begins at {:.4g} s, but the run ends at {:.4g} s, so none happens; "
+      "\"down_from\" counts from the start of the run",
+      seconds(begin), end_s);
+}
+
+// A Weibull process begins with a new uptime, so a short run has other outages than a network that has long been
+// running. A sample of processes with a fixed seed tells by how much.
+std::string unsettled_outages(const config::Choice<network::OutageProcess>& process, double end_s) {
+  constexpr double kSample = 1000, kNotableShare = 0.25, kStandardErrors = 3;
+  const auto* const options = process.options_as<network::WeibullOutages::Options>();
+  if (options == nullptr || options->up_shape == 1) return {};
+  const double cycles = end_s / (options->up_s + options->down_s);
+  if (cycles <= 0 || cycles > kSample) return {};
+  const network::WeibullOutages outages{*options};
+  double found = 0, usual = 0;
+  for (network::OutageKey key; static_cast<double>(key.node) < kSample && found < kSample; ++key.node) {
+    usual += cycles;
+    network::Outage outage = outages.next(key, 0, {});
+    for (std::uint64_t index = 1; outage.from != kNever && seconds(outage.from) < end_s; ++index) {
+      ++found;
+      outage = outages.next(key, index, outage.until);
+    }
+  }
+  if (std::abs(found - usual) <= std::max(kNotableShare * usual, kStandardErrors * std::sqrt(found + usual))) return {};
+  return fmt::format(
+      R"(every "weibull" uptime begins with the run, so outages are about {:.1f} times as frequent as in the long )"
+      R"(term; for a network that is already running, set more /rounds, or "up_shape" to 1)",
+      found / usual);
+}
+
+void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& run,
+                         std::vector<std::string>& warnings) {
   if (run.rounds.empty()) return;
   const double end_s = run.rounds.back()["virtual_time_s"].value_or(0);
   const auto check = [&](std::string_view key, const auto& list) {
-    for (std::size_t index = 0; index < list.size(); ++index) {
-      const auto* options = list[index].process.template options_as<network::TraceOutages::Options>();
-      const VirtualTime begin = options == nullptr ? kNever : network::TraceOutages{*options}.first_begin();
-      if (begin == kNever || seconds(begin) <= end_s) continue;
-      warnings.push_back(fmt::format(
-          "/faults/{}/{}: the trace's first outage begins at {:.4g} s, but the run ends at {:.4g} s, so none happens; "
-          "\"down_from\" counts from the start of the run",
-          key, index, seconds(begin), end_s));
-    }
+    for (std::size_t index = 0; index < list.size(); ++index)
+      for (const auto find : {late_trace, unsettled_outages})
+        if (const std::string warning = find(list[index].process, end_s); !warning.empty())
+          warnings.push_back(fmt::format("/faults/{}/{}: {}", key, index, warning));
   };
   check("churn", faults.churn);
   check("partitions", faults.partitions);
@@ -202,7 +234,7 @@ std::vector<std::string> find_warnings(const Network& network, const NetworkRun&
   warnings.push_back(drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
   warnings.push_back(steering_by_test_rows(network, run, workload));
-  add_late_traces(network.config.faults, run, warnings);
+  add_outage_warnings(network.config.faults, run, warnings);
   add_idle_partitions(network, warnings);
   warnings.push_back(retry_after_outage(network.config.protocol, run));
   add_approximation_warnings(network, run, workload, warnings);
