@@ -77,6 +77,7 @@ stakemine_module(NAME report
     job/stress_report.cpp
     job/study_session.cpp
     job/sweep_advice.cpp
+    job/sweep_extension.cpp
     job/sweep_job.cpp
     job/sweep_report.cpp
     job/task_proposal.cpp

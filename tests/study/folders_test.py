@@ -50,6 +50,26 @@ class Folders(StudyCase):
         self.assertEqual(self.read("s/stored-base.json"), NETWORK)
         self.assertIn("network.json: was changed after the runs", self.call("report", "s"))
 
+    def test_a_sweep_gains_seeds_and_keeps_its_runs(self):
+        self.call("sweep", "goal.json", "--out", "s")
+        times = [row["wall_s"] for row in self.rows("s/times.csv")]
+        self.call("sweep", "goal.json", "--out", "s", "--resume", "--set", "/repetitions=3")
+        self.call("sweep", "goal.json", "--out", "fresh", "--set", "/repetitions=3")
+        for name in ("sweep.json", "sweep.csv", "summary.csv", "findings.json"):
+            self.assertEqual(self.text(f"s/{name}"), self.text(f"fresh/{name}"), name)
+        self.assertEqual([row["wall_s"] for row in self.rows("s/times.csv") if row["repetition"] != "2"], times)
+
+    def test_a_sweep_that_cannot_be_continued_names_only_what_changed(self):
+        self.call("sweep", "goal.json", "--out", "s")
+        self.call("sweep", "goal.json", "--out", "parts", "--part", "1/1")
+        for words, changed in (
+            (["--out=s", "--set=/repetitions=1"], "repetitions"),
+            (["--out=parts", "--part=1/1", "--set=/repetitions=3"], "repetitions"),
+            (["--out=s", "--set=/axes/0/name=other"], "axes"),
+            (["--out=s", "--set=/repetitions=3", "--set=/seed=9"], "repetitions, seed"),
+        ):
+            self.assertIn(f"(changed since: {changed})", self.call("sweep", "goal.json", "--resume", *words, status=2))
+
     def test_parts_are_joined_in_a_moved_project(self):
         self.call("sweep", "goal.json", "--part", "1/1", "--out", "s")
         self.move()

@@ -6,7 +6,7 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/study/journal.hpp"
 
-#include "report/store/stored_summary.hpp"
+#include "report/job/study_session.hpp"
 
 #include <algorithm>
 #include <map>
@@ -52,19 +52,18 @@ auto key_of_trial(const study::ScaleStudy& study, std::uint64_t number) {
 }
 
 // The runs of the search keep their numbers. Those without a limit count only for the largest size.
-void append_renumbered(StoredScale& stored, const study::ScaleStudy& study, study::Journal& journal) {
+void renumber_trials(StoredScale& stored, const study::ScaleStudy& study) {
   std::map<decltype(key_of_trial(study, 0)), std::uint64_t> numbers;
   for (std::uint64_t number = 0; number < study.trial_count(); ++number) numbers[key_of_trial(study, number)] = number;
-  for (study::TrialRecord& record : stored.trials.records) {
+  for (study::TrialRecord& record : std::exchange(stored.trials.records, {})) {
     if (!study::is_search_trial(record.trial)) {
       if (record.trial >= stored.study.trial_count()) continue;
       const auto found = numbers.find(key_of_trial(stored.study, record.trial));
       if (found == numbers.end()) continue;
       record.trial = found->second;
     }
-    journal.append(std::move(record));
+    stored.trials.records.push_back(std::move(record));
   }
-  journal.sync();
 }
 
 }  // namespace
@@ -87,15 +86,10 @@ void extend_stored_study(const StudyDirectory& directory, const study::ScaleStud
     return;
   std::ranges::replace(head, stored->study.identity().front(), identity.front());
 
-  // If the process is killed, the next one removes a file of this name.
-  const std::filesystem::path partial = std::string{kJournalName} + ".partial-0";
-  directory.remove(partial);
-  study::Journal journal = study::Journal::begin(directory.path() / partial, join_hashes(head));
-  append_renumbered(*stored, study, journal);
+  renumber_trials(*stored, study);
   directory.remove("manifest.json");  // It describes a finished study, and is written again at once.
-  directory.write(kJournalName, [&](std::ostream& out) { out << text_of(directory.path() / partial); });
+  replace_journal(directory, std::move(stored->trials));
   directory.write("scale.json", [&](std::ostream& out) { write_scale_options(out, study); });
-  directory.remove(partial);
 }
 
 }  // namespace stakemine::report

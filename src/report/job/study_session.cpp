@@ -6,9 +6,11 @@
 
 #include "report/job/failed_write.hpp"
 #include "report/job/same_ranks.hpp"
+#include "report/store/stored_summary.hpp"
 #include "study/batch/study_ranks.hpp"
 
 #include <algorithm>
+#include <ostream>
 #include <utility>
 
 #include <fmt/core.h>
@@ -91,6 +93,16 @@ void StudySession::end_work() {
 void StudySession::hand_over(StudyJobResult& result) {
   result.directory = directory_.path();
   result.files = directory_.take_files();
+}
+
+void replace_journal(const StudyDirectory& directory, study::StoredTrials trials) {
+  // If the process is killed, the next one removes a file of this name.
+  const std::filesystem::path partial = std::string{kJournalName} + ".partial-0";
+  directory.remove(partial);
+  study::Journal journal = study::Journal::begin(directory.path() / partial, join_hashes(trials.identity));
+  for (study::TrialRecord& record : trials.records) journal.append(std::move(record));
+  directory.write(kJournalName, [&](std::ostream& out) { out << text_of(directory.path() / partial); });
+  directory.remove(partial);
 }
 
 void advise_resuming_study(const StudyJobOptions& options, const RunError& error) {

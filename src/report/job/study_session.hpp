@@ -61,6 +61,9 @@ class StudySession {
   study::Journal journal_;
 };
 
+/// Replaces the journal in a locked folder in one step. \throws RunError if the disk fails.
+void replace_journal(const StudyDirectory& directory, study::StoredTrials trials);
+
 /// \throws RunError with advice, if the error is that a file of the study could not be written.
 void advise_resuming_study(const StudyJobOptions& options, const RunError& error);
 

@@ -14,6 +14,7 @@
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 #include "report/job/sweep_advice.hpp"
+#include "report/job/sweep_extension.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/page_data/learning_curves.hpp"
 #include "study/batch/study_ranks.hpp"
@@ -295,6 +296,11 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
   if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);
   if (how_.part) check_names_of_cells(kept_runs_);
+  bool is_extended = false;
+  if (options_.out && options_.start == StudyStart::resume)
+    place.prepare = [&](const StudyDirectory& folder, const std::vector<NamedHash>& identity) {
+      is_extended = extend_stored_sweep(folder, sweep_, how_, identity);
+    };
   const bool needs_identity = options_.out || study::ranks_of_study().count() > 1;
   StudySession session{options_, place, needs_identity ? sweep_.identity() : std::vector<NamedHash>{}, inputs_};
   session.check_journal(sweep_);
@@ -303,7 +309,8 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
     write_base(directory);
     store_base(directory, how_.base);
     // With its definition, a killed sweep can be opened.
-    if (how_.part || !directory.has("sweep.json")) write_definition(directory, sweep_, session.manifest());
+    if (how_.part || is_extended || !directory.has("sweep.json"))
+      write_definition(directory, sweep_, session.manifest());
   }
   const bool keeps_runs_here = !how_.part && definition.keep_runs != study::KeepRuns::none;
   const study::Meter meter =
