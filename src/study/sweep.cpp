@@ -9,6 +9,7 @@
 
 #include "config/stress_file.hpp"
 #include "config/value_like.hpp"
+#include "tasks/own/started_work.hpp"
 
 #include <algorithm>
 #include <set>
@@ -38,6 +39,17 @@ config::Axis without_repeated_points(config::Axis axis) {
   const auto repeated = std::ranges::unique(axis.points, {}, value_of);
   axis.points.erase(repeated.begin(), repeated.end());
   return axis;
+}
+
+config::AxisConfig as_list(const config::Axis& range) {
+  config::AxisConfig list;
+  list.name = range.name;
+  list.pointer = config::pointer_of(range.points.front().changes.front().path);
+  for (const config::AxisPoint& point : range.points) {
+    list.values.push_back(point.changes.front().value);
+    list.labels.push_back(point.label);
+  }
+  return list;
 }
 
 }  // namespace
@@ -80,6 +92,8 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
       cell_count_ /= axes_[i].points.size();
       axes_[i] = without_repeated_points(config::make_axis(axis, ""));
       cell_count_ *= axes_[i].points.size();
+      // A program without the user's work must find the same cells in the stored sweep.
+      if (tasks::is_work_option(axis.pointer)) config_.axes[i] = config_.has_goal() ? axis : as_list(axes_[i]);
     }
     whole_ranges_.push_back(axis.range && axis.range->whole);
     // Sweeps without a goal keep the exact labels, by which stored ones are known.
@@ -179,7 +193,8 @@ bool Sweep::takes_only_whole_numbers(std::size_t axis) const {
     const auto read = [&](const config::Value& value) {
       std::vector<config::Override> asked = axis_changes(spread_cell(index));
       asked.push_back({config::pointer_tokens(given.pointer), value});
-      (void)config_with(asked);
+      const experiment::ExperimentConfig made = config_with(asked);
+      if (tasks::is_work_option(given.pointer)) tasks::check_work_options(made.task, made.seed, made.file);
     };
     if (const auto is_whole = config::is_range_of_whole_numbers(given.range->from, given.range->to, read))
       return *is_whole;

@@ -83,6 +83,18 @@ class Options(WithOptions):
         self.assertIn('expected "value"', self.run_it("--set", "/stop_when=valeu < 1", status=2))
         self.assertIn("on_work_round", self.simulate(status=2))
 
+    def test_a_range_is_rounded_only_for_an_integer_option(self):
+        self.network(task={"type": "own"})
+        for option, expected in (("size", [1, 2, 3]), ("factor", [1, 1.5, 2, 2.5, 3])):
+            axes = [{"pointer": f"/task/options/{option}", "range": {"from": 1, "to": 3}}]
+            self.write("sweep.json", {"base": "network.json", "axes": axes, "repetitions": 1, "metrics": ["value"]})
+            self.call(OPTIONS, "sweep", "sweep.json", "--part", "1/1", "--out", option)
+            self.call(PLAIN, "report", option)
+            self.assertEqual(self.column(f"{option}/sweep.csv", option), expected)
+        question = ("--least", "/task/options/size=1,20", "--require", "useful_shards >= 21", "--seeds", 1)
+        self.study("plan", "network.json", *question)
+        self.assertEqual(json.loads((self.folder / "study/summary.json").read_text())["meets"]["value"], 7)
+
     def test_a_sweep_and_a_plan_read_a_metric(self):
         metrics = ["value", {"column": "value", "round": 1}]
         axes = [{"pointer": "/task/options/factor", "values": [0.5, 0.25]}]

@@ -65,18 +65,18 @@ int plan_command(const PlanArguments& arguments) {
     throw UserError(
         "plan: expected one of --least and --most, such as --least /network/hub/servers=1,64, or else a sweep file");
   }
+  const auto range = arguments.most.empty() ? report::PlanRange::parse(study::PlanGoal::least, arguments.least)
+                                            : report::PlanRange::parse(study::PlanGoal::most, arguments.most);
   if (arguments.require.empty()) throw UserError(R"(plan: expected --require, such as --require "round_s <= 20 s")");
   StudyTerminal terminal{arguments.study};
-  report::PlanJob job{
-      {.network = {.file = arguments.config,
-                   .overrides = parse_overrides(arguments.sets, arguments.seed, arguments.rounds)},
-       .range = arguments.most.empty() ? report::PlanRange::parse(study::PlanGoal::least, arguments.least)
-                                       : report::PlanRange::parse(study::PlanGoal::most, arguments.most),
-       .require = arguments.require.front(),
-       .seeds = arguments.seeds.value_or(kUsualSeeds),
-       .threads = arguments.threads,
-       .also_require = {arguments.require.begin() + 1, arguments.require.end()}},
-      terminal.options()};
+  report::PlanJob job{{.network = {.file = arguments.config,
+                                   .overrides = parse_overrides(arguments.sets, arguments.seed, arguments.rounds)},
+                       .range = range,
+                       .require = arguments.require.front(),
+                       .seeds = arguments.seeds.value_or(kUsualSeeds),
+                       .threads = arguments.threads,
+                       .also_require = {arguments.require.begin() + 1, arguments.require.end()}},
+                      terminal.options()};
   const report::PlanJobResult done = terminal.run(job);
   if (!arguments.study.quiet) print_result(report::result_text(report::findings_of(done.report)));
   if (!arguments.study.quiet && done.report.assumes_work) advise_profile(arguments.config, arguments.sets);

@@ -19,6 +19,7 @@
 #include "report/job/plan_steps.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "study/candidates.hpp"
+#include "tasks/own/started_work.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -132,6 +133,12 @@ std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& repor
 
 PlanRange PlanRange::parse(study::PlanGoal goal, std::string_view text) {
   const std::size_t equals = text.find('='), comma = text.find(',', equals);
+  if (equals == std::string_view::npos && !text.starts_with('/'))
+    throw UserError(
+        fmt::format(R"({}: "{}" is no field; expected /POINTER=LOW,HIGH. To find the fastest size, use the )"
+                    R"(command `scale`; for the best value of a figure, plan a sweep file with "least" or )"
+                    R"("most")",
+                    option_of_goal(goal), text));
   if (comma == std::string_view::npos || comma != text.rfind(','))
     throw UserError(fmt::format(R"({}: "{}" is not legal; expected /POINTER=LOW,HIGH, such as /miners/0/count=1,1000)",
                                 option_of_goal(goal), text));
@@ -199,7 +206,10 @@ study::PlanSubject PlanJob::subject() const {
 }
 
 bool PlanJob::takes_only_whole_numbers() const {
-  const auto read = [this](const config::Value& value) { (void)config_with(value); };
+  const auto read = [this](const config::Value& value) {
+    const experiment::ExperimentConfig made = config_with(value);
+    if (tasks::is_work_option(report_.plan.pointer)) tasks::check_work_options(made.task, made.seed, made.file);
+  };
   return config::is_range_of_whole_numbers(report_.plan.from, report_.plan.to, read).value_or(true);
 }
 

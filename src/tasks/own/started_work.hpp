@@ -19,6 +19,11 @@ struct StartedWork {
 /// option that is wrong or was not read, for a wrong number of shards, and for the costs of something else; WorkFault.
 [[nodiscard]] StartedWork start_work(const OwnWorkTask::Options& task, std::uint64_t seed, const std::string& file);
 
+/// Whether only the user's work knows the type of the field with this JSON pointer.
+[[nodiscard]] inline bool is_work_option(std::string_view pointer) {
+  return pointer.starts_with("/task/options/");
+}
+
 /// Finds these errors before a study begins. It does nothing for other tasks, and if there are no options and costs.
 void check_work_options(const config::Choice<Task>& task, std::uint64_t seed, const std::string& file);
 
