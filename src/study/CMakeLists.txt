@@ -4,7 +4,7 @@ stakemine_module(NAME study
           scale_fits.cpp
           limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
           design_search.cpp levelling.cpp relief_search.cpp
-          old_formats.cpp plan.cpp plan_check.cpp time_limits.cpp
+          old_formats.cpp plan.cpp plan_check.cpp plan_config.cpp time_limits.cpp
           design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
           graph_candidates.cpp
           useful_work.cpp

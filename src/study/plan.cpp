@@ -2,9 +2,7 @@
 #include "stakemine/study/plan.hpp"
 
 #include "stakemine/config/axis.hpp"
-#include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
-#include "stakemine/core/digest.hpp"
 
 #include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
@@ -20,6 +18,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 #include <utility>
 
 #include <fmt/core.h>
@@ -275,7 +274,10 @@ class PlanSearch {
       return measure(value, seeds, {}, hardware);
     };
     const auto margins = [this](const PlanAttempt& one) { return margins_of(one); };
-    if (check_answer(plan_, rules, {measure_on, margins, values_to_check(answer, rules)}, result_)) return;
+    const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) {
+      return next_middles(plan_, nearer.value, further.value, (misses_of(further) & ~misses_of(nearer)) != 0 ? 1 : 0);
+    };
+    if (check_answer(plan_, rules, {measure_on, margins, values_to_check(answer, rules), between}, result_)) return;
     if (rules.is_before_0_9) {  // Such a plan may have ended without a check, or after the first one.
       result_.wanted.clear();
       result_.early_runs.clear();
@@ -357,12 +359,40 @@ class PlanSearch {
         ((misses_of(tried) & misses_of(preferred)) != 0 ? preferred : other) = tried;
       }
     }
+    if (plan_.digits) search_dip();  // The journal of a plan without digits, as before 0.9.0, lacks these runs.
+    if (result_.meets || !result_.wanted.empty()) return;
     result_.outcome = PlanOutcome::out_of_reach;
-    result_.fails = *std::ranges::min_element(result_.attempts, {}, [this](const PlanAttempt& one) {
-      if (!one.mean) return std::pair{2.0, 0.0};
-      return std::pair{std::max(one.misses_stop ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
-                       conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - conditions_[0].limit)};
-    });
+    result_.fails = *std::ranges::min_element(result_.attempts, {}, std::bind_front(&PlanSearch::remoteness_of, this));
+  }
+
+  // How far the attempt is from the implied conditions, and then from the stated ones.
+  [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& one) const {
+    if (!one.mean) return {2, 0};
+    return {std::max(one.misses_stop ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
+            conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - conditions_[0].limit)};
+  }
+
+  // A figure that falls and rises may meet its limit only beside the closest value, so both gaps there are halved.
+  // This ends when the figure changes less among the neighbours than it would still have to.
+  void search_dip() {
+    constexpr int kMostSteps = 6;
+    const auto remoteness = std::bind_front(&PlanSearch::remoteness_of, this);
+    for (int step = 0; step < kMostSteps; ++step) {
+      std::vector<PlanAttempt> tried = result_.attempts;
+      std::ranges::sort(tried, {}, &PlanAttempt::number);
+      if (plan_.goal == PlanGoal::most) std::ranges::reverse(tried);
+      const auto closest = std::ranges::min_element(tried, {}, remoteness);
+      const std::pair<double, double> gap = remoteness(*closest);
+      const auto is_steep = [&](const PlanAttempt& one) { return remoteness(one).second > 2 * gap.second; };
+      const auto before = [&](int places) { return std::ranges::prev(closest, places, tried.begin()); };
+      const auto after = [&](int places) { return std::ranges::next(closest, places, tried.end()); };
+      if (gap.first > 0 || std::none_of(before(2), after(3), is_steep)) return;
+      for (auto preferred = before(1); std::next(preferred) != after(2); ++preferred)
+        for (const config::Value& middle : next_middles(plan_, preferred->value, std::next(preferred)->value, 1)) {
+          if (!attempt(middle)) return;
+          if (result_.attempts.back().meets) return bisect(result_.attempts.back(), *preferred);
+        }
+    }
   }
 
   // The geometric mean of two values; absent if one is negative, or if both are next to 0.
@@ -402,12 +432,6 @@ class PlanSearch {
 
 }  // namespace
 
-std::span<const std::pair<std::string_view, PlanGoal>> enum_names(PlanGoal /*type*/) {
-  static constexpr std::array<std::pair<std::string_view, PlanGoal>, 2> kNames{
-      {{"least", PlanGoal::least}, {"most", PlanGoal::most}}};
-  return kNames;
-}
-
 std::string_view name_of(PlanOutcome outcome) {
   constexpr std::array<std::string_view, 4> kNames{"unfinished", "found", "at_bound", "out_of_reach"};
   return kNames.at(static_cast<std::size_t>(outcome));
@@ -421,32 +445,6 @@ std::string PlanAttempt::failure() const {
   for (const PlanRun& run : runs)
     if (!run.failure.empty()) return run.failure;
   return "";
-}
-
-NamedHash identity_of(const PlanConfig& plan) {
-  config::ValueBuilder builder;
-  PlanConfig question = plan;
-  question.digits.reset();  // The number of a run covers its value.
-  PlanConfig::description().write(&question, builder);
-  return {"range, condition and seeds", fmt::format("{:016x}", hash_text(config::to_json(builder.take())))};
-}
-
-const config::ObjectDescription& PlanConfig::description() {
-  static const auto described =
-      config::Description<PlanConfig>("plan", "A search for the least or the most of a field.")
-          .field("goal", &PlanConfig::goal, "The preferred end of the range.")
-          .field("pointer", &PlanConfig::pointer, "JSON pointer of the field.", {.required = true})
-          .field("from", &PlanConfig::from, "The lower end of the range.", {.required = true})
-          .field("to", &PlanConfig::to, "The upper end of the range.", {.required = true})
-          .field("whole", &PlanConfig::whole, "Whether the field takes only whole numbers.")
-          .field("require", &PlanConfig::require, "The condition.", {.required = true})
-          .field("also_require", &PlanConfig::also_require, "Further conditions.")
-          .field("seeds", &PlanConfig::seeds, "Number of runs with each value.",
-                 {.range = config::between(1, kMostPlanSeeds)})
-          .field("first_seed", &PlanConfig::first_seed, "The seed of the first of them.")
-          .field("digits", &PlanConfig::digits, "Number of digits of the values between the ends.",
-                 {.range = config::between(3, 6)});
-  return described;
 }
 
 std::vector<config::Value> first_values(const PlanConfig& plan) {

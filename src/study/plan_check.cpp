@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -121,12 +122,13 @@ class AnswerCheck {
     if (is_at_answer()) (needs_margin() ? result_->slower : result_->check) = last_;
     lacks_seeds_ = false;
     const Evidence evidence = judge_last();
-    if (evidence != Evidence::held || !needs_margin()) return evidence;
-    // Some figures, such as a utilisation, are better on slower hardware.
+    const bool needs_cause = is_at_answer() && !last_.meets && rules_.has_draws;
+    if (!needs_margin() || (evidence != Evidence::held && !needs_cause)) return evidence;
+    // Some figures, such as a utilisation, are better on slower hardware. And a miss may be due to these seeds alone.
     const auto as_described = tools_.measure(value, seeds, Hardware::as_described);
     if (!as_described) return Evidence::missing;
     if (is_at_answer() && rules_.has_draws) result_->check = as_described;
-    return as_described->meets ? Evidence::held : Evidence::refuted;
+    return as_described->meets ? evidence : Evidence::refuted;
   }
 
   // If no seed has shown any loss, a value further away would not show less.
@@ -134,7 +136,28 @@ class AnswerCheck {
     if (last_.meets && (!result_->unconfirmed || lacks_seeds_)) result_->unconfirmed = last_;
     result_->lacks_seeds = lacks_seeds_;
     tools_.values.pop_back();
+    rejected_.push_back(last_);
+    if (tools_.values.empty() && !rules_.is_before_0_9) step_back();
     return !tools_.values.empty() && !lacks_seeds_;
+  }
+
+  // A step may have jumped over the safe values, as from a deadline that waits too long to one that loses the work.
+  void step_back() {
+    constexpr int kMostStepsBack = 3;
+    if (++steps_back_ > kMostStepsBack) return;
+    std::ranges::sort(rejected_, {}, [this](const PlanAttempt& one) { return std::abs(one.number - answer().number); });
+    for (std::size_t i = rejected_.size() - 1; i > 0; --i) {
+      tools_.values = tools_.between(rejected_[i - 1], rejected_[i]);
+      if (!tools_.values.empty()) return prefer_misses_of(rejected_[i - 1]);
+    }
+  }
+
+  // A lost message costs ten minutes under a deadline of ten minutes, which says nothing about a short deadline.
+  void prefer_misses_of(const PlanAttempt& neighbour) {
+    const std::vector<Spread> known = std::exchange(spreads_, {});
+    learn_from(neighbour, true);
+    for (std::size_t i = 0; i < known.size(); ++i)
+      if (!spreads_[i].worst_miss) spreads_[i] = known[i];
   }
 
   const PlanConfig* plan_;
@@ -143,6 +166,8 @@ class AnswerCheck {
   PlanResult* result_;
   std::vector<Spread> spreads_;  // [conditions]
   PlanAttempt last_;
+  std::vector<PlanAttempt> rejected_;
+  int steps_back_ = 0;
   bool lacks_seeds_ = false;  // whether the seeds of `last_` agree, but are too few
 };
 

@@ -34,6 +34,8 @@ struct CheckTools {
   std::function<std::vector<std::vector<double>>(const PlanAttempt&)> margins;
   /// The values to test, the answer last.
   std::vector<config::Value> values;
+  /// A value between two that did not pass. Empty unless the further one misses a condition that the nearer one meets.
+  std::function<std::vector<config::Value>(const PlanAttempt& nearer, const PlanAttempt& further)> between;
 };
 
 /// The nearest number with so many significant digits.

@@ -180,6 +180,52 @@ class Plans(Case):
         self.assertEqual((plan["confirmed"], "check" in plan), (True, False))
         self.assertEqual(plan["meets"]["value"], float(f"{plan['meets']['value']:.3g}"))
 
+    def test_a_miss_by_lost_messages_is_not_blamed_on_slower_hardware(self):
+        # A round takes 10 s, or 11.8 s on slower hardware. One round in a hundred waits for the deadline.
+        task = {"type": "synthetic", "shards": 160, "shard_time": 1, "shard_size": "1 kB", "result_size": "10 kB"}
+        rare = JOB | {"rounds": 10, "task": task, "miners": [{"count": 16}], "faults": {"loss": {"rate": "0.03 %"}}}
+        plan = self.plan(rare, "network.json", "--most=/protocol/deadline=11s,10min", "--require=round_s <= 12 s")
+        self.assertIn("Refuted on 20 new seeds", plan["answer"])
+        self.assertNotIn("No margin", plan["answer"])
+        self.assertTrue(11.8 < plan["safer"]["value"] < 30, plan)
+
+    def test_a_dip_between_the_first_values_is_found(self):
+        # n miners compute for 1,000 s / n, and their updates then need n times 0.1 s: at least 20 s, with 100 miners.
+        task = {"type": "synthetic", "shards": 100000, "shard_time": 0.01, "shard_size": 0, "result_size": "1 MB"}
+        links = {"hub": {"bandwidth": "80 Mbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": 0}}
+        network = JOB | {"task": task, "network": links}
+        for goal, side in (("--least", -1), ("--most", 1)):
+            question = ("network.json", f"{goal}=/miners/0/count=1,962", "--seeds=1")
+            plan = self.plan(network, *question, "--require=round_s <= 20.2")
+            self.assertEqual(plan["fails"]["value"], plan["meets"]["value"] + side)
+            self.assertAlmostEqual(plan["meets"]["value"], 101 + 14 * side, delta=2)
+        self.call("plan", *question, "--require=round_s <= 19.9", "--out=near", status=1)
+        self.assertAlmostEqual(self.read("near/summary.json")["fails"]["mean"], 20, delta=0.1)
+
+    def test_no_deadline_is_called_safer_if_real_rounds_may_take_longer(self):
+        task = TASK | {"shards": 64, "shard_time": 0.25, "shard_size": "1 kB", "result_size": "200 kB"}
+        miners = [{"count": 8, "latency": "10 ms"}, {"count": 8, "latency": "100 ms"}]
+        links = {"hub": {"bandwidth": "20 Mbit/s"}, "link": {"bandwidth": "10 Mbit/s"}, "tcp": {}}
+        network = JOB | {"rounds": 5, "task": task, "miners": miners, "network": links}
+        plan = self.plan(network, "network.json", "--least=/protocol/deadline=1s,20s", "--require=lost_share <= 1%")
+        self.assertIn("That margin may be too small", plan["answer"])
+        self.assertNotIn("Safer", plan["answer"])
+
+    def test_a_figure_in_place_of_a_field_is_refused_with_a_way_to_the_fastest_size(self):
+        self.write("network.json", JOB)
+        self.assertIn("use the command `scale`", self.call("plan", "network.json", "--least=round_s", status=2))
+
+    def test_a_short_run_with_weibull_churn_warns_of_its_start(self):
+        def warnings(rounds, **shape):
+            churn = [{"type": "weibull", "up": 80, "down": 0.1, "effect": "pause"} | shape]
+            self.write("network.json", STEADY | {"rounds": rounds, "faults": {"churn": churn}})
+            self.call("run", "network.json", "--out=run", "--force")
+            return " ".join(self.read("run/summary.json").get("warnings", []))
+
+        self.assertRegex(warnings(20), r"/faults/churn/0: .* about (1\.9|2\.\d) times as frequent")
+        self.assertIn("about 0.0 times as frequent", warnings(5, up_shape=10))
+        self.assertNotIn("weibull", warnings(20, up_shape=1) + warnings(1000))
+
     def test_a_time_limit_gets_a_margin(self):
         # The miners compute for 4 s, and their updates then fill the shared link for 6 s.
         link = {"bandwidth": "1 Gbit/s", "latency": 0}

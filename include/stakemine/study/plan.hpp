@@ -4,7 +4,8 @@
 /// It tries nine values from one end of a range to the other, with equal ratios (with equal differences if the range
 /// begins at 0). Counted from the preferred end, it then bisects between the first value that meets the condition and
 /// the one before it. It ends at neighbouring whole numbers, or at values that differ by at most 1 %. Where
-/// 64 halvings do not get there, it goes on with geometric means, down to 1e-9 of the base unit.
+/// 64 halvings do not get there, it goes on with geometric means, down to 1e-9 of the base unit. If none of the nine
+/// values meets the condition, a plan with `digits` also tries values on both sides of the closest one.
 #pragma once
 
 #include "stakemine/config/condition.hpp"
@@ -90,7 +91,7 @@ enum class PlanOutcome : std::uint8_t {
   unfinished,
   found,
   at_bound,      ///< the preferred end meets the condition
-  out_of_reach,  ///< none of the nine values does
+  out_of_reach,  ///< no value that was tried does
 };
 [[nodiscard]] std::string_view name_of(PlanOutcome outcome);
 

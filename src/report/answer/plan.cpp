@@ -54,6 +54,12 @@ bool depends_on_start(const study::PlanResult& result) {
   return is_short(result.meets) || is_short(result.fails);
 }
 
+bool warns_of_lost_packets(const PlanAttempt& attempt) {
+  return std::ranges::any_of(attempt.runs.front().notes, [](const experiment::RunNote& note) {
+    return note.text.starts_with("real rounds may take");
+  });
+}
+
 // The values of a run are those of all conditions, and then those of study::PlanEnding.
 std::optional<double> value_of_plan_run(const study::PlanRun& run, std::size_t index) {
   if (index == 0) return run.figure;
@@ -182,7 +188,7 @@ class PlanFindings {
     if (!check && !slower) return add_evidence(findings_, missing, 0, "");
     const char* const doubt =
         result_->lacks_seeds ? "these seeds are too few to rule out a rare loss" : "it may hold only by chance";
-    const bool is_refuted = check && !check->meets, lacks_margin = slower && !slower->meets;
+    const bool is_refuted = check && !check->meets, lacks_margin = !is_refuted && slower && !slower->meets;
     const bool has_other = unconfirmed && unconfirmed->number != result_->meets->number;
     if (is_refuted) add_evidence(findings_, refuted, check->runs.size(), misses_of(*check));
     if (lacks_margin) add(FindingRank::answer, say("No margin: {}, {}.", study::kOnSlowerHardware, misses_of(*slower)));
@@ -190,8 +196,12 @@ class PlanFindings {
       add(FindingRank::basis, say("Not confirmed {}: {}.", test_of(slower ? *slower : *check),
                                   has_other ? "it may hold only by chance" : doubt));
     if (const auto& safer = result_->safer) {
-      add(FindingRank::answer, say("Safer: {}, which held {}: {}.", value_of_attempt(safer->value), test_of(*safer),
-                                   figures_of(*safer).text));
+      const std::string value = value_of_attempt(safer->value);
+      const Clause passed = say("held {}: {}", test_of(*safer), figures_of(*safer).text);
+      add(FindingRank::answer,
+          slower && warns_of_lost_packets(*safer)
+              ? say("{} {}. That margin may be too small, because lost packets make real rounds longer.", value, passed)
+              : say("Safer: {}, which {}.", value, passed));
     } else if (has_other) {
       add(FindingRank::answer, say("{} meets the conditions {}, but is not confirmed: {}.",
                                    value_of_attempt(unconfirmed->value), test_of(*unconfirmed), doubt));
