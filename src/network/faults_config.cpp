@@ -122,11 +122,11 @@ const config::ObjectDescription& ChurnConfig::description() {
 const config::ObjectDescription& PartitionConfig::description() {
   static const auto described =
       Description<PartitionConfig>("partition",
-                                   "Groups that are temporarily disconnected from the hub, all at the same time.")
+                                   "Groups and places that are temporarily disconnected from the rest of the network.")
           .choice(&PartitionConfig::process)
           .field("groups", &PartitionConfig::groups, "Names of groups of miners or validators.")
           .field("regions", &PartitionConfig::regions,
-                 "Names of places in the network: regions of \"regions\", or nodes of \"graph\".")
+                 "Names of places in the network: regions of \"regions\", or nodes of \"graph\". The hub is inside if its place is named.")
           .check([](const PartitionConfig& partition, const ReportError& report_error) {
             refuse_trace(partition.process, report_error);
             if (partition.groups.empty() && partition.regions.empty())
@@ -154,7 +154,7 @@ const config::ObjectDescription& FaultsConfig::description() {
                  "Messages that are delayed, so that later ones may overtake them.")
           .field("churn", &FaultsConfig::churn, "Miners that are temporarily down; a list of independent processes.",
                  {.relief = config::loses_element("faults")})
-          .field("partitions", &FaultsConfig::partitions, "Groups that are temporarily disconnected from the hub.",
+          .field("partitions", &FaultsConfig::partitions, "Parts of the network that are temporarily cut off.",
                  {.relief = config::loses_element("faults")})
           .field("hub_outage", &FaultsConfig::hub_outage,
                  "Periods in which the hub neither receives nor sends anything.",

@@ -53,6 +53,7 @@ MessageFaults::MessageFaults(const FaultsConfig& config, const FaultyNodes& node
       jitter_s_(std::move(jitter_s)) {
   const auto add = [&](const config::Choice<OutageProcess>& process, std::string what, std::vector<bool> groups,
                        std::vector<bool> places) {
+    places.resize(nodes.place_names.size() + 1);
     cuts_.push_back({std::move(what),
                      process.make(),
                      {.seed = nodes.seed, .stream = kFirstCutStream + cuts_.size(), .node = 0},
@@ -72,6 +73,10 @@ MessageFaults::MessageFaults(const FaultsConfig& config, const FaultyNodes& node
     add(partition.process, fmt::format("partition: {}", fmt::join(all, ", ")), named(partition.groups, nodes.names),
         named(partition.regions, nodes.place_names));
   }
+}
+
+void MessageFaults::put_hub_inside(std::size_t partition) {
+  cuts_.at(hub_cuts_ + partition).places.back() = true;
 }
 
 MessageFaults::Rate MessageFaults::rate_of(double usual, const std::vector<FaultWindow>& windows,
@@ -122,7 +127,8 @@ MessageEnd MessageFaults::end_of(std::uint32_t node) const {
 }
 
 bool MessageFaults::concerns(const Cut& cut, const MessageEnd& end) {
-  return (end.group && cut.groups[*end.group]) || (end.place && !cut.places.empty() && cut.places[*end.place]);
+  const bool is_inside = (end.group && cut.groups[*end.group]) || (end.place && cut.places[*end.place]);
+  return (end.group || end.place) && is_inside != cut.places.back();
 }
 
 MessageHop MessageFaults::hop_of(std::uint32_t node) const {

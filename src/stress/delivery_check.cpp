@@ -13,7 +13,7 @@ DeliveryCheck::DeliveryCheck(const experiment::ExperimentConfig& config, protoco
       has_jitter_(recording.pace > 0 || config.runtime.delay_scale > 0),
       model_(config.network.make()),
       population_(experiment::build_population(config, model_->link())),
-      faulty_(config.faults, *model_, population_) {
+      faulty_(config, *model_, population_) {
   recording.on_delivery = [this, &verdicts](const protocol::DeliveredMessage& message) {
     const std::string_view fault = fault_of(message);
     if (fault.empty()) return;

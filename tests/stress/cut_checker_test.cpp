@@ -38,6 +38,18 @@ RunTables both_count() {
           .miners = {{2, 0}, {4, 0}}};
 }
 
+TEST(CutChecker, KnowsOnWhichSideOfAPartitionTheHubIs) {
+  // Only the update of miner b is under way at that time.
+  const auto cut_with_hub_in = [](const std::string& region) {
+    return violations(both_count(), {R"(/network={"type": "regions", "link": {"latency": 0.49}, "latency": 0,
+        "regions": [{"name": "x", "groups": ["a"]}, {"name": "y", "groups": ["b"]}]})",
+                                     "/network/hub/region=" + region,
+                                     R"(/faults/partitions=[{"regions": ["x"], "from": 4.7, "until": 4.8}])"});
+  };
+  EXPECT_THAT(cut_with_hub_in("x"), Contains(HasSubstr("no message crosses a cut")));
+  EXPECT_THAT(cut_with_hub_in("y"), IsEmpty());
+}
+
 TEST(CutChecker, CatchesAMessageThatCrossesAnyKindOfCut) {
   for (const std::string list : {"/faults/partitions", "/faults/hub_outage", "/faults/loss/windows"}) {
     const auto cut = [&](const std::string& period) {

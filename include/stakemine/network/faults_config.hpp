@@ -73,7 +73,7 @@ struct ChurnConfig {
   static const config::ObjectDescription& description();
 };
 
-/// Groups or places of the network that are temporarily disconnected from the hub.
+/// Groups or places of the network that are temporarily disconnected from the rest.
 struct PartitionConfig {
   config::Choice<OutageProcess> process = OutageProcess::family().choose("window");
   std::vector<std::string> groups, regions;  ///< at least one name in total; regions are places of the network model

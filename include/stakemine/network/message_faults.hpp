@@ -68,7 +68,8 @@ struct MessageFate {
   [[nodiscard]] Duration delay() const { return held + retransmission_delay + reordering_delay + jitter; }
 };
 
-/// The sender or the receiver of a message. Aggregators and the hub are in no group, and the hub is in no place.
+/// The sender or the receiver of a message. Aggregators and the hub are in no group. An end without a group and a
+/// place is on the hub's side of every partition.
 struct MessageEnd {
   std::optional<std::uint32_t> group{}, place{};
   bool is_hub = false;
@@ -96,13 +97,16 @@ class MessageFaults {
   MessageFaults(const FaultsConfig& config, const FaultyNodes& nodes,
                 std::shared_ptr<const config::Distribution> jitter_s = nullptr);
 
+  /// Puts the hub inside this entry of the config's `partitions`, which then cuts off the nodes outside.
+  void put_hub_inside(std::size_t partition);
+
   /// \param message number of the message among those of this node and direction. One thread at a time.
   [[nodiscard]] MessageFate fate(std::uint32_t node, Direction direction, std::uint64_t message, VirtualTime departure);
   /// The same for any hop. A window concerns it if it concerns either end.
   [[nodiscard]] MessageFate fate_on(const MessageHop& hop, Direction direction, std::uint64_t message,
                                     VirtualTime departure);
   [[nodiscard]] MessageEnd end_of(std::uint32_t node) const;
-  /// Whether the node is inside a partition, or loses all of its messages.
+  /// Whether a partition separates the node from the hub, or the node loses all of its messages.
   [[nodiscard]] bool is_cut_off(std::uint32_t node, VirtualTime time);
   /// Whether anything can happen to a message that does not pass the hub.
   [[nodiscard]] bool concern_peers() const;
@@ -162,7 +166,7 @@ class MessageFaults {
     std::string what;
     std::shared_ptr<const OutageProcess> process;
     OutageKey key;
-    std::vector<bool> groups, places;
+    std::vector<bool> groups, places;  // that are inside; `places` has one more entry, for the hub
     std::vector<Outage> known;
 
     void extend_to(VirtualTime time);
@@ -170,6 +174,7 @@ class MessageFaults {
     [[nodiscard]] Outage at(VirtualTime time);
   };
   [[nodiscard]] static Rate rate_of(double usual, const std::vector<FaultWindow>& windows, const FaultyNodes& nodes);
+  /// Whether the cut lies between this end and the hub.
   [[nodiscard]] static bool concerns(const Cut& cut, const MessageEnd& end);
   [[nodiscard]] bool is_miner(std::uint32_t node) const { return node < nodes_.group.size() - nodes_.validators; }
   /// Whether the window loses all messages of the leader's group, and not those of all groups.

@@ -2,14 +2,41 @@
 #include "experiment/run/faulty_network.hpp"
 
 #include "stakemine/experiment/population.hpp"
+#include "stakemine/network/regions.hpp"
+
+#include "experiment/config/leaders.hpp"
+#include "network/whole_graph.hpp"
 
 #include <algorithm>
 
 namespace stakemine::experiment {
 
-FaultyNetwork::FaultyNetwork(const network::FaultsConfig& faults, const network::NetworkModel& model,
+std::string place_of_hub(const ExperimentConfig& config) {
+  if (const auto* const options = config.network.options_as<network::Regions::Options>())
+    return options->hub.region.value_or(options->regions.empty() ? "" : options->regions.front().name);
+  const auto* const options = config.network.options_as<network::Graph::Options>();
+  if (options == nullptr) return {};
+  const network::Graph::Options graph = network::with_topology(*options);
+  return graph.hub.node.value_or(graph.nodes.empty() ? "" : graph.nodes.front().name);
+}
+
+bool has_hub_inside(const network::PartitionConfig& partition, const ExperimentConfig& config,
+                    const protocol::Population& population, std::span<const std::uint32_t> places,
+                    std::span<const std::string> place_names) {
+  if (partition.regions.empty()) return false;
+  const auto is_named = [&](const std::string& place) { return std::ranges::count(partition.regions, place) > 0; };
+  if (!leader_options(config)) return is_named(place_of_hub(config));
+  std::uint64_t inside = 0, outside = 0;
+  for (std::uint32_t validator = 0; validator < population.validators.size(); ++validator)
+    (is_named(place_names[places[population.size() + validator]]) ? inside : outside) +=
+        population.validators.stake_units[validator];
+  return inside > outside;
+}
+
+FaultyNetwork::FaultyNetwork(const ExperimentConfig& config, const network::NetworkModel& model,
                              const protocol::Population& population)
-    : population_(population), faults_(faults) {
+    : population_(population), faults_(config.faults) {
+  const network::FaultsConfig& faults = config.faults;
   if (const auto& jitter = model.link().jitter_s) jitter_s_ = jitter->make();
   if (!faults.any() && jitter_s_ == nullptr) return;
   const NodeColumns columns{population};
@@ -23,7 +50,10 @@ FaultyNetwork::FaultyNetwork(const network::FaultsConfig& faults, const network:
   place_names_ = model.places();
   nodes_ = {.seed = population.seed, .group = group_, .names = names_, .place = place_, .place_names = place_names_};
   nodes_.validators = group_.size() - population.size();
-  messages_.emplace(message_faults());
+  messages_.emplace(faults, nodes_, jitter_s_);
+  for (std::size_t index = 0; index < faults.partitions.size(); ++index)
+    if (has_hub_inside(faults.partitions[index], config, population, place_, place_names_))
+      messages_->put_hub_inside(index);
   if (faults.churn.empty()) return;
   miners_.emplace(faults.churn, nodes_);
   if (std::ranges::any_of(faults.churn,
@@ -33,7 +63,7 @@ FaultyNetwork::FaultyNetwork(const network::FaultsConfig& faults, const network:
 
 protocol::RunInfo FaultyNetwork::run_info() {
   protocol::RunInfo info{.population = population_};
-  if (faults_.concern_messages() || jitter_s_ != nullptr) info.messages = &observed_messages_.emplace(message_faults());
+  if (faults_.concern_messages() || jitter_s_ != nullptr) info.messages = &observed_messages_.emplace(*messages_);
   if (miners_) info.availability = &observed_miners_.emplace(faults_.churn, nodes_);
   return info;
 }

@@ -16,17 +16,26 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 namespace stakemine::experiment {
+
+/// The name of the hub's region or node; empty if the network has no places.
+[[nodiscard]] std::string place_of_hub(const ExperimentConfig& config);
+/// Whether the partition names the hub's place. With leaders, the hub is no machine: the side with most of the
+/// validators' stake goes on. \param places [miners + validators] as indices into `place_names`.
+[[nodiscard]] bool has_hub_inside(const network::PartitionConfig& partition, const ExperimentConfig& config,
+                                  const protocol::Population& population, std::span<const std::uint32_t> places,
+                                  std::span<const std::string> place_names);
 
 class FaultyNetwork {
  public:
   using Wrapper = std::function<engine::Transport&(engine::Transport&)>;
 
   /// \param population, model must outlive this.
-  FaultyNetwork(const network::FaultsConfig& faults, const network::NetworkModel& model,
+  FaultyNetwork(const ExperimentConfig& config, const network::NetworkModel& model,
                 const protocol::Population& population);
 
   /// Returns a transport that adds the message faults to `proper`, or `proper` itself if there are none. \param proper
@@ -66,7 +75,6 @@ class FaultyNetwork {
   [[nodiscard]] network::MessageHop hop_in(const network::TreeNetwork& tree, const network::TreeMessage& message) const;
   [[nodiscard]] network::MessageFate fate_in(const network::TreeNetwork& tree, const network::TreeMessage& message);
   void add_faults_to_hops(network::TreeNetwork& tree);
-  [[nodiscard]] network::MessageFaults message_faults() const { return {faults_, nodes_, jitter_s_}; }
 
   const protocol::Population& population_;
   network::FaultsConfig faults_;

@@ -297,7 +297,7 @@ std::unique_ptr<protocol::Workload> build_workload(const Network& network, const
 void check_run(const Network& network) {
   const ExperimentConfig& config = network.config;
   const Parts parts = build_parts(network, {});
-  const FaultyNetwork faulty{config.faults, *network.model, network.population};
+  const FaultyNetwork faulty{config, *network.model, network.population};
   (void)build_protocol(config, setup_of(network, parts, {}), *parts.workload);
   if (config.runtime.clock == Clock::wall) return;
   const auto links = links_of(network, parts);
@@ -314,7 +314,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   const Interruptible interruptible{stop.abandoned()};
   const Parts parts = build_parts(network, options);
   prepare_own_work(config, *parts.workload);
-  FaultyNetwork faulty{config.faults, *network.model, population};
+  FaultyNetwork faulty{config, *network.model, population};
   protocol::RunInfo info = faulty.run_info();
   info.is_synchronous = !config.protocol.is_asynchronous() && !config.protocol.dispatch;
   for (protocol::WorkObserver* observer : options.work_observers) observer->run_begins(info);

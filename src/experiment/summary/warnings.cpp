@@ -7,6 +7,7 @@
 #include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/staleness.hpp"
 
+#include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
@@ -93,10 +94,13 @@ void add_idle_partitions(const Network& network, std::vector<std::string>& warni
       if (std::ranges::count(partition.groups, nodes.names[nodes.group[node]]) > 0 ||
           (!places.empty() && std::ranges::count(partition.regions, place_names[places[node]]) > 0))
         ++inside;
-    if (inside > 0 && (inside < nodes.group.size() || !needs_no_hub)) continue;
+    const bool has_hub = has_hub_inside(partition, config, network.population, places, place_names);
+    if (inside > 0 && inside < nodes.group.size()) continue;
+    if (!needs_no_hub && has_hub != (inside > 0)) continue;
     warnings.push_back(fmt::format(
         "/faults/partitions/{} stops no message, because {}", index,
         inside == 0 ? "no node is inside, and traffic that only passes a place goes on; name the places of the nodes"
+        : has_hub   ? "all nodes and the hub are inside; name only some of the places"
                     : "all miners are inside, and rings do not pass the hub; name only some of them"));
   }
 }

@@ -3,6 +3,8 @@
 
 #include "stakemine/network/availability.hpp"
 
+#include "experiment/config/leaders.hpp"
+#include "experiment/run/faulty_network.hpp"
 #include "stress/checker/round_checker.hpp"
 
 #include <algorithm>
@@ -102,8 +104,12 @@ std::vector<Cut> list_cuts(const experiment::ExperimentConfig& config, const pro
     ++key.stream;
   };
   for (const auto& outage : faults.hub_outage) add(Cut::Kind::hub, *outage.process.make(), named({}, {}));
-  for (const auto& one : faults.partitions)
-    add(Cut::Kind::partition, *one.process.make(), named(one.groups, one.regions));
+  for (const auto& one : faults.partitions) {
+    std::vector<bool> inside = named(one.groups, one.regions);
+    if (!experiment::leader_options(config) && std::ranges::count(one.regions, experiment::place_of_hub(config)) > 0)
+      inside.flip();
+    add(Cut::Kind::partition, *one.process.make(), std::move(inside));
+  }
   for (const network::FaultWindow& window : faults.loss.windows)
     if (window.rate >= 1)
       cuts.push_back(

@@ -40,7 +40,8 @@ struct Cut {
   enum class Kind : std::uint8_t { hub, partition, window };
   Kind kind;
   Periods periods;
-  std::vector<bool> inside;  ///< [miners + validators] whether the entry names the node
+  /// [miners + validators] whether the entry names the node. The reverse for a partition that has the hub inside.
+  std::vector<bool> inside;
 };
 
 /// The cuts until `end_s`, each with at most five million periods.
