@@ -3,6 +3,7 @@
 
 #include "stakemine/network/regions.hpp"
 
+#include "experiment/config/leaders.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
@@ -11,7 +12,9 @@ namespace stakemine::experiment {
 
 RegionTally::RegionTally(const Network& network)
     : times_responses_(!network.config.exchange.has_own_clocks()),
-      has_earlier_phases_(network.config.privacy && network.config.privacy->secure_aggregation) {
+      needs_outcomes_((network.config.exchange.is_direct() && network.config.faults.any()) ||
+                      leader_options(network.config)),
+      has_earlier_phases_(!needs_outcomes_ && network.config.privacy && network.config.privacy->secure_aggregation) {
   if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
   for (const std::string& name : network.model->places()) regions_.push_back({.name = name});
   if (regions_.empty()) return;
@@ -21,11 +24,31 @@ RegionTally::RegionTally(const Network& network)
   response_s_.resize(regions_.size());
 }
 
+protocol::HistoryObserver* RegionTally::before(protocol::HistoryObserver* next) {
+  outcomes_.tally = this;
+  outcomes_.next = next;
+  return needs_outcomes_ ? &outcomes_ : next;
+}
+
+void RegionTally::Outcomes::assignments_ended(Round round, std::span<const protocol::AssignmentRecord> records) {
+  using enum protocol::WorkOutcome;
+  for (const protocol::AssignmentRecord& record : records) {
+    const std::uint32_t region = tally->region_of_[record.miner];
+    tally->shards_[region] += record.shards.count;
+    if (record.outcome == counted || record.outcome == rejected) tally->arrived_[region] += record.shards.count;
+  }
+  if (next != nullptr) next->assignments_ended(round, records);
+}
+
+void RegionTally::Outcomes::serialize(Archive& archive) {
+  if (next != nullptr) next->serialize(archive);
+}
+
 void RegionTally::count(MinerIndex miner, std::uint64_t shards, VirtualTime sent, VirtualTime arrived) {
   const std::uint32_t region = region_of_[miner];
-  shards_[region] += shards;
+  if (!needs_outcomes_) shards_[region] += shards;
   if (arrived == kNever) return;
-  arrived_[region] += shards;
+  if (!needs_outcomes_) arrived_[region] += shards;
   ++responses_[region];
   response_s_[region] += seconds(arrived - sent);
 }

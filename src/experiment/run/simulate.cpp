@@ -125,7 +125,10 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   if (options.progress != nullptr) watched.observers.push_back(options.progress);
   if (network.config.runtime.clock == Clock::simulated) watched.work_observers.push_back(&times);
   RegionTally regions{network};
-  if (network.config.runtime.clock == Clock::simulated && !regions.empty()) watched.work_observers.push_back(&regions);
+  if (network.config.runtime.clock == Clock::simulated && !regions.empty()) {
+    watched.work_observers.push_back(&regions);
+    watched.history = regions.before(options.history);
+  }
   NetworkRun run = run_network(network, watched, name);
   RunResult result;
   result.phases = phases_of(run, seconds_since(began));
