@@ -118,6 +118,79 @@ class Partitions(unittest.TestCase):
         self.assertNotIn("stops no message", run(faults=everybody).findings)
 
 
+class Places(unittest.TestCase):
+    PLACES = [{"name": "here", "groups": ["near"]}, {"name": "there", "groups": ["far"]}]
+    REGIONS = {"type": "regions", "link": BASE["network"]["link"], "latency": 0, "regions": PLACES}
+    RINGS = ("all_reduce", {"type": "gossip", "size": 4}, {"type": "all_gather", "ring": True})
+
+    def cut(self, *places: str, start_s: float = 1.3, **fields: object) -> WholeRun:
+        return run(**{"network": self.REGIONS, "faults": {"partitions": [{"regions": places, "from": start_s}]}} | fields)
+
+    def test_either_side_may_be_named(self) -> None:
+        link = {"name": "cable", "from": "here", "to": "there", "bandwidth": "1 Tbit/s", "latency": 0}
+        graph = {"type": "graph", "link": BASE["network"]["link"], "nodes": self.PLACES, "links": [link]}
+        for fields in (
+            {},
+            {"network": graph},
+            {"exchange": "tree"},
+            {"protocol": {"deadline": 20, "dispatch": {"steal": False}}},
+            {"protocol": {"deadline": 8, "mode": "asynchronous"}, "rounds": 30},
+            *({"task": STEPS, "exchange": ring} for ring in self.RINGS),
+        ):
+            for start_s in (0, 1.3):
+                with self.subTest(fields, start_s=start_s):
+                    here, there = (self.cut(place, start_s=start_s, **fields) for place in ("here", "there"))
+                    self.assertEqual(outcomes(here), FAR_IS_LOST)
+                    self.assertEqual(here.tables["history"], there.tables["history"])
+
+    def test_the_side_of_the_hub_goes_on(self) -> None:
+        moved = self.cut("there", start_s=0, network=self.REGIONS | {"hub": {"region": "there"}})
+        self.assertEqual(outcomes(moved), FAR_IS_LOST[::-1])
+        self.assertEqual(outcomes(self.cut("here", **WALL, protocol={"deadline": 2})), FAR_IS_LOST)
+
+    def test_only_a_partition_with_an_empty_side_gets_a_warning(self) -> None:
+        everybody = self.cut("here", "there")
+        self.assertEqual(outcomes(everybody), ["counted"] * 4)
+        self.assertIn("all nodes and the hub are inside", everybody.findings)
+        network = self.REGIONS | {"regions": [{"name": "office", "count": 0}, *self.PLACES]}
+        only_hub = self.cut("office", start_s=0, network=network)
+        self.assertEqual(outcomes(only_hub), ["lost"] * 4)
+        self.assertNotIn("stops no message", only_hub.findings)
+
+    def test_with_leaders_the_side_with_most_stake_goes_on(self) -> None:
+        places = [{"name": "here", "groups": ["near", "few"]}, {"name": "there", "groups": ["far", "many"]}]
+        fields = Validators.VOTES | {"rounds": 4, "miners": BASE["miners"], "network": self.REGIONS | {"regions": places}}
+        validators = [{"name": "few"}, {"name": "many", "count": 3}]
+        for place in ("here", "there"):
+            result = self.cut(place, start_s=0, validators=validators, **fields)
+            counted = {row["miner"] for row in result.tables["history"] if row["outcome"] == "counted"}
+            self.assertEqual({int(miner) for miner in counted}, {2, 3})
+
+    def test_a_region_loses_what_its_ring_or_its_leader_has_lost(self) -> None:
+        for ring in self.RINGS:
+            summary = self.cut("there", task=STEPS, exchange=ring).summary
+            self.assertEqual([region["lost_share"] for region in summary["regions"]], [0, 1])
+        # The leader crashes while it waits for the far miners, so the updates of the near ones are lost as well.
+        places = [{"name": "here", "groups": ["near", "x"]}, self.PLACES[1]]
+        summary = run(
+            network=self.REGIONS | {"regions": places},
+            validators=[{"name": "x", "count": 4}],
+            consensus=Validators.VOTES["consensus"],
+            faults={"churn": [{"groups": ["x"], "from": 2}]},
+        ).summary
+        self.assertEqual([summary["lost_share"], *(region["lost_share"] for region in summary["regions"])], [1, 1, 1])
+
+
+class Probes(unittest.TestCase):
+    def test_they_are_advised_only_if_a_miner_can_answer(self) -> None:
+        fields = {"task": SHARDS | {"shards": 40}, "protocol": {"deadline": 2, "dispatch": {}}}
+        for name, fault in (("churn", {}), ("partitions", {"groups": ["near", "far"]})):
+            gone = run(faults={name: [fault | {"from": 1.5}]}, **fields).findings
+            self.assertIn("all miners were down or cut off for good", gone)
+            self.assertNotIn("dispatch/probe", gone)
+        self.assertIn("dispatch/probe", run(faults={"hub_outage": [{"from": 1.5, "until": 9}]}, **fields).findings)
+
+
 class Validators(unittest.TestCase):
     VOTES = {"task": SHARDS, "miners": [{"count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 2}}}
 

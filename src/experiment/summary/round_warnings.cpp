@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/round_warnings.hpp"
 
+#include "experiment/run/faulty_network.hpp"
 #include "experiment/run/wall_run.hpp"
 
 #include <algorithm>
@@ -57,7 +58,24 @@ std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const 
          "them too, set /protocol/verification/retries";
 }
 
-std::string all_miners_overdue(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+// Whether all miners are down or cut off at the end of the run, and none will ever be back.
+bool are_all_miners_gone(const Network& network, const NetworkRun& run) {
+  FaultyNetwork faulty{network.config, *network.model, network.population};
+  const VirtualTime end{duration_from_seconds(run.totals["virtual_time_s"].last / real_time_factor(network.config))};
+  for (MinerIndex miner = 0; miner < network.population.size(); ++miner) {
+    const bool stays_down = faulty.of_miners() != nullptr && faulty.of_miners()->down_until(miner, end) == kNever;
+    if (!stays_down && (faulty.of_messages() == nullptr || faulty.of_messages()->cut_until(miner, end) != kNever))
+      return false;
+  }
+  return true;
+}
+
+std::string all_miners_overdue(const Network& network, const NetworkRun& run) {
+  const protocol::ProtocolConfig& rules = network.config.protocol;
+  if (run.shortfalls.stalled_shards > 0 && are_all_miners_gone(network, run))
+    return fmt::format(
+        "{} shards were lost because no miner could take them; in the end, all miners were down or cut off for good",
+        run.shortfalls.stalled_shards);
   // A probe helps only a miner that can meet the deadline. If no update arrived, none is known to.
   if (!rules.dispatch || rules.dispatch->probe || run.totals["results"].count() == 0) return {};
   const auto rejected = run.outcomes[protocol::WorkOutcome::rejected];  // Probes would not save these shards.
@@ -117,7 +135,7 @@ std::string late_ratings(const NetworkRun& run) {
 void add_round_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
   warnings.push_back(end_before_most_have_finished(network, run));
   warnings.push_back(buffers_of_few_miners(network.config, run));
-  warnings.push_back(all_miners_overdue(network.config.protocol, run));
+  warnings.push_back(all_miners_overdue(network, run));
   warnings.push_back(waited_for_leavers(network.config, run));
   warnings.push_back(missing_copies(network.config.protocol, run));
   warnings.push_back(large_retries(run));
