@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <string>
 #include <utility>
 
@@ -39,6 +40,28 @@ std::optional<Value> short_value_between(const config::AxisConfig& rule, const V
 
 Value strictest_of(const config::AxisConfig& rule) {
   return rule.range ? rule.range->to : rule.values.back();
+}
+
+// Halving resolves a fixed part of the range, but stakes and costs span many orders of magnitude. So a value near the
+// beginning of its range is refined on a logarithmic scale, until it is at most a tenth above one that is too little.
+void find_least(const config::AxisConfig& rule, Value& high, Value& low, const auto& judge, int halvings) {
+  constexpr double kSmallPart = 0.125, kNearRatio = 1.1, kStepTowardsZero = 16;
+  constexpr int kLogarithmicSteps = 12;
+  const auto halfway = [&](const Value& a, const Value& b) { return short_value_between(rule, a, b); };
+  const Value end = high;
+  bisect(high, low, halfway, judge, halvings);
+  if (!rule.range || !end.is_number() || !low.is_number() || !high.is_number() || low.number() < 0 ||
+      high.number() > kSmallPart * end.number())
+    return;
+  const auto geometric_mean = [&](const Value& above, const Value& below) -> std::optional<Value> {
+    const double upper = above.number(), lower = below.number();
+    if (upper <= kNearRatio * lower) return std::nullopt;
+    const double middle =
+        std::stod(fmt::format("{:.3g}", lower > 0 ? std::sqrt(upper * lower) : upper / kStepTowardsZero));
+    if (!rule.range->whole) return Value{middle};
+    return std::floor(middle) > lower ? Value{static_cast<std::uint64_t>(middle)} : halfway(above, below);
+  };
+  bisect(high, low, geometric_mean, judge, kLogarithmicSteps);
 }
 
 std::string verdict_key(const Candidate& candidate, const Setting& setting, double tolerance) {
@@ -116,9 +139,8 @@ void RepairSearch::bisect_against_all() {
     // A value that stops the network is no repair, but a milder one may be.
     return lets_the_network_run(value) ? accept_if_enough(value) : Verdict::not_profitable;
   };
-  const auto between = [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); };
   if (Value high = strictest_of(rule_); judge(high) == Verdict::not_profitable)
-    bisect(high, report_.low, between, judge, kHalvings);
+    find_least(rule_, high, report_.low, judge, kHalvings);
 }
 
 bool RepairSearch::lets_the_network_run(const Value& value) {
@@ -228,10 +250,8 @@ bool RepairSearch::reach_a_value_that_is_enough() {
 std::optional<Value> RepairSearch::least_against_known() {
   if (!reach_a_value_that_is_enough()) return std::nullopt;
   Value high = strictest_of(rule_);
-  bisect(
-      high, report_.low, [&](const Value& a, const Value& b) { return short_value_between(rule_, a, b); },
-      [&](const Value& value) { return judge_known(value, Step::bisection); },
-      report_.against.empty() ? kRepairHalvings : kPartialHalvings);
+  const auto judge = [&](const Value& value) { return judge_known(value, Step::bisection); };
+  find_least(rule_, high, report_.low, judge, report_.against.empty() ? kRepairHalvings : kPartialHalvings);
   return high;
 }
 
