@@ -213,6 +213,27 @@ class Cases(unittest.TestCase):
         self.assertEqual(study["summary.json"]["deviations"][0]["gaining_members"], ["ranks 1 to 10 by cost"])
         self.assertIn("8 strata stand for its 80 members", words(study))
 
+    def test_strata_are_not_counted_as_members(self):
+        stakes = listed(2000, *[1000] * 9, *[0.001] * 70)
+        config = network({"count": 80, "stake": stakes, "work_cost": 100_000}, [RIDE])
+        # Work grows faster than pay, so the largest holder saves most.
+        config["allocation"] = {"weighting": {"type": "power", "exponent": 2}}
+        config["incentives"]["reward"] = "stake"
+        config["game"]["repairs"] = []
+        text = words(play(config))
+        self.assertNotIn("of 8 miners", text)
+        self.assertIn("the largest holder of miners gains", text)
+        self.assertIn("ride pays for ranks 1 to 10 by stake", text)
+
+    # With four identities instead of one, a miner gets 4/7 of the token instead of 1/4, and registers three more.
+    def test_a_repair_is_as_exact_with_large_stakes_as_with_small_ones(self):
+        least = (4 / 7 - 1.01 / 4) / 3
+        for stake in (10, 1e5, 1e8):
+            rule = {"pointer": "/identity/registration_cost", "range": {"from": 0, "to": stake / 2}}
+            split = {"name": "split", "group": "miners", "axes": [{"pointer": "/identities", "values": [4]}]}
+            (repair,) = play(network({"stake": stake}, [split], game={"repairs": [rule]}))["summary.json"]["repairs"]
+            self.assertTrue(least / 1.1 < repair["low"] <= least <= repair["high"] < least * 1.1, repair)
+
     def test_pay_without_work_is_said_first(self):
         study = play(network({}, [RIDE], game={"coalitions": True}))
         self.assertRegex(study["text"], "^Pay does not depend on work: a free rider among miners gets 100 %")
@@ -324,6 +345,14 @@ class Cases(unittest.TestCase):
         self.assertIn("as_configured among cabal gains 100 % of honest pay", words(audited))
         self.assertIn("leave for workers (honest members earn nothing)", words(audited))
 
+    def test_honesty_is_unknown_if_only_validators_are_paid(self):
+        config = network({}, [], validators=[{"name": "validators", "count": 3}], consensus="yuma")
+        config["incentives"]["reward"] = {"type": "consensus", "withheld": 1}
+        del config["game"]["deviations"]
+        study = play(config)
+        self.assertEqual(study["summary.json"]["honesty"], "undecided")
+        self.assertIn("is unknown, because no miner is paid", words(study))
+
     def test_advice_says_what_it_does_not_stop(self):
         rule = {"pointer": "/identity/registration_cost", "range": {"from": 0, "to": 1}}
         study = play(network({"work_cost": 300_000}, [RIDE, SPLIT], game={"repairs": [rule]}))
@@ -362,6 +391,8 @@ class Cases(unittest.TestCase):
         study = play(network({}, [SPLIT], game={"repairs": [rule]}))
         self.assertIn("their costs are 400 % of their pay instead of 0.0 %", words(study))
         self.assertIn("With it, honest members lose money in these rounds", words(study))
+        study = play(network({"stake": 5000}, [SPLIT], game={"repairs": [rule | {"values": [0, 500]}]}))
+        self.assertIn("their costs are 2,000 times their pay", words(study))
 
     def test_advice_of_a_registration_cost_says_that_it_is_paid_once(self):
         rule = {"pointer": "/identity/registration_cost", "values": [0, 0.2]}

@@ -10,7 +10,8 @@ const measure = data.figures[data.measure] ?? {label: 'score'};
 const measureName = capitalised(measure.label), scoreText = writerOf(measure);
 // The single members get fewer pairs than the row itself, so they can all stay undecided beside a certain gain.
 const gainersText = (row) => !row.members_tried ? '–' :
-  `${row.gaining_members.length || (row.verdict === 'profitable' ? 'at least 1' : 0)} of ${row.members_tried}`;
+  `${row.gaining_members.length || (row.verdict === 'profitable' ? 'at least 1' : 0)} of ${row.members_tried}${/^(ranks|members) /.test(row.gaining_members[0] ?? '') ? ' strata' : ''}`;
+const memberText = ({member}) => member === 'random' ? 'a random member' : member === 'largest' ? 'the largest holder' : member;
 const kGain = 'gain, as a share of honest pay';
 const zeroPoints = (xs) => ({name: 'honest work', colour: 'soft', dash: 'dashed', symbol: 'none', points: xs.map((x) => ({x, y: 0}))});
 
@@ -23,7 +24,7 @@ const zeroLine = (colours) => ({type: 'custom', silent: true, tooltip: {show: fa
 function addCards() {
   const best = deviations.filter((row) => row.verdict === 'profitable').sort((a, b) => b.gain - a.gain)[0];
   addCard('Honest work', {exploitable: 'does not pay best', best_response: 'pays best', undecided: 'undecided'}[data.honesty] || 'unknown', `${plural(deviations.length, 'deviation')} tried in ${plural(data.runs, 'run')}`);
-  if (best) addCard('Largest gain of one member', inPercent(best.gain), `of ${data.basis_texts[deviations.indexOf(best)]}, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
+  if (best) addCard('Gain of the best deviation', inPercent(best.gain), `of ${data.basis_texts[deviations.indexOf(best)]}, on average for ${memberText(best)}, by ${strategyText(best)}; with its 95 % interval: [${inPercent(best.low)}, ${inPercent(best.high)}]`);
   const smallest = coalitions.filter((row) => row.high !== null).sort((a, b) => a.high - b.high)[0];
   if (smallest && !best) addCard('Stake that an attack needs', finePercent(smallest.high), `${plural(smallest.members, 'member')} of ${smallest.group}, by ${smallest.name}`);
   if (dynamics && dynamics.status !== 'cycle' && finite(dynamics.score) !== null) addCard(`${measureName} in the end`, scoreText(dynamics.score), finite(data.score) === null ? '' : `${scoreText(data.score)} if all are honest`);

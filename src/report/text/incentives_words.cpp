@@ -29,7 +29,6 @@ using game::GainRow;
 using game::StrategyReport;
 using statistics::Verdict;
 
-
 // Collects words under their keys, in the order in which the keys first appear.
 using WordsByKey = std::vector<std::pair<std::string, std::vector<std::string>>>;
 void add_word(WordsByKey& all, const std::string& key, std::string word) {
@@ -67,7 +66,7 @@ std::string largest_gain_text(const GainRow& row, const std::vector<GainRow>& al
                           : row.member.starts_with("member ") ? row.member
                           : is_stratum(row.member)            ? "one of the " + row.member
                                                               : "the one of " + row.member;
-  if (row.gaining_members.empty() || row.members_tried == 0 || is_stratum(row.member))
+  if (row.gaining_members.empty() || row.members_tried == 0 || is_stratum(row.gaining_members.front()))
     return fmt::format("with {}, {} of {} {}", row.strategy.text(), who, row.group, gain);
   return fmt::format("{} of {} {} gain{} alone with {}; {} {}", row.gaining_members.size(), row.members_tried,
                      row.group, row.gaining_members.size() == 1 ? "s" : "", row.strategy.text(), who, gain);
@@ -109,11 +108,13 @@ std::string costs_text(const game::RepairReport& repair) {
     return before == after ? "" : fmt::format("{} {} % of {} instead of {} %", name, after, unit, before);
   };
   const std::string work = change("checks add", &game::RuleCosts::extra_work, "the work");
+  const double spent = 1 - repair.costs_after.profit;
+  const std::string part_of_pay =
+      spent < 10 ? gain_percent_text(spent) + " % of" : format_count(static_cast<std::uint64_t>(std::llround(spent))) + " times";
   const std::string profit =
       causes_losses(repair)
-          ? fmt::format("honest members lose money: their costs are {} % of their pay instead of {} %",
-                        gain_percent_text(1 - repair.costs_after.profit),
-                        gain_percent_text(1 - repair.costs_before.profit))
+          ? fmt::format("honest members lose money: their costs are {} their pay instead of {} %",
+                        part_of_pay, gain_percent_text(1 - repair.costs_before.profit))
           : change("honest members keep", &game::RuleCosts::profit, "their pay");
   // The share of the pay that members keep does not show who is shut out.
   const std::string small = changes_rule(repair, "minimum_stake") ? "miners with less stake get no work" : "";
@@ -403,7 +404,8 @@ std::string deviations_text(const game::Report& report) {
   text += labelled_lines("honesty", describe_honesty(report)) + "\n";
   text += aligned_table({"deviation", "gain, % of honest pay", "95 % CI", "verdict"}, rows);
   for (const GainRow& row : report.deviations)
-    if (row.member != "random" && row.gaining_members.size() > 1 && row.gaining_members.size() < row.members_tried)
+    if (row.member != "random" && !row.gaining_members.empty() && row.gaining_members != std::vector{row.member} &&
+        row.gaining_members.size() < row.members_tried)
       text += wrapped_lines(
           "  ",
           fmt::format("Among {}, {} pays for {}.", row.group, row.strategy.text(), listed_words(row.gaining_members)), 2);
