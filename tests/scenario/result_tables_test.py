@@ -165,6 +165,11 @@ class Results(unittest.TestCase):
         self.write(PLAIN | {"protocol": {"deadline": "0.1 s", "dispatch": {}, "reassign": 3}})
         self.assertNotIn("probe", self.call("run net.json"))
 
+    def test_updates_that_a_quorum_cuts_off_are_no_faults(self):
+        miners = [{"count": 2}, {"count": 2, "upload": "1 kbit/s"}]
+        self.write({"seed": 1, "rounds": 1, "task": "synthetic", "miners": miners, "protocol": {"quorum": 2}})
+        self.assertRegex(self.call("run net.json"), r"faults +incomplete rounds 1\n")
+
     def test_stress_names_the_sizes_that_it_ignores(self):
         self.write(PLAIN)
         self.assertRegex(

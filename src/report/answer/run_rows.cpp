@@ -79,8 +79,7 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
     findings.add("losses", line, run.labelled("outcomes/", {}, {"late", "down", "lost", "rejected", "not_needed"}));
   findings.add(
       "faults", line,
-      run.labelled("faults/", {},
-                   {"incomplete_rounds", "reassigned_shards", "late_messages", "retransmissions", "duplicates"}));
+      run.labelled("faults/", {}, {"incomplete_rounds", "reassigned_shards", "retransmissions", "duplicates"}));
   findings.add("coordinator", line, run.labelled("", {}, {"coordinator/utilisation", "waits/deepest_queue"}));
   findings.add("dispatch", line,
                run.labelled("dispatch/", {"chunks", "stolen_shards", "work_moved", "pay_moved"}, {"backup_shards"}));
@@ -95,7 +94,7 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
                      config::shown_text(summary.graph->links.front().name), run.at("graph/links/0/busy_forward"),
                      run.at("graph/links/0/busy_back")),
                  "busiest link");
-  findings.add("traffic", detail, run.labelled("", {"messages", "bytes", "lost_messages"}));
+  findings.add("traffic", detail, run.labelled("", {"messages", "bytes", "lost_messages"}, {"faults/late_messages"}));
   findings.add("work", detail, run.labelled("", {"work/total", "compute_utilisation"}, {"work/largest_deviation"}));
   if (const auto idle = static_cast<std::uint64_t>(std::ranges::count(run.result.miners.shards, 0U)); idle > 0)
     findings.add("work", of_time, plural(idle, "miner"), "without work");
