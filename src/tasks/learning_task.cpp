@@ -52,9 +52,25 @@ std::string mended(const learning::AppliedPreparation& preparation) {
   return text;
 }
 
-// Whether the AUC is measured after each round. Accuracy is enough unless one of two classes is rare.
+// All rows decide, because the seed draws the test rows. These count only if they differ from the others by more than
+// chance explains, as a test file can.
+bool has_rare_class(const learning::Dataset& data) {
+  constexpr double kMostStandardErrors = 5;
+  const auto share_in = [](std::span<const std::uint32_t> labels) {
+    return static_cast<double>(std::ranges::count(labels, 0U)) / static_cast<double>(labels.size());
+  };
+  const auto ones = static_cast<std::size_t>(std::ranges::count(data.labels, 1U));
+  const double frequent = static_cast<double>(std::max(ones, data.rows() - ones)) / static_cast<double>(data.rows());
+  if (learning::TestRows{.most_frequent_class = frequent}.has_rare_outcome()) return true;
+  const learning::TestRows test = learning::describe_test_rows(data);
+  return test.has_rare_outcome() &&
+         std::abs(share_in(data.test().labels) - share_in(data.labels)) >
+             kMostStandardErrors * std::sqrt(frequent * (1 - frequent) / test.independent({}));
+}
+
+// Whether the AUC is measured after each round, and so judges the run. Accuracy is enough unless a class is rare.
 bool measures_auc(const TaskRequest& request, const learning::Dataset& data) {
-  return data.class_names.size() == 2 && (request.needs_auc || learning::describe_test_rows(data).has_rare_outcome());
+  return data.class_names.size() == 2 && (request.needs_auc || has_rare_class(data));
 }
 
 std::unique_ptr<learning::Model> model_for(const learning::LearningTaskConfig& task, const learning::Dataset& data) {

@@ -180,6 +180,8 @@ TEST(RunAnswer, JudgesARareOutcomeByItsAuc) {
   learning::ClassifierScores& scores = result.summary.scores.emplace();
   scores.positive = "died";
   scores.classes.push_back({.name = "died", .rows = 30, .figures = {}, .predicted = {}});
+  result.summary.metrics.resize(std::max(result.summary.metrics.size(), protocol::MetricId{"test_auc"}.index() + 1));
+  result.summary.metrics[protocol::MetricId{"test_auc"}.index()] = 0.8;
   scores.figures.auc = 0.8;  // The standard error is 0.049.
   EXPECT_THAT(printed(result), ContainsRegex(R"(AUC 0.80* \(95 % CI 0.[67][0-9]* to 0.[89].*of "died")"));
   scores.figures.auc = 0.58;

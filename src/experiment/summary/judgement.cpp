@@ -34,7 +34,8 @@ bool has_two_classes(const Summary& summary) {
 
 Measure fitting_measure(const Summary& summary) {
   if (summary.test_rmse) return Measure::rmse;
-  if (summary.test_rows && summary.test_rows->has_rare_outcome() && has_two_classes(summary)) return Measure::auc;
+  // The task decides whether its rounds measure the AUC. The test rows cannot, because they change with the seed.
+  if (summary.test_rows && round_metric(summary, "test_auc")) return Measure::auc;
   if (summary.test_accuracy) return Measure::accuracy;
   return summary.train_loss ? Measure::train_loss : Measure::time;
 }

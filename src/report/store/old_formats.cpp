@@ -23,6 +23,16 @@ void upgrade(experiment::RunResult& result) {
   if (result.rounds.size() > 1) result.summary.first_train_loss = result.rounds.front()["train_loss"];
 }
 
+// 0.1.0 and 0.2.0 stored no judgement of a run, and no AUC of its rounds, which marks a rare outcome.
+void upgrade(experiment::Summary& summary, const config::Value& document) {
+  if (document.find("judgement") != nullptr || !summary.scores || summary.scores->positive.empty() ||
+      !summary.test_rows || !summary.test_rows->has_rare_outcome())
+    return;
+  const std::size_t index = protocol::MetricId{"test_auc"}.index();
+  summary.metrics.resize(std::max(summary.metrics.size(), index + 1));
+  summary.metrics[index] = summary.scores->figures.auc;
+}
+
 // 0.1.0 and 0.2.0 stored no judgement of a trial.
 experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values) {
   const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));

@@ -12,6 +12,7 @@ namespace stakemine::report {
 
 void upgrade(Manifest& manifest);
 void upgrade(experiment::RunResult& result);
+void upgrade(experiment::Summary& summary, const config::Value& document);
 /// Before 0.6.0, an axis could have the name of a later column of its table.
 void upgrade_columns(std::vector<std::string>& columns);
 /// The outcome of a sweep's trial whose journal has only the values of the metrics.

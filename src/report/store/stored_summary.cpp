@@ -38,7 +38,9 @@ std::string text_of(const std::filesystem::path& file) {
 }
 
 experiment::Summary summary_from(const config::Value& document, const std::string& file) {
-  return read<experiment::Summary>(document, file);
+  auto summary = read<experiment::Summary>(document, file);
+  upgrade(summary, document);
+  return summary;
 }
 
 experiment::Timeline timeline_from(const config::Value& document, const std::string& file) {
