@@ -96,6 +96,7 @@ void read_number(double& out, const Value& value, const FieldOptions& options, R
   if (value.is_number()) number = value.number();
   if (value.is_string() && resolved.dimension != Dimension::none)
     number = parse_quantity(value.string(), resolved.dimension);
+  if (!number && value.is_string()) number = compound_quantity(value.string(), resolved.dimension);
   // A speed of "1 GFLOP" can only be meant per second.
   if (!number && value.is_string() && resolved.dimension == Dimension::speed)
     number = parse_quantity(value.string(), Dimension::work);

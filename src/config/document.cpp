@@ -140,7 +140,7 @@ void read_rest(Value document, const ListReader& lists, const std::vector<Overri
 
 Override Override::parse(std::string_view text) {
   const std::size_t equals = text.find('=');
-  Override change{pointer_tokens(text.substr(0, equals)), {}};
+  Override change{pointer_tokens((text.starts_with('/') ? "" : "/") + std::string{text.substr(0, equals)}), {}};
   if (equals == std::string_view::npos || change.path.empty())
     throw UserError(fmt::format("--set {}: expected /pointer=value, such as /miners/1/count=0", text));
   const std::string_view value = text.substr(equals + 1);

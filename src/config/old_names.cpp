@@ -58,6 +58,13 @@ void read_entry(const Field& field, const Entry& entry, const Value& source, voi
   // Errors and hints use the field's own spelling.
   const bool is_old = has_old_key(field, entry.key);
   const auto step = reader.enter(is_old ? entry.key : field.name());
+  // A section that may be left out is switched on with its defaults, or off.
+  if (entry.value.is_bool() && field.nested() != nullptr && !field.streamable() && !field.present(object)) {
+    Value defaults = Value::make_object();
+    defaults.line = entry.value.line;
+    if (entry.value.boolean()) field.read(object, defaults, reader);
+    return;
+  }
   if (!is_old) return field.read(object, entry.value, reader);
   Value translated = entry.value;
   translate_texts(translated, old_name);

@@ -4,6 +4,7 @@
 #include "stakemine/config/cell_text.hpp"
 
 #include "config/known_units.hpp"
+#include "config/table/quantity_cells.hpp"
 
 #include <algorithm>
 #include <array>
@@ -64,7 +65,7 @@ std::optional<std::size_t> find_spelling(std::span<const std::string_view> names
   auto found = std::ranges::find(names, written);
   if (found == names.end())
     if (const std::string form = common_form(written); !form.empty())
-      found = std::ranges::find(names, form, common_form);
+      found = std::ranges::find(names, form == "sync" || form == "async" ? form + "hronous" : form, common_form);
   return found == names.end() ? std::nullopt : std::optional{static_cast<std::size_t>(found - names.begin())};
 }
 
@@ -75,6 +76,21 @@ Value unquoted(const Value& value, Dimension dimension) {
   return plain;
 }
 
+std::optional<double> compound_quantity(std::string_view text, Dimension dimension) {
+  if (const std::size_t slash = text.find('/'); dimension == Dimension::share && slash != std::string_view::npos) {
+    const auto part = digits_as<std::uint32_t>(trimmed(text.substr(0, slash)));
+    const auto whole = digits_as<std::uint32_t>(trimmed(text.substr(slash + 1)));
+    if (part && whole > 0U && part <= whole) return static_cast<double>(*part) / whole.value_or(1);
+  }
+  // "5m" and "1:30" have two meanings.
+  const auto colons = std::ranges::count(text, ':');
+  const bool has_parts =
+      text.find_first_of("0123456789", text.find_first_not_of("0123456789.")) != std::string_view::npos;
+  if (dimension != Dimension::duration || !has_parts || colons == 1 || text.find(',') != std::string_view::npos)
+    return std::nullopt;
+  return seconds_of_parts(text, 1);
+}
+
 std::string both_meanings(std::string_view text, Dimension dimension) {
   const std::size_t end = std::min(text.find_first_not_of("0123456789.,"), text.size());
   const std::string_view number = text.substr(0, end), unit = trimmed(text.substr(end));
@@ -83,6 +99,8 @@ std::string both_meanings(std::string_view text, Dimension dimension) {
   if (number.find(',') != std::string_view::npos)
     return "; a comma may mark decimals or thousands, so write the number like 1.5 or 1500";
   if (dimension == Dimension::duration && unit == "m") return fmt::format(R"(; write "{0} min" or "{0} ms")", number);
+  if (dimension == Dimension::duration && unit.starts_with(':'))
+    return R"(; write hours, minutes and seconds, as in "0:01:30")";
   const std::string key = common_form(unit);
   const std::size_t power = key.empty() ? std::string_view::npos : std::string_view{"kmgt"}.find(key.front());
   if (power == std::string_view::npos) return {};

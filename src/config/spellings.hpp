@@ -25,6 +25,9 @@ namespace stakemine::config {
 /// Without a dimension, "10k" and "1.2M" are numbers too.
 [[nodiscard]] Value unquoted(const Value& value, Dimension dimension = Dimension::none);
 
+/// A share such as "2/3", or a duration such as "1m30s" or "00:01:30". Nothing for any other text.
+[[nodiscard]] std::optional<double> compound_quantity(std::string_view text, Dimension dimension);
+
 /// For a quantity with two meanings, such as "10 KB" or "1,5 s", an end of the error that says how to write each.
 /// Empty for any other text.
 [[nodiscard]] std::string both_meanings(std::string_view text, Dimension dimension);

@@ -89,7 +89,7 @@ TEST(Document, RefusesOverridesOfMissingPlaces) {
   EXPECT_EQ(read(kText, {"/nmae=7"}).error, "root.json: /nmae: unknown key; did you mean \"name\"?");
   EXPECT_EQ(read(kText, {"/items/1/count=70"}).error,
             "root.json:2: /items/1/count: 70 is not legal; expected a whole number from 0 to 9");
-  EXPECT_EQ(read(kText, {"name=7"}).error, "--set name=7: expected /pointer=value, such as /miners/1/count=0");
+  EXPECT_EQ(read(kText, {"=7"}).error, "--set =7: expected /pointer=value, such as /miners/1/count=0");
 }
 
 TEST(Document, AnOverrideBelowABareNameMakesItAnObject) {

@@ -198,7 +198,7 @@ TEST_F(BadInput, CommandLines) {
   EXPECT_EQ(run_program({}).status, 2);
   EXPECT_EQ(run_program({"rnu"}).status, 2);
   EXPECT_EQ(run_program({"run"}).status, 2);
-  refuse(kConfig, {"--set x=1: expected /pointer=value"}, {"--set", "x=1"});
+  refuse(kConfig, {"--set x: expected /pointer=value"}, {"--set", "x"});
   refuse(kConfig, {"--set /miners/7: no such element; the list has 2"}, {"--set", "/miners/7/count=1"});
   refuse(kConfig, {"/runtime/clock: \"wal\" is not legal", "did you mean \"wall\"?"}, {"--clock", "wal"});
 }

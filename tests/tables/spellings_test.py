@@ -43,17 +43,29 @@ class Spellings(InFolder):
             "/miners/0/stake=1.2M": "/miners/0/stake=1200000",
             "/report/attack_baselines=False": "/report/attack_baselines=false",
             "/miners/asia/count=7": "/miners/1/count=7",
+            "miners/asia/count=7": "/miners/1/count=7",
+            "/protocol/quorum=3/4": "/protocol/quorum=0.75",
+            "/protocol/mode=async": "/protocol/mode=asynchronous",
+            "/protocol/deadline=1m30s": "/protocol/deadline=90 s",
+            "/protocol/deadline=00:01:30": "/protocol/deadline=90 s",
+            "/network/tcp=true": "/network/tcp={}",
             "/miners/group2/count=7": "/miners/2/count=7",
         }.items():
             with self.subTest(written):
                 self.assertEqual(self.explained(written), self.explained(usual))
                 self.assertNotEqual(self.explained(written), self.explained())
 
+    def test_false_leaves_out_a_section(self):
+        self.assertEqual(self.explained("/network/tcp={}", "/network/tcp=false"), self.explained("/network=star"))
+
     def test_two_meanings_are_refused_with_both(self):
         for change, remedy in {
             "/task/result_size=10KB": '"10 kB" in powers of 1000, or "10 KiB"',
             "/miners/0/bandwidth=100 mb/s": '"100 Mbit/s" for bits, or "100 MB/s" for bytes',
             "/miners/0/latency=5m": '"5 min" or "5 ms"',
+            "/protocol/deadline=1:30": "hours, minutes and seconds",
+            "/protocol/deadline=1m30": "expected a duration",
+            "/protocol/quorum=4/2": "expected a share",
             "/miners/0/count=1,000": "like 1.5 or 1500",
             '/miners/0/count="2.5"': "a whole number",
             "/miners/africa/count=1": 'or the name "europe" or "asia"',
@@ -78,6 +90,7 @@ class Spellings(InFolder):
         text = json.dumps(self.inspect("stakes.csv")[0])
         for words in (
             ["run", "-", "--out=run"],
+            ["run", "-"],
             ["validate", "-"],
             ["explain", "-"],
             ["scale", "-", "--nodes=1,2", "--repetitions=1", "--no-advice", "--out=scale"],
@@ -87,6 +100,7 @@ class Spellings(InFolder):
             done = subprocess.run([PROGRAM, *words], input=text, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 0, (words, done.stderr))
         self.assertEqual(column_of("run/miners.csv", "stake", float), [3, 5])
+        self.assertTrue(Path("runs/stdin-1/summary.json").exists())
         self.assertIn("save standard input", self.command("inspect", "-", status=2).stderr)
 
 

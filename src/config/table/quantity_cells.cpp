@@ -40,30 +40,6 @@ std::optional<double> seconds_of_clock(std::string_view text, double short_unit_
   return std::nullopt;
 }
 
-// A sum of numbers with units, which may end with a clock's time. Slurm writes days as "2-".
-std::optional<double> seconds_of_parts(std::string_view text, double short_unit_s) {
-  double total = 0;
-  while (!text.empty()) {
-    const std::string_view rest = text;
-    const std::optional<double> number = take_plain_number(text);
-    if (!number) return std::nullopt;
-    if (text.starts_with(':')) {
-      const std::optional<double> clock = seconds_of_clock(rest, total > 0 ? 60 : short_unit_s);
-      return clock ? std::optional{total + *clock} : std::nullopt;
-    }
-    const std::size_t end = std::min(text.find_first_of("0123456789"), text.size());
-    std::string_view unit = trimmed(text.substr(0, end));
-    text.remove_prefix(end);
-    if (unit.ends_with(',')) unit.remove_suffix(1);
-    if (unit == "m") unit = "min";
-    if (unit == "-" && text.find(':') <= 2) unit = "d";
-    const std::optional<double> part = in_base_unit(*number, unit, Dimension::duration);
-    if (!part) return std::nullopt;
-    total += *part;
-  }
-  return total;
-}
-
 // Python writes the numbers of PyTorch and NumPy as "tensor(1.5)" and "np.float64(1.5)".
 std::optional<double> number_of_python(std::string_view text) {
   if (!text.ends_with(')') || (!text.starts_with("tensor(") && !text.starts_with("np."))) return std::nullopt;
@@ -119,6 +95,29 @@ std::optional<double> seconds_of_full_date(std::string_view text) {
 }
 
 }  // namespace
+
+std::optional<double> seconds_of_parts(std::string_view text, double short_unit_s) {
+  double total = 0;
+  while (!text.empty()) {
+    const std::string_view rest = text;
+    const std::optional<double> number = take_plain_number(text);
+    if (!number) return std::nullopt;
+    if (text.starts_with(':')) {
+      const std::optional<double> clock = seconds_of_clock(rest, total > 0 ? 60 : short_unit_s);
+      return clock ? std::optional{total + *clock} : std::nullopt;
+    }
+    const std::size_t end = std::min(text.find_first_of("0123456789"), text.size());
+    std::string_view unit = trimmed(text.substr(0, end));
+    text.remove_prefix(end);
+    if (unit.ends_with(',')) unit.remove_suffix(1);
+    if (unit == "m") unit = "min";
+    if (unit == "-" && text.find(':') <= 2) unit = "d";
+    const std::optional<double> part = in_base_unit(*number, unit, Dimension::duration);
+    if (!part) return std::nullopt;
+    total += *part;
+  }
+  return total;
+}
 
 bool is_gap(std::string_view text) {
   return text.empty() || is_usual_missing_text(text);

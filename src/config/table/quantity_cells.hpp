@@ -15,6 +15,9 @@
 
 namespace stakemine::config {
 
+/// A sum of numbers with units, which may end with a clock's time. Slurm writes days as "2-".
+/// \param short_unit_s the unit of the last number in a time such as "1:30".
+[[nodiscard]] std::optional<double> seconds_of_parts(std::string_view text, double short_unit_s);
 /// Whether a cell is empty, or has a text such as "NA".
 [[nodiscard]] bool is_gap(std::string_view text);
 /// Whether the text is as long and as mixed as an address or a public key of a chain.

@@ -26,7 +26,7 @@ namespace {
 namespace fs = std::filesystem;
 
 fs::path numbered(const std::string& name, std::uint64_t number) {
-  return fs::path{"runs"} / fmt::format("{}-{}", name, number);
+  return fs::path{"runs"} / fmt::format("{}-{}", name_of_folder(name), number);
 }
 
 bool has_run(const fs::path& target) {

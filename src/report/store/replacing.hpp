@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,6 +22,11 @@ enum class FolderKind : std::uint8_t {
   plan,
   incentives,
 };
+
+/// The name of a config in the name of a folder. Standard input is "-", which commands would take for an option.
+[[nodiscard]] inline std::string name_of_folder(std::string_view name) {
+  return name == "-" || name.starts_with("--") ? "stdin" + std::string{name.substr(1)} : std::string{name};
+}
 
 /// Recognises a folder by its content. A symbolic link is foreign.
 [[nodiscard]] FolderKind kind_of_folder(const std::filesystem::path& folder);

@@ -332,7 +332,7 @@ NamedHash write_file_atomically(const fs::path& file, const std::function<void(s
 }
 
 fs::path numbered_directory(const fs::path& folder, std::string_view name, StudyStart start) {
-  const auto numbered = [&](std::uint64_t k) { return folder / fmt::format("{}-{}", name, k); };
+  const auto numbered = [&](std::uint64_t k) { return folder / fmt::format("{}-{}", name_of_folder(name), k); };
   std::uint64_t first_free = 1;
   while (path_exists(numbered(first_free))) ++first_free;
   return numbered(start == StudyStart::resume && first_free > 1 ? first_free - 1 : first_free);
