@@ -31,7 +31,8 @@ def inspect(
     miners: str | None = None,
     format: Mapping[str, Any] | None = None,
     describe: bool = False,
-    kind: Literal["nodes", "links", "pings", "trace", "tasks", "weights", "data"] | None = None,
+    kind: Literal["nodes", "links", "pings", "trace", "tasks", "weights", "data", "regression", "classification"]
+    | None = None,
     column: str | None = None,
 ) -> dict[str, Any]:
     """A config that uses a file, as `stakemine inspect` proposes it. Its doubts are warnings.

@@ -239,11 +239,23 @@ std::string PairTable::advice_for_gap(const Region& from, const Region& to) cons
                           : R"(use the table's names for the regions, and "columns" if each row is a pair)");
 }
 
+bool PairTable::warn_of_unequal_directions(const Region& from, const Region& to) const {
+  constexpr double kMostRatio = 10, kHarmless_s = 0.05;
+  const std::optional<double> there = direction(from, to).mean, back = direction(to, from).mean;
+  if (!there || !back || std::max(*there, *back) <= kMostRatio * std::min(*there, *back) + kHarmless_s) return false;
+  warn_of_input(path_,
+                fmt::format(R"(it has {} from "{}" to "{}", but {} back, and both are used; if one of them is )"
+                            "a failed measurement, remove it",
+                            config::format_rounded_quantity(*there, values_.dimension), config::shown_text(from.text),
+                            config::shown_text(to.text), config::format_rounded_quantity(*back, values_.dimension)));
+  return true;
+}
+
 RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, double neutral) const {
   const std::vector<Region> all = find_regions(regions);
   RegionMatrix::Rows rows;
   constexpr double kUnlikelyDelay_s = 5;
-  bool has_told_zero = false, has_told_length = false;
+  bool has_told_zero = false, has_told_length = false, has_told_directions = false;
   const double stand_in = fills_gaps_ && !stand_in_ ? median() : stand_in_.value_or(0);
   std::size_t gaps = 0;
   std::string first_gap, advice;
@@ -268,6 +280,8 @@ RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, dou
         warn_of_input(path_, fmt::format(R"(a latency of {} between "{}" and "{}" is unlikely; check "unit")",
                                          config::format_rounded_quantity(*found, values_.dimension),
                                          config::shown_text(from.text), config::shown_text(to.text)));
+      if (values_.dimension == config::Dimension::duration && &from < &to && !has_told_directions)
+        has_told_directions = warn_of_unequal_directions(from, to);
       row.push_back(found.value_or(&from == &to ? neutral : stand_in));
     }
   }

@@ -78,6 +78,8 @@ class PairTable {
   [[nodiscard]] Direction direction(const Region& from, const Region& to) const;
   /// Also uses the opposite direction.
   [[nodiscard]] std::optional<double> value(const Region& from, const Region& to) const;
+  /// \return whether the latencies differ so much that it has warned.
+  [[nodiscard]] bool warn_of_unequal_directions(const Region& from, const Region& to) const;
   [[noreturn]] void refuse_value(Ends ends, const Region& from, const Region& to) const;
   [[nodiscard]] std::string advice_for_gap(const Region& from, const Region& to) const;
 

@@ -161,6 +161,7 @@ double presence(const std::string& name) {
       {"config.$schema", 0},
       {"config.description", 0},
       {"config.not_modelled", 0},
+      {"config.warnings", 0},
       {"validator_behavior.miners", 0.7},
       {"config.runtime", 0},  // the command line says on how many threads; the clock "wall" is not deterministic
       {"config.validators", 0.4},

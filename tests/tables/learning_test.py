@@ -276,6 +276,32 @@ class Proposals(InFolder):
             path = write_csv("a.csv", [["age", "level"], *([ROWS[i][1], cell(i)] for i in range(count))])
             self.assertEqual(self.inspect(path, "--label=level")[0]["task"]["model"], model)
 
+    def test_counts_with_one_peak_are_amounts_unless_the_user_decides(self):
+        one_peak = [4, 12, 25, 40, 34, 26, 18, 12, 8, 5, 3, 1, 2]
+        for counts, words, model in (
+            (one_peak, [], "linear_regression"),
+            (one_peak, ["--as=classification"], "softmax_regression"),
+            (one_peak[1::2] + one_peak[::2], [], "softmax_regression"),
+            ([30, 30, 30], ["--as=regression"], "linear_regression"),
+        ):
+            rows = [[value + i % 3, value] for value, count in enumerate(counts, 1) for i in range(count)]
+            config, said = self.inspect(write_csv("a.csv", [["x", "y"], *rows]), "--label=y", *words)
+            self.assertEqual(config["task"]["model"], model)
+            self.assertIn("the error was" if model == "linear_regression" else "the log loss was", said)
+
+    def test_the_measure_does_not_change_with_the_seed(self):
+        def measure(rows, seed, **data):
+            data |= {"type": "csv", "path": write_csv("a.csv", rows), "label": "y"}
+            task = {"type": "learning", "data": data, "placement": "iid"}
+            self.run_config({"seed": seed, "rounds": 1, "task": task, "miners": [{"count": 2}]})
+            return self.summary()["judgement"]["measure"], self.summary()["test_rows"]["most_frequent_class"] >= 0.8
+
+        for positives, expected in ((38, "scores/auc"), (42, "test_accuracy")):
+            rows = [["x", "y"], *([i % 13, int(i < positives)] for i in range(200))]
+            self.assertEqual({measure(rows, seed) for seed in range(1, 9)}, {(expected, True), (expected, False)})
+        rows = [[i % 13, i % 2, "train"] for i in range(600)] + [[i % 13, int(i < 10), "test"] for i in range(200)]
+        self.assertEqual(measure([["x", "y", "part"], *rows], 1, split_column="part")[0], "scores/auc")
+
     def test_a_placeholder_in_the_label_is_named_and_its_remedy_works(self):
         warning = 'column "outcome": -99 is far from its other numbers.*"missing_in_columns"'
         for cell in (lambda row: int(row[3] == "ill"), lambda row: row[2]):

@@ -25,6 +25,17 @@ class Lists(InFolder):
         super().setUp()
         Path("nodes.csv").write_text(NODES)
 
+    def test_a_bare_number_gets_the_unit_that_fits_the_other_cells(self):
+        for bare, unit in (("50", "Mbps"), ("2", "Gbps"), ("50000000", "bit/s")):
+            Path("a.csv").write_text(f"name,upload\na,200 Mbps\nb,1 Gbps\nc,{bare}\nd,20 Mbps\ne,90 Mbps\n")
+            config, said = self.inspect("a.csv", "--as=nodes")
+            self.assertEqual(config["miners"][0]["table"]["upload"]["unit"], unit)
+            self.assertIn(f'column "upload" in line 4 states no unit, so "{unit}" is a guess', said)
+
+    def test_a_run_names_a_bare_number_among_numbers_with_units(self):
+        Path("a.csv").write_text("upload\n40 Mbps\n50\n20 Mbps\n")
+        self.assertIn("has no unit in line 3", self.read_column("a.csv", "upload")[1])
+
     def test_a_row_is_a_miner_also_in_the_stored_config(self):
         said = self.run_config(listed(latency={"column": "rtt_ms", "round_trip": True})).stderr
         self.assertEqual(said.count('"where" takes 2 of 3 rows'), 1)

@@ -87,6 +87,31 @@ class Results(InFolder):
         self.command("report", "run")
         self.assertIn("the only latency", Path("run/report.html").read_text())
 
+    def test_the_guesses_of_inspect_reach_the_result(self):
+        pairs = "src,dst,avg\nfra,lon,15\nfra,sgp,16000\nfra,syd,\nlon,sgp,170\nsgp,fra,160\n"
+        leak = "x,copy,outcome\n" + "".join(f"{i % 7},{'ab'[i % 2]},{i % 2}\n" for i in range(80))
+        for text, phrases in (
+            ("hostname,ping,bandwidth\na,12,1000\nb,,100\nc,9,100\n", ["states no unit", "has no value in line 3"]),
+            (",fra,lon,nyc\nfra,0,0.015,0.085\nlon,0.015,0,0.072\nnyc,0.085,0.072,0\n", ["states no unit"]),
+            (pairs, ["omits 1 region", "but 160 ms back"]),
+            ("NODELIST NODES PARTITION STATE CPUS\ncn1 1 batch idle 32\ncn2 1 batch idle 64\n", ["speeds follow"]),
+            (leak, ["is ignored, because it"]),
+        ):
+            Path("a.csv").write_text(text)
+            config = self.inspect("a.csv", *(["--as=pings"] if text == pairs else []))[0] | {"rounds": 1}
+            self.assertEqual(len(config["warnings"]), 1, config)
+            self.assert_shown_once(phrases, "run", config, "--threads=1")
+
+    def test_listed_warnings_stay_until_they_are_removed(self):
+        config = SMALL | {"warnings": ["the stakes are old"]}
+        self.assert_shown_once(["stakes are old"], "scale", config, "--nodes=1,2", "--repetitions=1", "--no-advice")
+        self.run_config(config)
+        self.assertEqual(self.summary()["warnings"][0], "the stakes are old (from /warnings)")
+        stored = json.loads(Path("run/config.json").read_text())
+        self.assertEqual(stored["warnings"], config["warnings"])
+        self.run_config(stored, "--set=/warnings=[]")
+        self.assertNotIn("stakes are old", str(self.summary()))
+
     def test_a_terminal_gets_them_without_a_result(self):
         self.warnings_of("run", SMALL | {"miners": [{"speed": 2}]}, "--quiet")
         self.assertEqual(self.printed.count("has no unit"), 1)

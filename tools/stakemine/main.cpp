@@ -259,7 +259,7 @@ void add_inspect(CLI::App& app, InspectArguments& arguments) {
       ->required()
       ->type_name("FILE");
   inspect.add_option("--as", arguments.kind, "What the rows of the file are (default: guessed)")
-      ->type_name("nodes|links|pings|trace|tasks|weights|data");
+      ->type_name("nodes|links|pings|trace|tasks|weights|data|regression|classification");
   inspect.add_option("--column", arguments.column, "The column of durations, stakes or pings (default: by its name)")
       ->type_name("NAME");
   inspect.add_option("--label", arguments.label, "The column to predict (default: guessed from names and values)")

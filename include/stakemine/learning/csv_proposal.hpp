@@ -19,6 +19,7 @@ struct ProposalRequest {
   std::string label{}, holder{};  ///< names of columns; empty: guessed
   config::TableFormat format{};
   std::vector<std::string> more_files{};  ///< with the same columns; each file is a miner, unless `holder` is given
+  std::optional<Target> target{};         ///< whether the label holds classes or amounts; absent: guessed
 };
 
 /// How the proposed model did when it was trained on a sample of the rows.
@@ -53,10 +54,11 @@ struct CsvProposal {
   std::vector<MissingInColumn> missing_in_columns{};
   double learning_rate = 0.1;
   std::uint64_t rounds = 100;
-  bool compares = false;                 ///< the holders also train alone
-  std::optional<ProposalTrial> trial{};  ///< absent: the model is too large to try, or a run would be refused
-  bool is_label_by_place = false;        ///< the label is guessed, and its name does not speak for it
-  std::optional<std::size_t> group{};    ///< the column that names the patient of several rows
+  bool compares = false;                     ///< the holders also train alone
+  std::optional<ProposalTrial> trial{};      ///< absent: the model is too large to try, or a run would be refused
+  bool is_label_by_place = false;            ///< the label is guessed, and its name does not speak for it
+  std::optional<std::size_t> group{};        ///< the column that names the patient of several rows
+  std::vector<std::string> config_doubts{};  ///< those of `doubts` that a run of the config would not find itself
 
   [[nodiscard]] bool is_feature(std::size_t column) const {
     return column != label && column != holder && column != split && column != group &&

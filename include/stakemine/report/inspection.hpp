@@ -15,13 +15,15 @@ namespace stakemine::report {
 
 /// What the rows of a file are.
 enum class FileKind : std::uint8_t {
-  nodes,    ///< miners, with their stakes, speeds or links
-  links,    ///< the cables of a topology
-  pings,    ///< measurements from end to end: a list of pairs, or a matrix
-  trace,    ///< outages, or events of miners that join and leave
-  tasks,    ///< tasks, with their durations
-  data,     ///< examples to learn from
-  weights,  ///< the weights that validators gave to miners
+  nodes,           ///< miners, with their stakes, speeds or links
+  links,           ///< the cables of a topology
+  pings,           ///< measurements from end to end: a list of pairs, or a matrix
+  trace,           ///< outages, or events of miners that join and leave
+  tasks,           ///< tasks, with their durations
+  data,            ///< examples to learn from
+  weights,         ///< the weights that validators gave to miners
+  regression,      ///< data whose label is an amount
+  classification,  ///< data whose label is a class
 };
 
 /// Reads the value of `--as`; nothing if it is empty. \throws UserError

@@ -85,6 +85,7 @@ class QuantityReader {
     if (starts_ && cell < 0) throw table_.error(column_, "the task ends before it starts; correct or remove the row");
     const double value = cell / options_.divide_by.value_or(1);
     lacks_unit_ = lacks_unit_ || cells_.lacks_unit();
+    if (value > 0) (cells_.lacks_unit() ? bare_ : stated_).add(table_.line());
     if (!std::isfinite(value) || !cell_.range.contains(value))
       throw table_.error(column_,
                          fmt::format(R"("{}" is not legal; expected {} {}{})", shown_text(table_.text(column_)),
@@ -125,6 +126,12 @@ class QuantityReader {
   }
 
   void check_unit_of_bare_numbers() const {
+    if (bare_.size() > 0 && stated_.size() > 0 && cell_.dimension != Dimension::none &&
+        cell_.dimension != Dimension::share)
+      return warn_of_input(table_.path(),
+                           fmt::format(R"(column "{}" has no unit in {}, unlike its other lines, so {} is assumed; )"
+                                       R"(write the unit into the file, or add "unit" beside "column")",
+                                       name_, bare_.text(), base_unit(cell_.dimension)));
     const double median = median_of(values_);
     const std::string_view likely = values_.empty() ? "" : likely_unit(median, cell_.dimension, field_);
     if (likely.empty()) return;
@@ -160,7 +167,7 @@ class QuantityReader {
   std::string name_;
   QuantityCells cells_;
   std::optional<QuantityCells> starts_;
-  LineList gaps_;
+  LineList gaps_, bare_, stated_;  // The last two have numbers without and with a unit.
   std::vector<double> values_;
   std::string last_name_;  // the first text before the last value
   // Lines of the last value, of that value if its row is named like a total, and of an empty line after it; or 0.

@@ -336,6 +336,7 @@ const config::ObjectDescription& ExperimentConfig::description() {
           .field("not_modelled", &ExperimentConfig::not_modelled,
                  "What this config leaves out of the system that it describes, as short phrases. The summary and the "
                  "page list them under \"not modelled\".")
+          .field(WarningsField{})
           .field("seed", &ExperimentConfig::seed, "Seed of all random numbers.", {.required = true})
           .field("rounds", &ExperimentConfig::rounds, "Number of rounds.",
                  {.range = config::between(1, 1e12), .required = true})

@@ -3,6 +3,7 @@
 
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/units.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
@@ -63,7 +64,45 @@ std::string name_in_result(const std::filesystem::path& file, const ExperimentCo
   return (needs_folder ? file.parent_path().filename() / file.filename() : file.filename()).string();
 }
 
+using WarningsCodec = config::Codec<std::vector<std::string>>;
+constexpr std::string_view kListedMark = " (from /warnings)";
+
+std::vector<std::string> listed_warnings(const void* config) {
+  std::vector<std::string> texts;
+  for (const std::string& warning : static_cast<const ExperimentConfig*>(config)->input_warnings)
+    if (warning.ends_with(kListedMark)) texts.push_back(warning.substr(0, warning.size() - kListedMark.size()));
+  return texts;
+}
+
 }  // namespace
+
+WarningsField::WarningsField()
+    : Field("warnings",
+            "Sentences that every result repeats as warnings. `inspect` lists its guesses here; remove each one when "
+            "you have checked it.",
+            {}) {}
+
+void WarningsField::read(void*, const config::Value& value, config::Reader& reader) const {
+  std::vector<std::string> texts;
+  WarningsCodec::read(texts, value, options(), reader);
+  for (const std::string& text : texts) warn_of_input(reader.file(), text + std::string{kListedMark});
+}
+
+void WarningsField::write(const void* object, config::JsonWriter& writer) const {
+  WarningsCodec::write(listed_warnings(object), options(), writer);
+}
+
+bool WarningsField::present(const void* object) const {
+  return !listed_warnings(object).empty();
+}
+
+config::Value WarningsField::schema(config::SchemaBuilder& builder) const {
+  return WarningsCodec::schema(options(), builder);
+}
+
+std::string WarningsField::type_text() const {
+  return WarningsCodec::type_text(options());
+}
 
 std::vector<std::string> with_input_warnings(std::vector<std::string> known, const InputWarnings& found,
                                              const ExperimentConfig& config) {
@@ -82,12 +121,16 @@ std::vector<std::string> with_input_warnings(std::vector<std::string> known, con
 std::vector<std::string> input_warnings_after(const std::vector<config::Override>& edits,
                                               const ExperimentConfig& config, const ExperimentConfig& edited) {
   std::vector<std::string> all = config.input_warnings;
+  std::erase_if(all, [&](const std::string& warning) {
+    return warning.ends_with(kListedMark) && std::ranges::count(edited.input_warnings, warning) == 0;
+  });
   for (const std::string& warning : edited.input_warnings) {
     const auto is_cause = [&](const config::Override& edit) {
       return warning.starts_with(config::pointer_of(edit.path));
     };
-    if ((!warning.starts_with('/') || std::ranges::any_of(edits, is_cause)) && std::ranges::count(all, warning) == 0)
-      all.push_back(warning);
+    const bool is_true =
+        !warning.starts_with('/') || warning.ends_with(kListedMark) || std::ranges::any_of(edits, is_cause);
+    if (is_true && std::ranges::count(all, warning) == 0) all.push_back(warning);
   }
   return all;
 }

@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
+#include <map>
 #include <span>
 #include <string_view>
 
@@ -180,12 +182,31 @@ std::size_t label_by_place(const CsvProfile& profile, std::span<const LabelCandi
   return last_likely.value_or(candidates.back().column);
 }
 
+// Neighbouring amounts are about equally frequent, so their histogram has one peak and a thin tail. The codes of
+// classes have similar frequencies, or unrelated ones.
+bool has_histogram_of_amounts(const ColumnProfile& column) {
+  constexpr double kLeastPeakOverTail = 8, kMostRoughness = 1.3;
+  std::map<double, double> rows_of;
+  for (const auto& [text, count] : column.values)
+    if (double number = 0; config::parse_number(text, number)) rows_of[number] += static_cast<double>(count);
+  double all = 0, peak = 0, last = 0, steps = 0;
+  for (const auto& [number, rows] : rows_of) {
+    all += rows;
+    peak = std::max(peak, rows);
+    steps += std::abs(rows - last);
+    last = rows;
+  }
+  // With a single peak, the steps up and down add up to twice its height.
+  return peak > kLeastPeakOverTail * last && steps + last <= kMostRoughness * 2 * peak && 2 * peak < all;
+}
+
 }  // namespace
 
 bool is_name_of_amount(std::string_view name) {
-  constexpr std::array<std::string_view, 22> kAmounts{
-      "amount", "charge", "fee", "bill", "salary", "income", "revenue", "sales",  "spend", "expenses", "payment",
-      "kosten", "preis",  "eur", "usd",  "gbp",    "chf",    "days",    "nights", "hours", "minutes",  "duration"};
+  constexpr std::array<std::string_view, 24> kAmounts{"amount",  "charge", "fee",     "bill",     "salary",  "income",
+                                                      "revenue", "sales",  "spend",   "expenses", "payment", "kosten",
+                                                      "preis",   "eur",    "usd",     "gbp",      "chf",     "days",
+                                                      "nights",  "hours",  "minutes", "duration", "tage",    "dauer"};
   constexpr std::array<std::string_view, 20> kClasses{
       "class", "category", "cat", "range",  "band",   "bracket", "level",  "tier",    "group",    "grade",
       "type",  "code",     "id",  "status", "center", "centre",  "method", "outcome", "quartile", "label"};
@@ -216,7 +237,8 @@ bool holds_quantity(const ColumnProfile& column) {
   }
   const bool is_count =
       has_single_row && column.least >= 0 && column.least <= 1 && column.greatest >= 2 * static_cast<double>(values);
-  return values > CsvProposal::kMostClasses || !column.has_whole_numbers || rows < 2 * values || is_count;
+  return values > CsvProposal::kMostClasses || !column.has_whole_numbers || rows < 2 * values || is_count ||
+         has_histogram_of_amounts(column);
 }
 
 bool marks_test_rows(const ColumnProfile& column) {

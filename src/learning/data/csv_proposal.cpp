@@ -27,6 +27,11 @@ config::TableReader open_again(const ProposalRequest& request, const std::string
   return config::TableReader{file, {.text = {.format = request.format, .column = request.label}}};
 }
 
+void doubt_config(CsvProposal& proposal, const std::string& doubt) {
+  proposal.doubts.push_back(doubt);
+  if (!doubt.empty()) proposal.config_doubts.push_back(doubt);
+}
+
 // Makes a text a value in the columns of texts. It stays a missing value in the other columns that have it.
 void keep_as_value(const std::string& text, CsvProposal& proposal) {
   std::erase(proposal.profile.format.missing_texts, text);
@@ -73,9 +78,9 @@ void settle_markers(CsvProposal& proposal) {
     const ColumnProfile& column = profile.columns[i];
     if (column.kind != FieldKind::text) continue;
     if (column.values.contains("None") && keeps_none)
-      proposal.doubts.push_back(fmt::format(R"(column "{}": "None" counts as a value; if it stands for a missing )"
-                                            R"(one, add it to "missing_texts" and set "missing" to "fill")",
-                                            column.name));
+      doubt_config(proposal, fmt::format(R"(column "{}": "None" counts as a value; if it stands for a missing )"
+                                         R"(one, add it to "missing_texts" and set "missing" to "fill")",
+                                         column.name));
     for (const auto& [marker, count] : column.markers)
       if (!config::is_spreadsheet_error(marker))
         proposal.doubts.push_back(
@@ -153,9 +158,9 @@ void ignore_leaks(const CsvTable& sample, CsvProposal& proposal) {
         leak.kind == Leak::Kind::by_value || (leak.kind == Leak::Kind::of_one_class && partial == 1);
     if (is_ignored && leaks.size() < sample.fields.columns) {
       proposal.reasons_to_ignore[leak.column] = "gives the label away";
-      proposal.doubts.push_back(fmt::format(R"(column "{}" is ignored, because it {}; )"
-                                            R"(if it is known before the label is, remove it from "ignore")",
-                                            name, what_leak_tells(leak, label)));
+      doubt_config(proposal, fmt::format(R"(column "{}" is ignored, because it {}; )"
+                                         R"(if it is known before the label is, remove it from "ignore")",
+                                         name, what_leak_tells(leak, label)));
     } else {
       proposal.doubts.push_back(doubt_of_leak(leak, name, label));
     }
@@ -227,20 +232,21 @@ void doubt_texts(CsvProposal& proposal) {
     strays.insert(column.stray_texts.begin(), column.stray_texts.end());
   for (const std::string& text : strays)
     if (text.starts_with('<') || text.starts_with('>'))
-      proposal.doubts.push_back(fmt::format(
-          R"("{}" looks like a limit of measurement, but would become the column's mean; replace it by a number)",
-          text));
+      doubt_config(
+          proposal,
+          fmt::format(
+              R"("{}" looks like a limit of measurement, but would become the column's mean; replace it by a number)",
+              text));
   for (std::size_t i = 0; i < profile.columns.size(); ++i) {
     const ColumnProfile& column = profile.columns[i];
     if (!proposal.split && column.values.size() == 2 && proposal.reasons_to_ignore[i] == "divides the rows")
-      proposal.doubts.push_back(
-          fmt::format(R"(column "{}" is ignored, and the test rows are drawn at random; to use it )"
-                      R"(as "split_column", write "train" and "test" in it)",
-                      column.name));
+      doubt_config(proposal, fmt::format(R"(column "{}" is ignored, and the test rows are drawn at random; to use it )"
+                                         R"(as "split_column", write "train" and "test" in it)",
+                                         column.name));
     if (column.kind != FieldKind::text || i == proposal.group) continue;
     std::vector<std::string> texts;
     for (const auto& [text, count] : column.values) texts.push_back(text);
-    proposal.doubts.push_back(doubt_of_numbers_as_texts(column, proposal.reasons_to_ignore[i] == kTooManyTexts));
+    doubt_config(proposal, doubt_of_numbers_as_texts(column, proposal.reasons_to_ignore[i] == kTooManyTexts));
     if (proposal.reasons_to_ignore[i].empty()) proposal.doubts.push_back(doubt_of_spellings(column.name, texts));
   }
 }
@@ -250,10 +256,12 @@ void doubt_follow_up(CsvProposal& proposal) {
   const std::vector<ColumnProfile>& columns = proposal.profile.columns;
   for (std::size_t i = 0; i < columns.size(); ++i)
     if (proposal.is_feature(i) && may_be_time_until(columns[i], columns[proposal.label]))
-      proposal.doubts.push_back(fmt::format(
-          R"(column "{}" may be the time of follow-up, which is not known before "{}" is; if so, the scores )"
-          R"(are too good until you add it to "ignore")",
-          columns[i].name, columns[proposal.label].name));
+      doubt_config(
+          proposal,
+          fmt::format(
+              R"(column "{}" may be the time of follow-up, which is not known before "{}" is; if so, the scores )"
+              R"(are too good until you add it to "ignore")",
+              columns[i].name, columns[proposal.label].name));
 }
 
 bool has_one_value(config::TableReader table, const std::string& name) {
@@ -283,9 +291,11 @@ void ignore_lacking_columns(CsvProposal& proposal) {
                                   i == proposal.label ? "to be predicted" : "to name the miners"));
     if (!proposal.reasons_to_ignore[i].empty()) continue;
     proposal.reasons_to_ignore[i] = "not in every file";
-    proposal.doubts.push_back(fmt::format(
-        R"(column "{}" is ignored, because it is missing in {}; to use it, give it this name in every file)",
-        column.name, fmt::join(column.lacking, ", ")));
+    doubt_config(
+        proposal,
+        fmt::format(
+            R"(column "{}" is ignored, because it is missing in {}; to use it, give it this name in every file)",
+            column.name, fmt::join(column.lacking, ", ")));
   }
 }
 
@@ -345,7 +355,7 @@ CsvProposal propose_learning(const ProposalRequest& request) {
         proposal.holder.reset();
   const ColumnProfile& predicted = profile.columns[*label];
   proposal.is_label_by_place = request.label.empty() && !has_name_of_label(predicted);
-  proposal.predicts_number = holds_quantity(predicted);
+  proposal.predicts_number = request.target ? request.target == Target::numbers : holds_quantity(predicted);
   proposal.split = find_split(proposal);
   settle_stray_texts(proposal);
   settle_markers(proposal);
@@ -357,7 +367,7 @@ CsvProposal propose_learning(const ProposalRequest& request) {
   ignore_lacking_columns(proposal);
   proposal.group = guess_group(proposal, files, {.format = request.format, .column = request.label});
   if (proposal.group) proposal.reasons_to_ignore[*proposal.group].clear();
-  proposal.has_rare_outcome = is_rare_outcome(predicted);
+  proposal.has_rare_outcome = !proposal.predicts_number && is_rare_outcome(predicted);
   if (proposal.holder) proposal.miners = profile.columns[*proposal.holder].values.size();
   try {
     try_sample(request, proposal);

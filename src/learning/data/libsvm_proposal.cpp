@@ -49,7 +49,8 @@ double usual_length_of_rows(const Dataset& data) {
 
 }  // namespace
 
-std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file, const config::TableFormat& format) {
+std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file, const config::TableFormat& format,
+                                                 std::optional<Target> target) {
   constexpr std::uint64_t kMostDenseFeatures = 1024, kMostDenseNumbers = std::uint64_t{1} << 25;
   // Scaled rows have a mean squared length of at most 2. With the bias, the curvature is at most 3, so this is stable.
   constexpr double kRateOfScaledRows = 0.5;
@@ -63,6 +64,7 @@ std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file, const 
   proposal.data.standardize = is_small;
   proposal.data.storage = is_small ? Storage::dense : Storage::sparse;
   CsvProposal& training = proposal.training;
+  if (target) training.predicts_number = target == Target::numbers;
   const Dataset data =
       LibsvmSource{proposal.data}.load({.seed = CsvProposal::kSeed,
                                         .target = training.predicts_number ? Target::numbers : Target::classes,

@@ -18,7 +18,9 @@ struct LibsvmProposal {
 };
 
 /// Nothing if the regular file has another format. Reads all rows. \throws UserError for a faulty line.
+/// \param target absent: guessed.
 [[nodiscard]] std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file,
-                                                               const config::TableFormat& format);
+                                                               const config::TableFormat& format,
+                                                               std::optional<Target> target = {});
 
 }  // namespace stakemine::learning

@@ -31,11 +31,16 @@ constexpr std::array kKindsOfFiles{
     KindOfFile{FileKind::trace, "trace", "a trace of outages"},
     KindOfFile{FileKind::tasks, "tasks", "the times of tasks"},
     KindOfFile{FileKind::weights, "weights", "the weights that validators gave to miners"},
-    KindOfFile{FileKind::data, "data", "data to learn from"}};
+    KindOfFile{FileKind::data, "data", "data to learn from"},
+    KindOfFile{FileKind::regression, "regression", "data to learn amounts from"},
+    KindOfFile{FileKind::classification, "classification", "data to learn classes from"}};
 
-std::string names_of_kinds() {
+std::string names_of_kinds(FileKind last) {
   std::string names;
-  for (const KindOfFile& one : kKindsOfFiles) names += fmt::format("{}{}", names.empty() ? "" : "|", one.name);
+  for (const KindOfFile& one : kKindsOfFiles) {
+    names += fmt::format("{}{}", names.empty() ? "" : "|", one.name);
+    if (one.kind == last) break;
+  }
   return names;
 }
 
@@ -137,12 +142,13 @@ std::optional<FileKind> parse_file_kind(std::string_view name) {
   if (name.empty()) return std::nullopt;
   const auto* const found = std::ranges::find(kKindsOfFiles, name, &KindOfFile::name);
   if (found != kKindsOfFiles.end()) return found->kind;
-  throw UserError(fmt::format(R"(--as: "{}" is not legal; expected {})", config::shown_text(name), names_of_kinds()));
+  throw UserError(fmt::format(R"(--as: "{}" is not legal; expected {})", config::shown_text(name),
+                              names_of_kinds(FileKind::classification)));
 }
 
 std::string guess_in_words(FileKind kind) {
   return fmt::format("taken for {}; --as {} states the kind",
-                     std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind)->words, names_of_kinds());
+                     std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind)->words, names_of_kinds(FileKind::data));
 }
 
 FileKind guess_file_kind(const InspectOptions& options) {

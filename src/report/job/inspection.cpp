@@ -3,11 +3,13 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/experiment/config.hpp"
 #include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/local_descent.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/input_warnings.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
 #include "learning/data/libsvm_proposal.hpp"
@@ -32,6 +34,11 @@ using learning::ColumnProfile;
 using learning::CsvProfile;
 using learning::CsvProposal;
 using learning::FieldKind;
+
+std::optional<learning::Target> stated_target(const InspectOptions& options) {
+  if (options.kind == FileKind::regression) return learning::Target::numbers;
+  return options.kind == FileKind::classification ? std::optional{learning::Target::classes} : std::nullopt;
+}
 
 bool has_classes(const ColumnProfile& column) {
   return column.values.size() >= 2 && column.values.size() <= CsvProposal::kMostClasses;
@@ -76,10 +83,10 @@ std::string describe_doubts(const CsvProposal& proposal, const InspectOptions& o
                         printable(columns[proposal.label].name));
   if (proposal.is_label_by_place) text += "Its name does not speak for it, and a guess by place is often wrong.\n";
   if (const ColumnProfile& label = columns[proposal.label];
-      label.kind == FieldKind::number && label.values.size() > 2 && has_classes(label))
+      label.kind == FieldKind::number && label.values.size() > 2 && has_classes(label) && !stated_target(options))
     text += fmt::format("The numbers of \"{}\" are taken for {}.\n", printable(label.name),
-                        proposal.predicts_number ? R"(amounts; for classes, set "model" to "softmax_regression")"
-                                                 : R"(classes; for amounts, set "model" to "linear_regression")");
+                        proposal.predicts_number ? "amounts; for classes, add --as classification"
+                                                 : "classes; for amounts, add --as regression");
   if (options.miners.empty() && proposal.holder)
     text += fmt::format("It is a guess that \"{}\" says who holds a row; --miners names another column.\n",
                         printable(columns[*proposal.holder].name));
@@ -256,10 +263,10 @@ std::string proposed_config(const CsvProposal& proposal, const std::string& data
 Inspection inspect_libsvm(const learning::LibsvmProposal& found) {
   CsvProposal proposal = found.training;
   const learning::LibsvmSource::Options& data = found.data;
-  std::string text = fmt::format(
-      "{}: a LIBSVM file of {} and {}\n\nIts labels are taken for {}.\n", printable(data.path.path),
-      plural(found.rows, "row"), plural(found.features, "feature"),
-      proposal.predicts_number ? R"(numbers; if they are classes, set "model" to "softmax_regression")" : "classes");
+  std::string text =
+      fmt::format("{}: a LIBSVM file of {} and {}\n\nIts labels are taken for {}.\n", printable(data.path.path),
+                  plural(found.rows, "row"), plural(found.features, "feature"),
+                  proposal.predicts_number ? "numbers; for classes, add --as classification" : "classes");
   if (proposal.trial && !proposal.trial->beats_guess())
     text +=
         fmt::format("Warning: {}.\n", proposal.doubts.emplace_back("in a trial, nothing beats a guess of the label"));
@@ -274,7 +281,8 @@ Inspection inspect_table_to_learn(const InspectOptions& options) {
                                                      .label = options.label,
                                                      .holder = options.miners,
                                                      .format = options.format,
-                                                     .more_files = options.more_files});
+                                                     .more_files = options.more_files,
+                                                     .target = stated_target(options)});
   if (proposal.trial && !proposal.trial->beats_guess())
     proposal.doubts.push_back(
         fmt::format(R"(in a trial, nothing beats a guess of "{}"; the features may say little about it, the rows may )"
@@ -285,7 +293,7 @@ Inspection inspect_table_to_learn(const InspectOptions& options) {
   return {std::move(proposal), std::move(description), std::move(config)};
 }
 
-Inspection inspect_as(FileKind kind, const InspectOptions& options) {
+Inspection propose_as(FileKind kind, const InspectOptions& options) {
   if (!options.column.empty() && kind != FileKind::tasks && kind != FileKind::nodes && kind != FileKind::pings)
     throw UserError("--column: is only for tasks, nodes and pings; remove it, or state one of these with --as");
   if (!options.more_files.empty() && kind != FileKind::tasks && kind != FileKind::data)
@@ -304,9 +312,39 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
     case FileKind::weights:
       return propose_weights(options);
     case FileKind::data:
+    case FileKind::regression:
+    case FileKind::classification:
       break;
   }
   return inspect_table_to_learn(options);
+}
+
+// A run finds these itself, and only as long as they are true.
+InputWarnings::List warnings_of_reading(const std::string& config) {
+  const InputWarnings found;
+  try {
+    (void)experiment::read_config_text(config, "the proposed config", "");
+  } catch (const UserError&) {
+    return {};  // The run will say why.
+  }
+  return found.list();
+}
+
+// A run takes a guess in its config for the user's word, so the config lists the warnings that the run would lack.
+Inspection inspect_as(FileKind kind, const InspectOptions& options) {
+  const InputWarnings found;
+  Inspection inspection = propose_as(kind, options);
+  InputWarnings::List lasting = kind == FileKind::data ? InputWarnings::List{} : found.list();
+  if (!lasting.empty())
+    for (const auto& repeated : warnings_of_reading(inspection.config)) lasting.erase(repeated);
+  for (const std::string& doubt : inspection.proposal.config_doubts) lasting.emplace(options.file, doubt);
+  std::string lines;
+  for (const auto& [file, what] : lasting)
+    lines += (lines.empty() ? "\n    " : ",\n    ") +
+             quoted_json(printable(std::filesystem::path{file}.filename().string() + ": " + what));
+  if (!lines.empty())
+    inspection.config.insert(inspection.config.rfind("\n}"), ",\n  \"warnings\": [" + lines + "\n  ]");
+  return inspection;
 }
 
 // An error may come from a wrong guess.
@@ -322,7 +360,7 @@ Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try 
 Inspection inspect(const InspectOptions& options) {
   if (options.file == "-" && !std::filesystem::exists(options.file))
     throw UserError("-: the proposed config must name its file, so save standard input as one, and inspect that");
-  const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data;
+  const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data || stated_target(options);
   if (!options.label.empty() || !options.miners.empty()) {
     if (!may_be_data) throw UserError("--as: --label and --miners are only for data; remove them, or write --as data");
     return inspect_as(FileKind::data, options);
@@ -334,7 +372,8 @@ Inspection inspect(const InspectOptions& options) {
     return inspect_as(*options.kind, options);
   }
   const bool may_be_libsvm = can_be_read_again && options.more_files.empty() && options.column.empty();
-  const auto libsvm = may_be_libsvm ? learning::propose_for_libsvm(options.file, options.format) : std::nullopt;
+  const auto libsvm =
+      may_be_libsvm ? learning::propose_for_libsvm(options.file, options.format, stated_target(options)) : std::nullopt;
   const FileKind kind = libsvm || options.kind || !can_be_read_again ? FileKind::data : guess_file_kind(options);
   if (kind == FileKind::data && (!can_be_read_again || !options.more_files.empty())) return inspect_as(kind, options);
   Inspection inspection = libsvm ? inspect_libsvm(*libsvm) : inspect_as_guessed(kind, options);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Proposes a group of miners for a list of nodes.
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/input_notes.hpp"
 
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_column.hpp"
@@ -55,6 +56,7 @@ class NodeColumns {
     constexpr std::size_t kFewColumns = 3, kSomeColumns = 8;
     const std::size_t columns = table_.header().size();
     if (config::column_for(table_.header(), ColumnRole::label)) return false;
+    if (processors && table_.header().front() == "NODELIST") return true;  // Slurm's sinfo
     if (processors)
       return name && columns <= kSomeColumns && has_distinct_texts(*name) &&
              has_word_of(table_.header()[*name], {"host", "hostname", "node", "nodename", "machine", "server", "sn"});
@@ -270,17 +272,18 @@ class MinerProposal {
     const auto name_of = [&](std::size_t column) { return printable(table_.header()[column]); };
     if (columns.bare_speed) {
       const auto link = columns.quantities.find(ColumnRole::bandwidth);
-      made_.description += fmt::format(
-          "Warning: \"{}\" has no unit, and is taken for the speed of {}.\n", name_of(*columns.bare_speed),
-          link != columns.quantities.end()
-              ? R"(the link; if it is that of computing, change the key to "speed" and the unit to one like "Gflop/s")"
-              : R"(computing; if it is that of the link, change the key to "bandwidth" and the unit to one like "Mbit/s")");
+      warn_of_input(
+          table_.path(),
+          fmt::format(
+              "\"{}\" has no unit, and is taken for the speed of {}", name_of(*columns.bare_speed),
+              link != columns.quantities.end()
+                  ? R"(the link; if it is that of computing, change the key to "speed" and the unit to one like "Gflop/s")"
+                  : R"(computing; if it is that of the link, change the key to "bandwidth" and the unit to one like "Mbit/s")"));
     }
     if (columns.processors)
-      made_.description += fmt::format(
-          "Warning: speeds follow \"{}\", as if all processors were alike; \"unit\" and "
-          "\"divide_by\" set the speed of one.\n",
-          name_of(*columns.processors));
+      warn_of_input(table_.path(), fmt::format("speeds follow \"{}\", as if all processors were alike; \"unit\" and "
+                                               "\"divide_by\" set the speed of one",
+                                               name_of(*columns.processors)));
     if (!columns.stake) return;
     if (columns.is_stake_guessed)
       made_.description += fmt::format("It is a guess that \"{}\" has stakes.\n", name_of(*columns.stake));
@@ -294,8 +297,8 @@ class MinerProposal {
 
   void warn_of_texts(std::string_view key, ColumnRole role) {
     if (const auto column = config::usual_column_for(table_.header(), role); column && !used_.contains(*column))
-      made_.description += fmt::format("Warning: most cells of \"{}\" are empty or no {}, so it is not used.\n",
-                                       printable(table_.header()[*column]), key);
+      warn_of_input(table_.path(), fmt::format(R"(most cells of "{}" are empty or no {}, so it is not used)",
+                                               table_.header()[*column], key));
   }
 
   [[nodiscard]] config::CsvColumn::Options options_of(std::size_t column) const {
@@ -336,6 +339,8 @@ class MinerProposal {
         options.unit = "KiB/s";
       } else if (column == processors) {  // tell_of_guesses() warns of it.
         options.unit = config::name_key(options.column) == "cpumilli" ? "Mflop/s" : "Gflop/s";
+      } else if (const auto unit = unit_of_other_cells(table_, format_, column, dimension)) {
+        options.unit = unit;
       } else {
         options.unit = guess_unit(table_.path(), fmt::format(R"(column "{}")", config::shown_text(options.column)),
                                   config::median_of(cells.sample()), dimension, distances_of_pings(cells.sample()));

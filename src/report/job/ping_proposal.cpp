@@ -2,6 +2,7 @@
 /// Proposes a network of regions for measurements between them: a matrix, or a list of pairs.
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/table_units.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/wording.hpp"
 
@@ -187,7 +188,8 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
     if (!column) continue;
     network::MatrixFile file = matrix_file_of(table, format);
     file.columns = {table.header()[columns.ends.from], table.header()[columns.ends.to], table.header()[*column]};
-    if (config::QuantityCells{table, *column, dimension}.sample_lacks_unit()) file.unit = "";
+    if (config::QuantityCells{table, *column, dimension}.sample_lacks_unit())
+      file.unit = unit_of_other_cells(table, format, *column, dimension).value_or("");
     file.round_trip = columns.is_round_trip && dimension == config::Dimension::duration;
     all.emplace_back(file, dimension, config::QuantityCells{table, *column, dimension}.sample());
     used.insert(*column);
@@ -198,9 +200,9 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
     return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
   };
   if (!config::end_columns(table.header()) && has_numbers(0) && has_numbers(1))
-    remarks +=
-        "Warning: the numbers in the first two columns are taken for names of regions; if the file is a matrix, "
-        "make it square, or name its rows and columns.\n";
+    warn_of_input(table.path(),
+                  "the numbers in the first two columns are taken for names of regions; if the file is a matrix, "
+                  "make it square, or name its rows and columns");
   return all;
 }
 
@@ -308,10 +310,11 @@ Inspection propose_pings(const InspectOptions& options) {
   const ProposedLink link{all.back().is_time() ? BandwidthOf::others : BandwidthOf::paths};
   if (!all.front().is_time()) text += "The config has no latency between the regions.\n";
   if (!regions.omitted.empty())
-    text += fmt::format(
-        "Warning: the config omits {} without a value to \"{}\": {}.\n", plural(regions.omitted.size(), "region"),
-        printable(regions.hub),
-        printable(quoted_list(std::vector<std::string_view>(regions.omitted.begin(), regions.omitted.end()))));
+    warn_of_input(
+        options.file,
+        fmt::format(R"(the config omits {} without a value to "{}": {})", plural(regions.omitted.size(), "region"),
+                    regions.hub,
+                    quoted_list(std::vector<std::string_view>(regions.omitted.begin(), regions.omitted.end()))));
   text += fmt::format("The config puts the coordinator in \"{}\", and one miner in each region.\n{}",
                       printable(regions.hub), link.description);
   config::Value::Array listed;

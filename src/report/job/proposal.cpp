@@ -10,12 +10,15 @@
 
 #include "config/known_units.hpp"
 #include "config/table/json_table.hpp"
+#include "config/table/written_number.hpp"
 #include "core/printable.hpp"
 #include "core/shell_words.hpp"
 #include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
+#include <map>
 
 #include <fmt/core.h>
 
@@ -130,6 +133,36 @@ std::string guess_unit(const std::string& file, std::string_view subject, double
   }
   warn_of_guessed_unit(file, subject, "the median", median, guess, dimension);
   return std::string{guess.unit};
+}
+
+std::optional<std::string> unit_of_other_cells(const config::TableReader& head, const config::TableFormat& format,
+                                               std::size_t column, config::Dimension dimension) {
+  if (std::ranges::none_of(head.sample(), [&](const auto& row) { return config::is_measurement(row[column]); }))
+    return std::nullopt;
+  config::TableReader table{head.path(), {.text = {.format = format, .column = head.header()[column]}}};
+  config::QuantityCells cells{table, column, dimension};
+  std::vector<double> bare, stated;
+  std::map<double, std::string> units{{1, std::string{config::base_unit(dimension)}}};  // by their size
+  config::LineList lines;
+  while (table.next()) {
+    const double value = cells.value().value_or(0);
+    if (value <= 0) continue;
+    (cells.lacks_unit() ? bare : stated).push_back(value);
+    if (cells.lacks_unit()) lines.add(table.line());
+    const std::string unit = config::read_written_number(table.text(column)).unit;
+    if (const auto size = config::in_base_unit(1, unit, dimension)) units.emplace(*size, unit);
+  }
+  if (bare.size() > stated.size()) return std::nullopt;
+  if (bare.empty()) return units.at(1);  // A 0 needs no unit.
+  const double median = config::median_of(bare), ratio = median / config::median_of(stated);
+  std::vector<std::pair<double, std::string>> nearest(units.begin(), units.end());
+  std::ranges::sort(nearest, {}, [&](const auto& unit) { return std::abs(std::log(ratio * unit.first)); });
+  if (nearest.size() == 1)
+    nearest.emplace_back(0, dimension == config::Dimension::duration ? "ms" : config::unit_names(dimension).at(1));
+  warn_of_guessed_unit(
+      head.path(), fmt::format(R"(column "{}" in {})", config::shown_text(head.header()[column]), lines.text()),
+      bare.size() == 1 ? "the value" : "their median", median, {nearest[0].second, nearest[1].second}, dimension);
+  return nearest[0].second;
 }
 
 std::optional<std::size_t> column_with_units(const config::TableReader& table, config::Dimension dimension) {

@@ -73,6 +73,11 @@ enum class Distances : std::uint8_t { unknown, within_cluster };
 /// The likely unit of latencies, bandwidths or speeds with this median. Warns if another one is plausible too.
 [[nodiscard]] std::string guess_unit(const std::string& file, std::string_view subject, double median,
                                      config::Dimension dimension, Distances distances = Distances::unknown);
+/// For a column in which at least half of the numbers have a unit: the unit that fits the others, with a warning that
+/// names their lines. Nothing for any other column.
+[[nodiscard]] std::optional<std::string> unit_of_other_cells(const config::TableReader& head,
+                                                             const config::TableFormat& format, std::size_t column,
+                                                             config::Dimension dimension);
 inline constexpr double kLeastDate_s = 3.15e8;  ///< ten years
 /// The likely unit of points in time.
 [[nodiscard]] std::string_view guessed_unit_of_times(double first, double last);

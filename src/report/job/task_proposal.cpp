@@ -211,7 +211,10 @@ Inspection propose_tasks(const InspectOptions& options) {
                                   .values = nullptr,
                                   .format = options.format,
                                   .order_by = columns.order ? names[*columns.order] : ""};
-  const std::string unit = columns.stated_unit().value_or(columns.likely_unit());
+  std::optional<std::string> known_unit = columns.stated_unit();
+  if (!known_unit && !columns.start)
+    known_unit = unit_of_other_cells(table, options.format, columns.time, config::Dimension::duration);
+  const std::string unit = known_unit.value_or(columns.likely_unit());
   if (unit != "s") file.unit = unit;  // Without a unit, the reader warns of times such as 1:30.
   config::Value times = config::Value::make_object({{"type", "csv"}});
   const config::Value place = section_of_file(options.file, options.format);
@@ -230,7 +233,7 @@ Inspection propose_tasks(const InspectOptions& options) {
   const std::size_t tasks = seconds.size();
   const config::LogFormat* const log = config::log_format_of(names);
   const double median_s = (seconds[(tasks - 1) / 2] + seconds[tasks / 2]) / 2;
-  if (!columns.stated_unit())
+  if (!known_unit)
     warn_of_guessed_unit(options.file, fmt::format(R"(column "{}")", config::shown_text(file.column)), "the median",
                          median_s / config::in_base_unit(1, unit, config::Dimension::duration).value_or(1),
                          {unit, unit == "s" ? "ms" : "s"}, config::Dimension::duration);

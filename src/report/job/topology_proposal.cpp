@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Proposes a graph for a topology.
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
@@ -127,8 +128,8 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
   if (!has_hosts) return example_round(text, network, places.size());
   if (hosts)
     return example_round(text + "The miners have the values of their nodes:\n" + hosts->description, network, *hosts);
-  return example_round(text + "Warning: the nodes' bandwidths are not used; give each node a label of its own.\n",
-                       network, places.size());
+  warn_of_input(options.file, "the nodes' bandwidths are not used; give each node a label of its own");
+  return example_round(text, network, places.size());
 }
 
 }  // namespace stakemine::report
