@@ -21,7 +21,6 @@ Evidence evidence_of(std::span<const double> margins) {
 }
 
 Evidence evidence_despite_rare_losses(std::span<const double> margins, std::optional<double> worst_miss) {
-  constexpr std::size_t kSeedsWithoutLoss = 160;  // They show a fault that strikes 2 % of the runs, with 96 %.
   if (const Evidence evidence = evidence_of(margins); evidence != Evidence::held) return evidence;
   const auto [least, most] = std::ranges::minmax(margins);
   if (!worst_miss || most == 0)

@@ -14,6 +14,8 @@ struct ExperimentConfig;
 namespace stakemine::study {
 
 inline constexpr std::uint64_t kMostNewSeeds = 20;
+/// So many seeds show a fault that strikes 2 % of the runs, with a probability of 96 %.
+inline constexpr std::size_t kSeedsWithoutLoss = 160;
 
 /// Consecutive repetitions. The study's first seed is repetition 0.
 struct SeedRange {

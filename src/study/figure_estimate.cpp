@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/figure_estimate.hpp"
 
+#include "study/confirmation.hpp"
 #include "study/random_draws.hpp"
 #include "study/useful_work.hpp"
 
@@ -20,6 +21,7 @@ constexpr auto kLossFigures = std::to_array<std::string_view>({"lost_share", "de
 
 // Their slash keeps these names apart from those of users' figures.
 constexpr const char *kDrawsFact = "/random_draws", *kRiskFact = "/assignments_at_risk";
+constexpr const char* kChanceFact = "/chance_faults";
 
 std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
   const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
@@ -30,6 +32,33 @@ std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Obs
   std::map<std::uint64_t, std::vector<Observation>> settings;
   for (const Observation& one : runs) settings[one.setting].push_back(one);
   return settings;
+}
+
+ChanceFaults chance_faults_in(const network::FaultsConfig& faults, const experiment::Summary& summary) {
+  if (summary.lost_messages > 0 || (summary.faults && summary.faults->retransmissions > 0) ||
+      (summary.outcomes && (*summary.outcomes)[protocol::WorkOutcome::down] > 0))
+    return ChanceFaults::struck;
+  const bool crashes = std::ranges::count(faults.churn, network::WhenDown::crash, &network::ChurnConfig::effect) > 0;
+  return crashes || faults.can_lose_messages() ? ChanceFaults::escaped : ChanceFaults::possible;
+}
+
+// A fault that strikes every run is not rare. One seed is left to rests_on_one_seed(). \param runs of one setting.
+bool show_no_effect_of_faults(std::span<const Observation> runs) {
+  const auto all_have = [&](ChanceFaults faults) {
+    return std::ranges::all_of(runs, [&](const Observation& one) { return one.run.chance_faults == faults; });
+  };
+  if (runs.size() == 1 || runs.size() >= kSeedsWithoutLoss) return false;
+  if (all_have(ChanceFaults::none) || all_have(ChanceFaults::struck)) return false;
+  return all_have(ChanceFaults::escaped) ||
+         std::ranges::count(runs, runs.front().value, &Observation::value) == std::ssize(runs);
+}
+
+// Returns how much the jackknife adds to the linearised deviation of a run, as a multiple of that. The run's leverage
+// is its share of the time for the rate, and its share of the work for the inverse of the rate. The smaller one is
+// taken, because with equal times or equal work one of the two is a plain mean.
+double jackknife_excess(double weight, double relative_value, double runs) {
+  const double leverage = weight * std::min(1.0, relative_value);  // 1 for an average run
+  return leverage > 1 && leverage < runs ? (leverage - 1) / (runs - leverage) : 0;
 }
 
 // A rate's interval is symmetric on a logarithmic scale, and so is the upper end of a loss's. If no run has lost much,
@@ -80,18 +109,23 @@ Pooling pooling_of(std::string_view path) {
 std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const experiment::ExperimentConfig& config,
                                                   const experiment::RunResult& result) {
   // The question is as slow as writing the config, so it is asked only where an estimate needs the answer.
-  if ((trial.repetition > 0 && !config.faults.any()) || !has_random_draws(config)) return {};
+  const bool has_chance_faults = has_rare_faults(config);
+  if ((trial.repetition > 0 && !config.faults.any() && !has_chance_faults) || !has_random_draws(config)) return {};
   std::vector<experiment::KeyFigure> facts{{kDrawsFact, 1}};
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
+  if (has_chance_faults)
+    facts.push_back({kChanceFact, static_cast<double>(chance_faults_in(config.faults, result.summary))});
   return facts;
 }
 
 RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures, std::span<const std::optional<double>> values,
                   std::span<const experiment::KeyFigure> stored_facts) {
   const std::optional<double> round_s = named_value(key_figures, "round_s");
+  const double faults = named_value(stored_facts, kChanceFact).value_or(0);
   return {.time_s = round_s ? *round_s * work_in(values).value_or(RunWork{.rounds = 1}).rounds : 1,
           .assignments_at_risk = named_value(stored_facts, kRiskFact).value_or(0),
-          .has_random_draws = named_value(stored_facts, kDrawsFact).has_value()};
+          .has_random_draws = named_value(stored_facts, kDrawsFact).has_value(),
+          .chance_faults = static_cast<ChanceFaults>(std::lround(faults))};
 }
 
 double pooled_value(Pooling pooling, std::span<const Observation> runs) {
@@ -121,11 +155,22 @@ std::vector<double> linearised(Pooling pooling, std::span<const Observation> run
   std::vector<double> values(runs.size());
   std::ranges::transform(runs, values.begin(), &Observation::value);
   if (pooling != Pooling::rate) return values;
-  std::map<std::uint64_t, double> rates;
-  for (const auto& [setting, own] : by_setting(runs)) rates[setting] = pooled_value(pooling, own);
+  struct Pool {
+    double rate = 0, runs = 0, added = 0;
+  };
+  std::map<std::uint64_t, Pool> pools;
+  for (const auto& [setting, own] : by_setting(runs))
+    pools[setting] = {pooled_value(pooling, own), static_cast<double>(own.size())};
   const std::vector<double> weights = weights_of(pooling, runs);
-  for (std::size_t i = 0; i < runs.size(); ++i)
-    values[i] = rates[runs[i].setting] + weights[i] * (values[i] - rates[runs[i].setting]);
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    Pool& pool = pools[runs[i].setting];
+    const double deviation = weights[i] * (values[i] - pool.rate);
+    const double added = pool.rate > 0 ? deviation * jackknife_excess(weights[i], values[i] / pool.rate, pool.runs) : 0;
+    values[i] = pool.rate + deviation + added;
+    pool.added += added;
+  }
+  for (std::size_t i = 0; i < runs.size(); ++i)  // Their mean must stay the estimate.
+    values[i] -= pools[runs[i].setting].added / pools[runs[i].setting].runs;
   return values;
 }
 
@@ -144,6 +189,8 @@ FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Obser
   for (const auto& [seed, own] : of_seeds) found.by_seed[seed] = sample.emplace_back(statistics::mean(own));
   found.value = statistics::mean(sample);
   found.interval = interval_of_sample(estimator, sample, at_risk);
+  found.may_hide_rare_fault = std::ranges::any_of(
+      by_setting(runs), [](const auto& setting) { return show_no_effect_of_faults(setting.second); });
   return found;
 }
 

@@ -31,11 +31,20 @@ struct Estimator {
   statistics::Interval range{-std::numeric_limits<double>::infinity(), std::numeric_limits<double>::infinity()};
 };
 
+/// Says what became of the faults that strike a run by chance (has_rare_faults()). Journals store these numbers.
+enum class ChanceFaults : std::uint8_t {
+  none,      ///< the config has none
+  possible,  ///< they lose nothing, so the result does not tell whether one struck
+  escaped,
+  struck,
+};
+
 /// What an estimate must know of a run, apart from the figure.
 struct RunFacts {
   double time_s = 1;               ///< all runs weigh the same if their journal lacks the time
   double assignments_at_risk = 0;  ///< those that a random fault could have struck
   bool has_random_draws = false;   ///< known only for the first seed of a config
+  ChanceFaults chance_faults = ChanceFaults::none;
 };
 /// The facts that TrialRecord::figures keeps of a run.
 [[nodiscard]] std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial,
@@ -65,7 +74,8 @@ struct Observation {
 [[nodiscard]] std::vector<double> weights_of(Pooling pooling, std::span<const Observation> runs);
 /// [runs] numbers whose mean is the estimate, and whose spread gives its error, so that tests of means apply to them.
 /// They are the values themselves, except for a rate R: there they are R + weight · (value − R), the linearised ratio
-/// estimator (the delta method).
+/// estimator (the delta method). A run with much of both the time and the work pulls R towards its own value, so its
+/// deviation is enlarged as in the jackknife.
 [[nodiscard]] std::vector<double> linearised(Pooling pooling, std::span<const Observation> runs);
 
 struct FigureEstimate {
@@ -73,6 +83,9 @@ struct FigureEstimate {
   std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
   std::map<std::uint64_t, double> by_seed{};       ///< linearised, and averaged over the settings
   bool has_random_draws = false;
+  /// Whether faults strike by chance, but these seeds show no effect of them: none was struck, or all have the same
+  /// value although some were not struck. No comparison with such an estimate is confirmed.
+  bool may_hide_rare_fault = false;
 
   [[nodiscard]] bool rests_on_one_seed() const { return has_random_draws && by_seed.size() == 1; }
 };

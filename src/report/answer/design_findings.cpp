@@ -179,6 +179,8 @@ class DesignFindings {
     for (const study::Requirement& one : goal_->requirements)
       if (study::may_hold_by_chance(one, fresh) || may_hide_rare_loss(one, fresh))
         doubts.push_back(say("`{}` may hold only by chance", one.text));
+    if (doubts.empty() && fresh.estimate(goal_->objective.metric).may_hide_rare_fault)
+      return "faults strike by chance, and these seeds may have missed a rare one";
     return join_clauses(doubts, "; ");
   }
 

@@ -82,6 +82,12 @@ std::vector<experiment::RunNote> notes_of_trial(const study::TrialRecord& run) {
 
 }  // namespace
 
+std::string rare_fault_doubt(const std::string& names) {
+  if (names.empty()) return {};
+  return "not confirmed: faults strike by chance, and the seeds of " + names +
+         " may have missed a rare one (use more seeds)";
+}
+
 study::TrialRecord record_of(const experiment::RunResult& result) {
   study::TrialRecord record;
   record.key_figures = experiment::key_figures_of(result.summary);

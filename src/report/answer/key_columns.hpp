@@ -16,6 +16,10 @@ namespace stakemine::report {
 /// Stands before "undecided" in a verdict.
 inline constexpr const char* kRestsOnOneSeed = "this rests on one seed, so it is ";
 
+/// Says why a verdict is not confirmed; empty without names. \param names the compared rows whose estimates may hide a
+/// rare fault (study::FigureEstimate), as they stand in a sentence.
+[[nodiscard]] std::string rare_fault_doubt(const std::string& names);
+
 /// The runs behind one row of a table: a size, a cell or a design, under its seeds.
 struct RowRuns {
   std::string name;                               ///< as a warning names it, such as "100 nodes"

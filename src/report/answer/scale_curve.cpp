@@ -222,7 +222,8 @@ class CurveVerdict {
                      has_one_seed(leader) || std::ranges::all_of(few_seeds, has_one_seed) ? kRestsOnOneSeed : "",
                      nodes_of(few_seeds));
     if (!few_rounds.empty()) verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));
-    return verdict += ".";
+    const auto may_hide_fault = [&](const ScaleSize& size) { return size.estimate(column).may_hide_rare_fault; };
+    return join_clauses({verdict, rare_fault_doubt(nodes_of(sizes_where(sizes, may_hide_fault)))}, "; ") += ".";
   }
 
   const ScaleReport& report_;

@@ -173,7 +173,9 @@ class SweepFindings {
       if (one.failures.lossy == 0 && *among == 0) among = " of those that fail least";
     }
     quoted_.insert(best.cell);
-    const std::string rivals = close_rivals(names[Place::tie], names[Place::undecided], best.estimate);
+    std::string rivals = close_rivals(names[Place::tie], names[Place::undecided], best.estimate);
+    if (const std::string doubt = doubt_about(ranking.ranked); !doubt.empty())
+      rivals.insert(rivals.size() - 1, "; " + doubt);
     if (best.missing > 0 && best.failures.failed > 0)
       return say("Fewest failed runs: `{}`, which {}{}", best.name, best.failures.text(), rivals);
     return say("{} {}{}{}: `{}`{}, {}{}{}", is_higher ? "Highest" : "Lowest", measure_,
@@ -210,8 +212,9 @@ class SweepFindings {
     if (least->cell == most->cell) return say("{}: {}{}.", name, end(*most), failures);
     const bool is_single = most->estimate.rests_on_one_seed() || least->estimate.rests_on_one_seed();
     const char* const doubt = is_single ? ", with no clear difference from one seed" : ", with no clear difference";
-    return say("{}: from {} to {}{}{}.", name, end(*least), end(*most),
+    const Clause range = say("{}: from {} to {}{}{}", name, end(*least), end(*most),
                study::is_clearly_more(most->estimate, least->estimate) ? "" : doubt, failures);
+    return join_clauses({range, doubt_about(std::vector{*least, *most})}, "; ") += ".";
   }
 
   void add_doubts(const Ranking& ranking, Findings& findings) const {
@@ -221,7 +224,9 @@ class SweepFindings {
                        names_or_count(ranking.exceptions, "cell")));
     if (!ranking.to_confirm().empty()) {
       const auto [evidence, what] = confirmation_of(report_, judged_, ranking);
-      add_evidence(findings, evidence, ranking.seeds, what);
+      // A few more seeds do not remove the doubt that the verdict states.
+      if (evidence != study::Evidence::held || doubt_about(ranking.ranked).empty())
+        add_evidence(findings, evidence, ranking.seeds, what);
     }
     if (std::ranges::any_of(ranking.ranked, [](const Candidate& one) { return one.failures.lossy > 0; }))
       findings.add("loss", FindingRank::basis,

@@ -329,6 +329,13 @@ std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const Candidat
   return rows;
 }
 
+std::string doubt_about(std::span<const Candidate> compared) {
+  std::vector<std::string> names;
+  for (const Candidate& one : compared)
+    if (one.place != Place::set_aside && one.estimate.may_hide_rare_fault) names.push_back(one.name);
+  return rare_fault_doubt(names_or_count(names, "option"));
+}
+
 std::string_view name_of(Place place) {
   constexpr std::array<std::string_view, 5> kNames{"best", "tie", "undecided", "", ""};
   return kNames.at(static_cast<std::size_t>(place));

@@ -112,6 +112,8 @@ struct Candidate {
 [[nodiscard]] std::uint64_t network_of_cell(const study::Sweep& sweep, std::uint64_t cell);
 [[nodiscard]] Candidate cell_candidate(const JudgedSweep& judged, std::uint64_t cell);
 [[nodiscard]] std::vector<RowRuns> runs_of(const SweepReport& report, std::span<const Candidate> candidates);
+/// The rare_fault_doubt() about those of these candidates that are not set aside.
+[[nodiscard]] std::string doubt_about(std::span<const Candidate> compared);
 [[nodiscard]] Place place_beside(const Candidate& best, const Candidate& other);
 
 /// Orders the combinations of the axes that the designer of a network chooses. The other axes are the *setting*.

@@ -176,10 +176,11 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
   const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Evidence::refuted;
   const bool is_guess =
       std::ranges::any_of(ranking->ranked, [&](const Candidate& one) { return is_guess_against(*ranking, one); });
-  const Clause caveat = join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
-                                      chosen.failures.failed > 0 ? chosen.failures.text() : "",
-                                      is_refuted ? "refuted on new seeds" : "", is_guess ? "it rests on one seed" : ""},
-                                     "; ");
+  const Clause caveat =
+      join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
+                    chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : "",
+                    is_guess ? "it rests on one seed" : "", doubt_about(ranking->ranked)},
+                   "; ");
   if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat.text});
   return result;
 }
