@@ -64,8 +64,12 @@ def cross_table(runs: pandas.DataFrame, summary: pandas.DataFrame, measure: str,
         value = row.get("estimate", row["mean"])  # Sweeps that earlier releases pickled have no estimates.
         # Student's interval of a mean does not end at the figure's range, so a margin is never cut short.
         half = row["high"] - value if value == row["mean"] else 0
-        half = max(row.get("estimate_high", row["high"]) - value, value - row.get("estimate_low", row["low"]), half)
-        cells[tuple(row[axis] for axis in axes)] = _with_interval(value, half) + counted
+        low, high = row.get("estimate_low", row["low"]), row.get("estimate_high", row["high"])
+        half = max(high - value, value - low, half)
+        text = _with_interval(value, half)
+        if value - half < 0 <= low or high == 1 < value + half:  # The margin would reach beyond the figure's range.
+            text = f"{value:.3g} ({low:.3g} to {high:.3g})"
+        cells[tuple(row[axis] for axis in axes)] = text + counted
     values = [list(dict.fromkeys(runs[axis].tolist())) for axis in axes]
     columns: Sequence[tuple[object, ...]] = [(value,) for value in values[1]] if len(axes) == 2 else [()]
     head = [" / ".join(axes), *(str(column[0]) if column else measure for column in columns)]

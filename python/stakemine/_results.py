@@ -129,6 +129,8 @@ class Sweep(Study):
     def to_markdown(self, measure: str = "test_accuracy", *, rows: str | None = None) -> str:
         """The table of one axis against the other: each cell's estimate ± half its 95 % interval.
 
+        If that margin would reach below 0 or above 100 %, the cell has the ends of the interval instead.
+
         rows  the name of the axis that runs downwards; default: the first
         """
         return cross_table(self.runs, self.summary, measure, rows).markdown()

@@ -3,6 +3,7 @@
 
 import csv
 import json
+import math
 import pathlib
 import re
 import shutil
@@ -81,14 +82,21 @@ class Sweeps(unittest.TestCase):
         rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in self.sweep.to_markdown().splitlines()]
         self.assertEqual(rows[0], ["aggregation / learning_rate", "0.001", "0.01", "0.1"])
         self.assertEqual([row[0] for row in rows[2:]], LABELS["/aggregation"])
-        mean, margin = map(float, rows[3][3].split(" ± "))
+        mean, low, high = map(float, re.fullmatch(r"(.*) \((.*) to (.*)\)", rows[3][3]).groups())
         self.assertAlmostEqual(mean, self.last_curve[-1], delta=0.05)
-        self.assertAlmostEqual(margin, self.last_margin, delta=0.05)
+        self.assertAlmostEqual(mean * math.log(mean / low), self.last_margin, delta=0.05)  # on a logarithmic scale
+        self.assertEqual(high, 1)
         latex = self.sweep.to_latex(rows="learning_rate").splitlines()
         self.assertEqual(latex[2], r"learning\_rate / aggregation & R\&D\_1 & trim 20 \% \\")
-        self.assertTrue(latex[6].endswith(rows[3][3].replace("±", r"$\pm$") + r" \\"), latex)
+        self.assertTrue(latex[6].endswith(rows[3][3] + r" \\"), latex)
+        self.assertEqual(CrossTable([["1 ± 2"]]).latex().splitlines()[2], r"1 $\pm$ 2 \\")
         with self.assertRaisesRegex(sm.ConfigError, "expected one of test_accuracy"):
             self.sweep.to_latex("accuracy")
+
+    def test_keep_an_interval_within_the_range_of_its_figure(self):
+        changes = {"/faults/loss/rate": 1e-9, "/protocol/deadline": "1 h", "/rounds": 1}
+        sweep = sm.sweep("star-scaling", {"/miners/0/count": [10]}, set=changes, seeds=3, metrics=["lost_share"])
+        self.assertIn("| 0 (0 to 0.103) |", sweep.to_markdown("lost_share"))
 
     def test_say_if_a_cell_leaves_out_runs(self):
         target = self.sweep.runs.test_accuracy.iloc[:2].max()
