@@ -334,7 +334,8 @@ class Comparison(unittest.TestCase):
         replace_in("old/manifest.json", rb'"version": "[^"]*"', b'"version": "0.7.0"')
         self.assertEqual(stakemine("diff", "old", "new").stdout, "equal\n")
         rewrite_rows("old/scale.csv", lambda row: row | {"messages": "7"} if row["nodes"] == "8" else row)
-        self.assertRegex(stakemine("diff", "old", "new", status=1).stdout, r"1 line differs.* line 3\n +messages +7 ")
+        text = stakemine("diff", "old", "new", status=1).stdout
+        self.assertRegex(text, r"1 line differs.* line 3 \(nodes = 8\); cells that differ: 1 of \d\n +messages +7 ")
 
     def test_the_threads_of_a_scaling_study_are_no_difference(self):
         for threads in ("1", "2"):

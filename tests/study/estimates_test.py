@@ -99,6 +99,15 @@ class Intervals(Case):
         low, mean, high = (float(row[column]) for column in ("estimate_low", "estimate", "estimate_high"))
         self.assertTrue(0 < low < mean < 2 * mean - low < high <= 1, row)
 
+    def test_a_seed_that_takes_most_of_the_time_does_not_narrow_the_interval(self):
+        speed = {"type": "lognormal", "median": 1e9, "sigma": 8}
+        self.scale(JOB | {"miners": [{"count": 1, "speed": speed, "slowdown": {"type": "lognormal", "sigma": 0.5}}]}, 1, 5)
+        runs, [row] = self.rows("out/scale.csv"), self.summary("speed_up")
+        runs.sort(key=lambda run: float(run["virtual_time_s"]))
+        self.assertGreater(float(runs[-1]["virtual_time_s"]), 10 * float(runs[-2]["virtual_time_s"]))
+        self.assertAlmostEqual(float(row["estimate"]), total_over_total(runs, "speed_up"))
+        self.assertTrue(float(row["estimate_low"]) < total_over_total(runs[:-1], "speed_up") < float(row["estimate_high"]))
+
     def test_an_estimate_is_not_rounded_across_its_limit(self):
         self.sweep(NOISY, COUNT, [4], "round_s")
         mean = float(self.summary("round_s")[0]["mean"])
@@ -119,6 +128,21 @@ class Verdicts(Case):
         self.assertNotIn("Confirmed", text)
         self.assertEqual(self.read("out/advice.json")[0]["caveat"], "it rests on one seed")
         self.assertNotIn("undecided", self.sweep(JOB, *axis, repetitions=1))
+
+    def test_seeds_that_escape_a_rare_fault_confirm_nothing(self):
+        doubt, axis = "not confirmed: faults strike by chance", ("/task/shard_size", [0, "100 MB"], "round_s")
+        for network in (JOB, NOISY):
+            rare = STALLS | network | {"faults": {"loss": {"rate": 1e-6}}}
+            text = self.sweep(rare, *axis, repetitions=5)
+            self.assertIn(doubt, text)
+            self.assertNotIn("Confirmed", text)
+            self.assertIn(doubt, self.read("out/advice.json")[0]["caveat"])
+            self.assertIn(doubt, self.scale(rare, "2,40", 5))
+            self.assertIn(doubt, self.sweep(rare, COUNT, [2, 40], "round_s", repetitions=5))
+            self.assertIn("Not confirmed", self.sweep(rare, *axis[:2], least="round_s", repetitions=5))
+            self.assertIn("Confirmed", self.sweep(network, *axis, repetitions=5))
+        self.assertNotIn(doubt, self.scale(rare, "2,4", 160))
+        self.assertNotIn(doubt, self.scale(STALLS | {"faults": {"loss": {"rate": 0.3}}}, "20,40", 5))
 
     def test_two_seeds_in_the_same_order_are_no_proof(self):
         words = ("--nodes=100,1000", "--rounds=2", "--repetitions=2", "--seed=80", "--no-advice", "--out=out")
@@ -147,6 +171,31 @@ class Verdicts(Case):
         for count in (4, 20):
             self.call("run", "network.json", f"--set={COUNT}={count}", f"--out=run-{count}")
         self.assertIn("one seed leaves it undecided", self.call("report", "run-4", "run-20"))
+
+    def test_stored_runs_that_differ_only_in_their_seed_share_a_row(self):
+        self.write("network.json", NOISY)
+        for count in (4, 5, 40):
+            for seed in range(1, 5):
+                self.call("run", "network.json", f"--set={COUNT}={count}", f"--seed={seed}", f"--out={count}-{seed}")
+        text = self.call("report", "4-1", "5-1", "4-2", "5-2")
+        self.assertRegex(text, r"time: `miners count .`, .*; these seeds leave it undecided against `miners count .`")
+        text = self.call("report", *(f"{count}-{seed}" for count in (4, 40) for seed in range(1, 5)))
+        self.assertNotIn("undecided", text)
+        mean = fmean(self.read(f"40-{seed}/summary.json")["virtual_time_s"] for seed in range(1, 5))
+        self.assertAlmostEqual(float(text.partition("time: `miners count 40`, ")[2].split()[0]), mean, delta=0.1)
+
+    def test_real_and_simulated_times_are_not_ranked(self):
+        self.write("network.json", JOB | {"task": TASK | {"shard_work": 1}})
+        for clock in ("virtual", "wall"):
+            self.call("run", "network.json", f"--clock={clock}", f"--out={clock}")
+        self.assertIn("Nothing is ranked", self.call("report", "virtual", "wall"))
+
+    def test_diff_names_and_counts_the_cells_of_two_sweeps(self):
+        self.sweep(JOB, COUNT, [1, 2, 4], "round_s", repetitions=2)
+        (self.folder / "out").rename(self.folder / "before")
+        self.sweep(JOB, COUNT, [1, 3, 4], "round_s", repetitions=2)
+        self.assertIn("line 4 (x = 2); cells that differ: 1 of 3", self.call("diff", "before", "out", status=1))
+        self.assertIn("use `diff`", self.call("report", "before", "out", status=2))
 
 
 class Metrics(Case):

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/report/comparison.hpp"
+
 #include "stakemine/config/changes.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/answer.hpp"
@@ -10,8 +12,8 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
+#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/random_draws.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -37,6 +39,50 @@ std::vector<ConfigDifference> effective_differences(const std::vector<StoredRun>
   return differences;
 }
 
+// The places of the runs in one row of the table.
+using SeedGroup = std::vector<std::size_t>;
+
+// Runs that differ only in their seed share a row, unless that would leave a single row.
+std::vector<SeedGroup> seed_groups(const std::vector<StoredRun>& runs) {
+  const std::vector<ConfigDifference> differences = effective_differences(runs);
+  const auto is_seed = [](const ConfigDifference& one) { return one.pointer == "/seed"; };
+  const bool may_group = !std::ranges::all_of(differences, is_seed) && std::ranges::any_of(differences, is_seed);
+  std::vector<SeedGroup> groups;
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    const auto has_other_seed = [&](std::size_t other) {
+      return std::ranges::all_of(differences, [&](const ConfigDifference& one) {
+        return (one.values[run] != one.values[other]) == is_seed(one);
+      });
+    };
+    const auto group = std::ranges::find_if(
+        groups, [&](const SeedGroup& one) { return may_group && std::ranges::all_of(one, has_other_seed); });
+    (group == groups.end() ? groups.emplace_back() : *group).push_back(run);
+  }
+  return groups;
+}
+
+// Names each group by the fields in which it differs from the others, or else by the folder of its first run.
+std::vector<std::string> names_of_groups(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups) {
+  std::vector<StoredRun> firsts(groups.size());
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const std::filesystem::path folder = (runs[groups[i].front()].directory / "").parent_path();
+    firsts[i].directory =
+        folder.string() + (groups[i].size() > 1 ? fmt::format(" and {} more", groups[i].size() - 1) : "");
+    firsts[i].config = runs[groups[i].front()].config;
+    firsts[i].config.set("seed", 0);
+  }
+  return names_of(firsts);
+}
+
+// The mean of a figure in a group; empty if no run has it. \param value_of gives the optional value of a run.
+template <class ValueOf>
+std::string mean_in_group(const SeedGroup& group, std::string_view path, const ValueOf& value_of) {
+  std::vector<study::Observation> values;
+  for (const std::size_t run : group)
+    if (const std::optional<double> value = value_of(run)) values.push_back({*value, run});
+  return mean_text(path, values, group.size());
+}
+
 // Runs of different tasks have only their time in common.
 std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
   std::vector<Judgement> judgements;
@@ -50,8 +96,8 @@ std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
   return judgements;
 }
 
-// [runs] whether a run does too little useful work to be the fastest (study/useful_work.hpp).
-std::vector<bool> runs_with_less_work(const std::vector<StoredRun>& runs) {
+// [groups] whether a group does too little useful work to be the fastest (study/useful_work.hpp).
+std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups) {
   std::vector<std::vector<std::string>> paths;
   for (const ConfigDifference& one : effective_differences(runs)) paths.push_back(config::pointer_tokens(one.pointer));
   std::vector<study::JudgedFigure> figures{{"virtual_time_s"}};
@@ -61,30 +107,46 @@ std::vector<bool> runs_with_less_work(const std::vector<StoredRun>& runs) {
   if (std::ranges::all_of(runs, reaches_stop)) figures.push_back({"stop_when/reached"});
   const bool all_have_flop =
       std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop.has_value(); });
-  std::vector<bool> does_less(runs.size());
+  std::vector<bool> does_less(groups.size());
   for (const study::WorkMeasure& measure : study::implied_measures(figures, study::problem_size_of(paths))) {
-    const auto work = [&](const StoredRun& run) {
-      study::RunWork done = study::work_of(run.result.summary);
-      if (!all_have_flop) done.useful_flop = 0;
-      return measure.of(done);
+    const auto work = [&](const SeedGroup& group) {
+      double sum = 0;
+      for (const std::size_t run : group) {
+        study::RunWork done = study::work_of(runs[run].result.summary);
+        if (!all_have_flop) done.useful_flop = 0;
+        sum += measure.of(done);
+      }
+      return sum / static_cast<double>(group.size());
     };
+    const auto is_usable = [&](std::size_t run) { return experiment::judge(runs[run].result.summary).is_usable(); };
     double most = 0;
-    for (const StoredRun& run : runs)
-      if (experiment::judge(run.result.summary).is_usable()) most = std::max(most, work(run));
-    for (std::size_t i = 0; i < runs.size(); ++i)
-      does_less[i] = study::shortfall_of(work(runs[i]), most) > study::kToleratedShortfall;
+    for (const SeedGroup& group : groups)
+      if (std::ranges::all_of(group, is_usable)) most = std::max(most, work(group));
+    for (std::size_t i = 0; i < groups.size(); ++i)
+      does_less[i] = study::shortfall_of(work(groups[i]), most) > study::kToleratedShortfall;
   }
   return does_less;
 }
 
+bool has_real_time(const StoredRun& run) {
+  return run.result.summary.clock == "wall";
+}
+
+std::string label_among(const std::vector<StoredRun>& runs, std::string_view path) {
+  return path == "virtual_time_s" && std::ranges::any_of(runs, has_real_time) ? "time" : figure_of(path).label;
+}
+
 // Appends the figures that are no key figures, but in which these runs differ.
-void add_differing_columns(const std::vector<StoredRun>& runs, ResultTable& table) {
+void add_differing_columns(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups,
+                           ResultTable& table) {
   std::vector<JudgedRun> judged;
   for (const StoredRun& run : runs) judged.emplace_back(run.result);
   const auto add_if_different = [&](const char* path) {
-    const auto text = [&](const JudgedRun& run) { return run.at(path).text; };
-    const bool differs = std::ranges::adjacent_find(judged, std::not_equal_to{}, text) != judged.end();
-    if (differs) table.add_column(figure_of(path).label, judged, text);
+    const auto text = [&](const SeedGroup& group) {
+      return mean_in_group(group, path, [&](std::size_t run) { return judged[run].number(path); });
+    };
+    const bool differs = std::ranges::adjacent_find(groups, std::not_equal_to{}, text) != groups.end();
+    if (differs) table.add_column(label_among(runs, path), groups, text);
     return differs;
   };
   for (const char* path : {"rounds", "virtual_time_s"}) add_if_different(path);
@@ -101,41 +163,78 @@ void add_differing_columns(const std::vector<StoredRun>& runs, ResultTable& tabl
 }
 
 // A config that cannot be read again, such as one with Python functions, may have random draws.
-bool depends_on_seed(const StoredRun& run) try {
-  return !run.config_text.empty() &&
-         study::has_random_draws(experiment::read_config_text(run.config_text, "config.json", run.directory));
+study::RunFacts facts_of_stored_run(const StoredRun& run) try {
+  if (run.config_text.empty()) return {};
+  const experiment::ExperimentConfig config =
+      experiment::read_config_text(run.config_text, "config.json", run.directory);
+  return study::facts_in({}, {}, study::facts_to_store({}, config, run.result));
 } catch (const UserError&) {
-  return true;
+  return {.has_random_draws = true};
 }
 
-std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<RowRuns>& rows) {
+// A row of the table, by the measure that all runs have.
+struct JudgedRow {
+  std::size_t row = 0;
+  double failed_share = 0;
+  study::FigureEstimate estimate{};  // of the runs that have a usable result
+};
+
+// The rows that fail least and do enough work, with the best one first.
+std::vector<JudgedRow> ranked_rows(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups,
+                                   const std::vector<Judgement>& judgements, const std::vector<bool>& does_less) {
+  const ResultFigure figure = figure_of(path_of(judgements.front().measure));
+  std::vector<JudgedRow> ranked;
+  for (std::size_t row = 0; row < groups.size(); ++row) {
+    std::vector<study::Observation> values;
+    for (const std::size_t run : groups[row])
+      if (const std::optional<double> value = judgements[run].value; value && judgements[run].is_usable())
+        values.push_back({*value, runs[run].result.summary.seed, facts_of_stored_run(runs[run])});
+    if (values.empty() || does_less[row]) continue;
+    ranked.push_back({row, 1 - static_cast<double>(values.size()) / static_cast<double>(groups[row].size()),
+                      study::estimate_figure(estimator_of(figure.path), values)});
+  }
+  std::ranges::stable_sort(ranked, {}, [&](const JudgedRow& one) {
+    return std::pair{one.failed_share, figure.better == Better::higher ? -one.estimate.value : one.estimate.value};
+  });
+  return ranked;
+}
+
+std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups,
+                         const std::vector<RowRuns>& rows) {
   const std::vector<Judgement> judgements = common_judgements(runs);
   const bool by_time = judgements.front().measure == experiment::Measure::time;
   const ResultFigure figure = figure_of(path_of(judgements.front().measure));
+  if (by_time && std::ranges::any_of(runs, has_real_time) && !std::ranges::all_of(runs, has_real_time))
+    return "Nothing is ranked: some of these times are real, and others are simulated.";
   if (const auto differences = effective_differences(runs);
       differences.size() == 1 && differences.front().pointer == "/seed") {
     std::vector<study::Observation> values;
     for (const Judgement& one : judgements)
       values.push_back({one.outcome == experiment::Outcome::diverged ? NAN : one.value.value_or(NAN), values.size()});
-    return fmt::format("Mean {} of {}: {}.", figure.label, plural(runs.size(), "seed"),
+    return fmt::format("Mean {} of {}: {}.", label_among(runs, figure.path), plural(runs.size(), "seed"),
                        mean_text(figure.path, values, runs.size()));
   }
-  const std::vector<bool> does_less = by_time ? runs_with_less_work(runs) : std::vector<bool>(runs.size());
-  std::vector<std::size_t> order;
-  for (std::size_t run = 0; run < runs.size(); ++run)
-    if (judgements[run].is_usable() && judgements[run].value && !does_less[run]) order.push_back(run);
-  if (order.empty()) return "None of these runs has a usable result.";
-  std::ranges::stable_sort(order, ranks_before, [&](std::size_t run) { return judgements[run]; });
-  const Judgement& best = judgements[order.front()];
+  const std::vector<bool> does_less = by_time ? groups_with_less_work(runs, groups) : std::vector<bool>(groups.size());
+  const std::vector<JudgedRow> ranked = ranked_rows(runs, groups, judgements, does_less);
+  if (ranked.empty()) return "None of these runs has a usable result.";
+  const study::FigureEstimate& best = ranked.front().estimate;
+  const std::size_t best_row = ranked.front().row;
   std::vector<RowRuns> rivals;
-  std::vector<std::string> tied, undecided;
-  for (const std::size_t run : std::span{order}.subspan(1)) {
-    rivals.push_back(rows[run]);
-    if (std::abs(*judgements[run].value - *best.value) <= study::kLeastDifference * *best.value) {
-      tied.push_back(rows[run].name);
-    } else if (by_time ? depends_on_seed(runs[order.front()]) || depends_on_seed(runs[run])
-                       : !is_clearly_better(best, judgements[run])) {
-      undecided.push_back(rows[run].name);
+  std::vector<std::string> tied, undecided, failing, doubtful;
+  for (const auto& [row, failed_share, estimate] : ranked) {
+    if (failed_share > 0) failing.push_back(rows[row].name);
+    if (failed_share > ranked.front().failed_share) continue;
+    if (estimate.may_hide_rare_fault) doubtful.push_back(rows[row].name);
+    if (row == best_row) continue;
+    rivals.push_back(rows[row]);
+    // Two single models can still be told apart by their test rows.
+    const bool is_clear = !by_time && groups.size() == runs.size()
+                              ? is_clearly_better(judgements[best_row], judgements[row])
+                              : study::is_clearly_more(best, estimate) || study::is_clearly_more(estimate, best);
+    if (std::abs(estimate.value - best.value) <= study::kLeastDifference * best.value) {
+      tied.push_back(rows[row].name);
+    } else if (!is_clear) {
+      undecided.push_back(rows[row].name);
     }
   }
   const auto others = [](const char* start, const std::vector<std::string>& names) {
@@ -143,11 +242,16 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<R
     if (names.empty()) return std::string{};
     return start + (names.size() > kMostNamed ? plural(names.size(), "other") : listed_words(names));
   };
-  return fmt::format("{} {}{}: {}, {}{}{}{}.", figure.better == Better::higher ? "Highest" : "Lowest", figure.label,
+  return fmt::format("{} {}{}: {}, {}{}{}{}{}{}{}.", figure.better == Better::higher ? "Highest" : "Lowest",
+                     label_among(runs, figure.path),
                      std::ranges::count(does_less, true) > 0 ? " of the runs with the most useful work" : "",
-                     rows[order.front()].name, format_result(figure.path, *best.value),
-                     harms_of(rows[order.front()], rivals, by_time ? "round_s" : figure.path),
-                     others("; tied with ", tied), others("; one seed leaves it undecided against ", undecided));
+                     rows[best_row].name, format_estimate(figure.path, best.value, best.interval),
+                     harms_of(rows[best_row], rivals, by_time ? "round_s" : figure.path), others("; tied with ", tied),
+                     others(groups.size() == runs.size() ? "; one seed leaves it undecided against "
+                                                         : "; these seeds leave it undecided against ",
+                            undecided),
+                     others("; some seeds have no usable result for ", failing), doubtful.empty() ? "" : "; ",
+                     rare_fault_doubt(listed_words(doubtful)));
 }
 
 }  // namespace
@@ -164,36 +268,48 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
       return figure.path == "destroyed_work" && run.manifest.results_version < kFirstWithDestroyedWork;
     });
   }
+  const std::vector<SeedGroup> groups = seed_groups(runs);
+  const bool is_grouped = groups.size() < runs.size();
+  const std::vector<std::string> row_names = is_grouped ? names_of_groups(runs, groups) : names;
   std::vector<RowRuns> rows;
   std::vector<Clause> folders;
-  for (std::size_t run = 0; run < runs.size(); ++run) {
-    rows.push_back({"`" + names[run] + "`", {&records[run]}});
-    folders.emplace_back(runs[run].directory == names[run] ? "" : runs[run].directory.string());
+  for (std::size_t row = 0; row < groups.size(); ++row) {
+    rows.push_back({"`" + row_names[row] + "`"});
+    for (const std::size_t run : groups[row]) rows.back().runs.push_back(&records[run]);
+    const std::filesystem::path& first = runs[groups[row].front()].directory;
+    folders.emplace_back(first == row_names[row] ? "" : first.string() + (groups[row].size() > 1 ? ", …" : ""));
   }
   ResultTable table{.topic = "runs"};
-  table.add_column("run", {names.begin(), names.end()});
+  table.add_column("run", {row_names.begin(), row_names.end()});
+  if (is_grouped) table.add_column("seeds", groups, [](const SeedGroup& group) { return format_count(group.size()); });
   add_key_columns(table, rows, {}, currencies.size() == 1 ? *currencies.begin() : "");
   if (currencies.size() > 1)
-    table.add_column(figure_of("cost/total").label, runs, [](const StoredRun& run) {
-      const experiment::Summary& summary = run.result.summary;
-      return summary.cost ? with_currency(format_result("cost/total", summary.cost->total), "cost/total", summary.currency) : "";
+    table.add_column(figure_of("cost/total").label, groups, [&](const SeedGroup& group) {
+      const std::string text = mean_in_group(group, "cost/total", [&](std::size_t run) {
+        const auto& cost = runs[run].result.summary.cost;
+        return cost ? std::optional{cost->total} : std::nullopt;
+      });
+      return text.empty() ? text : with_currency(text, "cost/total", runs[group.front()].result.summary.currency);
     });
   std::vector<std::optional<double>> ratios;
   const std::vector<double> first_s = key_values(rows.front(), "round_s");
   for (const RowRuns& row : rows) {
     const std::vector<double> own_s = key_values(row, "round_s");
-    ratios.push_back(own_s.empty() || first_s.empty() ? std::nullopt : std::optional{own_s.front() / first_s.front()});
+    ratios.push_back(own_s.empty() || first_s.empty()
+                         ? std::nullopt
+                         : std::optional{statistics::mean(own_s) / statistics::mean(first_s)});
   }
   table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
-  add_differing_columns(runs, table);
+  add_differing_columns(runs, groups, table);
   table.add_column("folder", std::move(folders));
-  Findings findings{plural(runs.size(), "run") + ", one seed each"};
+  Findings findings{plural(runs.size(), "run") +
+                    (is_grouped ? ", grouped by config (mean ± 95 % CI)" : ", one seed each")};
   findings.add(std::move(table));
   add_notes(findings, rows);
   const auto digest = [](const StoredRun& run) { return run.result.summary.digest; };
   const bool are_same = std::ranges::adjacent_find(runs, std::not_equal_to{}, digest) == runs.end();
   findings.add("runs", FindingRank::answer,
-               are_same ? "These runs are the same: every event in them is equal." : best_of_runs(runs, rows));
+               are_same ? "These runs are the same: every event in them is equal." : best_of_runs(runs, groups, rows));
   return findings;
 }
 

@@ -10,6 +10,7 @@
 #include "stakemine/report/study_directory.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/printable.hpp"
 #include "report/answer/stress_comparison.hpp"
 #include "report/job/stored_history.hpp"
 #include "report/page_data/scale_comparison.hpp"
@@ -259,8 +260,11 @@ class DifferenceSearch {
     found_.tables.emplace_back(name);
     for (std::vector<std::string>& row : difference.cells) std::ranges::transform(row, row.begin(), text_or_absent);
     if (difference.cells.empty()) difference.cells.push_back({"only one table has this row"});
-    const std::string title = fmt::format("{}: {} {}; the first is line {}", name, plural(difference.lines, "line"),
-                                          difference.lines == 1 ? "differs" : "differ", difference.first);
+    std::string title = fmt::format("{}: {} {}; the first is line {}", name, plural(difference.lines, "line"),
+                                    difference.lines == 1 ? "differs" : "differ", difference.first);
+    if (!difference.axes.empty())
+      title += fmt::format(" ({}); cells that differ: {} of {}", printable(difference.axes),
+                           difference.different_study_cells, difference.study_cells);
     write_columns(title.c_str(), std::move(difference.cells));
   }
 

@@ -290,7 +290,13 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
   std::vector<StoredRun> runs;
   for (const std::string& folder : options.folders) {
     for (const std::string& line : notes_on_folder(folder)) notify(line);
-    if (!are_stress_tests && !are_scaling_studies) runs.push_back(read_run_directory(folder));
+    if (are_stress_tests || are_scaling_studies) continue;
+    if (has_journal(folder))
+      throw UserError(
+          fmt::format("{}: is a study, and `report` compares only runs, scaling studies or stress tests; "
+                      "use `diff` for two studies, or make their difference an axis of one sweep",
+                      folder));
+    runs.push_back(read_run_directory(folder));
   }
   std::filesystem::path page = options.out.empty() ? "comparison.html" : options.out;
   if (!may_become_page(page))

@@ -46,6 +46,16 @@ class NamedTable {
     return found == columns_.end() ? SIZE_MAX : static_cast<std::size_t>(found - columns_.begin());
   }
   [[nodiscard]] std::string_view cell(std::size_t index) const { return index < row_.size() ? row_[index] : ""; }
+  /// A study writes its axes before these columns. SIZE_MAX if the table has none of them.
+  [[nodiscard]] std::size_t axis_count() const { return std::min(index_of("repetition"), index_of("measure")); }
+  /// The values of a study's axes in this row; empty if the table has no axes.
+  [[nodiscard]] std::string axes() const {
+    const std::size_t count = axis_count();
+    std::string text;
+    for (std::size_t axis = 0; count != SIZE_MAX && axis < count; ++axis)
+      text.append(axis > 0 ? ", " : "").append(columns_[axis]).append(" = ").append(cell(axis));
+    return text;
+  }
   [[nodiscard]] std::uint64_t line() const { return reader_ ? reader_->line() : 0; }
 
  private:
@@ -130,11 +140,18 @@ TableDifference table_difference(const std::filesystem::path& left, const std::f
       if (is_shared ? table == &first : names == ComparedNames::all) columns.push_back(column);
     }
   TableDifference difference;
+  NameSet study_cells, different_study_cells;
   while (true) {
     const bool has_left = first.next_without(unshared_measures), has_right = second.next_without(unshared_measures);
     if (!has_left && !has_right) return difference;
     const auto differs = [&](const Column& one) { return first.cell(one.left) != second.cell(one.right); };
-    if ((has_left == has_right && std::ranges::none_of(columns, differs)) || difference.lines++ > 0) continue;
+    const bool names_left = has_left && (!has_right || first.axis_count() <= second.axis_count());
+    const std::string axes = (names_left ? first : second).axes();
+    if (study_cells.insert(axes).second) ++difference.study_cells;
+    if (has_left == has_right && std::ranges::none_of(columns, differs)) continue;
+    if (different_study_cells.insert(axes).second) ++difference.different_study_cells;
+    if (difference.lines++ > 0) continue;
+    difference.axes = axes;
     difference.first = has_left ? first.line() : second.line();
     for (const Column& one : columns)
       if (differs(one))

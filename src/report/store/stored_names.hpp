@@ -25,6 +25,9 @@ struct TableDifference {
   std::uint64_t first = 0;  ///< the line of the first of them
   /// The cells in which that row differs, each as its column and the two texts. A missing cell is empty.
   std::vector<std::vector<std::string>> cells{};
+  /// The table of a study begins with its axes. These are their values in that row, such as "nodes = 10".
+  std::string axes{};
+  std::size_t study_cells = 0, different_study_cells = 0;  ///< the combinations of such values
 };
 
 /// Compares two CSV files row by row, and finds their columns by name. A missing file has no rows.
