@@ -87,7 +87,7 @@ std::vector<double> SearchAxis::neighbours(double value) const {
 
 double SearchAxis::with_margin(double value) const {
   const std::vector<config::AxisPoint>& points = axis_->points;
-  if (is_unordered() || std::ranges::none_of(points.front().changes, is_time_limit)) return value;
+  if (is_unordered() || std::ranges::none_of(points.front().changes, sets_time_limit)) return value;
   if (is_range()) return value > 0 ? rounded(std::min(study::with_margin(PlanGoal::least, value), high_)) : value;
   const auto own = static_cast<std::size_t>(value);
   const auto next = std::ranges::find(rank_, rank_[own] + 1);

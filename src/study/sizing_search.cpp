@@ -419,9 +419,9 @@ class SizingSearch {
     constexpr std::size_t kMostSteps = 4;
     const std::size_t first = result_.safer.value_or(result_.chosen.value_or(0));
     Design patient = space_.design_at(points_[first]);
-    if (std::ranges::none_of(patient.changes, is_time_limit)) return;
+    if (std::ranges::none_of(patient.changes, sets_time_limit)) return;
     for (config::Override& change : patient.changes)
-      if (is_time_limit(change)) change.value = kVeryLong * config::number_in_base_unit(change.value);
+      if (sets_time_limit(change)) change.value = kVeryLong * config::number_in_base_unit(change.value);
     const auto missed_anyway = misses_if_slower(first, std::move(patient));
     for (std::size_t index = first, step = 0; missed_anyway && step < kMostSteps; ++step) {
       const auto missed = misses_if_slower(index, space_.design_at(points_[index]));

@@ -38,7 +38,7 @@ bool is_time_limit_field(std::string_view pointer) {
                              [&](const char* key) { return pointer.ends_with(key); });
 }
 
-bool is_time_limit(const config::Override& change) {
+bool sets_time_limit(const config::Override& change) {
   return !change.value.is_null() && is_time_limit_field(config::pointer_of(change.path));
 }
 

@@ -24,7 +24,7 @@ inline constexpr const char* kOnSlowerHardware = "with links and computers that 
 /// Whether the field with this JSON pointer is a deadline or a timeout.
 [[nodiscard]] bool is_time_limit_field(std::string_view pointer);
 /// Whether the change gives such a field a time.
-[[nodiscard]] bool is_time_limit(const config::Override& change);
+[[nodiscard]] bool sets_time_limit(const config::Override& change);
 
 /// Latencies and the times of faults stay as they are. \throws UserError for a user's own network model.
 [[nodiscard]] experiment::ExperimentConfig on_slower_hardware(experiment::ExperimentConfig config);

@@ -213,7 +213,7 @@ class DesignFindings {
   void add_margin(std::optional<std::size_t> index) {
     const study::SearchResult& result = study_->result;
     const std::vector<config::Override>& changes = result.designs[index.value_or(0)].changes;
-    const auto limit = std::ranges::find_if(changes, study::is_time_limit);
+    const auto limit = std::ranges::find_if(changes, study::sets_time_limit);
     if (limit == changes.end()) return;
     const std::string pointer = config::pointer_of(limit->path);
     const char* const whose = result.safer ? " of the safer design" : "";
