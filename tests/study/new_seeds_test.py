@@ -252,7 +252,7 @@ class Plans(Case):
         hub = {"pointer": "/network/hub/bandwidth", "values": ["4 Mbit/s", "8 Mbit/s"]}
         # Slower hardware misses the limit on the round time whatever the deadline is.
         goal = {"base": "network.json", "least": "round_s", "require": ["lost_share <= 1 %", "round_s <= 10.5"]}
-        for values, safer in (([11, 13], 13), ([11], None)):
+        for values, safer in (([13, 11], 13), ([11], None)):
             self.write("designs.json", goal | {"axes": [hub, {"pointer": "/protocol/deadline", "values": values}]})
             plan = self.plan(config, "designs.json")
             self.assertEqual((plan["set"]["/protocol/deadline"], plan["check"]["slower"]["lost_share"]), (11, 1))

@@ -66,10 +66,18 @@ Clause mean_of_size(const ScaleSize& size, const std::string& column) {
                          format_estimate(path, values.mean, values.student));
 }
 
-Clause throughput_text(const ScaleSize& size) {
+// All sizes get the unit of the highest throughput among them.
+Clause throughput_text(const ScaleSize& size, const ScaleSizes& sizes) {
+  constexpr std::array kPrefixes{"", "k", "M", "G", "T", "P", "E"};
+  constexpr double kStep = 1000;
   if (!size.mean("work_flop")) return {};
-  const study::FigureEstimate rate = size.throughput();
-  return format_estimate("useful_flop_rate", rate.value, rate.interval);
+  double most = 0, unit = 1;
+  for (const ScaleSize& one : sizes) most = std::max(most, one.mean("work_flop") ? one.throughput().value : 0);
+  std::size_t prefix = 0;
+  for (; prefix + 1 < kPrefixes.size() && most >= kStep * unit; ++prefix) unit *= kStep;
+  study::FigureEstimate rate = size.throughput();
+  if (rate.interval) rate.interval = {rate.interval->low / unit, rate.interval->high / unit};
+  return fmt::format("{} {}flop/s", format_estimate("useful_flop_rate", rate.value / unit, rate.interval), kPrefixes.at(prefix));
 }
 
 bool have_equal_seeds(const ScaleSizes& sizes) {
@@ -116,7 +124,7 @@ ResultTable curve_table(const ScaleReport& report) {
   if (report.target) add(kTargetColumn, "time to " + target_words(report));
   add(kRoundColumn);
   if (is_unlike)
-    table.add_column("throughput", rows, throughput_text);
+    table.add_column("throughput", rows, [&](const ScaleSize& size) { return throughput_text(size, rows); });
   else
     add("speed_up");
   add("parallel_efficiency");
@@ -212,7 +220,7 @@ class CurveVerdict {
     const ScaleSize best = tied.empty() ? leader : tied.front();  // Further nodes gain nothing.
     std::erase_if(tied, [&](const ScaleSize& size) { return size.nodes() == best.nodes(); });
     Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time || is_rate ? "" : "speed-up ",
-                         is_rate ? throughput_text(best) : mean_of_size(best, column),
+                         is_rate ? throughput_text(best, sizes) : mean_of_size(best, column),
                          harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
     if (report_.network_by_threads.size() > 1) verdict += say(" (threads: {})", report_.simulator.cells.front()[1]);
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
