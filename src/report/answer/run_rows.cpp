@@ -68,10 +68,10 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
   if (summary.waits) add_wait_rows(run, *summary.waits, findings);
   findings.add("time", of_time, run.at("parallel_efficiency"), "parallel efficiency");
   if (const auto& lost = summary.imbalance; lost && lost->mismatch + lost->rounding > 0)
-    findings.add(
-        "imbalance", lost->mismatch + lost->rounding >= kNotableImbalance ? of_time : detail,
-        say("mismatch {}, rounding {} of the time", run.at("imbalance/mismatch"), run.at("imbalance/rounding")),
-        "load imbalance");
+    findings.add("imbalance", lost->mismatch + lost->rounding >= kNotableImbalance ? of_time : detail,
+                 say("mismatch of work and speed {}, rounding {} of the time", run.at("imbalance/mismatch"),
+                     run.at("imbalance/rounding")),
+                 "load imbalance");
   if (constexpr double kLeastSpeedUp = 0.01; summary.speed_up)
     findings.add("speed-up", *summary.speed_up < kLeastSpeedUp ? detail : of_time,
                  say("{} over the median miner", run.at("speed_up")));

@@ -77,7 +77,8 @@ Clause throughput_text(const ScaleSize& size, const ScaleSizes& sizes) {
   for (; prefix + 1 < kPrefixes.size() && most >= kStep * unit; ++prefix) unit *= kStep;
   study::FigureEstimate rate = size.throughput();
   if (rate.interval) rate.interval = {rate.interval->low / unit, rate.interval->high / unit};
-  return fmt::format("{} {}flop/s", format_estimate("useful_flop_rate", rate.value / unit, rate.interval), kPrefixes.at(prefix));
+  return fmt::format("{} {}flop/s", format_estimate("useful_flop_rate", rate.value / unit, rate.interval),
+                     kPrefixes.at(prefix));
 }
 
 bool have_equal_seeds(const ScaleSizes& sizes) {

@@ -13,8 +13,8 @@ namespace stakemine::report {
 
 // These name the implied conditions (study/useful_work.hpp, study/plan_endings.hpp), and how to lift them.
 inline constexpr const char* kWorkRule =
-    "at most a tenth less useful work than any other (`useful_shards >= 0` lifts it)";
-inline constexpr const char* kStopRule = "`stop_when/reached >= 1` (`stop_when/reached >= 0` lifts it)";
+    "at least 90 % of the most useful work that was seen (to drop this, require `useful_shards >= 0`)";
+inline constexpr const char* kStopRule = "`stop_when/reached >= 1` (to drop this, require `stop_when/reached >= 0`)";
 inline constexpr const char* kStartWarning = "the start of the run decides its time and cost; set more `/rounds`";
 inline constexpr const char* kEarlyEndWarning =
     "runs of the answer end before their last round; to compare only whole runs, add the condition `rounds >= {}`";
