@@ -166,7 +166,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
             if (config.quorum && *config.quorum > 1 && *config.quorum != std::floor(*config.quorum))
               report_error("quorum", "is above 1 but not a whole number; expected a share in (0, 1] or a count");
             if (config.quorum > 1 && config.quorum_of == QuorumOf::stake)
-              report_error("quorum", "is a count, but \"quorum_of\" is \"stake\"; expected a share in (0, 1]");
+              report_error("quorum", "a count is impossible if \"quorum_of\" is \"stake\"; expected a share in (0, 1]");
             if (config.quorum > 1 && config.dispatch)
               report_error("quorum", "a count is impossible with \"dispatch\"; expected a share of the shards in (0, 1]");
             if (config.reassign > 0 && !config.deadline_s && !config.notices_leave())
