@@ -70,9 +70,9 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
     // Simulated times do not depend on the number of threads, so only runs with the first number are used.
     if (cell % times.size() != 0) continue;
     speed_ups.push_back({nodes, value_of(record, ScaleMeasure::speed_up).value_or(0)});
-    if (const double work = value_of(record, ScaleMeasure::work_flop).value_or(0); work > 0 && speed_ups.back().value > 0)
-      log_medians[nodes].push_back(
-          std::log(work / value_of(record, ScaleMeasure::round_time_s).value_or(1) / speed_ups.back().value));
+    const double work = value_of(record, ScaleMeasure::work_flop).value_or(0);
+    const double alone_s = speed_ups.back().value * value_of(record, ScaleMeasure::round_time_s).value_or(0);
+    if (work > 0 && alone_s > 0) log_medians[nodes].push_back(std::log(work / alone_s));
     flop.push_back({nodes, assigned_flop(record)});
     shards.push_back({nodes, value_of(record, ScaleMeasure::shards).value_or(0)});
   }

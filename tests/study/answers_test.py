@@ -52,7 +52,7 @@ class UsefulWork(Case):
         self.assertIn("did 95.0 % less", self.study("sweep", {}, *MODES, metrics=["virtual_time_s"]))
         for command in ("sweep", "plan"):
             text = self.study(command, {}, *MODES, least="cost/per_round")
-            self.assertRegex(text, "conditions: `mode = synchronous`.*`useful_shards >= 0` lifts")
+            self.assertRegex(text, "conditions: `mode = synchronous`.*require `useful_shards >= 0`")
             text = self.study(command, {}, *MODES, least="cost/per_round", require=["useful_shards >= 0"])
             self.assertRegex(text, ": `mode = asynchronous`.*the start of the run")
 
