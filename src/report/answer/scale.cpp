@@ -153,7 +153,8 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
                      gain_of(*most, factor_text(most->factor.value))));
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed, under the seeds of the curve"};
-  table.add_column("without", report.limits, limit_name);
+  table.add_column("without", report.limits,
+                   [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
   table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
   table.add_commands(report.limits, [](const study::LimitGain& gain) { return change_text(gain.set, "the page"); });
   findings.add(std::move(table), FindingRank::detail);
