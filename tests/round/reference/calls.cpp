@@ -19,19 +19,21 @@ bool is_over(const Call& call) {
 }
 
 // A message spends its latency at once, but gets no bandwidth before the earlier ones have arrived. One that has not
-// left by the end of its call is dropped.
-void send_in_order(const Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
+// left by the end of its call is dropped. Returns whether it was sent.
+bool send_in_order(const Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
   const Connection own = sg::Semaphore::create(0), before = std::exchange(connection, own);
   sg::this_actor::sleep_for(call.node->latency_s);
   const bool waits = before != nullptr && before->would_block();
   if (waits) before->acquire();
+  const bool leaves = !waits || call.ended_s >= now_s() - call.node->latency_s;
   try {
-    if (!waits || call.ended_s >= now_s() - call.node->latency_s) sg::Comm::sendto(from, to, bytes);
+    if (leaves) sg::Comm::sendto(from, to, bytes);
   } catch (const simgrid::NetworkFailureException&) {
     own->release();
     throw;
   }
   own->release();
+  return leaves;
 }
 
 }  // namespace
@@ -78,7 +80,7 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
     if (keeps_order) {
       send_in_order(*made, *down, sg::this_actor::get_host(), made->node->host, bytes);
       if (!compute()) return;
-      send_in_order(*made, *up, made->node->host, sg::this_actor::get_host(), made->response_bytes);
+      if (!send_in_order(*made, *up, made->node->host, sg::this_actor::get_host(), made->response_bytes)) return;
     } else {
       requests->put(made.get(), bytes);
       answers->get<Call>();
