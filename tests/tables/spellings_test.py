@@ -56,7 +56,9 @@ class Spellings(InFolder):
                 self.assertNotEqual(self.explained(written), self.explained())
 
     def test_false_leaves_out_a_section(self):
-        self.assertEqual(self.explained("/network/tcp={}", "/network/tcp=false"), self.explained("/network=star"))
+        without = self.explained("/network/tcp={}", "/network/tcp=null")
+        self.assertEqual(self.explained("/network/tcp={}", "/network/tcp=false"), without)
+        self.assertNotEqual(self.explained("/network/tcp={}"), without)
 
     def test_two_meanings_are_refused_with_both(self):
         for change, remedy in {
