@@ -365,7 +365,7 @@ class PlanSearch {
     result_.fails = *std::ranges::min_element(result_.attempts, {}, std::bind_front(&PlanSearch::remoteness_of, this));
   }
 
-  // How far the attempt is from the implied conditions, and then from the stated ones.
+  // Returns the distance of the attempt from the implied conditions, and then from the stated ones.
   [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& one) const {
     if (!one.mean) return {2, 0};
     return {std::max(one.misses_stop ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),

@@ -14,7 +14,7 @@
 
 namespace stakemine::network {
 
-/// How the miners of a region are divided among its lowest aggregators.
+/// Says how the miners of a region are divided among its lowest aggregators.
 enum class TreeAssignment : std::uint8_t {
   blocks,       ///< miner i of n belongs to aggregator ⌊i · aggregators / n⌋
   round_robin,  ///< miner i belongs to aggregator i mod aggregators

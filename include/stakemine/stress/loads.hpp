@@ -82,7 +82,7 @@ class SlowConsumer final : public Load {
   Options options_;
 };
 
-/// Where the actors of FullMailbox send their messages.
+/// Says which actor receives the messages of FullMailbox.
 enum class Receiver : std::uint8_t {
   next,    ///< each actor sends to the next one, in a ring
   single,  ///< N − 1 producers send to one consumer, which has its own thread and mailbox
