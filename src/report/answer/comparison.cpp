@@ -39,7 +39,7 @@ std::vector<ConfigDifference> effective_differences(const std::vector<StoredRun>
   return differences;
 }
 
-// The places of the runs in one row of the table.
+// Holds the indices of the runs that share a row of the table.
 using SeedGroup = std::vector<std::size_t>;
 
 // Runs that differ only in their seed share a row, unless that would leave a single row.
@@ -74,7 +74,7 @@ std::vector<std::string> names_of_groups(const std::vector<StoredRun>& runs, con
   return names_of(firsts);
 }
 
-// The mean of a figure in a group; empty if no run has it. \param value_of gives the optional value of a run.
+// Returns the mean of a figure in a group, or nothing if no run has it. \param value_of gives the value of a run.
 template <class ValueOf>
 std::string mean_in_group(const SeedGroup& group, std::string_view path, const ValueOf& value_of) {
   std::vector<study::Observation> values;
@@ -179,7 +179,7 @@ struct JudgedRow {
   study::FigureEstimate estimate{};  // of the runs that have a usable result
 };
 
-// The rows that fail least and do enough work, with the best one first.
+// Returns the rows that do enough work. Those that fail least come first, and among them the best one.
 std::vector<JudgedRow> ranked_rows(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups,
                                    const std::vector<Judgement>& judgements, const std::vector<bool>& does_less) {
   const ResultFigure figure = figure_of(path_of(judgements.front().measure));

@@ -38,7 +38,7 @@ bool has_notable_bounds(const stress::StressCell& cell) {
   return capacity != engine::MailboxOptions{}.capacity || cell.queues->deepest >= capacity;
 }
 
-// The messages that were delivered or dropped, as a share of those that a steady load should have sent in that time.
+// Returns the delivered and dropped messages, as a share of those that a steady load should have sent in that time.
 double share_of_offered(const stress::StressCell& cell) {
   if (cell.interrupted || !cell.offered_a_second || !cell.queues) return 1;
   const double dropped_a_second = static_cast<double>(cell.queues->dropped) / cell.elapsed_s;
