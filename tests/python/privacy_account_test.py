@@ -134,6 +134,18 @@ class SmallClip(unittest.TestCase):
                 self.assertEqual("clipping may have made the steps too short" in str(made.findings), is_too_small)
 
 
+class SecureSum(unittest.TestCase):
+    def test_of_local_steps_is_right_if_one_number_is_the_largest_of_all_updates(self):
+        x = np.linspace(-1, 1, 200)
+        task = {"type": "learning", "model": "linear_regression", "training": "federated_averaging", "placement": "iid"}
+        for intercept in (10, -10):
+            data = sm.Arrays(x[:, None], intercept + 2 * x)
+            config = {"seed": 1, "rounds": 30, "miners": [{"count": 4}], "task": task | {"data": data}}
+            plain = sm.run(config | {"privacy": {"clip": 1000}})
+            secure = sm.run(config | {"privacy": {"clip": 1000, "secure_aggregation": {}}})
+            np.testing.assert_allclose(secure.parameters, plain.parameters, rtol=1e-9)
+
+
 class FewFeatures(unittest.TestCase):
     def records_read(self, rows, miners):
         data = {"type": "make_regression", "n_samples": rows, "n_features": 1, "n_informative": 1}
