@@ -122,6 +122,9 @@ def _plain(value, pointer, functions):
     if functions is not None and pointer.removesuffix("/type") == _policy.PLACE and _policy.is_policy(value):
         functions[_policy.PLACE] = value
         return "none"
+    if pointer == _policy.PLACE and kind is dict and len(value) > 1 and _policy.is_policy(value.get("type")):
+        remedy = "bind its arguments with functools.partial, and compare their values on an axis of sweep()"
+        raise ConfigError([f"{pointer}: a policy in Python has no keys in the config; {remedy}"])
     if _graphs.is_graph(value):
         return _graphs.section_of(value, pointer)
     if isinstance(value, collections.abc.Mapping):

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import numbers
 import os
@@ -75,6 +76,8 @@ def _leaves(value: Any, path: tuple[Any, ...]) -> Iterator[tuple[tuple[Any, ...]
             yield from _leaves(item, (*path, index))
     elif _is_plain(value):
         yield path, value if isinstance(value, str) else json.dumps(value, default=float)
+    elif isinstance(value, functools.partial):
+        yield from _leaves({"type": value.func, "argument": value.args, **value.keywords}, path)
     elif isinstance(value, os.PathLike):
         yield path, os.path.basename(value)
     else:

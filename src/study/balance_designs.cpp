@@ -28,17 +28,22 @@ Candidates work_by_speed(const ExperimentConfig& config) {
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", name_of(Limit::speed),
                                 "Work and pay then follow the machines, and the coordinator must know their speeds.")};
+  static const config::FieldOptions kNoPolicy{.relief = config::becomes("", kMismatchLimit)};
   const stake::AllocationConfig allocation = config.allocation_or_default();
   if (config.task.make()->miners_hold_data()) return {};
-  std::vector<config::Override> set;
-  if (allocation.weighting.make()->speed_source() == stake::SpeedSource::none &&
-      std::ranges::count(limits_of(config), Limit::speed) > 0) {
-    set.push_back({{"allocation", "weighting"}, "nominal_speed"});
+  const std::vector<Limit> limits = limits_of(config);
+  const bool ignores_speeds = allocation.weighting.make()->speed_source() == stake::SpeedSource::none;
+  Candidates design;
+  if (ignores_speeds && std::ranges::count(limits, Limit::speed) > 0) {
+    std::vector<config::Override> set{{{"allocation", "weighting"}, "nominal_speed"}};
     if (allocation.speed != stake::SpeedSource::none) set.push_back({{"allocation", "speed"}, "none"});
+    design = whole_design(kDesign, std::move(set));
+  } else if (ignores_speeds && allocation.has_policy() && std::ranges::count(limits, Limit::stake) > 0) {
+    design = of_limit(candidates_of(config), name_of(Limit::stake));  // Equal machines need equal work.
   }
   // A policy has the last word on the weights, so it may be the cause.
-  if (allocation.has_policy()) set.push_back({{"allocation", "policy"}, "none"});
-  return set.empty() ? Candidates{} : whole_design(kDesign, std::move(set));
+  if (allocation.has_policy()) design.push_back(whole_design(kNoPolicy, {{{"allocation", "policy"}, "none"}}).front());
+  return design;
 }
 
 // Of all rules, it gives the smallest maximum of shards per weight.

@@ -124,10 +124,16 @@ std::vector<Limit> limits_of(const ExperimentConfig& config) {
 std::vector<config::Override> changes_without(Limit limit, const ExperimentConfig& config) {
   if (limit == Limit::links || limit == Limit::graph || limit == Limit::regions)
     return overrides_of(links_of_limit(limit, config));
-  if (limit != Limit::speed) return overrides_of(of_limit(candidates_of(config), name_of(limit)));
+  std::vector<config::Override> changes;
+  if (limit != Limit::speed) {
+    changes = overrides_of(of_limit(candidates_of(config), name_of(limit)));
+    // A policy has the last word on the weights, and may read the stakes itself.
+    if (limit == Limit::stake && config.allocation_or_default().has_policy())
+      changes.push_back({{"allocation", "policy"}, "none"});
+    return changes;
+  }
   ExperimentConfig equal = config;
   give_equal_speeds(equal);
-  std::vector<config::Override> changes;
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     const MinerGroup& group = config.miners[index];
     const auto set = [&](const char* key, config::Value value) {

@@ -2,6 +2,7 @@
 """Scheduling policies in Python."""
 
 import contextlib
+import functools
 import io
 import os
 import pathlib
@@ -100,6 +101,14 @@ class Policies(unittest.TestCase):
         sweep = sm.sweep(THREE, {"/allocation/policy": ["none", by_last_rate]}, seeds=2, metrics=["round_s"])
         self.assertEqual(sorted(sweep.runs["round_s"].round()), [25, 25, 40, 40])
 
+    def test_a_sweep_finds_the_best_argument(self):
+        def power(r, exponent):
+            return r.tokens**exponent
+
+        policies = [functools.partial(power, exponent=exponent) for exponent in (1, 0.5, 0)]
+        sweep = sm.sweep(THREE, {"/allocation/policy": policies}, least="round_s")
+        self.assertIn("`policy = power, exponent 0.5`", sweep.answer)
+
     def test_mistakes_are_named(self):
         for policy, protocol, words in (
             (lambda r: [1, -2, 1], None, "gave miner 1 the weight -2"),
@@ -109,6 +118,7 @@ class Policies(unittest.TestCase):
             (Fixed(0), SHARED, "120 shards wait"),
             (Fixed(1), None, "chooses the sizes of chunks"),
             (object(), None, "no method `weigh` or `chunk`"),
+            ({"type": by_last_rate, "cap": 2}, None, "functools.partial"),
             (Growing, SHARED, r"such as Growing\(\)"),
         ):
             with self.subTest(words), self.assertRaisesRegex(Exception, words):
@@ -125,6 +135,13 @@ class Advice(unittest.TestCase):
             study = sm.scale(THREE | {"miners": miners}, nodes=[3], set={"/allocation/policy": nearly_equal}, out=folder)
             self.assertIn("load imbalance", str(study))
             self.assertTrue(any(one["set"].get("/allocation/policy") == "none" for one in study.advice))
+
+    def test_scale_finds_unequal_stake_behind_a_policy_that_reads_the_stakes(self):
+        # The roots of the stakes give the largest of three equal machines 80 shards instead of 40.
+        miners = [{"stake": stake, "speed": 1e9} for stake in (1, 1, 16)]
+        study = sm.scale(THREE | {"miners": miners}, nodes=[3], set={"/allocation/policy": lambda r: r.tokens**0.5})
+        self.assertEqual(study.advice[0]["set"], {"/allocation/weighting": "equal", "/allocation/policy": "none"})
+        self.assertIn("load imbalance from unequal stake (2.00×", str(study))
 
 
 class Tutorial(unittest.TestCase):
