@@ -57,6 +57,17 @@ class Runs(Case):
         self.assertGreater(summary["parallel_efficiency"], 0.95)
         self.assertNotIn("rounding to whole shards", said)
 
+    def test_a_tiny_miner_that_steals_is_named_with_a_remedy_that_works(self):
+        # It gets no shard by stake, but it steals one, which takes 1,000 s.
+        config = network(90, {"count": 4, "stake": listed(1, 1, 1, 0.001), "speed": BY_STAKE})
+        stealing = ("/allocation/type=dhondt", "/protocol/dispatch={}")
+        said, summary = self.run_of(config, *stealing)
+        self.assertEqual((summary["waits"]["causes"][0]["name"], round(summary["round_s"])), ("slow_miner", 1000))
+        self.assertIn("set /protocol/dispatch/backups to 1", said)
+        said, summary = self.run_of(config, *stealing, "/protocol/dispatch/backups=1")
+        self.assertAlmostEqual(summary["round_s"], 30, delta=1)
+        self.assertNotIn("warning", said)
+
     def test_rounding_that_nobody_waits_for_is_not_counted(self):
         config = network(10000, {"count": 200, "stake": SKEWED, "speed": BY_STAKE}, rounds=10)
         self.assertLess(self.run_of(config, "/protocol/quorum=0.5")[1]["imbalance"]["rounding"], 1 / 3)

@@ -29,11 +29,22 @@ std::string rounding_warning(const ExperimentConfig& config, const RunResult& re
   const bool may_round_better = !config.allocation_or_default().rule.is<stake::Dhondt>() &&
                                 std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
   return fmt::format(
-      "rounding to whole shards costs {:.0f} % of the time, because all wait for a miner that has more than its exact "
-      "share; {}{}",
+      "rounding to whole shards costs {}{:.0f} % of the time, because all wait for a miner that has more than its "
+      "exact share; {}{}",
+      result.summary.imbalance->rounding > 0.995 ? "over " : "",
       std::min(99.0, 100 * result.summary.imbalance->rounding),
       may_round_better ? R"(set /allocation/type to "dhondt", which gives the smallest miners no work, or )" : "",
       result.summary.lengths ? "hand out the shards with /protocol/dispatch" : "divide the same job into finer shards");
+}
+
+// Any free miner takes a chunk, however slow it is.
+bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary) {
+  constexpr double kMost = 0.5;
+  const auto& rules = config.protocol.dispatch;
+  if (!rules || !rules->steal || rules->backups > 0 || rules->queue == protocol::QueueOrder::guided) return false;
+  return summary.waits && summary.parallel_efficiency.value_or(1) < kMost &&
+         std::ranges::any_of(summary.waits->causes,
+                             [](const WaitCause& cause) { return cause.name == "slow_miner" && cause.share > kMost; });
 }
 
 }  // namespace
@@ -44,6 +55,10 @@ void report_imbalance(const ExperimentConfig& config, RunResult& result) {
   if (summary.rounds == 0 || config.protocol.is_asynchronous()) return;
   const double turns = static_cast<double>(summary.rounds) * static_cast<double>(summary.miners);
   summary.idle_share = std::max(0.0, 1 - result.totals["participants"].sum.value() / turns);
+  if (waits_for_slow_chunk(config, summary))
+    summary.warnings.emplace_back(
+        "most of the time passes while all wait for the chunk of a slow miner; set /protocol/dispatch/backups to 1, so "
+        "that a free miner repeats it");
   const bool is_divided_in_advance =
       result.totals["rounding_s"].rounds > 0 && !(config.protocol.dispatch && config.protocol.dispatch->steal);
   if (!is_divided_in_advance || !summary.waits || !summary.parallel_efficiency) return;

@@ -25,6 +25,13 @@ double assigned_flop(const NetworkRun& run, const Summary& summary) {
   return accepted > 0 ? run.work_flops / accepted : 0;
 }
 
+// A miner that steals chooses its own work, so its stake promises nothing.
+bool work_and_speeds_follow_stake(const ExperimentConfig& config) {
+  if (config.protocol.dispatch && config.protocol.dispatch->steal) return false;
+  return std::ranges::all_of(
+      config.miners, [](const MinerGroup& group) { return config::ByStake::options_of(group.speed) != nullptr; });
+}
+
 class WaitCauses {
  public:
   WaitCauses(const Network& network, const NetworkRun& run, const RunResult& result)
@@ -35,9 +42,7 @@ class WaitCauses {
         mean_work_flop_(assigned_flop(run, result.summary) / participations_),
         message_bits_(8 * result.totals["bytes"].sum.value() / std::max(1.0, result.totals["messages"].sum.value())),
         has_rounding_(result.totals["rounding_s"].sum.value() > 0 && mean_work_flop_ > 0 && !run.lengths),
-        speeds_follow_stake_(std::ranges::all_of(network.config.miners, [](const MinerGroup& group) {
-          return config::ByStake::options_of(group.speed) != nullptr;
-        })) {}
+        speeds_follow_stake_(work_and_speeds_follow_stake(network.config)) {}
 
   // Requires that the source has some time.
   [[nodiscard]] WaitCause of(const WaitTotals& totals, WaitSource source) const {
