@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study_call.hpp"
 
+#include "report/store/library_command.hpp"
 #include "strategies.hpp"
 
 #include <optional>
@@ -16,7 +17,7 @@ StudyCall::StudyCall(const py::dict& given) : line_(given["line"]) {
   options_.out = given["out"].cast<std::optional<std::string>>();
   if (start == "resume") options_.start = report::StudyStart::resume;
   if (start == "force") options_.start = report::StudyStart::replace;
-  options_.command_line = {"python"};
+  options_.command_line = {report::kPythonCaller};
   options_.python_code = given["code"].cast<std::vector<std::string>>();
   options_.notify = call_.notify();
   if (line_.is_none()) return;

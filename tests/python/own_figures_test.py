@@ -47,6 +47,22 @@ class OwnFigures(unittest.TestCase):
         self.assertIn("`count = 8`", sweep.answer)
         self.assertIn("`count = 30`", sm.sweep(NETWORK, {COUNT: [1, 30]}, metrics=richest, least="richest").answer)
 
+    def test_a_goal_warns_if_it_chooses_the_attackers_or_the_faults(self):
+        attacked = NETWORK | {"miners": [*MINERS, {"name": "lazy", "count": 1, "behavior": "free_rider"}]}
+        attacked["protocol"] = {"deadline": 100}
+        for pointer, values, warns in (
+            ("/miners/1/count", [1, 2], True),
+            ("/miners/lazy/stake", [1, 2], True),
+            ("/faults/loss/rate", [0, 0.01], True),
+            (COUNT, [4, 8], False),
+        ):
+            sweep = sm.sweep(attacked, {pointer: values}, metrics=richest, least="richest")
+            self.assertEqual("nobody can choose" in str(sweep), warns, pointer)
+
+    def test_a_limit_with_a_unit_is_refused_with_its_remedy(self):
+        with self.assertRaisesRegex(sm.ConfigError, 'without a unit, such as "richest <= 0.5"'):
+            sm.sweep(NETWORK, {COUNT: [1, 8]}, metrics=richest, least="bytes", require="richest <= 90 %")
+
     def test_a_plan_can_name_one(self):
         goal = {"require": "richest <= 0.9", "metrics": richest, "seeds": 2}
         self.assertEqual(sm.plan(NETWORK, least={COUNT: (1, 30)}, **goal | {"require": "richest <= 0.999"}).value, 2)

@@ -262,6 +262,15 @@ class Plans(Case):
             self.call("report", "out")
             self.assertEqual(self.text("out/report.html"), page)
 
+    def test_no_margin_names_only_what_a_longer_time_limit_mends(self):
+        # The slower miners need 4 s, and 4.7 s on slower hardware, which no deadline brings below 4.2 s.
+        config = STEADY | {"miners": [{"count": 3}, {"count": 3, "speed": "2 Gflop/s"}]}
+        config["task"] = {"type": "synthetic", "shards": 24, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
+        goal = {"base": "network.json", "least": "round_s", "require": ["lost_share <= 1 %", "round_s <= 4.2"]}
+        self.write("designs.json", goal | {"axes": [{"pointer": "/protocol/deadline", "values": [4.5]}]})
+        answer = self.plan(config, "designs.json")["answer"]
+        self.assertIn("15 % slower, it misses lost_share <= 1 %.", answer)
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -320,7 +320,7 @@ void add_validate(CLI::App& app, ValidateArguments& validate) {
 
 void add_new(CLI::App& app, NewArguments& arguments) {
   app.add_subcommand("new", "Print a config to start from, which runs from any folder: stakemine new >my.json")
-      ->add_option("shipped", arguments.shipped, 
+      ->add_option("shipped", arguments.shipped,
                    "A config that comes with the program, such as sizing/cheapest; see \"list configs\"")
       ->capture_default_str()
       ->type_name("SHIPPED");

@@ -67,7 +67,7 @@ report::RunStart start_of(const RunArguments& arguments) {
 
 /// Says what is left of an interrupted run, and how to continue.
 std::string interruption_note(const experiment::ExperimentConfig& config, const report::RunJobResult& job) {
-  if (job.has_checkpoints) 
+  if (job.has_checkpoints)
     return fmt::format("Interrupted. The finished rounds are saved; to continue, repeat the command with {}\n",
                        resume_options(job.target));
   if (job.result.summary.rounds == 0)

@@ -112,9 +112,9 @@ std::string packet_loss(const Network& network, const NetworkRun& run, const Run
   const double excess = kRoundTrips * 2 * farthest_s * turns / summary.virtual_time_s;
   if (excess < (farthest_s >= 2 * nearest_s ? kNotableIfUnequal : kNotableIfEqual)) return {};
   return fmt::format(
-      "real rounds may take about {:.0f} % longer: distant miners fill {} with their updates, and TCP's recovery from "
-      "lost packets is not simulated; allow for that, or widen the link",
-      100 * excess, words_for_link(run.upload_link.name));
+      "{} about {:.0f} % longer: distant miners fill {} with their updates, and TCP's recovery from lost packets is "
+      "not simulated; allow for that, or widen the link",
+      kLongerRealRounds, 100 * excess, words_for_link(run.upload_link.name));
 }
 
 // In a sorted list of stakes, the miners that get work stand together.

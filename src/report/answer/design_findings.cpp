@@ -19,6 +19,18 @@
 namespace stakemine::report {
 namespace {
 
+// Whether the field describes what strikes a network: faults, chance, or dishonest miners.
+bool is_adversity(const std::vector<std::string>& path, const experiment::ExperimentConfig& config) {
+  if (path.front() == "faults") return std::ranges::count(path, "retransmit") == 0;
+  std::size_t group = 0;
+  if (path.front() != "miners" || path.size() < 3) return path.front() == "seed";
+  if (path[2] == "behavior" || path[2] == "identities") return true;
+  for (const experiment::MinerGroup& one : config.miners)
+    if (const std::string index = std::to_string(group++); path[1] == index || path[1] == one.name)
+      return !one.behavior.make()->is_honest();
+  return false;
+}
+
 class DesignFindings {
  public:
   explicit DesignFindings(const DesignStudy& designs) : study_(&designs), goal_(&designs.goal) {}
@@ -195,7 +207,8 @@ class DesignFindings {
       add_evidence(findings_, refuted, fresh.runs.size(), "it " + fault);
     } else if (slower != nullptr && !result.holds_if_slower(result.chosen)) {
       findings_.add("margin", FindingRank::answer,
-                    say("No margin: {}, it {}.", study::kOnSlowerHardware, study_->fault_of(slower->design)));
+                    say("No margin: {}, it {}.", study::kOnSlowerHardware,
+                        study_->fault_of(slower->design, &result.slower_checks.front().design)));
     } else {
       const bool is_single = fresh.estimate(goal_->objective.metric).rests_on_one_seed();
       add_evidence(findings_, doubts.text.empty() && !is_single ? held : undecided, fresh.runs.size(), doubts);
@@ -223,8 +236,8 @@ class DesignFindings {
     else if (result.holds_if_slower(index))
       basis("margin", say("`{}`{} is also long enough {}.", pointer, whose, study::kOnSlowerHardware));
     else
-      basis("margin",
-            say("No tried value of `{}`{} held {}; allow longer ones.", pointer, whose, study::kOnSlowerHardware));
+      basis("margin", say("No tried value of `{}`{} held both on new seeds and {}; allow longer ones.", pointer, whose,
+                          study::kOnSlowerHardware));
   }
 
   void add_facts() {
@@ -242,7 +255,7 @@ class DesignFindings {
       if (one.work)
         findings_.add("loss", kRow,
                       one.work->region.empty()
-                          ? kWorkRule
+                          ? Clause{work_rule()}
                           : say("the same within `{}`, unless a condition limits its `lost_share`", one.work->region),
                       "implied");
     }
@@ -259,12 +272,24 @@ class DesignFindings {
                         study_->name_of(**refused), (*refused)->refusal));
   }
 
+  void warn_of_adversities() try {
+    const experiment::ExperimentConfig config = study_->sweep->config_with(chosen().changes);
+    for (const config::Axis& axis : study_->sweep->axes())
+      if (axis.points.size() > 1 && is_adversity(axis.points.front().changes.front().path, config))
+        findings_.add("caveat", FindingRank::warning,
+                      say("nobody can choose `{}`, but the answer takes the value that suits the goal; to prepare for "
+                          "the worst case, give this axis only its worst value",
+                          axis.name));
+  } catch (const UserError&) {  // A file of the config may be gone.
+  }
+
   void add_warnings() {
     constexpr FindingRank kWarning = FindingRank::warning;
     if (!has_ended_)
       findings_.add("outcome", kWarning, say("the study has not ended; it has {}", plural(study_->run_count(), "run")));
     if (!study_->is_met()) return;
     findings_.add("caveat", kWarning, study_->caveat);
+    warn_of_adversities();
     if (const auto rounds = study_->metric_of("rounds");
         rounds && chosen().mean(*rounds) < static_cast<double>(study_->due_rounds))
       findings_.add("outcome", kWarning, say(kEarlyEndWarning, std::to_string(study_->due_rounds)));

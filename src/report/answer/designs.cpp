@@ -106,7 +106,7 @@ std::vector<std::string> DesignStudy::asked_paths() const {
   return paths;
 }
 
-std::string DesignStudy::fault_of(const study::Design& design) const {
+std::string DesignStudy::fault_of(const study::Design& design, const study::Design* peer) const {
   if (!design.refusal.empty()) return "is skipped: " + design.refusal;
   for (const study::DesignRun& run : design.runs)
     if (!run.has_worked())
@@ -119,8 +119,11 @@ std::string DesignStudy::fault_of(const study::Design& design) const {
       if (!design.mean(requirement.figure.metric)) lacking = requirement.figure.name;
     return "has no " + lacking;
   }
+  std::vector<std::size_t> misses = study::missed_requirements(goal, *criteria);
+  if (const auto of_peer = peer != nullptr ? study::criteria_of(goal, *peer) : std::nullopt)
+    for (const std::size_t shared : study::missed_requirements(goal, *of_peer)) std::erase(misses, shared);
   std::vector<std::string> texts;
-  for (const std::size_t missed : study::missed_requirements(goal, *criteria))
+  for (const std::size_t missed : misses)
     texts.push_back(goal.requirements[missed].text +
                     (goal.requirements[missed].work ? " with " + format_loss((*criteria)[missed + 1]) : ""));
   return texts.empty() ? "" : "misses " + listed_words(texts);

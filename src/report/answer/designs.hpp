@@ -51,7 +51,8 @@ struct DesignStudy {
   /// Such as "aggregators = 79, link = 10 Gbit/s".
   [[nodiscard]] std::string name_of(const study::Design& design) const;
   /// Why a design does not meet the goal, such as "misses round_s <= 60 s"; empty if it does.
-  [[nodiscard]] std::string fault_of(const study::Design& design) const;
+  /// \param peer if given, the conditions that it misses too are left out.
+  [[nodiscard]] std::string fault_of(const study::Design& design, const study::Design* peer = nullptr) const;
   /// The requirements that tables and charts show: the first, and all others except those on work that no design lacks.
   [[nodiscard]] std::vector<std::size_t> telling_requirements() const;
   /// A word or a few for a table, such as "chosen".

@@ -6,6 +6,7 @@
 
 #include "config/value_like.hpp"
 #include "experiment/summary/equal_miners.hpp"
+#include "experiment/summary/shared_links.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
@@ -56,7 +57,7 @@ bool depends_on_start(const study::PlanResult& result) {
 
 bool warns_of_lost_packets(const PlanAttempt& attempt) {
   return std::ranges::any_of(attempt.runs.front().notes, [](const experiment::RunNote& note) {
-    return note.text.starts_with("real rounds may take");
+    return note.text.starts_with(experiment::kLongerRealRounds);
   });
 }
 
@@ -81,7 +82,7 @@ class PlanFindings {
     findings_.add("plan", FindingRank::answer, verdict());
     if (result_->meets && result_->outcome != study::PlanOutcome::unfinished) add_check();
     if (result_->implies_stop) findings_.add("implied", FindingRank::line, kStopRule);
-    if (result_->compares_work) findings_.add("loss", FindingRank::line, kWorkRule, "implied");
+    if (result_->compares_work) findings_.add("loss", FindingRank::line, work_rule(), "implied");
     add_notes(findings_, rows.rows());
     add_warnings();
     return std::move(findings_);

@@ -11,6 +11,7 @@
 #include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
+#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <array>
@@ -98,6 +99,12 @@ std::string close_rivals(const std::vector<std::string>& tied, const std::vector
     text += fmt::format("; {}undecided against {}: use more seeds (`repetitions`)",
                         best.by_seed.size() == 1 ? kRestsOnOneSeed : "", names_or_count(undecided, "other"));
   return text + '.';
+}
+
+std::string work_rule() {
+  return fmt::format(
+      "at least {:g} % of the most useful work that was seen (to drop this, require `useful_shards >= 0`)",
+      100 * (1 - study::kToleratedShortfall));
 }
 
 std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes) {

@@ -12,8 +12,7 @@
 namespace stakemine::report {
 
 // These name the implied conditions (study/useful_work.hpp, study/plan_endings.hpp), and how to lift them.
-inline constexpr const char* kWorkRule =
-    "at least 90 % of the most useful work that was seen (to drop this, require `useful_shards >= 0`)";
+[[nodiscard]] std::string work_rule();
 inline constexpr const char* kStopRule = "`stop_when/reached >= 1` (to drop this, require `stop_when/reached >= 0`)";
 inline constexpr const char* kStartWarning = "the start of the run decides its time and cost; set more `/rounds`";
 inline constexpr const char* kEarlyEndWarning =

@@ -12,6 +12,7 @@
 #include "report/answer/goal.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/job/work_metric_names.hpp"
+#include "report/store/library_command.hpp"
 #include "report/store/work_metric_path.hpp"
 #include "study/probes.hpp"
 #include "tasks/own/work_metrics.hpp"
@@ -107,7 +108,7 @@ std::vector<study::OwnFigure> figures_of_study(std::vector<study::OwnFigure> giv
 
 void note_program_of_figures(std::span<const study::OwnFigure> figures, const StudyJobOptions& options,
                              config::InputFiles& inputs) {
-  if (figures.empty() || options.command_line == std::vector<std::string>{"python"}) return;
+  if (figures.empty() || options.command_line == std::vector<std::string>{kPythonCaller}) return;
   inputs.add({{{"your program", platform::program_file()}, config::FileStamp::of(platform::program_file())}});
 }
 

@@ -8,6 +8,8 @@
 namespace stakemine::report {
 
 inline constexpr const char* kLibraryCaller = "C++";
+/// The command line of a study that the Python module starts.
+inline constexpr const char* kPythonCaller = "python";
 
 [[nodiscard]] inline std::vector<std::string> command_of_single_run(const std::vector<std::string>& given) {
   if (!given.empty()) return given;
