@@ -336,6 +336,10 @@ TEST_F(ChunkChecker, CatchesAMinerThatIsGivenUpAfterOneLoss) {
   tables_.rounds[0].shards = 4;
   row(3).arrived_s = kNoTime;
   expect_broken("is probed while shards wait");
+  // After a second miss in a row it gets no probe, although it was absent between the two.
+  changes_.insert(changes_.end(), {"/miners/0/name=a", R"(/faults/churn=[{"groups": ["a"], "from": 2, "until": 3}])"});
+  row(2).arrived_s = kNoTime;
+  EXPECT_THAT(violations(), testing::Not(testing::Contains(testing::HasSubstr("is probed while shards wait"))));
 }
 
 // Two equal miners compute two chunks each. A third one is away.
