@@ -217,6 +217,13 @@ class Pings(Files):
         self.run_file("sending_region,receiving_region,bitrate_bps,avgrtt\na,b,2e8,40\na,c,1e8,120\nb,c,1e8,96\n")
         self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.8), 5)
 
+    def test_the_statistics_of_ping_may_have_a_unit_in_their_names(self):
+        rows = "a,b,30,40,90,0\na,c,100,120,150,0\nb,c,90,96,99,0\n"
+        for names in ("min_ms,avg_ms,max_ms", "Min (ms),Mean (ms),Max (ms)", "p5_ms,p50_ms,p95_ms", "seq,time_ms,ttl"):
+            self.run_file(f"src,dst,{names},loss_pct\n{rows}")
+            self.assertAlmostEqual(self.summary()["round_s"], 1 + 0.12 + 2 * (0.001 + 0.08), 5, names)
+        self.assertIn("--as pings --column NAME", self.run_file(f"src,dst,best,usual,worst,lost\n{rows}")[1])
+
     def test_a_wide_log_of_throughputs_is_no_table_to_learn_from(self):
         rows = "".join(f"{a},{b},2e9{',x' * 8}\n" for a, b in itertools.permutations(PLACES, 2))
         self.run_file(f"src_region,dst_region,throughput_received,{','.join('klmnopqr')}\n{rows}")

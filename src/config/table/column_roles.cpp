@@ -73,7 +73,9 @@ constexpr std::array kRoleRules{
              .parts = "bandwidth throughput bitrate capacity bw speed",
              .excluded = kNoBandwidth},
     RoleRule{.role = ColumnRole::length, .usual = "dist distance length", .parts = "dist distance length"},
-    RoleRule{.role = ColumnRole::measurement, .usual = "avg average mean median p50 value time"},
+    RoleRule{.role = ColumnRole::measurement,
+             .dimension = Dimension::duration,
+             .usual = "avg average mean median p50 value time"},
     RoleRule{.role = ColumnRole::miner,
              .usual = "miner node name machine host hostname worker peer client device minerid nodeid machineid id",
              .parts = "miner node machine host worker peer client device instance",
@@ -144,10 +146,12 @@ std::vector<std::string> meaningful_words(std::string_view name) {
   return words;
 }
 
-// "Avg. RTT (ms)" gives "rtt".
+// "Avg. RTT (ms)" gives "rtt". For a measurement, "avg_ms" gives "avg".
 std::string key_without_unit(std::string_view name, const RoleRule& rule) {
   const std::string_view fillers = rule.role == ColumnRole::length ? "in km m mi miles" : "in per k s sec second";
   const bool has_unit = rule.role == ColumnRole::length || !unit_in_name(name, rule.dimension).empty();
+  if (rule.role == ColumnRole::measurement && has_unit && meaningful_words(name).size() == 1)
+    return name_key(words_of_name(name).front());
   std::string key;
   for (const std::string& word : meaningful_words(name))
     if (!has_unit || (!place_in_list(fillers, word) && !in_base_unit(1, word, rule.dimension) &&

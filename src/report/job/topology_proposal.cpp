@@ -4,6 +4,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/graph/graph_file.hpp"
 #include "core/printable.hpp"
 #include "network/topology.hpp"
 #include "report/job/proposal.hpp"
@@ -105,6 +106,12 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
         links == LinksAre::paths
             ? "Its links are taken for paths from end to end: they limit nothing, and each place is reached directly.\n"
             : "Only its nodes have bandwidths, so its links limit nothing.\n";
+  if (!options.kind && !config::is_graph_document(options.file, options.format) &&
+      std::ranges::count(topology->lacks_latency, false) == 0 &&
+      open_head(options.file, options.format).header().size() > 2 && has_no_bandwidth)
+    warn_of_input(options.file,
+                  "no column is read as a latency or a bandwidth; if one has measurements between the places, add --as "
+                  "pings --column NAME");
   text += fmt::format("\nThe config puts the coordinator at \"{}\". It reaches {}, which get one miner each.\n",
                       printable(hub), plural(places.size(), "place"));
   const std::optional<ListedMiners> hosts = has_hosts ? hosts_of(options, *topology, places) : std::nullopt;
