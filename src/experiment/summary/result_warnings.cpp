@@ -95,6 +95,7 @@ class ResultWarnings {
     if (!summary_.scores || !judgement_.is_usable() || rows.count == 0) return;
     check_risks(*summary_.scores, rows);
     check_threshold(*summary_.scores, rows);
+    if (summary_.scores->positive.empty()) check_rare_classes(summary_.scores->classes, rows);
   }
 
   void check_risks(const learning::ClassifierScores& scores, const learning::TestRows& rows) {
@@ -125,6 +126,20 @@ class ResultWarnings {
           fmt::format(R"(the sensitivity is {:.1f} % and the specificity {:.1f} % for the class "{}"; for another )"
                       "balance, set /task/threshold, or give `stakemine predict` a threshold",
                       100 * scores.figures.sensitivity, 100 * scores.figures.specificity, printable(scores.positive)));
+  }
+
+  // Among several classes, the accuracy hides that the model misses most rows of a rare one.
+  void check_rare_classes(const std::vector<learning::ClassScores>& classes, const learning::TestRows& rows) {
+    constexpr std::uint64_t kFewestRows = 10;
+    const learning::ClassScores* worst = nullptr;
+    for (const learning::ClassScores& one : classes)
+      if (one.rows >= kFewestRows && 2 * one.rows * classes.size() < rows.count &&
+          one.figures.sensitivity < (worst != nullptr ? worst->figures.sensitivity : 0.5))
+        worst = &one;
+    if (worst != nullptr)
+      add("classes", fmt::format(R"(the model finds only {:.0f} % of the {} test rows of the rare class "{}"; to find )"
+                                 R"(more, try more rounds, or set /task/class_weights to "balanced")",
+                                 100 * worst->figures.sensitivity, worst->rows, printable(worst->name)));
   }
 
   void check_idle_attackers() {
