@@ -89,7 +89,8 @@ void AggregationConfig::assume_hostile_share(std::uint64_t updates) {
   const auto made = rule.make();
   const PreAggregation steps = make_steps();
   const auto uses_it = [](const auto& step) { return step->uses_hostile_weight(); };
-  if (made->hostile_limit() >= 1 && std::ranges::none_of(steps, uses_it)) return;
+  // A user's rule may read the hostile weight without stating a limit.
+  if (rule.info().is_built_in && made->hostile_limit() >= 1 && std::ranges::none_of(steps, uses_it)) return;
   byzantine_share = std::min(kAssumedShare, share_tolerated_with_steps(*this, *made, updates));
   share_is_assumed = true;
 }

@@ -205,6 +205,13 @@ class Edits(WithMembers):
         self.assertIn("unknown key", self.call(PROGRAM, "edit", "network.json", "/allocation/weighting/x=1", status=2))
 
 
+class Rules(WithMembers):
+    def test_a_rule_without_a_limit_gets_the_default_hostile_share(self) -> None:
+        self.write(LEARNING)
+        printed = self.simulate("--set=/aggregation=short", "--rounds=2", program=PROGRAM)
+        self.assertRegex(printed, r"byzantine_share\s+0\.2")
+
+
 class Mistakes(WithMembers):
     def fail_with(self, *changes: str, mistake: str = "") -> str:
         printed = self.simulate(*(f"--set={one}" for one in changes), program=PROGRAM, mistake=mistake, status=1)
