@@ -2,6 +2,7 @@
 #include "python_policy.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/core/interruption.hpp"
 
 #include "arrays.hpp"
 #include "strategies.hpp"
@@ -59,9 +60,9 @@ class PythonPolicy : public Base {
 
   void serialize(Archive& archive) override {
     std::string saved;
-    if (!archive.reads()) call(0, [&](const py::handle session) { saved = session.attr("save")().cast<py::bytes>(); });
+    if (!archive.reads()) keep([&](const py::handle session) { saved = session.attr("save")().cast<py::bytes>(); });
     archive(saved);
-    if (archive.reads()) call(0, [&](const py::handle session) { session.attr("load")(py::bytes(saved)); });
+    if (archive.reads()) keep([&](const py::handle session) { session.attr("load")(py::bytes(saved)); });
   }
 
  protected:
@@ -74,6 +75,17 @@ class PythonPolicy : public Base {
   }
 
  private:
+  // After Ctrl-C or an exception, no call is served. The finished rounds still need the policy's state.
+  void keep(const std::function<void(py::handle)>& work) try { call(0, work); } catch (const Interrupted&) {
+    if (session_ == nullptr) throw;
+    const py::gil_scoped_acquire locked;
+    try {
+      work(session_);
+    } catch (const py::error_already_set&) {  // The first error is reported.
+      throw Interrupted{};
+    }
+  }
+
   Function function_;
   PyObject* session_ = nullptr;
 };

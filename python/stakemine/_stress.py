@@ -10,8 +10,8 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from . import _config, _core, _long_calls, _page, _policy, _shard_work
-from ._arguments import Config, Path, path_text, plain_request, real_number, warn_of, whole_number
-from ._errors import Interrupted
+from ._arguments import Config, Path, path_text, real_number, warn_of, whole_number
+from ._errors import ConfigError, Interrupted
 from ._progress import Line
 
 if TYPE_CHECKING:
@@ -80,8 +80,9 @@ def stress(
     """
     changes = {**(set or {}), **({} if seed is None else {"/seed": seed})}
     request = _config.Request(config, changes)
-    if request.functions.keys() - {_shard_work.PLACE, _policy.PLACE}:
-        request = plain_request(config, changes)
+    if others := sorted(request.functions.keys() - {_shard_work.PLACE, _policy.PLACE}):
+        legal = "a stress test takes a Python object only as a policy or a custom workload"
+        raise ConfigError([f"{pointer}: {legal}; name a built-in member here" for pointer in others])
     options = {
         "duration": None if duration is None else real_number("duration", duration),
         "messages": None if messages is None else whole_number("messages", messages),

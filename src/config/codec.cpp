@@ -217,6 +217,7 @@ void read_input_file(InputFile& out, const Value& value, Reader& reader) {
 }
 
 void write_input_file(const InputFile& value, JsonWriter& writer) {
+  if (value.path.empty()) return writer.string("");  // The base config of a sweep may have no file.
   writer.string(std::filesystem::absolute(value.path).lexically_normal().string());
 }
 

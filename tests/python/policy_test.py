@@ -10,6 +10,7 @@ import re
 import tempfile
 import unittest
 import warnings
+from unittest import mock
 
 import numpy as np
 import stakemine as sm
@@ -97,6 +98,33 @@ class Policies(unittest.TestCase):
                 resumed = run(make(), protocol, out=f"{folder}/run", resume=True)
             self.assertEqual(resumed.digest, run(make(), protocol).digest)
 
+    def test_the_finished_rounds_are_stored_after_ctrl_c_or_an_exception(self):
+        class Fragile(Growing):
+            def weigh(self, r):
+                weights = super().weigh(r)
+                if r.round == 3 and "POLICY_FAILS" in os.environ:
+                    raise self.error
+                return weights
+
+        for Fragile.error, seen in ((KeyboardInterrupt, sm.Interrupted), (ZeroDivisionError, ZeroDivisionError)):
+            with self.subTest(seen), tempfile.TemporaryDirectory() as folder:
+                with mock.patch.dict(os.environ, POLICY_FAILS="1"), self.assertRaises(seen):
+                    run(Fragile(), SHARED, out=f"{folder}/run")
+                self.assertIn(len(sm.open(f"{folder}/run").rounds), (1, 2))
+                resumed = run(Fragile(), SHARED, out=f"{folder}/run", resume=True)
+                self.assertEqual(resumed.digest, run(Growing(), SHARED).digest)
+
+    def test_objects_are_labelled_by_what_differs(self):
+        sweep = sm.sweep(THREE | {"protocol": SHARED}, {"/allocation/policy": [Fixed(4), Fixed(1)]}, seeds=1)
+        self.assertEqual(sweep.runs.iloc[:, 0].tolist(), ["Fixed, size 4", "Fixed, size 1"])
+
+    def test_a_sweep_of_a_dict_takes_more_seeds(self):
+        axes = {"/allocation/policy": ["none", by_last_rate]}
+        with tempfile.TemporaryDirectory() as folder:
+            sm.sweep(THREE, axes, seeds=2, out=f"{folder}/sweep")
+            more = sm.sweep(THREE, axes, seeds=3, out=f"{folder}/sweep", resume=True)
+            self.assertEqual(more.runs["seed"].tolist(), [1, 2, 3] * 2)
+
     def test_it_is_a_value_of_an_axis(self):
         sweep = sm.sweep(THREE, {"/allocation/policy": ["none", by_last_rate]}, seeds=2, metrics=["round_s"])
         self.assertEqual(sorted(sweep.runs["round_s"].round()), [25, 25, 40, 40])
@@ -123,6 +151,12 @@ class Policies(unittest.TestCase):
         ):
             with self.subTest(words), self.assertRaisesRegex(Exception, words):
                 run(policy, protocol)
+
+
+class Stress(unittest.TestCase):
+    def test_says_which_functions_it_takes(self):
+        with self.assertRaisesRegex(sm.ConfigError, "/incentives/reward: .* only as a policy or a custom workload"):
+            sm.stress(THREE, set={"/incentives/reward": lambda r: r.work})
 
 
 class Advice(unittest.TestCase):
