@@ -76,8 +76,12 @@ class PythonPolicy : public Base {
 
  private:
   // After Ctrl-C or an exception, no call is served. The finished rounds still need the policy's state.
-  void keep(const std::function<void(py::handle)>& work) try { call(0, work); } catch (const Interrupted&) {
-    if (session_ == nullptr) throw;
+  void keep(const std::function<void(py::handle)>& work) {
+    try {
+      return call(0, work);
+    } catch (const Interrupted&) {
+      if (session_ == nullptr) throw;
+    }
     const py::gil_scoped_acquire locked;
     try {
       work(session_);
