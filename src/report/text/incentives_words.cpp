@@ -389,9 +389,7 @@ std::string describe_honesty(const game::Report& report) {
   if (tried == 0) return "is unknown, because no deviation is possible in this network";
   const auto is_open = [](const GainRow& row) { return row.gain.verdict == statistics::Verdict::undecided; };
   if (std::ranges::none_of(report.deviations, is_open)) return "is unknown, because no miner is paid";
-  if (tried == 1) return "may be the best response: the deviation that was tried gains too little to tell";
-  return fmt::format("may be the best response: some of the {} deviations that were tried gain too little to tell",
-                     tried);
+  return "may be the best response: a deviation that was tried gains too little to tell";
 }
 
 std::string deviations_text(const game::Report& report) {
