@@ -69,7 +69,7 @@ def table(header, row, count=600):
 # The networks read these files, and the models of these runs.
 FILES = {
     "rare.csv": table("x,rare", lambda i: (i / 6000 + 2 * (i % 20 == 0) - 0.3, int(i % 20 == 0)), 2000),
-    "grade.csv": table("x,grade", lambda i: (i % 2 + i / 2000, 2 if i % 19 == 0 else i % 2), 2000),
+    "grade.csv": table("x,grade", lambda i: (6 * (i % 2) - 3.5 + i / 2000, 2 if i % 19 == 0 else i % 2), 2000),
     "copied.csv": table("x,y,z,copied", lambda i: (i % 200 / 200, i % 200 / 90, i % 200 / 70, i % 2)),
     "same.csv": table("x,split,same", lambda i: (i / 600, "train" if i % 4 else "test", i % 2)),
     "days.csv": table("x,person,days", lambda i: (i / 150 - 2, i // 4, 100 + i / 100)),
