@@ -103,10 +103,11 @@ class Policies(unittest.TestCase):
             def weigh(self, r):
                 weights = super().weigh(r)
                 if r.round == 3 and "POLICY_FAILS" in os.environ:
-                    raise self.error
+                    raise Fragile.error
                 return weights
 
-        for Fragile.error, seen in ((KeyboardInterrupt, sm.Interrupted), (ZeroDivisionError, ZeroDivisionError)):
+        for raised, seen in ((KeyboardInterrupt, sm.Interrupted), (ZeroDivisionError, ZeroDivisionError)):
+            Fragile.error = raised
             with self.subTest(seen), tempfile.TemporaryDirectory() as folder:
                 with mock.patch.dict(os.environ, POLICY_FAILS="1"), self.assertRaises(seen):
                     run(Fragile(), SHARED, out=f"{folder}/run")
