@@ -4,7 +4,7 @@ project(stakemine VERSION 0.9.0 LANGUAGES CXX
         DESCRIPTION "Simulator of stake-weighted, decentralised machine learning")
 
 if(NOT CMAKE_SYSTEM_NAME STREQUAL "Linux")
-  message(FATAL_ERROR "stakemine needs Linux. Use a Linux container: see the Containerfile and docs/install.md.")
+  message(FATAL_ERROR "stakemine needs Linux. Use a Linux container: see the Containerfile and docs/start/install.md.")
 endif()
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/tools/cmake")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the stakes and weights of a Bittensor metagraph as the two tables of a replay (docs/real-networks.md)."""
+"""Writes the stakes and weights of a Bittensor metagraph as the two tables of a replay (docs/stake/blockchains.md)."""
 
 from pathlib import Path
 from typing import Any

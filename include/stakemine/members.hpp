@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Adds your own members to the families, and gives your program the commands of stakemine (docs/cpp.md):
+/// Adds your own members to the families, and gives your program the commands of stakemine (docs/code/cpp.md):
 ///
 ///     int main(int argc, char** argv) {
 ///       stakemine::add_member<Root, stakemine::stake::Weighting>("root", "A root of the stake.");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Runs your own computation on the miners (docs/own-work.md). You write a struct with these members:
+/// Runs your own computation on the miners (docs/tutorials/custom-workloads.md). You write a struct with these members:
 ///
 ///     State state;                                       // kept between rounds
 ///     std::uint64_t shards() const;                      // the same in every round, at least 1

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The entrance to the library; link the target stakemine::stakemine. docs/cpp.md has a whole program.
+/// The entrance to the library; link the target stakemine::stakemine. docs/code/cpp.md has a whole program.
 #pragma once
 
 // Configs, and the errors that reading or running them throws.

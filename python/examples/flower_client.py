@@ -2,7 +2,7 @@
 """Runs clients that were written for Flower, unchanged, as the miners of a simulated network.
 
 The client below has the methods of a `NumPyClient`; yours derives from `flwr.client.NumPyClient`. A list of such
-clients needs no Flower. docs/flower.md shows a `ClientApp` with a strategy.
+clients needs no Flower. docs/code/flower.md shows a `ClientApp` with a strategy.
 """
 
 # %% A client with a logistic regression. It trains on its first rows, and tests on the last quarter.

@@ -11,7 +11,7 @@
 namespace stakemine {
 namespace {
 
-// Raise a number at most once between two releases. docs/upgrading.md lists the numbers of each release.
+// Raise a number at most once between two releases. docs/reference/upgrading.md lists the numbers of each release.
 constexpr std::uint32_t kResultsVersion = 8;
 constexpr std::uint32_t kFolderFormat = 4, kJournalFormat = 9, kCheckpointFormat = 9, kModelFormat = 6;
 // If a `serialize` function or the list of a round's metrics changes, set this to kCheckpointFormat.

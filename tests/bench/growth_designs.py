@@ -199,7 +199,7 @@ LINEAR: dict[str, list[Change]] = {
     "learn-verified": [learning, attackers("sign_flip"), CENTRAL_DATA, protocol(verification="adaptive")],
 }
 
-# docs/limits.md says why these grow faster.
+# docs/reference/limits.md says why these grow faster.
 QUADRATIC: dict[str, list[Change]] = {
     "graph-shared-sites": [shards, shared_sites],
     "ring-churn": [timing, RING, churn("leave")],

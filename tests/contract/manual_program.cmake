@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A part of package_test.cmake: checks stakemine.hpp, and builds and runs the program of docs/cpp.md as it is written.
+# A part of package_test.cmake: checks stakemine.hpp, and builds and runs the program of docs/code/cpp.md as written.
 
 # The entrance must name the header of every family and every job.
 file(READ ${prefix}/include/stakemine/stakemine.hpp entrance)
@@ -12,7 +12,7 @@ foreach(header IN LISTS headers)
 endforeach()
 
 set(folder ${SCRATCH}/manual)
-file(READ ${tests}/../docs/cpp.md page)
+file(READ ${tests}/../docs/code/cpp.md page)
 string(REGEX MATCH "```cmake\n([^`]*)```" block "${page}")
 file(WRITE ${folder}/CMakeLists.txt "${CMAKE_MATCH_1}")
 string(REGEX MATCH "## Your own rule[^`]*```cpp\n([^`]*)```" block "${page}")

@@ -65,7 +65,7 @@ check_program(${tests}/releases/old_program old_program "${old_output}" -DCMAKE_
 # The program of the policy tutorial must find the package's configs. It runs from a temporary folder, because below the
 # checkout it would find those of the checkout.
 set(build ${SCRATCH}/tutorial/build)
-file(READ ${tests}/../docs/tutorial-policy.md page)
+file(READ ${tests}/../docs/tutorials/scheduler.md page)
 string(REGEX MATCH "```cmake\n([^`]*)```" block "${page}")
 file(WRITE ${SCRATCH}/tutorial/CMakeLists.txt "${CMAKE_MATCH_1}")
 file(COPY ${tests}/../docs/examples/by_rate.cpp DESTINATION ${SCRATCH}/tutorial)

@@ -68,15 +68,15 @@ void expect_options(const std::string& page, const std::string& heading, const N
 }
 
 TEST(RulePages, HaveARowForEveryMemberOfAFamily) {
-  expect_members("allocation.md", "Apportionment", stake::Apportionment::family());
-  expect_members("allocation.md", "Weighting", stake::Weighting::family());
-  expect_members("stake-and-pay.md", "Rewards", incentive::RewardRule::family());
-  expect_members("verification.md", "Reputation", incentive::Reputation::family());
-  expect_members("attacks.md", "Attackers", adversary::Behavior::family());
-  expect_members("attacks.md", "Aggregation rules", aggregation::Aggregator::family());
-  expect_members("attacks.md", "Steps before a rule", aggregation::PreAggregator::family());
-  expect_members("verification.md", "Rules", protocol::Verification::family());
-  expect_members("consensus.md", "Validators", consensus::Rater::family());
+  expect_members("stake/allocation.md", "Apportionment", stake::Apportionment::family());
+  expect_members("stake/allocation.md", "Weighting", stake::Weighting::family());
+  expect_members("stake/rewards-and-slashing.md", "Rewards", incentive::RewardRule::family());
+  expect_members("trust/verification.md", "Reputation", incentive::Reputation::family());
+  expect_members("trust/attacks.md", "Attackers", adversary::Behavior::family());
+  expect_members("trust/attacks.md", "Aggregation rules", aggregation::Aggregator::family());
+  expect_members("trust/attacks.md", "Steps before a rule", aggregation::PreAggregator::family());
+  expect_members("trust/verification.md", "Rules", protocol::Verification::family());
+  expect_members("trust/consensus.md", "Validators", consensus::Rater::family());
 }
 
 TEST(RulePages, HaveARowForEveryOtherOption) {
@@ -84,25 +84,25 @@ TEST(RulePages, HaveARowForEveryOtherOption) {
   add(yuma, consensus::YumaVariant{});
   add_fields(yuma, consensus::YumaRule::Options::description(),
              {"liquid_alpha", "bonds_penalty", "permits", "activity_cutoff", "commit_reveal_epochs"});
-  expect_options("consensus.md", "Yuma", yuma);
+  expect_options("trust/consensus.md", "Yuma", yuma);
 
   Names arithmetic;
   add(arithmetic, consensus::YumaArithmetic{});
-  expect_options("consensus.md", "Arithmetic", arithmetic);
+  expect_options("trust/consensus.md", "Arithmetic", arithmetic);
 
   Names contribution;
   add(contribution, incentive::ContributionMethod{});
-  expect_options("stake-and-pay.md", "Contribution", contribution);
+  expect_options("stake/rewards-and-slashing.md", "Contribution", contribution);
 
   Names slashing;
   add_fields(slashing, incentive::SlashingConfig::description(), {"correlated", "jail_rounds"});
   add_fields(slashing, incentive::IncentivesConfig::description(), {"unbonding_rounds"});
-  expect_options("stake-and-pay.md", "Slashing", slashing);
+  expect_options("stake/rewards-and-slashing.md", "Slashing", slashing);
 
   Names identity;
   add_fields(identity, experiment::IdentityConfig::description(), {"registration_cost", "minimum_stake"});
   add_fields(identity, experiment::MinerGroup::description(), {"identities", "whitewash"});
-  expect_options("stake-and-pay.md", "Identities", identity);
+  expect_options("stake/rewards-and-slashing.md", "Identities", identity);
 }
 
 TEST(RulePages, SkipARowWithAnEmptyCellOrInAnotherSection) {

@@ -251,7 +251,7 @@ std::string table_of_conflicts() {
 }
 
 TEST(Pairs, TheManualHasTheTableOfConflicts) {
-  const std::string path = STAKEMINE_SOURCE_DIR "/docs/limits.md", begins = "<!-- pairs -->\n";
+  const std::string path = STAKEMINE_SOURCE_DIR "/docs/reference/limits.md", begins = "<!-- pairs -->\n";
   std::ostringstream text;
   text << std::ifstream{path}.rdbuf();
   std::string page = text.str();

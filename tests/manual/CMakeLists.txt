@@ -5,8 +5,9 @@ if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the prog
 endif()
 add_test(NAME Manual.Pages COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/pages_test.py)
 add_test(NAME Manual.Tutorials COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tutorials_test.py $<TARGET_FILE:stakemine>)
-# If this fails, run: tools/command_page PROGRAM >docs/commands.md
-add_test(NAME Manual.Commands COMMAND sh -c "tools/command_page \"$0\" | diff docs/commands.md -" $<TARGET_FILE:stakemine>
+# If this fails, run: tools/command_page PROGRAM >docs/reference/commands.md
+add_test(NAME Manual.Commands
+  COMMAND sh -c "tools/command_page \"$0\" | diff docs/reference/commands.md -" $<TARGET_FILE:stakemine>
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME Manual.Help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Manual.Pictures COMMAND ${PROJECT_SOURCE_DIR}/tools/pictures $<TARGET_FILE:stakemine> --check)

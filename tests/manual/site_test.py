@@ -16,9 +16,9 @@ SMALL_SOURCE = {
     "README.md": README,
     "configs/a.json": "{}",
     "docs/b.md": "# B\n",
-    "docs/cpp.md": "# C++\n\nInclude `core/named.hpp`.\n",
-    "docs/own-work.md": "# Custom workloads\n",
-    "docs/python.md": "# Python\n",
+    "docs/code/cpp.md": "# C++\n\nInclude `core/named.hpp`.\n",
+    "docs/tutorials/custom-workloads.md": "# Custom workloads\n",
+    "docs/code/python.md": "# Python\n",
     "include/stakemine/core/named.hpp": LICENCE
     + '/// What the file is for.\n#pragma once\n#include "stakemine/core/direct.hpp"\n'
     + "namespace stakemine {\n/// Counts the sheep.\nstruct Named {};\nnamespace detail { struct Hidden {}; }\n}\n",

@@ -112,7 +112,7 @@ def main() -> int:
     parser.add_argument("--update", action="store_true", help="rewrite the printed blocks of the pages")
     arguments = parser.parse_intermixed_args()
     status = 0
-    pages = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
+    pages = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
     for path in arguments.pages or pages:
         page = path.read_text(encoding="utf-8")
         try:

@@ -190,7 +190,7 @@ class Commands(InFolder):
 
     def test_the_tutorial_shows_the_example(self) -> None:
         code = (DOCS / "examples/word_count.cpp").read_text().split("\n", 2)[2]
-        self.assertIn(code, (DOCS / "own-work.md").read_text(encoding="utf-8"))
+        self.assertIn(code, (DOCS / "tutorials/custom-workloads.md").read_text(encoding="utf-8"))
 
 
 class Mistakes(InFolder):
@@ -249,7 +249,7 @@ class Installed(InFolder):
         for component in ("development", "mpi"):
             self.call("cmake", "--install", BUILD, "--prefix", "prefix", "--component", component)
         os.environ["CMAKE_PREFIX_PATH"] = str(self.folder / "prefix")
-        page, _ = (DOCS / "own-work.md").read_text(encoding="utf-8").split("\n## The members\n")
+        page, _ = (DOCS / "tutorials/custom-workloads.md").read_text(encoding="utf-8").split("\n## The members\n")
         printed = ""
         for file, language, block in re.findall(r"(?:this as `(\S+)`:\n\n)?```(\w+)\n(.*?)```", page, re.DOTALL):
             if file:
@@ -268,12 +268,12 @@ class Installed(InFolder):
             return re.findall(f"```{language}\n(.*?)```", (DOCS / page).read_text(encoding="utf-8"), re.DOTALL)
 
         self.call("cmake", "--install", BUILD, "--prefix", "prefix", "--component", "development")
-        (self.folder / "CMakeLists.txt").write_text(blocks("cpp.md", "cmake")[0])
-        work, *_, jobs = blocks("own-work.md", "cpp")
+        (self.folder / "CMakeLists.txt").write_text(blocks("code/cpp.md", "cmake")[0])
+        work, *_, jobs = blocks("tutorials/custom-workloads.md", "cpp")
         with_jobs = '#include "stakemine/stakemine.hpp"\n#include <iostream>\n' + work.split("int main")[0]
         with_jobs += f"int main() {{ {jobs} std::cout << count << ' ' << passed; }}"
         for code, expected in (
-            (blocks("cpp.md", "cpp")[-1], blocks("cpp.md", "output")[-1]),
+            (blocks("code/cpp.md", "cpp")[-1], blocks("code/cpp.md", "output")[-1]),
             (with_jobs, "1000 1"),
         ):
             (self.folder / "main.cpp").write_text(code)

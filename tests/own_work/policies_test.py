@@ -32,7 +32,7 @@ class WithPolicies(InFolder):
 class Tutorial(WithPolicies):
     def setUp(self):
         super().setUp()
-        self.page = (DOCS / "tutorial-policy.md").read_text(encoding="utf-8")
+        self.page = (DOCS / "tutorials/scheduler.md").read_text(encoding="utf-8")
 
     def test_the_page_shows_the_program_in_under_30_lines(self):
         source = (DOCS / "examples/by_rate.cpp").read_text().partition("\n")[2]

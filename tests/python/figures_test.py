@@ -152,7 +152,7 @@ class Sweeps(unittest.TestCase):
             sm.report(self.folder / "sweep", figures=__file__)
 
     def test_print_what_the_manual_shows(self):
-        manual_examples.check_example(self, "python.md")
+        manual_examples.check_example(self, "code/python.md")
 
 
 if __name__ == "__main__":

@@ -312,7 +312,7 @@ class Runs(Case):
         self.assertEqual(sm.run(config, workers=2).digest, sm.run(config).digest)
 
     def test_print_what_the_manual_shows(self):
-        manual_examples.check_example(self, "flower.md")
+        manual_examples.check_example(self, "code/flower.md")
 
 
 class Mistakes(unittest.TestCase):

@@ -194,7 +194,7 @@ class OwnWork(unittest.TestCase):
         self.assertIn("the memory ran out during `compute`", caught.exception.__notes__[0])
 
     def test_the_manual(self) -> None:
-        manual_examples.check_example(self, "own-work.md")
+        manual_examples.check_example(self, "tutorials/custom-workloads.md")
 
 
 if __name__ == "__main__":

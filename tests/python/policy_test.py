@@ -181,7 +181,7 @@ class Advice(unittest.TestCase):
 
 class Tutorial(unittest.TestCase):
     def test_its_python_runs_and_prints_what_it_shows(self):
-        page = (pathlib.Path(__file__).parents[2] / "docs/tutorial-policy.md").read_text(encoding="utf-8")
+        page = (pathlib.Path(__file__).parents[2] / "docs/tutorials/scheduler.md").read_text(encoding="utf-8")
         blocks = re.findall(r"```python\n(.*?)```\n(?:\n```output\n(.*?)```)?", page, re.DOTALL)
         self.assertGreater(len(blocks), 2)
         names = {"__name__": "__main__"}

@@ -335,7 +335,7 @@ class TaskObjects(unittest.TestCase):
                 np.testing.assert_array_equal(resumed.rounds["test_norm"], straight.rounds["test_norm"])
 
     def test_run_as_the_manual_shows(self):
-        page = (pathlib.Path(__file__).parents[2] / "docs" / "task-objects.md").read_text(encoding="utf-8")
+        page = (pathlib.Path(__file__).parents[2] / "docs" / "code/training-loops.md").read_text(encoding="utf-8")
         names = {}
         exec(re.search(r"```python\n(.*?)```", page, re.DOTALL)[1], names)
         self.assertLess(list(names["run"].rounds["test_error"])[-1], 0.2)

@@ -214,7 +214,7 @@ class Modules(Case):
         self.assertNotEqual(trained[1].running_mean.tolist(), [0.5] * 4)
 
     def test_print_what_the_manual_shows(self):
-        manual_examples.check_example(self, "pytorch.md")
+        manual_examples.check_example(self, "code/pytorch.md")
 
     def test_learn_from_a_last_batch_of_one_row(self):
         training = {"type": "federated_averaging", "batch_size": 32}

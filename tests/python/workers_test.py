@@ -153,7 +153,7 @@ class Processes(unittest.TestCase):
                 sm.run(network(Momentum(lambda t, end=end: end(3))), workers=1)
 
     def test_print_what_the_manual_shows(self):
-        manual_examples.check_example(self, "workers.md")
+        manual_examples.check_example(self, "code/workers.md")
 
     def test_pass_on_an_exception_with_its_traceback(self):
         class OwnError(Exception):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the lines of docs/clusters.md on Slurm. Usage: with_slurm python3 slurm_test.py STAKEMINE [TEST…]"""
+"""Runs the lines of docs/experiments/clusters.md on Slurm. Usage: with_slurm python3 slurm_test.py STAKEMINE [TEST…]"""
 
 import re
 import shutil
@@ -13,7 +13,7 @@ SRUN = "srun -N 2 -n 2 --mpi=pmix --kill-on-bad-exit"
 
 
 def lines_of_manual(launcher):
-    return re.findall(rf"^{launcher} [^#\n]*", (ROOT / "docs/clusters.md").read_text(), re.MULTILINE)
+    return re.findall(rf"^{launcher} [^#\n]*", (ROOT / "docs/experiments/clusters.md").read_text(), re.MULTILINE)
 
 
 class Slurm(StudyFolders):

@@ -2,7 +2,7 @@
 """Opens and resumes the folders that each release wrote (write_folders.py). The argument is the program.
 
 If a later release has corrected the result of a stored config, the folder `corrected` has the right figures.
-`stored_folders_test.py PROGRAM --update` writes them again. Each change of them needs a line in docs/upgrading.md.
+`stored_folders_test.py PROGRAM --update` writes them again. Each change needs a line in docs/reference/upgrading.md.
 """
 
 import csv

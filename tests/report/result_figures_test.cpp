@@ -67,9 +67,9 @@ TEST(ResultFigures, AreFoundByPathsWithIndices) {
 }
 
 TEST(ResultFigures, AreListedInTheManual) {
-  std::ifstream page{STAKEMINE_SOURCE_DIR "/docs/results.md"};
+  std::ifstream page{STAKEMINE_SOURCE_DIR "/docs/reference/results.md"};
   const std::string text(std::istreambuf_iterator<char>{page}, {});
-  EXPECT_TRUE(text == results_reference()) << "run: stakemine list results >docs/results.md";
+  EXPECT_TRUE(text == results_reference()) << "run: stakemine list results >docs/reference/results.md";
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compares runs with rotating leaders with the formulas of docs/leaders.md. Usage: leaders_test.py PROGRAM"""
+"""Compares runs with rotating leaders with the formulas of docs/trust/leaders.md. Usage: leaders_test.py PROGRAM"""
 
 import math
 import subprocess

@@ -174,7 +174,7 @@ TEST(Hospital, InspectPrintsAConfigThatRunsAsItIs) {
 // The program in the documentation must give the same predictions as ours.
 TEST(Hospital, TenLinesOfPythonReadTheModel) {
   const ScratchFolder folder;
-  const std::string text = read_file(std::string{STAKEMINE_SOURCE_DIR} + "/docs/learning.md");
+  const std::string text = read_file(std::string{STAKEMINE_SOURCE_DIR} + "/docs/learning/models-and-training.md");
   const std::size_t begin = text.find("```python\n") + 10;
   const std::string program = text.substr(begin, text.find("```", begin) - begin);
   EXPECT_LE(std::ranges::count(program, '\n'), 10);

@@ -5,7 +5,7 @@ stakemine_test(NAME stress_test
           round_checker_test.cpp cut_checker_test.cpp real_threads_test.cpp
   LIBRARIES stakemine::stress fmt::fmt)
 
-# Prints the table of planted bugs in docs/validation.md. tools/robustness builds it.
+# Prints the table of planted bugs in docs/reference/validation.md. tools/robustness builds it.
 add_executable(planted_bugs EXCLUDE_FROM_ALL planted_bugs.cpp)
 target_include_directories(planted_bugs PRIVATE ${PROJECT_SOURCE_DIR}/tests ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(planted_bugs PRIVATE stakemine_test_options stakemine::stress GTest::gmock)

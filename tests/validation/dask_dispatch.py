@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs tasks that sleep on a Dask cluster on loopback, and compares their time with stakemine's (docs/validation.md).
+"""Runs sleeping tasks on a Dask cluster on loopback, and predicts their time (docs/reference/validation.md).
 
 Two cases give `message_time` and the latency, and the others are predicted. It prints a Markdown table.
 """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Records a job on two Dask workers, and predicts its time on 4 to 32 (docs/validation.md).
+"""Records a job on two Dask workers, and predicts its time on 4 to 32 (docs/reference/validation.md).
 
 The tasks sleep for lognormal times, and all workers are processes on loopback. The script prints a Markdown table.
 """

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs sleeping tasks with GNU parallel on 2, 4 and 8 slots, and predicts all runs from one log (docs/validation.md).
+"""Runs sleeping tasks with GNU parallel on 2, 4 and 8 slots, and predicts all runs from one log.
+
+docs/reference/validation.md has the results.
 
 The script prints a Markdown table, and fails if an error is above 5 %.
 """

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Predicts scaling curves that others measured on real clusters, and checks the table in docs/validation.md.
+"""Predicts scaling curves that others measured on real clusters, and checks the table in docs/reference/validation.md.
 
 In measured_curves.json, a node is one machine, and each config has the computing time of the smallest size. The only
 other fit is that of the link's bandwidth, on the third size.
@@ -129,7 +129,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         curves = [predict(arguments.program.resolve(), given, Path(folder)) for given in measured]
     print(table(curves))
-    page = DOCS / "validation.md"
+    page = DOCS / "reference/validation.md"
     text, marked = page.read_text(encoding="utf-8"), f"<!-- curves -->\n{table(curves)}\n<!-- /curves -->"
     if arguments.update:
         page.write_text(re.sub("(?s)<!-- curves -->.*<!-- /curves -->", marked, text), encoding="utf-8")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Predicts stages of real Spark jobs from the times of their tasks, with nothing fitted (docs/validation.md).
+"""Predicts stages of real Spark jobs from the times of their tasks, with nothing fitted (docs/reference/validation.md).
 
 The file is a JSON list. Each stage has "cores" (of each executor), "task_s" (in the order of the tasks) and
 "measured_s" (from the first launch to the last finish). The script prints a Markdown table.

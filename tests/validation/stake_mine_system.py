@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Predicts the measured rounds of a real Stake Mine system, and checks the tables in docs/validation.md.
+"""Predicts the measured rounds of a real Stake Mine system, and checks the tables in docs/reference/validation.md.
 
 Nothing is fitted. The script also fails if the warning about packet loss misses a round that is predicted over 10 % too
 short, or appears for more than one round that is predicted well.
@@ -16,7 +16,7 @@ from pathlib import Path
 from statistics import fmean, median
 from typing import Any
 
-PAGE = Path(__file__).resolve().parents[2] / "docs/validation.md"
+PAGE = Path(__file__).resolve().parents[2] / "docs/reference/validation.md"
 TOLERANCE = 0.1
 WARNING = "lost packets"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The versions of stored formats and of results. They decide what a release does with the files of another one;
-/// docs/upgrading.md has the rules.
+/// docs/reference/upgrading.md has the rules.
 #pragma once
 
 #include "stakemine/core/content_hash.hpp"

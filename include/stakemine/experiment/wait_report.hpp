@@ -18,7 +18,7 @@ using WaitTimes = std::array<double, protocol::kWaitColumns.size()>;
 
 /// One reason for waiting, in a round or in a whole run.
 struct WaitCause {
-  std::string name;  ///< such as "slow_miner"; docs/waits.md lists them
+  std::string name;  ///< such as "slow_miner"; docs/network/slow-rounds.md lists them
   double time_s = 0;
   double share = 0;        ///< of the time of the round or run
   bool has_miner = false;  ///< whether one miner is behind most of this time, by a fault or as a straggler

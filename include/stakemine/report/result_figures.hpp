@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Describes each figure of a run once: its label, its unit, its meaning, and whether more is better. Sweeps, answers,
-/// pages and docs/results.md read these descriptions.
+/// pages and docs/reference/results.md read these descriptions.
 #pragma once
 
 #include "stakemine/statistics/statistics.hpp"
@@ -55,7 +55,7 @@ struct ResultFigure {
 /// The least and the largest value of a figure with this unit; they may be infinite.
 [[nodiscard]] statistics::Interval range_of(FigureUnit unit);
 
-/// The text of docs/results.md.
+/// The text of docs/reference/results.md.
 [[nodiscard]] std::string results_reference();
 
 }  // namespace stakemine::report

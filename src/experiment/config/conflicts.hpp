@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The table of features that do not run together. A new feature is a row of features.hpp, and a new conflict is a row
-/// of conflicts.cpp. The errors and the table in docs/limits.md follow from them (tests/experiment/pairs_test.cpp).
+/// of conflicts.cpp. The errors and the table in docs/reference/limits.md follow from them
+/// (tests/experiment/pairs_test.cpp).
 #pragma once
 
 #include "stakemine/config/reader.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Finds the parts of a run whose time grows faster than its work. docs/limits.md lists them.
+/// Finds the parts of a run whose time grows faster than its work. docs/reference/limits.md lists them.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"

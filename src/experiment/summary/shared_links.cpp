@@ -81,7 +81,7 @@ std::string miners_in_step(const Network& network, const NetworkRun& run, const 
 }
 
 // Updates that fill a link overflow its queue, and TCP needs several round trips to recover. Distant senders suffer
-// most if they compete with near ones. docs/validation.md has the measurements behind these numbers.
+// most if they compete with near ones. docs/reference/validation.md has the measurements behind these numbers.
 std::string packet_loss(const Network& network, const NetworkRun& run, const RunResult& result) {
   const Summary& summary = result.summary;
   constexpr double kFullShare = 1.0 / 3, kRoundTrips = 8, kNotableIfUnequal = 0.1, kNotableIfEqual = 0.25;

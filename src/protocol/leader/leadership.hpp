@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Holds shared state if validators take turns as the coordinator (docs/leaders.md). The coordinator's actor stays,
-/// and acts for the leader of the round.
+/// Holds shared state if validators take turns as the coordinator (docs/trust/leaders.md). The coordinator's actor
+/// stays, and acts for the leader of the round.
 #pragma once
 
 #include "stakemine/aggregation/aggregator.hpp"

@@ -206,7 +206,7 @@ std::string results_reference() {
       "For `*`, write an index from 0, or the element's name.\n"
       "- A sweep recommends an option only if its first metric has a better direction.\n"
       "- A study takes the mean of a figure over the seeds, unless its meaning says otherwise "
-      "([how seeds combine](studies.md#how-seeds-combine)).\n"
+      "([how seeds combine](../experiments/sweeps-and-scaling.md#how-seeds-combine)).\n"
       "- A run has only the figures that apply to it. `metrics/NAME` combines the column NAME over all rounds.\n"
       "- Shares and scores lie between 0 and 1; pages show shares and ratios in percent. Money is counted in units of "
       "1e-9 token. A flag counts as 0 or 1.\n";

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The coordinator hands out chunks to the workers that are free (docs/coordinator.md). A worker is a miner or a core.
+// The coordinator hands out chunks to the workers that are free (docs/network/work-stealing.md).
+// A worker is a miner or a core.
 #include "round/reference/queues.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The coordinator talks to each miner itself, in rounds or asynchronously (docs/faults.md).
+// The coordinator talks to each miner itself, in rounds or asynchronously (docs/network/faults.md).
 #include "round/reference/reference.hpp"
 
 #include <iterator>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Miners add up their updates in a ring, piece by piece (docs/trees-and-rings.md).
+// Miners add up their updates in a ring, piece by piece (docs/network/trees-and-rings.md).
 #include "round/reference/reference.hpp"
 
 #include <simgrid/Exception.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Which shards a miner gets, and what they cost (docs/allocation.md, docs/network.md).
+// Which shards a miner gets, and what they cost (docs/stake/allocation.md, docs/network/links-and-exchanges.md).
 #include "round/reference/reference.hpp"
 
 #include <numeric>
