@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The manual must be true: its links, its tutorials and its page of commands.
+# The manual must be true: its links, its tutorials and its generated pages.
 if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   return()
 endif()
@@ -9,9 +9,12 @@ add_test(NAME Manual.Tutorials COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tu
 add_test(NAME Manual.Commands
   COMMAND sh -c "tools/command_page \"$0\" | diff docs/reference/commands.md -" $<TARGET_FILE:stakemine>
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+# If this fails, run: tools/config_index >configs/README.md
+add_test(NAME Manual.ConfigIndex COMMAND sh -c "tools/config_index | diff configs/README.md -"
+  WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME Manual.Help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Manual.Pictures COMMAND ${PROJECT_SOURCE_DIR}/tools/pictures $<TARGET_FILE:stakemine> --check)
 stakemine_add_test_with_tools(NAME Manual.Site TOOLS mkdocs doxygen
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/site_test.py)
 set_tests_properties(Manual.Pages Manual.Tutorials Manual.Commands Manual.Help Manual.Pictures Manual.Site
-  PROPERTIES TIMEOUT 300)
+  Manual.ConfigIndex PROPERTIES TIMEOUT 300)
