@@ -18,7 +18,8 @@ SMALL_SOURCE = {
     "docs/b.md": "# B\n",
     "docs/code/cpp.md": "# C++\n\nInclude `core/named.hpp`.\n",
     "docs/tutorials/custom-workloads.md": "# Custom workloads\n",
-    "docs/code/python.md": "# Python\n",
+    "docs/code/python.md": "# Python\n\n## Rules\n\nProse.\n\n| gets |\n| --- |\n| [wool](cpp.md), [milk](#rules) |\n",
+    "tools/site_parts/python.txt": "# Python\n\n@tables docs/code/python.md Rules\n",
     "include/stakemine/core/named.hpp": LICENCE
     + '/// What the file is for.\n#pragma once\n#include "stakemine/core/direct.hpp"\n'
     + "namespace stakemine {\n/// Counts the sheep.\nstruct Named {};\nnamespace detail { struct Hidden {}; }\n}\n",
@@ -56,6 +57,11 @@ class Site(unittest.TestCase):
         self.assertIn("api/python.html#stakemine.sweep", indexed)
         self.assertIn("A run with its directory.", text_of(site / "api/cpp/classstakemine_1_1report_1_1RunJob.html"))
         self.assertIn("stakemine.run( config: Config, *, seed: int | None = None,", text_of(site / "api/python.html"))
+        for attribute in ("visible_mean", "last_time_s"):
+            self.assertIn(attribute, text_of(site / "api/python.html"))
+        start = (site / "api/cpp/index.html").read_text(encoding="utf-8")
+        self.assertIn(">stakemine::stake::AllocationPolicy</a>", start)
+        self.assertEqual(re.findall(r"stakemine::[\w:]+", re.sub(r"<a .*?</a>", "", start)), [], "names without a link")
         for page in (ROOT / "docs").rglob("*.md"):
             name = str(page.relative_to(ROOT).with_suffix(".html"))
             with self.subTest(name):
@@ -83,6 +89,12 @@ class Site(unittest.TestCase):
         self.assertIn("<td><code>by</code></td><td>the step</td>", (api / "python.html").read_text(encoding="utf-8"))
         self.assertIn("herd the animals of one field by", functions)
         self.assertNotIn("stakemine.other", functions)
+        self.assertIn("gets wool , milk Other names", functions)
+
+    def test_a_table_that_has_left_the_manual_is_named(self):
+        source = self.small_source()
+        (source / "docs/code/python.md").write_text("# Python\n")
+        self.assertIn('docs/code/python.md has no table under "Rules"', self.build(source, 1))
 
     def test_a_broken_link_is_named(self):
         source = self.small_source()
