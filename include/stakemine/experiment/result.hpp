@@ -371,6 +371,8 @@ struct PrivacyReport {
   std::vector<AggregationPhase> phases;         ///< empty without secure aggregation
   std::vector<GivenUpRound> given_up;           ///< the first of them
   std::optional<UnprotectedRun> unprotected;
+  /// The most training rows with one value of "group_column", if over 1, and what PrivacyOutcome has for such a group.
+  std::optional<double> group_rows{}, group_epsilon{}, group_best_guess{};
 };
 
 /// judge() of judgement.hpp says what it means.

@@ -22,6 +22,8 @@ struct TakenRows {
   std::optional<std::uint64_t> first_place;
   std::shared_ptr<const std::vector<std::string>> names;  ///< [total] identifiers of the rows; null if there are none
   bool is_shuffled = false;  ///< by the field "shuffle", which also applies to the group's other lists
+  /// So many rows at the top of the file keep their places in that order, for the groups whose "shuffle" is false.
+  std::uint64_t ordered_rows = 0;
 };
 
 }  // namespace stakemine::experiment

@@ -25,6 +25,7 @@ struct PrivacySetup {
   bool has_private_steps = false;  ///< miners add their whole noise in each local step
   /// If secure aggregation adds up quantised updates: the bits of a miner's number, and those of a sum. Otherwise 0.
   unsigned grid_bits = 0, sum_bits = 0;
+  std::uint64_t group_rows = 1;  ///< the most records that belong to one patient or other group
 
   /// Whether each update has as much noise as it needs alone.
   [[nodiscard]] bool protects_single_updates() const { return has_private_steps || config.protects_single_updates(); }
@@ -41,6 +42,9 @@ struct PrivacyOutcome {
   std::vector<double> divergences{};           ///< [default orders] the largest of any miner
   double planned_epsilon = 0;                  ///< of this run alone, if all sums had their full noise
   double least_noise_share = 1;                ///< the smallest share of the planned variance that a sum had
+  /// Upper bounds for PrivacySetup::group_rows records together. Absent for a single record, with an earlier account,
+  /// and if noise was missing.
+  std::optional<double> group_epsilon{}, group_best_guess{};
 };
 
 /// Totals of a phase of secure aggregation.

@@ -89,6 +89,14 @@ struct Shortfalls {
   }
 };
 
+/// Sums over the rounds of each miner's aggregation weight, [miners].
+struct WeightTotals {
+  std::vector<double> given{};   ///< as the weighting and the reputation gave it
+  std::vector<double> shares{};  ///< as a share of its round's total weight, which is how it acts on the model
+
+  void serialize(Archive& archive) { archive(given, shares); }
+};
+
 /// Real time that the coordinator spent in a stage.
 struct StageTime {
   std::string_view stage;
@@ -141,6 +149,7 @@ struct RunOutcome {
   DispatchTotals dispatch{};
   Shortfalls shortfalls{};
   double destroyed_s = 0;  ///< the part of all `compute_s` whose outcome is `down` or `lost`
+  WeightTotals weights{};  ///< empty unless a model is trained asynchronously, or by drawn clients
 };
 
 }  // namespace stakemine::protocol

@@ -20,6 +20,9 @@ struct WorkPlan {
   std::vector<MinerIndex> miner;   ///< the miner that computes it; ascending if each miner computes one update
   std::vector<ShardRange> shards;  ///< the shards on which it is computed
   std::vector<double> weight;      ///< its weight in the aggregate
+  /// Its number of samples, once the updates of each miner are merged; empty before. `shards` then has only the right
+  /// count, because the parts need not be adjacent.
+  std::vector<double> merged_samples{};
 
   [[nodiscard]] std::size_t size() const { return miner.size(); }
   [[nodiscard]] std::uint64_t shard_count() const;

@@ -300,6 +300,9 @@ void members_of(Io& io, typename Io::template Of<experiment::PrivacyReport>& pri
   io("delta", privacy.delta);
   io("noise_multiplier", privacy.noise_multiplier);
   io("best_guess", privacy.best_guess);
+  io("group_rows", privacy.group_rows);
+  io("group_epsilon", privacy.group_epsilon);
+  io("group_best_guess", privacy.group_best_guess);
   io("rounds_given_up", privacy.rounds_given_up);
   io("records", privacy.records);
   io("records_read", privacy.records_read);
