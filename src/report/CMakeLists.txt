@@ -29,33 +29,38 @@ stakemine_module(NAME report
     answer/run_rows.cpp
     answer/scale.cpp
     answer/scale_curve.cpp
-    answer/stored_run_findings.cpp
-    answer/stored_study_findings.cpp
-    answer/stored_sweep_findings.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
     answer/sweep_ranking.cpp
     answer/verdicts.cpp
     answer/wait_words.cpp
+    compat/figure_topics.cpp
+    compat/stored_run_findings.cpp
+    compat/stored_study_findings.cpp
+    compat/stored_sweep_findings.cpp
+    inspect/file_kind.cpp
+    inspect/inspection.cpp
+    inspect/node_proposal.cpp
+    inspect/ping_proposal.cpp
+    inspect/proposal.cpp
+    inspect/task_proposal.cpp
+    inspect/topology_proposal.cpp
+    inspect/trace_proposal.cpp
+    inspect/weight_proposal.cpp
     job/catalog.cpp
     job/comparison_text.cpp
     job/conclusions.cpp
     job/config_files.cpp
-    job/file_kind.cpp
     job/folder_diff.cpp
     job/incentives_job.cpp
     job/incentives_report.cpp
-    job/inspection.cpp
-    job/node_proposal.cpp
     job/old_conclusions.cpp
     job/own_figures.cpp
-    job/ping_proposal.cpp
     job/plan_job.cpp
     job/plan_report.cpp
     job/prediction.cpp
     job/profile_job.cpp
-    job/proposal.cpp
     job/python_sweep.cpp
     job/run_files.cpp
     job/run_job.cpp
@@ -80,10 +85,6 @@ stakemine_module(NAME report
     job/sweep_extension.cpp
     job/sweep_job.cpp
     job/sweep_report.cpp
-    job/task_proposal.cpp
-    job/topology_proposal.cpp
-    job/trace_proposal.cpp
-    job/weight_proposal.cpp
     job/whatif.cpp
     job/whatif_job.cpp
     job/work_metric_names.cpp
@@ -109,7 +110,6 @@ stakemine_module(NAME report
     store/create_parents.cpp
     store/csv_writer.cpp
     store/difference.cpp
-    store/figure_topics.cpp
     store/exported_files.cpp
     store/graph_files.cpp
     store/history_file.cpp

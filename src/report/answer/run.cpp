@@ -9,7 +9,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/store/figure_topics.hpp"
+#include "report/compat/figure_topics.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/text/judgement_words.hpp"
 

@@ -11,7 +11,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/goal.hpp"
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/store/work_metric_path.hpp"
 

@@ -9,7 +9,7 @@
 #include "stakemine/tasks/shard_code.hpp"
 
 #include "report/answer/rules.hpp"
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/graph_files.hpp"
 #include "report/store/waits_file.hpp"

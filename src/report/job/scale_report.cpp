@@ -15,7 +15,7 @@
 #include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "study/probes.hpp"
 #include "tasks/own/own_work_task.hpp"

@@ -9,7 +9,7 @@
 #include "stakemine/report/metrics.hpp"
 
 #include "report/answer/goal.hpp"
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/page_data/design_page.hpp"

@@ -18,7 +18,7 @@
 #include "core/text_stream.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "experiment/summary/input_notes.hpp"
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/job/stress_limits.hpp"
 #include "report/job/stress_repetitions.hpp"
 #include "report/store/history_file.hpp"

@@ -8,7 +8,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"

@@ -7,7 +7,7 @@
 
 #include "core/text_stream.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/answer/stored_findings.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/page_data/joining_data.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"

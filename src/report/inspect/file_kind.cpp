@@ -9,7 +9,7 @@
 #include "config/table/task_times.hpp"
 #include "network/outage/trace_table.hpp"
 #include "network/outage/trace_words.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"

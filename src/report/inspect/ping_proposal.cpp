@@ -12,7 +12,7 @@
 #include "core/printable.hpp"
 #include "network/matrix_layout.hpp"
 #include "network/pair_table.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <map>

@@ -5,7 +5,7 @@
 
 #include "core/printable.hpp"
 #include "network/outage/trace_table.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <cmath>

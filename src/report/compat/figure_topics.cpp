@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "report/store/figure_topics.hpp"
+#include "report/compat/figure_topics.hpp"
 
 #include "stakemine/config/json.hpp"
 #include "stakemine/protocol/round_metrics.hpp"

@@ -13,7 +13,7 @@
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
 #include "learning/data/libsvm_proposal.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <cmath>

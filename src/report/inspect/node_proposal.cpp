@@ -6,7 +6,7 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_column.hpp"
 #include "core/printable.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <array>

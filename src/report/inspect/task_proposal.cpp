@@ -10,7 +10,7 @@
 #include "config/table/slurm_rows.hpp"
 #include "config/table/task_times.hpp"
 #include "core/printable.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -4,9 +4,9 @@
 
 #include "experiment/summary/key_figures.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/answer/stored_findings.hpp"
 #include "report/answer/wait_words.hpp"
-#include "report/store/figure_topics.hpp"
+#include "report/compat/figure_topics.hpp"
+#include "report/compat/stored_findings.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>

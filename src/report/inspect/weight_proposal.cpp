@@ -5,7 +5,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 

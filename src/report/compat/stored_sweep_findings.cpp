@@ -5,11 +5,11 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/designs.hpp"
-#include "report/answer/stored_findings.hpp"
-#include "report/answer/stored_flags.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
-#include "report/store/figure_topics.hpp"
+#include "report/compat/figure_topics.hpp"
+#include "report/compat/stored_findings.hpp"
+#include "report/compat/stored_flags.hpp"
 
 #include <algorithm>
 #include <cmath>

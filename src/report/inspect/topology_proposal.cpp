@@ -7,7 +7,7 @@
 #include "config/graph/graph_file.hpp"
 #include "core/printable.hpp"
 #include "network/topology.hpp"
-#include "report/job/proposal.hpp"
+#include "report/inspect/proposal.hpp"
 
 #include <algorithm>
 #include <map>

@@ -9,10 +9,10 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/answer/stored_findings.hpp"
-#include "report/answer/stored_flags.hpp"
 #include "report/answer/verdicts.hpp"
-#include "report/store/figure_topics.hpp"
+#include "report/compat/figure_topics.hpp"
+#include "report/compat/stored_findings.hpp"
+#include "report/compat/stored_flags.hpp"
 #include "report/text/stress_words.hpp"
 
 #include <algorithm>
