@@ -52,7 +52,7 @@ std::string format_record(const TrialRecord& record) {
   };
   append_text(record.failure);
   for (const auto& [path, value] : record.key_figures) line += fmt::format("\t{}={}", path, value);
-  for (const auto& [topic, text] : record.notes) {
+  for (const auto& [topic, text, kind] : record.notes) {
     line += fmt::format("\t{}:", topic);
     append_text(text);
   }

@@ -460,6 +460,7 @@ struct Summary {
   std::optional<double> step_time_s{};          ///< of the median miner, if speeds change the task's "step_time"
   std::optional<LoadImbalance> imbalance{};     ///< if the coordinator divides the shards in advance; since 0.9.0
   std::optional<double> idle_share{};           ///< of the miners, without work in a synchronous round; since 0.9.0
+  std::vector<std::string> warning_kinds{};     ///< the RunNote::kind of each of the `warnings`
 };
 
 /// The simulator's real time in one phase of the run.

@@ -19,8 +19,9 @@ struct KeyFigure {
 /// A warning about a run, or a list of its inputs.
 struct RunNote {
   std::string topic, text;
+  std::string kind{};  ///< such as "rounding"; it stays if the wording changes
 
-  void serialize(Archive& archive) { archive(topic, text); }
+  void serialize(Archive& archive) { archive(topic, text, kind); }
 };
 
 /// The values behind a run's limits that neither the config nor its files have chosen, in words such as "the default

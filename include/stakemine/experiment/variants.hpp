@@ -59,7 +59,7 @@ class SeedRuns {
   std::uint64_t seed_;
   const SimulateOptions& options_;
   std::shared_ptr<tasks::Task> task_;
-  std::vector<std::string> data_warnings_{};  // of loading task_
+  std::vector<RunNote> data_warnings_{};  // of loading task_
 };
 
 /// Receives each result when its run ends. \param variant index of the variant.

@@ -433,6 +433,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
     assumed.unless_empty("messages", summary.assumed.messages);
   });
   io.unless_empty("warnings", summary.warnings);
+  io.unless_empty("warning_kinds", summary.warning_kinds);
   io("not_modelled", summary.not_modelled);
   io("longest_round_s", summary.longest_round_s);
   io("useful_shards", summary.useful_shards);

@@ -29,6 +29,7 @@ struct StressReport {
   std::vector<std::string> kept_limits{};  ///< a line with the value of each other limit in each cell
   std::string without_effect{};            ///< the inputs of a network that the test ignores
   std::vector<std::string> warnings{};     ///< about the config of a network
+  std::vector<std::string> warning_kinds{};  ///< of each of the `warnings`
 
   [[nodiscard]] bool clean() const;
   [[nodiscard]] bool interrupted() const;

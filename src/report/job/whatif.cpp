@@ -142,7 +142,7 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
   answer.useful_shards = summary.useful_shards.value_or(0);
   answer.record = record_of(result);
   const std::string problem = experiment::problem_of(summary, answer.judgement);
-  for (const auto& [topic, text] : answer.record.notes)
+  for (const auto& [topic, text, kind] : answer.record.notes)
     if (!experiment::is_input_topic(topic) && text != problem)
       answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(text) + ".";
   const protocol::MetricId column{column_of(answer.judgement.measure)};
