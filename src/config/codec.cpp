@@ -45,6 +45,13 @@ Value with_bounds(Value schema, const Range& range) {
   return schema;
 }
 
+// A field's range, narrowed to the integers that both its type and a double hold exactly.
+Range signed_range(std::int64_t maximum, Range range) {
+  const double most = std::min(static_cast<double>(maximum), 0x1p53 - 2);
+  return between(std::max(-most - 1, range.open_minimum ? std::floor(range.minimum) + 1 : std::ceil(range.minimum)),
+                 std::min(most, range.open_maximum ? std::ceil(range.maximum) - 1 : std::floor(range.maximum)));
+}
+
 // The Debian package that brings a file of a data set, such as dataset-fashion-mnist; empty if none does.
 std::string package_of(const std::filesystem::path& file) {
   const std::filesystem::path folder = file.parent_path();
@@ -182,6 +189,24 @@ std::string integer_text(std::uint64_t maximum, const FieldOptions& options) {
   if (maximum < std::numeric_limits<std::uint64_t>::max())
     return fmt::format("a whole number from {} to {}", least, maximum);
   return fmt::format("a whole number, ≥ {}", least);
+}
+
+std::optional<std::int64_t> read_signed(const Value& value, std::int64_t maximum, const FieldOptions& options,
+                                        Reader& reader) {
+  if (const Value plain = unquoted(value); plain.is_number() && plain.number() == std::floor(plain.number()) &&
+                                           signed_range(maximum, options.range).contains(plain.number()))
+    return static_cast<std::int64_t>(plain.number());
+  reader.error(value, fmt::format("{} is not legal; expected {}", shown(value), signed_text(maximum, options)));
+  return std::nullopt;
+}
+
+Value signed_schema(std::int64_t maximum, const FieldOptions& options) {
+  return with_bounds(typed_schema("integer"), signed_range(maximum, options.range));
+}
+
+std::string signed_text(std::int64_t maximum, const FieldOptions& options) {
+  const Range range = signed_range(maximum, options.range);
+  return fmt::format("a whole number from {} to {}", range.minimum, range.maximum);
 }
 
 void read_string(std::string& out, const Value& value, Reader& reader) {

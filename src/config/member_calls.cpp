@@ -38,9 +38,7 @@ std::string name_of_class(const std::type_info& type) {
 
 // Such as `your reward "equal_pay"`. Nothing for a class of this library.
 std::optional<std::string> users_member(const FamilyBase& family, const std::type_info& type) {
-  for (std::size_t index = 0; index < family.size(); ++index)
-    if (const MemberInfo& row = family.info(index); row.is_built_in && row.type != nullptr && *row.type == type)
-      return std::nullopt;
+  if (is_built_in_class(family, type)) return std::nullopt;
   NamesOfClasses& names = names_of_classes();
   const std::scoped_lock lock{names.mutex};
   if (const auto found = names.latest.find(type); found != names.latest.end())
@@ -51,6 +49,13 @@ std::optional<std::string> users_member(const FamilyBase& family, const std::typ
 }
 
 }  // namespace
+
+bool is_built_in_class(const FamilyBase& family, const std::type_info& type) {
+  for (std::size_t index = 0; index < family.size(); ++index)
+    if (const MemberInfo& row = family.info(index); row.is_built_in && row.type != nullptr && *row.type == type)
+      return true;
+  return false;
+}
 
 void members_detail::note_name(const MemberInfo& member) {
   NamesOfClasses& names = names_of_classes();

@@ -26,6 +26,14 @@ decltype(auto) call_member(const Base& member, const auto& call) {
   }
 }
 
+[[nodiscard]] bool is_built_in_class(const FamilyBase& family, const std::type_info& type);
+
+/// Whether the family's table has had the member's class from the beginning.
+template <class Base>
+[[nodiscard]] bool is_built_in(const Base& member) {
+  return is_built_in_class(Base::family(), typeid(member));
+}
+
 [[noreturn]] void refuse_result_of(const FamilyBase& family, const std::type_info& type, const std::string& problem);
 
 /// The member has broken the contract of its family. \param problem continues a sentence whose subject is the member.

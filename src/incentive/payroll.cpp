@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
 
+#include "config/member_calls.hpp"
 #include "incentive/floor_of_share.hpp"
 
 #include <algorithm>
@@ -19,6 +20,14 @@ std::vector<std::uint64_t> accounts_of(std::span<const std::uint64_t> stakes, st
   for (const PoolSetup& pool : pools)
     accounts.push_back(std::accumulate(pool.stakes.begin(), pool.stakes.end(), std::uint64_t{0}));
   return accounts;
+}
+
+// Empty for the built-in rules, which need only ratios.
+std::vector<double> in_mean_shards(const PayrollSetup& setup, std::span<const std::uint64_t> work) {
+  if (config::is_built_in(*setup.rule)) return {};
+  std::vector<double> shards(work.begin(), work.end());
+  for (double& amount : shards) amount *= setup.work_unit_shards;
+  return shards;
 }
 
 }  // namespace
@@ -196,7 +205,7 @@ void Payroll::close_window(const PayrollRound& last) {
 
 std::vector<std::uint64_t> Payroll::earned_with_window(const PayrollRound& last) const {
   std::vector<std::uint64_t> sums(earned().begin(), earned().end());
-  if (!claims_ || claims_->epochs() == 0) return sums;
+  if (!claims_ || claims_->epochs() == 0 || !config::is_built_in(*setup_.rule)) return sums;
   std::uint64_t amount = 0;
   for (std::uint64_t epoch = 1; epoch <= claims_->epochs(); ++epoch)
     amount = std::min(kMaxEmission, amount + setup_.emission(totals_.epochs + epoch));
@@ -239,6 +248,9 @@ std::uint64_t Payroll::divide(const PayrollRound& round, std::uint64_t amount, s
   columns.validators = round.validators;
   columns.stake_unit = ledger_.stake_unit();
   columns.is_preview = round.is_preview;
+  const std::vector<double> shards = in_mean_shards(setup_, claims_ ? claims_->work() : round.work);
+  columns.shards = shards;
+  columns.seed = setup_.seed;
   return claims_ ? claims_->divide(*setup_.rule, amount, columns, parts) : setup_.rule->reward(amount, columns, parts);
 }
 
@@ -274,8 +286,14 @@ void Payroll::pay_workers(const PayrollRound& round, std::uint64_t emitted) {
     if (!round.quality.empty()) quality.push_back(round.quality[holder]);
   }
   const std::uint64_t recycled = std::min(ledger_.recycled(), kMaxEmission - emitted);
-  const Contributions columns{
-      .work = work, .stake = stake, .quality = quality, .round = round.round, .stake_unit = ledger_.stake_unit()};
+  const std::vector<double> shards = in_mean_shards(setup_, work);
+  const Contributions columns{.work = work,
+                              .stake = stake,
+                              .quality = quality,
+                              .round = round.round,
+                              .stake_unit = ledger_.stake_unit(),
+                              .shards = shards,
+                              .seed = setup_.seed};
   const std::uint64_t unpaid = setup_.rule->reward(emitted + recycled, columns, pay);
   totals_.paid += emitted + recycled - unpaid;
   ledger_.pay_some(workers, pay, {unpaid, setup_.unpaid}, recycled);

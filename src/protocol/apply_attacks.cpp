@@ -48,15 +48,14 @@ class Attack {
       for (const std::size_t update : group.subspan(1)) copy_update(group.front(), update);
       return try_rule_();
     };
-    adversary::HonestView of_honest{seen.rows(), seen.weights(), rule};
-    of_honest.remember(round_.aggregate.result);
+    const adversary::HonestView of_honest = view_of(seen, rule);
     for (auto first = attacking.begin(); first != attacking.end();) {
       const auto last = std::find_if(first, attacking.end(),
                                      [&](std::size_t update) { return &behavior(update) != &behavior(*first); });
       group = {first, last};
       if (behavior(*first).knowledge() == adversary::Knowledge::colluders_updates) {
         const SomeUpdates own{round_, group};
-        attack_by(group, adversary::HonestView{own.rows(), own.weights()});
+        attack_by(group, view_of(own, {}));
       } else {
         attack_by(group, of_honest);
       }
@@ -65,6 +64,11 @@ class Attack {
   }
 
  private:
+  [[nodiscard]] adversary::HonestView view_of(const SomeUpdates& seen, const adversary::RuleFunction& rule) const {
+    adversary::HonestView view{seen.rows(), seen.weights(), rule};
+    view.remember(round_.aggregate.result);
+    return view;
+  }
   [[nodiscard]] const adversary::Behavior& behavior(std::size_t update) const {
     return population_.behavior(round_.plan.miner[update]);
   }

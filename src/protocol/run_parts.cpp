@@ -52,6 +52,8 @@ incentive::PayrollSetup with_pay_window(const ProtocolSetup& setup, const Worklo
       unequal_work(workload) != nullptr ? PaidLengths::units_of_round(payroll.rounds_per_epoch) : workload.shards();
   if (setup.protocol.is_asynchronous() && payroll.rule->reads() != incentive::Evidence::stake)
     payroll.window_shards = kPasses * std::min(pass, UINT64_MAX / kPasses);
+  if (pass > 0) payroll.work_unit_shards = static_cast<double>(workload.shards()) / static_cast<double>(pass);
+  payroll.seed = setup.seed;
   return payroll;
 }
 

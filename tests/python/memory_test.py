@@ -126,11 +126,9 @@ class State(Quiet):
             r.state[0] += 1
             return r.work
 
-        # A window needs all 50 shards, so most rounds only ask what the pay would be.
         protocol = {"mode": "asynchronous", "asynchronous": {"buffer": 1}}
         sm.run(SHARDS, rounds=12, set={REWARD: reward, "/protocol": protocol})
-        self.assertEqual(len(counts), 12)
-        self.assertLess(counts[12], 4)
+        self.assertEqual(counts, {12: 0})  # All rounds are paid as one window.
 
 
 class OtherMemory(Quiet):

@@ -95,7 +95,8 @@ class Aggregator {
   [[nodiscard]] virtual double bytes_per_pair() const { return 0; }
   /// Whether it reads Updates::ratings.
   [[nodiscard]] virtual bool uses_ratings() const { return false; }
-  /// Whether its result depends on earlier rounds, through its Memory.
+  /// Whether its result depends on earlier rounds, through its Memory. A run keeps that in any case. If true, each
+  /// node of a tree or of gossip numbers its senders from 0, and the estimate of memory allows for rows of each sender.
   [[nodiscard]] virtual bool has_memory() const { return false; }
   /// Whether it compares the updates with one that the coordinator trusts.
   [[nodiscard]] virtual bool needs_trusted_data() const { return false; }

@@ -72,6 +72,11 @@ void write_number(double value, const FieldOptions& options, JsonWriter& writer)
                                                         const FieldOptions& options, Reader& reader);
 [[nodiscard]] Value integer_schema(std::uint64_t maximum, const FieldOptions& options);
 [[nodiscard]] std::string integer_text(std::uint64_t maximum, const FieldOptions& options);
+/// The same for an integer in [−maximum − 1, maximum].
+[[nodiscard]] std::optional<std::int64_t> read_signed(const Value& value, std::int64_t maximum,
+                                                      const FieldOptions& options, Reader& reader);
+[[nodiscard]] Value signed_schema(std::int64_t maximum, const FieldOptions& options);
+[[nodiscard]] std::string signed_text(std::int64_t maximum, const FieldOptions& options);
 void read_string(std::string& out, const Value& value, Reader& reader);
 [[nodiscard]] Value typed_schema(std::string_view json_type);
 void read_input_file(InputFile& out, const Value& value, Reader& reader);
@@ -118,6 +123,17 @@ requires(!std::same_as<T, bool>) struct Codec<T> : PlainCodec {
   static void write(T value, const FieldOptions&, JsonWriter& writer) { writer.unsigned_integer(value); }
   static Value schema(const FieldOptions& options, SchemaBuilder&) { return integer_schema(kMaximum, options); }
   static std::string type_text(const FieldOptions& options) { return integer_text(kMaximum, options); }
+};
+
+template <std::signed_integral T>
+struct Codec<T> : PlainCodec {
+  static constexpr std::int64_t kMaximum = std::numeric_limits<T>::max();
+  static void read(T& out, const Value& value, const FieldOptions& options, Reader& reader) {
+    if (const auto number = read_signed(value, kMaximum, options, reader)) out = static_cast<T>(*number);
+  }
+  static void write(T value, const FieldOptions&, JsonWriter& writer) { writer.integer(value); }
+  static Value schema(const FieldOptions& options, SchemaBuilder&) { return signed_schema(kMaximum, options); }
+  static std::string type_text(const FieldOptions& options) { return signed_text(kMaximum, options); }
 };
 
 template <>

@@ -158,6 +158,12 @@ class Family : public FamilyBase {
     admit(row.info, members_.capacity() - members_.size());
     members_.push_back(std::move(row));
   }
+  /// The same, but replaces a user's row of this name. No choice of that row may be left.
+  void add_or_replace(Member<Base> row) const {
+    const std::size_t index = index_of(row.info.name);
+    if (index == size() || info(index).is_built_in) return add(std::move(row));
+    members_[index] = std::move(row);
+  }
 
  private:
   mutable std::vector<Member<Base>> members_;

@@ -55,6 +55,8 @@ class Claims {
 
   /// The number of epochs that have ended.
   [[nodiscard]] std::uint64_t epochs() const { return epochs_; }
+  /// [holders] the sums of PayrollRound::work.
+  [[nodiscard]] std::span<const std::uint64_t> work() const { return work_; }
   /// Whether they have enough work to be paid.
   [[nodiscard]] bool are_due() const { return shards_ >= static_cast<double>(window_shards_); }
   /// As RewardRule::reward(). \param columns of the latest round; those that accrue are replaced.

@@ -51,6 +51,8 @@ struct PayrollSetup {
   std::uint64_t window_shards = 0;
   Money first_registrations = 0;  ///< burned for identities before the run
   Money refused_stake = 0;        ///< taken from identities that were refused before the run; it is in the treasury
+  double work_unit_shards = 1;    ///< a unit of PayrollRound::work is so many mean shards
+  std::uint64_t seed = 0;         ///< as in Contributions
 
   /// The new money of an epoch, which counts from 1.
   [[nodiscard]] std::uint64_t emission(std::uint64_t epoch) const;
@@ -61,7 +63,7 @@ struct PayrollSetup {
 /// Input of a settlement: a finished round. Columns are [holders]; those that the rule does not read may be empty.
 struct PayrollRound {
   std::uint64_t round = 1;              ///< counts up from 1
-  std::span<const std::uint64_t> work;  ///< accepted shards of this round
+  std::span<const std::uint64_t> work;  ///< accepted in this round
   std::span<const double> quality = {};
   std::span<const double> contribution = {};
   std::span<const std::uint64_t> consensus = {};  ///< needed only at the end of an epoch
@@ -107,7 +109,8 @@ class Payroll {
   /// Pays the epochs of an incomplete window when the run has ended. \param last needs only its number, capacities and
   /// validators.
   void close_window(const PayrollRound& last);
-  /// [n] earned(), plus what the emissions of an incomplete window would bring now. O(n).
+  /// [n] earned(), plus what the emissions of an incomplete window would bring now. A user's rule may have memory, so
+  /// it is not asked for such a preview. O(n).
   [[nodiscard]] std::vector<std::uint64_t> earned_with_window(const PayrollRound& last) const;
   /// Whether the holder is in jail in this round, which must follow the last settled one.
   [[nodiscard]] bool is_jailed(std::uint32_t holder, std::uint64_t round) const {

@@ -35,7 +35,7 @@ std::uint64_t split(std::uint64_t amount, std::span<const double> weights, std::
 /// Data on which rewards can depend, one entry per holder in each column. Columns that the rule does not read may be
 /// empty. Does not own the data.
 struct Contributions {
-  std::span<const std::uint64_t> work;            ///< accepted shards of the epoch
+  std::span<const std::uint64_t> work;            ///< in proportion to the accepted work; its unit varies
   std::span<const std::uint64_t> stake;           ///< in units
   std::span<const double> quality = {};           ///< quality of the work, in [0, 1]
   std::span<const double> contribution = {};      ///< in the unit of its measure; negative if the updates did harm
@@ -48,7 +48,11 @@ struct Contributions {
   std::span<const std::uint8_t> offended = {};    ///< 1 for miners with an offence in the epoch; empty: none
   std::size_t validators = 0;                     ///< so many holders at the end are no miners
   std::uint64_t stake_unit = 1;                   ///< a unit of stake is worth so many 10^-9 tokens
-  bool is_preview = false;                        ///< the pay is only for a chart, so a rule must not remember it
+  bool is_preview = false;                        ///< the pay is only for a chart; never so for a user's rule
+  /// For a user's rule: each holder's accepted shards since the last payment. Unequal ones count as multiples of their
+  /// mean.
+  std::span<const double> shards = {};
+  std::uint64_t seed = 0;  ///< of the run, for a rule that draws random numbers
 };
 
 /// The column of Contributions that a rule reads.

@@ -50,7 +50,7 @@ void GossipRule::add_group(std::span<const MinerIndex> group, LocalRules& member
   for (std::size_t place = 0; place < group.size(); ++place) {
     interruption_point();
     const MinerIndex member = group[place];
-    const bool is_like_last = place > 0 && !setup_.rule->has_memory() &&
+    const bool is_like_last = place > 0 && !members.has_memory() &&
                               std::ranges::equal(setup_.models->of(member), setup_.models->of(group[place - 1]));
     if (!is_like_last) step = step_of(member, members, updates, inputs);
     if (step.refused()) {

@@ -44,9 +44,12 @@ aggregation::Aggregate LocalRules::apply(std::uint32_t node, aggregation::Update
   part.runner = all_.runner;
   part.diagnostics = all_.diagnostics;
   part.ratings = all_.ratings;
-  if (!rule_.has_memory()) return rule_.try_aggregate(part);
-
   NodeMemory& own = nodes_[node];
+  if (!rule_.has_memory()) {  // A user's rule may use its memory without saying so.
+    aggregation::Aggregate result = rule_.try_aggregate(part, own.memory);
+    if (own.memory.numbers.empty()) nodes_.erase(node);
+    return result;
+  }
   std::vector<MinerIndex> senders;
   std::vector<double> ratings(own.number_of_sender.size() + part.senders.size());
   for (const MinerIndex sender : part.senders) {

@@ -18,6 +18,8 @@ class LocalRules {
 
   /// \param part has rows, weights and random numbers, and senders if the rule has memory.
   [[nodiscard]] aggregation::Aggregate apply(std::uint32_t node, aggregation::Updates part);
+  /// Whether any node remembers something.
+  [[nodiscard]] bool has_memory() const { return !nodes_.empty(); }
   /// The memories of all nodes as one.
   [[nodiscard]] aggregation::Memory pack() const;
 
