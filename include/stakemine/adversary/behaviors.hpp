@@ -350,6 +350,7 @@ class Intermittent final : public Behavior {
   /// It needs rows for its honest rounds.
   [[nodiscard]] bool needs_data() const override { return true; }
   [[nodiscard]] const Intermittence* intermittence() const override { return &intermittence_; }
+  void serialize_memory(Archive& archive) const override { behavior_->serialize_memory(archive); }
 
  private:
   void do_forge(const HonestView& honest, Sender& sender, std::span<double> update) const override {
