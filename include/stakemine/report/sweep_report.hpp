@@ -31,6 +31,7 @@ struct SweepReport {
   /// The trials behind the recommendation, each repeated under a new seed; null if none was. It has no summaries.
   std::shared_ptr<const SweepReport> check{};
   bool is_check = false;  ///< whether this is the `check` of another report
+  std::vector<study::TrialRecord> check_records{};  ///< as in the journal; also those on slower hardware
 };
 
 /// \param metrics names of the metrics, in the order of the values in the records.

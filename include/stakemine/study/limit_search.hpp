@@ -78,6 +78,8 @@ struct AdviceCheck {
   std::uint64_t reached = 0;                   ///< the seeds under which the changed network reaches the target
   std::optional<double> time_to_target_s{};    ///< its mean; absent unless all seeds reach it
   std::optional<BeforeAndAfter> idle_share{};  ///< the mean share of the miners without work in a round
+  std::optional<BeforeAndAfter> round_s{};     ///< arithmetic means
+  bool lacks_price = false;                    ///< it adds machines for which the config's prices have none
 };
 
 /// A change of a config that was simulated.

@@ -59,6 +59,7 @@ struct PlanRun {
   std::vector<std::optional<double>> further_figures{};  ///< begins with those of the further conditions
   std::vector<experiment::KeyFigure> key_figures{};
   std::vector<experiment::RunNote> notes{};
+  std::vector<experiment::KeyFigure> facts{};  ///< as TrialRecord::figures
 };
 
 /// One value of the field, under all seeds.
@@ -95,6 +96,17 @@ enum class PlanOutcome : std::uint8_t {
 };
 [[nodiscard]] std::string_view name_of(PlanOutcome outcome);
 
+/// What the test of a candidate on new seeds has shown. From `by_chance` on, its means meet all conditions.
+enum class Ruling : std::uint8_t {
+  untested,
+  refuted,     ///< a mean misses a condition
+  no_margin,   ///< a time limit is too tight for slower hardware
+  by_chance,   ///< a 95 % interval reaches beyond a limit
+  rare_fault,  ///< the seeds are too few to rule out a rare fault
+  same_draws,  ///< all seeds agree, so a rule of the user may ignore the seed
+  confirmed,
+};
+
 struct PlanResult {
   PlanOutcome outcome = PlanOutcome::unfinished;
   std::vector<PlanAttempt> attempts;  ///< those that have all their runs, in the order of the search
@@ -118,6 +130,9 @@ struct PlanResult {
   /// If no value passed the test: one whose mean held there. It may be the value of `meets`.
   std::optional<PlanAttempt> unconfirmed{};
   bool lacks_seeds = false;  ///< whether all seeds of `unconfirmed` agree, but are too few to rule out a rare loss
+  /// The value to use instead of `meets`: that of `safer` or `unconfirmed`, on the hardware of the config.
+  std::optional<PlanAttempt> advised{};
+  Ruling ruling = Ruling::untested, advised_ruling = Ruling::untested;  ///< on `meets`, and on `advised`
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.
