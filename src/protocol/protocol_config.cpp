@@ -97,6 +97,20 @@ void check_audits(const ProtocolConfig& config, const ReportError& report_error)
                  "applies to audits, but there are none; choose the verification \"audit\" or \"credibility\"");
 }
 
+void draw_checkers_of_pieces_by_stake(ProtocolConfig& config, const config::Value& given) {
+  const config::Value* const rule = given.find("verification");
+  if (!config.pieces || rule == nullptr || rule->find("checkers") != nullptr) return;
+  const auto choose_stake = [&]<class Options>(const Options* options) {
+    if (options == nullptr) return;
+    const auto changed = std::make_shared<Options>(*options);
+    changed->checkers = Checkers::stake;
+    config.verification = config.verification.with_options(changed);
+  };
+  choose_stake(config.verification.options_as<MajorityVerification::Options>());
+  choose_stake(config.verification.options_as<AdaptiveVerification::Options>());
+  choose_stake(config.verification.options_as<CredibilityVerification::Options>());
+}
+
 }  // namespace
 
 const config::ObjectDescription& ProtocolConfig::description() {
@@ -157,6 +171,11 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field("notice_leave", &ProtocolConfig::notice_leave,
                  "Whether the assignments of a miner that leaves end one latency later, and not at their deadline. "
                  "Default: only with \"dispatch\".")
+          .field("pieces", &ProtocolConfig::pieces,
+                 "Whether retries and checked work are cut into pieces, so that no small miner repeats the work of a "
+                 "large one. A miner's round then has one draw of an audit, one outcome of reputation, and at most one "
+                 "slash for its updates.")
+          .dependent_defaults<draw_checkers_of_pieces_by_stake>()
           .check([](const ProtocolConfig& config, const ReportError& report_error) {
             if (config.asynchronous && config.asynchronous->longest_retry_s && !config.deadline_s)
               report_error("deadline", "is missing, so \"longest_retry\" has no effect; expected a duration");

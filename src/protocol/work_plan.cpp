@@ -22,6 +22,7 @@ void Assignments::restart(std::size_t update) {
   bytes.clear();
   first_update = update;
   updates_each = 1;
+  shares_model = false;
   first_updates.clear();
 }
 

@@ -20,6 +20,7 @@
 namespace stakemine::network {
 
 struct HubConfig;
+struct TcpConnections;
 
 enum class Direction : std::uint8_t { to_node, to_hub };
 
@@ -122,6 +123,8 @@ class Network {
   /// Gives the hub another link, while nothing is in transit. Among the networks of this module, only a tree and a
   /// ChangingHub support it.
   virtual void replace_hub(const HubConfig& hub);
+  /// From now on, the node's connection pauses as these say. Only TCP uses this, and serialize() does not save it.
+  virtual void set_pause(std::uint32_t /*node*/, const TcpConnections&) {}
   /// The bytes of traffic() for each node; empty if the model does not count them.
   [[nodiscard]] virtual std::span<const std::uint64_t> bytes_of_nodes(Direction) const { return {}; }
   /// The time from the start of a transfer to its arrival, if no other one is in transit. Absent if the model does not

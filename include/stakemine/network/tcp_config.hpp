@@ -33,6 +33,7 @@ struct TcpConnections {
   UsualBytes usual_bytes{};        ///< while one message travels, the sender of the other one is idle too
   std::uint32_t servers = 1;       ///< at the other end of each node's own link; networks take theirs from the hub
   double rest_s = 0;               ///< the part of each miner's pause in which it waits to be drawn again
+  std::optional<double> own_pause_s{};  ///< the pause of one assignment, which replaces the usual one
 };
 
 }  // namespace stakemine::network

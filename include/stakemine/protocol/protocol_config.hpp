@@ -94,6 +94,9 @@ struct ProtocolConfig {
   std::optional<DispatchConfig> dispatch{};       ///< absent: a miner gets all its shards at once
   std::optional<bool> notice_leave{};             ///< absent: only under `dispatch`
   std::optional<QuorumOf> quorum_of{};            ///< absent: miners
+  /// Whether retries and checked work are cut into pieces that suit unequal miners. If you set it in code, also give
+  /// the verification Checkers::stake; a config has that default.
+  bool pieces = false;
   static const config::ObjectDescription& description();
 
   /// The number of responses that end a round with so many participants; ≥ 1. Exceeds `participants` if the quorum

@@ -83,9 +83,12 @@ struct Shortfalls {
   std::uint64_t large_retries = 0;   ///< that were late, and had over twice their miner's own shards
   std::uint64_t late_ratings = 0;    ///< asynchronous: that have counted, although shared links made them late
   double waited_for_leavers_s = 0;   ///< after the coordinator could have known that they had left
+  std::uint64_t awaited_oversized = 0;  ///< waits that a retry or copy of over twice its miner's share has ended
+  std::uint64_t late_oversized = 0;     ///< retries and copies above their miner's share that were late
 
   void serialize(Archive& archive) {
     archive(stalled_shards, missing_copies, large_retries, late_ratings, waited_for_leavers_s);
+    archive(awaited_oversized, late_oversized);
   }
 };
 

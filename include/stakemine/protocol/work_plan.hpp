@@ -48,6 +48,7 @@ struct Assignments {
   std::vector<VirtualTime> began, done;
   /// On real threads, when the request has ended: when each miner was really done, or kNever.
   std::vector<VirtualTime> really_done;
+  bool shares_model = false;  ///< whether an assignment carries one model for all its updates, and not one for each
 
   [[nodiscard]] std::size_t size() const { return actor.size(); }
   [[nodiscard]] std::size_t first_update_of(std::size_t assignment) const {
@@ -55,6 +56,10 @@ struct Assignments {
   }
   /// The end of the updates of an assignment.
   [[nodiscard]] std::size_t end_of(std::size_t assignment) const { return first_update_of(assignment + 1); }
+  /// The number of models that an assignment carries.
+  [[nodiscard]] std::size_t models_of(std::size_t assignment) const {
+    return shares_model ? 1 : end_of(assignment) - first_update_of(assignment);
+  }
   /// Clears the list. The next assignments ask for one update each, beginning with this one.
   void restart(std::size_t update);
   void add(MinerIndex who, std::uint64_t size_bytes);
