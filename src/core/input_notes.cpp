@@ -40,7 +40,11 @@ void note_input(std::string_view file, std::string_view what) {
 }
 
 void warn_of_input(std::string_view file, std::string_view what) {
-  if (InputWarnings* const scope = InputWarnings::current()) scope->add(file, what);
+  warn_of_input(file, what, kInputWarning);
+}
+
+void warn_of_input(std::string_view file, std::string_view what, std::string_view kind) {
+  if (InputWarnings* const scope = InputWarnings::current()) scope->add(file, what, kind);
   InputListener::tell_all(input_line("warning", file, what));
 }
 
@@ -55,9 +59,12 @@ InputWarnings* InputWarnings::current() {
   return innermost_warnings();
 }
 
-void InputWarnings::add(std::string_view file, std::string_view what) {
+void InputWarnings::add(std::string_view file, std::string_view what, std::string_view kind) {
   const std::scoped_lock lock{input_listeners().mutex};
-  for (InputWarnings* scope = this; scope != nullptr; scope = scope->outer_) scope->list_.emplace(file, what);
+  for (InputWarnings* scope = this; scope != nullptr; scope = scope->outer_) {
+    scope->list_.emplace(file, what);
+    scope->kinds_.emplace(what, kind);
+  }
 }
 
 InputListener::InputListener(std::function<void(const std::string&)> receive) : receive_(std::move(receive)) {

@@ -2,6 +2,7 @@
 /// Collects the warnings of the readers of files for the result that depends on these files.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -25,14 +26,21 @@ class InputWarnings {
   /// The innermost scope of this thread; null if there is none.
   [[nodiscard]] static InputWarnings* current();
   /// Adds a warning to this scope, and to those around it. Thread-safe.
-  void add(std::string_view file, std::string_view what);
+  void add(std::string_view file, std::string_view what, std::string_view kind);
   /// Call it only while no other thread reads for this scope.
   [[nodiscard]] const List& list() const { return list_; }
+  /// The kind of each text in the list.
+  [[nodiscard]] const std::map<std::string, std::string>& kinds() const { return kinds_; }
 
  private:
   InputWarnings* outer_;
   InputWarnings* before_;  // current() before this scope began
   List list_;
+  std::map<std::string, std::string> kinds_;
 };
+
+/// The kind of a reader's warning, unless the reader names another (experiment/summary/warning_kinds.cpp).
+inline constexpr std::string_view kInputWarning = "input";
+void warn_of_input(std::string_view file, std::string_view what, std::string_view kind);
 
 }  // namespace stakemine

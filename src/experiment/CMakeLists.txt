@@ -59,6 +59,8 @@ stakemine_module(NAME experiment
     summary/validator_warnings.cpp
     summary/verification_report.cpp
     summary/warnings.cpp
+    summary/warning_kinds.cpp
+    summary/default_notes.cpp
     run/tcp_pauses.cpp
     summary/tcp_effect.cpp
     config/stop_condition.cpp

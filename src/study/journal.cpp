@@ -53,7 +53,7 @@ std::string format_record(const TrialRecord& record) {
   append_text(record.failure);
   for (const auto& [path, value] : record.key_figures) line += fmt::format("\t{}={}", path, value);
   for (const auto& [topic, text, kind] : record.notes) {
-    line += fmt::format("\t{}:", topic);
+    line += fmt::format("\t{}/{}:", topic, kind);
     append_text(text);
   }
   for (const auto& [name, value] : record.figures) {
@@ -137,7 +137,8 @@ std::optional<TrialRecord> parse_record(std::string_view line) {
     const std::size_t sign = entry.find_first_of("=:");
     if (sign == std::string::npos) return std::nullopt;
     const std::string name = entry.substr(0, sign), content = entry.substr(sign + 1);
-    if (entry[sign] == ':') record.notes.push_back({name, content});
+    if (const std::size_t slash = name.find('/'); entry[sign] == ':')
+      record.notes.push_back({name.substr(0, slash), content, slash == std::string::npos ? kind_of_old_note(name, content) : name.substr(slash + 1)});
     if (entry[sign] == '=') record.key_figures.push_back({name, Words{content + ' '}.number<double>()});
   }
   return words.failed() ? std::nullopt : std::optional{std::move(record)};

@@ -13,6 +13,18 @@ bool has_head_checksum(std::uint64_t format) {
   return format != 1;
 }
 
+// Kinds are stored since 0.10.0. These are the ones on which an answer or its layout depends.
+std::string kind_of_old_note(std::string_view topic, std::string_view text) {
+  if (topic == "defaults") return "defaults";
+  if (topic == "no effect") return "no_effect";
+  if (topic == "step time") return "step_time";
+  if (text.find("copies of training rows") != std::string_view::npos) return "copied_rows";
+  if (text.starts_with("/identity/")) return "shut_out";
+  if (text.starts_with("real rounds may take")) return "packet_loss";
+  if (text.starts_with("with TCP, ")) return "tcp";
+  return text.ends_with("set /protocol/message_time") ? "untimed_messages" : "other";
+}
+
 // The trials of 0.1.0 and 0.2.0 stored no values for the search.
 bool has_limit_search(std::span<const TrialRecord> records) {
   return std::ranges::any_of(records, has_probe_values);

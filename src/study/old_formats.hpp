@@ -13,5 +13,7 @@ namespace stakemine::study {
 [[nodiscard]] bool has_head_checksum(std::uint64_t format);
 /// Whether the records belong to a scaling study that searches for limits.
 [[nodiscard]] bool has_limit_search(std::span<const TrialRecord> records);
+/// The kind of a note that was stored without one. Only here is a warning recognised by its words.
+[[nodiscard]] std::string kind_of_old_note(std::string_view topic, std::string_view text);
 
 }  // namespace stakemine::study

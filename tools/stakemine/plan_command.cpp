@@ -78,7 +78,8 @@ int plan_command(const PlanArguments& arguments) {
                        .also_require = {arguments.require.begin() + 1, arguments.require.end()}},
                       terminal.options()};
   const report::PlanJobResult done = terminal.run(job);
-  if (!arguments.study.quiet) print_result(report::result_text(report::findings_of(done.report)));
+  const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
+  if (!arguments.study.quiet) print_result(report::result_text(report::findings_of(done.report), verbosity));
   if (!arguments.study.quiet && done.report.assumes_work) advise_profile(arguments.config, arguments.sets);
   if (!arguments.study.quiet) print_files_of_study(done.directory, "plan.csv");
   const int status = end_study(done);

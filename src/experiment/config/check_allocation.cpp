@@ -22,7 +22,7 @@ bool has_queue(const ExperimentConfig& config, protocol::QueueOrder queue) {
 }
 
 // The first rows of a sorted list are its richest or its poorest owners, and no sample of the network.
-void warn_of_sorted_stakes(const ExperimentConfig& config, std::vector<std::string>& warnings) {
+void warn_of_sorted_stakes(const ExperimentConfig& config, Warnings& warnings) {
   constexpr double kNotableFactor = 1.5;
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     const MinerGroup& group = config.miners[index];
@@ -37,10 +37,12 @@ void warn_of_sorted_stakes(const ExperimentConfig& config, std::vector<std::stri
     };
     const double taken = mean_of(stakes.first(count)), all = mean_of(stakes);
     if (std::max(taken, all) > kNotableFactor * std::min(taken, all))
-      warnings.push_back(fmt::format(
-          R"(/miners/{} has the {} {} of {} stakes, because their list is sorted; set its "shuffle" to true to draw )"
-          "the rows as `scale` does, or to false to keep these",
-          index, count, taken > all ? "largest" : "smallest", stakes.size()));
+      add_warning(
+          warnings, "sorted_stakes",
+          fmt::format(
+              R"(/miners/{} has the {} {} of {} stakes, because their list is sorted; set its "shuffle" to true to draw )"
+              "the rows as `scale` does, or to false to keep these",
+              index, count, taken > all ? "largest" : "smallest", stakes.size()));
   }
 }
 
@@ -73,7 +75,7 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
                                 name));
 }
 
-void warn_of_allocation(const ExperimentConfig& config, std::vector<std::string>& warnings) {
+void warn_of_allocation(const ExperimentConfig& config, Warnings& warnings) {
   warn_of_sorted_stakes(config, warnings);
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const auto speed_follows_stake = [](const MinerGroup& group) {
@@ -82,16 +84,20 @@ void warn_of_allocation(const ExperimentConfig& config, std::vector<std::string>
   };
   if (allocation.speed != stake::SpeedSource::none && allocation.weighting.make()->reads_stakes() &&
       std::ranges::any_of(config.miners, speed_follows_stake))
-    warnings.push_back(fmt::format(
-        R"(/allocation/speed counts stake twice, because the speeds follow stake already; remove it, and choose the )"
-        R"(weighting "{}_speed")",
-        allocation.speed == stake::SpeedSource::nominal ? "nominal" : "measured"));
+    add_warning(
+        warnings, "stake_counted_twice",
+        fmt::format(
+            R"(/allocation/speed counts stake twice, because the speeds follow stake already; remove it, and choose the )"
+            R"(weighting "{}_speed")",
+            allocation.speed == stake::SpeedSource::nominal ? "nominal" : "measured"));
   if (!config.protocol.dispatch) return;
   const bool is_guided = has_queue(config, protocol::QueueOrder::guided);
   if (is_guided && config.protocol.dispatch->chunk > 1)
-    warnings.emplace_back(R"(/protocol/dispatch/chunk has no effect with the queue "guided"; remove it)");
+    add_warning(warnings, "unused_setting",
+                R"(/protocol/dispatch/chunk has no effect with the queue "guided"; remove it)");
   if (!is_guided && config.protocol.dispatch->factor)
-    warnings.emplace_back(R"(/protocol/dispatch/factor has no effect without the queue "guided"; remove it)");
+    add_warning(warnings, "unused_setting",
+                R"(/protocol/dispatch/factor has no effect without the queue "guided"; remove it)");
 }
 
 }  // namespace stakemine::experiment

@@ -5,15 +5,14 @@
 #include "stakemine/config/reader.hpp"
 #include "stakemine/experiment/config.hpp"
 
-#include <string>
-#include <vector>
+#include "experiment/summary/warning_kinds.hpp"
 
 namespace stakemine::experiment {
 
 /// Refuses the section "allocation", or its policy, where it would have no effect.
 void check_allocation(const ExperimentConfig& config, config::Reader& reader);
 /// These are no errors, so that a study can vary the queue and the weighting.
-void warn_of_allocation(const ExperimentConfig& config, std::vector<std::string>& warnings);
+void warn_of_allocation(const ExperimentConfig& config, Warnings& warnings);
 
 /// Whether a policy or the queue "guided" decides the sizes of chunks.
 [[nodiscard]] bool has_sized_chunks(const ExperimentConfig& config);

@@ -7,6 +7,7 @@
 
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/config/check_tree.hpp"
+#include "experiment/config/config_notes.hpp"
 #include "experiment/config/emission_limit.hpp"
 #include "network/topology.hpp"
 
@@ -19,8 +20,6 @@
 
 namespace stakemine::experiment {
 namespace {
-
-using ConfigWarnings = std::vector<std::string>;
 
 bool stakes_differ(const ExperimentConfig& config) {
   const auto stake_of = [](const MinerGroup& group) {
@@ -41,12 +40,13 @@ bool pays_by_similarity(const ExperimentConfig& config) {
          });
 }
 
-void warn_of_small_buffer(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_small_buffer(const ExperimentConfig& config, Warnings& warnings) {
   if (!config.protocol.is_asynchronous() || !config.task.make()->sends_model_updates()) return;
   const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
   const auto warn = [&](std::string_view consequence) {
-    warnings.push_back(fmt::format("/protocol/asynchronous/buffer is {}, so {}; raise the buffer, for example to 5",
-                                   buffer, consequence));
+    add_warning(warnings, "small_buffer",
+                fmt::format("/protocol/asynchronous/buffer is {}, so {}; raise the buffer, for example to 5", buffer,
+                            consequence));
   };
   std::string rule = config.aggregation.rule.make()->works_on_one_update() ? "" : config.aggregation.rule.name();
   for (const auto& step : config.aggregation.pre)
@@ -63,32 +63,34 @@ void warn_of_small_buffer(const ExperimentConfig& config, ConfigWarnings& warnin
 }
 
 void warn_of_unpaid_rounds(const ExperimentConfig& config, std::uint64_t rounds,
-                           const std::optional<consensus::RatingOptions>& ratings, ConfigWarnings& warnings) {
+                           const std::optional<consensus::RatingOptions>& ratings, Warnings& warnings) {
   constexpr double kNotableShare = 0.25;
   const std::uint64_t epoch = ratings ? ratings->rounds_per_epoch : config.incentives.rounds_per_epoch.value_or(1);
   const std::uint64_t unpaid = rounds % epoch;
   if (unpaid == 0 || static_cast<double>(unpaid) < kNotableShare * static_cast<double>(rounds)) return;
-  warnings.push_back(fmt::format(
-      "/{}/rounds_per_epoch is {}, and rewards are paid at the end of an epoch, so nobody is paid for {}; make "
-      "/rounds a multiple of it",
-      ratings ? "consensus" : "incentives", epoch,
-      unpaid == rounds ? fmt::format("this run of {} rounds", unpaid)
-                       : fmt::format("the last {} of {} rounds", unpaid, rounds)));
+  add_warning(
+      warnings, "unpaid_rounds",
+      fmt::format(
+          "/{}/rounds_per_epoch is {}, and rewards are paid at the end of an epoch, so nobody is paid for {}; make "
+          "/rounds a multiple of it",
+          ratings ? "consensus" : "incentives", epoch,
+          unpaid == rounds ? fmt::format("this run of {} rounds", unpaid)
+                           : fmt::format("the last {} of {} rounds", unpaid, rounds)));
 }
 
-void warn_of_incentives(const ExperimentConfig& config, std::uint64_t rounds, ConfigWarnings& warnings) {
+void warn_of_incentives(const ExperimentConfig& config, std::uint64_t rounds, Warnings& warnings) {
   if (const std::string excess = excess_of_emissions(config, rounds); !excess.empty())
-    warnings.push_back("/incentives/emission_per_epoch " + excess);
+    add_warning(warnings, "excess_emission", "/incentives/emission_per_epoch " + excess);
   const auto& slashing = config.incentives.slashing;
   if (slashing && slashing->missed_votes > 0 && !(config.consensus && config.consensus.make()->vote_options()))
-    warnings.emplace_back(
-        "/incentives/slashing/missed_votes has no effect, because no validator votes; "
-        R"(votes need /validators, and a "quorum" in /consensus)");
+    add_warning(warnings, "unused_setting",
+                "/incentives/slashing/missed_votes has no effect, because no validator votes; "
+                R"(votes need /validators, and a "quorum" in /consensus)");
 }
 
 // A miner is paid once validators with a share kappa of the stake have rated it.
 void warn_of_small_samples(const ExperimentConfig& config, std::uint64_t rounds,
-                           const consensus::RatingOptions& ratings, ConfigWarnings& warnings) {
+                           const consensus::RatingOptions& ratings, Warnings& warnings) {
   auto miners = static_cast<double>(config.miner_count());
   if (const auto clients = config.task.make()->clients())
     miners = std::min(miners, static_cast<double>(clients->among(config.miner_count())) *
@@ -100,130 +102,146 @@ void warn_of_small_samples(const ExperimentConfig& config, std::uint64_t rounds,
     if (!sample || static_cast<double>(*sample) >= miners) continue;
     const double rated = 1 - std::pow(1 - static_cast<double>(*sample) / miners, static_cast<double>(epochs));
     if (rated >= std::min(kNearlyAll, 2 * ratings.yuma.kappa)) continue;
-    warnings.push_back(fmt::format(
-        "/validators/{}/sample is {}, so at the end a validator has rated only about {:.0f} % of the miners, and those "
-        "that too few validators have rated earn nothing; raise the sample, or run more epochs",
-        index, *sample, 100 * rated));
+    add_warning(warnings, "small_sample",
+                fmt::format("/validators/{}/sample is {}, so at the end a validator has rated only about {:.0f} % of "
+                            "the miners, and those "
+                            "that too few validators have rated earn nothing; raise the sample, or run more epochs",
+                            index, *sample, 100 * rated));
   }
 }
 
-void warn_of_uncovered_parts(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_uncovered_parts(const ExperimentConfig& config, Warnings& warnings) {
   const auto* const task = config.task.options_as<learning::LearningTaskConfig>();
   if (!config.privacy || task == nullptr) return;
   if (task->threshold && task->threshold->sensitivity)
-    warnings.emplace_back(
-        "epsilon does not cover the threshold, a training row's score; give /task/threshold a number");
+    add_warning(warnings, "epsilon_incomplete",
+                "epsilon does not cover the threshold, a training row's score; give /task/threshold a number");
 }
 
-void warn_of_shared_start(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_shared_start(const ExperimentConfig& config, Warnings& warnings) {
   const auto* const task = config.task.options_as<learning::LearningTaskConfig>();
   if (task != nullptr && task->start_from && task->compare.value_or(false))
-    warnings.emplace_back(
+    add_warning(
+        warnings, "shared_start",
         "the miners' own models also begin with that of /task/start_from, so the gains leave out what it has learned "
         "from other miners; for the whole gain, compare without start_from");
 }
 
 // These are warnings and no errors, so that a study can vary the number of clients.
-void warn_of_few_clients(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_few_clients(const ExperimentConfig& config, Warnings& warnings) {
   const auto clients = config.task.make()->clients();
   if (!clients) return;
   const std::uint64_t drawn = clients->among(config.miner_count());
   if (drawn >= config.miner_count()) return;
   const protocol::ProtocolConfig& rules = config.protocol;
   if (rules.quorum && *rules.quorum > 1 && *rules.quorum > static_cast<double>(drawn))
-    warnings.push_back(fmt::format(
-        "/protocol/quorum is {}, but clients_per_round is {}, and a round with fewer miners than the quorum waits for "
-        "all of them; lower the quorum, or give it as a share",
-        *rules.quorum, drawn));
+    add_warning(warnings, "few_clients",
+                fmt::format("/protocol/quorum is {}, but clients_per_round is {}, and a round with fewer miners than "
+                            "the quorum waits for "
+                            "all of them; lower the quorum, or give it as a share",
+                            *rules.quorum, drawn));
   if (rules.replication.copies > drawn)
-    warnings.push_back(
+    add_warning(
+        warnings, "few_clients",
         fmt::format("/protocol/replication/copies is {}, but clients_per_round is {}, and only a round's miners "
                     "compute copies, so there are fewer; lower the copies, or draw more miners",
                     rules.replication.copies, drawn));
   if (!rules.verification) return;
   if (const auto rule = rules.verification.make();
       rule->checkers() != protocol::Checkers::stake && rule->maximum_copies() > drawn)
-    warnings.push_back(
+    add_warning(
+        warnings, "few_clients",
         fmt::format("/protocol/verification/copies is {}, but clients_per_round is {}, and only a round's miners "
                     "compute copies, so shards can be lost undecided; lower the copies, or draw more miners",
                     rule->maximum_copies(), drawn));
 }
 
-void warn_of_single_validators(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_single_validators(const ExperimentConfig& config, Warnings& warnings) {
   for (std::size_t index = 0; index < config.validators.size(); ++index)
     if (const ValidatorGroupConfig& group = config.validators[index];
         group.count_is_assumed && group.count == 1 && group.rows.total > 1)
-      warnings.push_back(fmt::format(
-          "/validators/{} has one validator, because other groups take the other rows of its file of stakes; set its "
-          "\"count\"",
-          index));
+      add_warning(warnings, "single_validator",
+                  fmt::format("/validators/{} has one validator, because other groups take the other rows of its file "
+                              "of stakes; set its "
+                              "\"count\"",
+                              index));
 }
 
-void warn_of_faults_in_rings(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_faults_in_rings(const ExperimentConfig& config, Warnings& warnings) {
   if (!config.exchange.is_direct()) return;
   if (config.faults.loss.rate > 0 && !config.faults.loss.retransmit)
-    warnings.emplace_back(
+    add_warning(
+        warnings, "broken_rings",
         "/faults/loss/retransmit is not set, so each lost piece breaks its ring, which begins again without the "
         "sender; "
         "set it to {}");
   if (!config.faults.hub_outage.empty() && config.validators.empty() && config.task.make()->miners_hold_data())
-    warnings.emplace_back("/faults/hub_outage stops no message, because rings do not pass the hub; remove it");
+    add_warning(warnings, "unused_setting",
+                "/faults/hub_outage stops no message, because rings do not pass the hub; remove it");
 }
 
-void warn_of_unused_quorum_of(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_unused_quorum_of(const ExperimentConfig& config, Warnings& warnings) {
   const protocol::ProtocolConfig& rules = config.protocol;
   if (rules.quorum_of != protocol::QuorumOf::stake) return;
   if (!rules.quorum) {
-    warnings.emplace_back(R"(/protocol/quorum_of has no effect without a "quorum"; set that, or remove it)");
+    add_warning(warnings, "unused_setting",
+                R"(/protocol/quorum_of has no effect without a "quorum"; set that, or remove it)");
   } else if (rules.dispatch && !config.allocation_or_default().weighting.is<stake::StakeWeighting>()) {
-    warnings.emplace_back(
+    add_warning(
+        warnings, "unused_setting",
         R"(/protocol/quorum_of has no effect, because with "dispatch" a quorum counts shards, and this weighting does )"
         "not divide them by stake; remove it");
   }
 }
 
-void warn_of_constant_jitter(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_constant_jitter(const ExperimentConfig& config, Warnings& warnings) {
   const std::optional<config::Quantity> jitter_s = config.network.make()->link().jitter_s;
   if (!jitter_s || !jitter_s->is_constant() || jitter_s->constant() == 0) return;
-  warnings.push_back(fmt::format(
-      R"(/network/link/jitter is a constant, so it adds the same latency to every message, and nothing varies; for a )"
-      R"(standard deviation of that size, write {{"type": "exponential", "mean": "{:g} ms"}})",
-      1e3 * jitter_s->constant()));
+  add_warning(
+      warnings, "constant_jitter",
+      fmt::format(
+          R"(/network/link/jitter is a constant, so it adds the same latency to every message, and nothing varies; for a )"
+          R"(standard deviation of that size, write {{"type": "exponential", "mean": "{:g} ms"}})",
+          1e3 * jitter_s->constant()));
 }
 
 // Votes and turns leave out a validator that has left.
-void warn_of_absent_raters(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_absent_raters(const ExperimentConfig& config, Warnings& warnings) {
   for (std::size_t index = 0; index < config.faults.churn.size(); ++index) {
     const network::ChurnConfig& churn = config.faults.churn[index];
     const auto is_named = [&](const auto& group) { return std::ranges::count(churn.groups, group.name) > 0; };
     if (churn.effect != network::WhenDown::leave || std::ranges::none_of(config.validators, is_named)) continue;
-    warnings.push_back(fmt::format(
-        "/faults/churn/{}: for Yuma, a validator that has left is like one that has crashed, so its stake still counts "
-        "and its ratings are awaited; to take its stake away, use /incentives/withdrawals",
-        index));
+    add_warning(warnings, "absent_raters",
+                fmt::format("/faults/churn/{}: for Yuma, a validator that has left is like one that has crashed, so "
+                            "its stake still counts "
+                            "and its ratings are awaited; to take its stake away, use /incentives/withdrawals",
+                            index));
   }
 }
 
-void warn_of_waiting_aggregators(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_waiting_aggregators(const ExperimentConfig& config, Warnings& warnings) {
   if (config.exchange.is_tree() && !reader_of_single_updates(config).empty())
-    return warnings.push_back(fmt::format(
-        "{} needs single updates, so the aggregators relay them all, and the tree saves only copies of the model",
-        reader_of_single_updates(config)));
+    return add_warning(
+        warnings, "relayed_updates",
+        fmt::format(
+            "{} needs single updates, so the aggregators relay them all, and the tree saves only copies of the model",
+            reader_of_single_updates(config)));
   if (config.exchange.is_tree() && config.faults.can_lose_messages() && !config.faults.loss.retransmit &&
       !config.exchange.may_end_early() && !config.protocol.quorum && config.protocol.over_provisioning == 0)
-    warnings.emplace_back(
+    add_warning(
+        warnings, "waiting_aggregators",
         "/exchange/wait is not set, so an aggregator that misses one message waits until the deadline, and the updates "
         "of all its miners are lost; set it, or /faults/loss/retransmit");
 }
 
 // These are warnings and no errors, so that a study can vary the weighting and the reward.
-void warn_of_unused_capacities(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_unused_capacities(const ExperimentConfig& config, Warnings& warnings) {
   if (config.incentives.reward.make()->reads() == incentive::Evidence::weight) return;
   const auto warn = [&](RareQuantity MinerGroup::*field, std::string_view words) {
     const auto group =
         std::ranges::find_if(config.miners, [&](const auto& one) { return (one.*field).get().has_value(); });
     if (group != config.miners.end())
-      warnings.push_back(fmt::format("/miners/{}/{}", group - config.miners.begin(), words));
+      add_warning(warnings, "unused_setting", fmt::format("/miners/{}/{}", group - config.miners.begin(), words));
   };
   if (!config.allocation_or_default().weighting.make()->reads_capacities())
     warn(&MinerGroup::capacity, R"(capacity has no effect without the weighting "collateral")");
@@ -231,7 +249,7 @@ void warn_of_unused_capacities(const ExperimentConfig& config, ConfigWarnings& w
 }
 
 // A config with all defaults names every value of the link, so only other values count as the user's.
-void warn_of_overridden_link(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_overridden_link(const ExperimentConfig& config, Warnings& warnings) {
   const auto model = config.network.make();
   const network::LinkConfig &link = model->link(), usual;
   const auto differs = [](const config::Quantity& value, const config::Quantity& from) {
@@ -239,9 +257,10 @@ void warn_of_overridden_link(const ExperimentConfig& config, ConfigWarnings& war
   };
   const auto warn = [&](std::string_view key, const auto& of_miners, const auto& of_validators) {
     if (std::ranges::all_of(config.miners, of_miners) && std::ranges::all_of(config.validators, of_validators))
-      warnings.push_back(fmt::format(
-          "/network/link/{} has no effect, because every group has its own value; change that of a group in /miners",
-          key));
+      add_warning(warnings, "unused_setting",
+                  fmt::format("/network/link/{} has no effect, because every group has its own value; change that of a "
+                              "group in /miners",
+                              key));
   };
   const auto has_latency = [](const auto& group) { return group.latency.has_value(); };
   const auto has_bandwidth = [](const auto& group) { return group.bandwidth.has_value(); };
@@ -254,15 +273,16 @@ void warn_of_overridden_link(const ExperimentConfig& config, ConfigWarnings& war
   if (link.download_bps) warn("download", has_download, has_bandwidth);
 }
 
-void warn_of_unused_hosts(const ExperimentConfig& config, ConfigWarnings& warnings) {
+void warn_of_unused_hosts(const ExperimentConfig& config, Warnings& warnings) {
   const auto* const graph = config.network.options_as<network::Graph::Options>();
   if (graph == nullptr || !graph->topology || graph->topology->content == nullptr) return;
   const std::string& key = graph->topology->content->host_bandwidth_key;
   const auto has_own = [](const MinerGroup& group) { return group.bandwidth || group.upload || group.download; };
   if (!key.empty() && std::ranges::none_of(config.miners, has_own))
-    warnings.push_back(fmt::format(R"(the nodes of /network/topology have "{}", but the miners' bandwidths come from )"
-                                   R"(/network/link; "stakemine inspect" proposes a config that reads them)",
-                                   config::shown_text(key)));
+    add_warning(warnings, "unused_setting",
+                fmt::format(R"(the nodes of /network/topology have "{}", but the miners' bandwidths come from )"
+                            R"(/network/link; "stakemine inspect" proposes a config that reads them)",
+                            config::shown_text(key)));
 }
 
 }  // namespace
@@ -272,7 +292,13 @@ std::vector<std::string> config_warnings(const ExperimentConfig& config) {
 }
 
 std::vector<std::string> config_warnings(const ExperimentConfig& config, std::uint64_t rounds) {
-  ConfigWarnings warnings;
+  std::vector<std::string> texts;
+  for (RunNote& note : config_notes(config, rounds)) texts.push_back(std::move(note.text));
+  return texts;
+}
+
+Warnings config_notes(const ExperimentConfig& config, std::uint64_t rounds) {
+  Warnings warnings;
   warn_of_small_buffer(config, warnings);
   warn_of_single_validators(config, warnings);
   warn_of_waiting_aggregators(config, warnings);

@@ -8,6 +8,8 @@
 #include "stakemine/protocol/population.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "experiment/summary/warning_kinds.hpp"
+
 #include <memory>
 #include <optional>
 #include <string>
@@ -59,7 +61,7 @@ struct NetworkRun : protocol::RunOutcome {
   protocol::MessageTally messages;             ///< counts of message faults
   protocol::RequestFaults faults_by_request;   ///< the same for each request
   bool has_work = false;                       ///< whether the task's shards take any computing
-  std::vector<std::string> warnings;           ///< as in the summary
+  Warnings warnings;           ///< as in the summary
   std::optional<TreeReport> tree;              ///< with the exchange "tree"
   std::string late_in_tree;                    ///< as explain_late_updates() words it
   double imbalance_of_aggregators = 1;
@@ -73,8 +75,7 @@ struct NetworkRun : protocol::RunOutcome {
 /// [miners + validators] the region or place of each; empty if the network has none.
 [[nodiscard]] std::vector<std::uint32_t> places_of_nodes(const Network& network);
 /// Returns Summary::warnings.
-[[nodiscard]] std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
-                                                     const protocol::Workload& workload);
+[[nodiscard]] Warnings find_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload);
 /// Builds the options of the payroll. \param reward must outlive the result.
 [[nodiscard]] incentive::PayrollSetup payroll_setup(const ExperimentConfig& config,
                                                     const protocol::Population& population,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "tasks/own/merging_workload.hpp"
 
 namespace stakemine::experiment {
@@ -33,11 +34,14 @@ inline void finish_own_work(protocol::Workload& workload, NetworkRun& run) {
   run.work = std::move(outcome.code);
   run.results_table = own->results();
   run.work_flops = outcome.useful_flop.value_or(run.work_flops);
+  Warnings warnings;
+  for (std::string& text : outcome.warnings) add_warning(warnings, "own_code", std::move(text));
   if (outcome.has_waited_for_cores && run.outcomes[protocol::WorkOutcome::late] > 0)
-    outcome.warnings.emplace_back(
+    add_warning(
+        warnings, "shared_cores",
         "miners missed a time limit while they shared this machine's cores, or Python's interpreter, which those of a "
         "real network do not; use fewer miners, or the virtual clock");
-  run.warnings.insert(run.warnings.begin(), outcome.warnings.begin(), outcome.warnings.end());
+  run.warnings.insert(run.warnings.begin(), warnings.begin(), warnings.end());
 }
 
 inline void report_own_work(const ExperimentConfig& config, const NetworkRun& run, RunResult& result) {

@@ -33,6 +33,7 @@
 #include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/shared_links.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "network/changing_hub.hpp"
 
 #include <algorithm>
@@ -240,7 +241,7 @@ void evaluate_last_round(const protocol::Workload& workload, protocol::MetricRow
 void warn_of_cut_times(NetworkRun& run) {
   const Duration longest = duration_from_seconds(std::numeric_limits<double>::infinity());
   if (!run.failure.empty() || run.report.end_time - VirtualTime{} < longest) return;
-  run.warnings.emplace_back(
+  add_warning(run.warnings, "time_overflow",
       "the run has reached 292 years, the limit of simulated time, and any longer task or message was cut to that "
       "length; check the lengths of shards, the speeds and their units");
 }
@@ -408,7 +409,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   run.has_work = run.work_flops > 0 || parts.workload->flops(0, {.first = 0, .count = parts.workload->shards()}) > 0;
   run.lengths = report_lengths(population, parts.workload->lengths());
   run.warnings = find_warnings(network, run, *parts.workload);
-  if (const auto warning = missing_hub_link(config, population, run)) run.warnings.push_back(*warning);
+  add_warning(run.warnings, "hub_link_left_out", missing_hub_link(config, population, run).value_or(""));
   warn_of_cut_times(run);
   add_wall_warnings(config, waits_for_threads, run);
   finish_own_work(*parts.workload, run);

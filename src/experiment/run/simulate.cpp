@@ -19,11 +19,13 @@
 #include "experiment/run/round_times.hpp"
 #include "experiment/run/tested_model.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
 #include "experiment/summary/load_imbalance.hpp"
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/shared_links.hpp"
 #include "experiment/summary/wait_causes.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -142,7 +144,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
     result.summary.time_to_target_s = reached ? std::optional{reached->virtual_time_s} : std::nullopt;
     result.summary.bytes_to_target = reached ? std::optional{reached->bytes} : std::nullopt;
     if (const auto& rows = result.summary.test_rows; rows && rows->most_frequent_class >= *options.target_accuracy)
-      result.summary.warnings.push_back(
+      add_warning(result.summary, "trivial_target",
           fmt::format("the target of {:.3g} % says nothing, because always predicting one class is right on {:.3g} %",
                       100 * *options.target_accuracy, 100 * rows->most_frequent_class));
   }
@@ -152,7 +154,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   warn_of_shared_links(network, run, result);
   report_imbalance(network.config, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
-  result.inputs = input_notes_of(network.config);
+  result.inputs = input_notes_of(network, result);
   return result;
 }
 
@@ -210,8 +212,7 @@ void run_and_compare(const ExperimentConfig& config, SimulateOptions options, Ru
   result = run_once(network, shared, kMainRun);
   report_model(network, result);
   name_missing_miners(network, result);
-  const std::vector<std::string> of_inputs = with_input_warnings(config.input_warnings, warnings, config);
-  result.summary.warnings.insert(result.summary.warnings.begin(), of_inputs.begin(), of_inputs.end());
+  prepend_warnings(result.summary, warnings_of_inputs(warnings, config));
 
   const auto baselines_began = SteadyClock::now();
   const SimulateOptions quiet{.stop = options.stop,
@@ -230,7 +231,7 @@ void run_and_compare(const ExperimentConfig& config, SimulateOptions options, Ru
   } catch (const Interrupted&) {
     result.summary.interrupted = true;
   } catch (const MemberError& error) {  // The main run is kept.
-    result.summary.warnings.push_back(fmt::format("runs for comparison are missing: {}", error.what()));
+    add_warning(result.summary, "missing_comparison", fmt::format("runs for comparison are missing: {}", error.what()));
   }
   result.phases.insert(result.phases.begin(), {"build: data, population", build_s});
   result.phases.push_back({"baselines", seconds_since(baselines_began)});

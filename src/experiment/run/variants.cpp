@@ -131,16 +131,15 @@ RunResult SeedRuns::run(ExperimentConfig& varied, const std::string& name) {
   const InputWarnings warnings;
   if (shares_data && task_ == nullptr) {
     task_ = load_task(config_, seed_, options_);
-    for (const std::string& text : with_input_warnings(config_.input_warnings, warnings, config_))
-      data_warnings_.push_back({"warning", text});
+    data_warnings_ = warnings_of_inputs(warnings, config_);
   }
   const Network network = build_network(varied, shares_data ? task_ : varied.task.make());
   RunResult result = run_once(network, options_, name);
   if (result.summary.interrupted) throw Interrupted{};
-  std::vector<std::string> of_inputs = with_input_warnings(varied.input_warnings, warnings, varied);
-  for (const auto& [topic, warning, kind] : data_warnings_)
-    if (shares_data && std::ranges::count(of_inputs, warning) == 0) of_inputs.push_back(warning);
-  result.summary.warnings.insert(result.summary.warnings.begin(), of_inputs.begin(), of_inputs.end());
+  Warnings of_inputs = warnings_of_inputs(warnings, varied);
+  for (const RunNote& warning : data_warnings_)
+    if (shares_data && std::ranges::count(of_inputs, warning.text, &RunNote::text) == 0) of_inputs.push_back(warning);
+  prepend_warnings(result.summary, of_inputs);
   return result;
 }
 

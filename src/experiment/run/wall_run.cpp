@@ -7,6 +7,7 @@
 
 #include "experiment/config/leaders.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "protocol/live/recording.hpp"
 
 #include <algorithm>
@@ -100,13 +101,16 @@ void add_wall_warnings(const ExperimentConfig& config, std::uint64_t waits_for_t
   if (waits_for_threads > 0 && run.outcomes[protocol::WorkOutcome::late] > 0 && config.miner_count() > threads)
     run.warnings.insert(
         run.warnings.begin(),
-        fmt::format("miners missed a time limit while they waited for a thread, which those of a real network do not: "
-                    "{} miners share {} thread{}; raise /runtime/threads, or use the virtual clock",
-                    config.miner_count(), threads, threads == 1 ? "" : "s"));
+        note_of_kind(
+            "shared_cores",
+            fmt::format("miners missed a time limit while they waited for a thread, which those of a real "
+                        "network do not: {} miners share {} thread{}; raise /runtime/threads, or use the virtual clock",
+                        config.miner_count(), threads, threads == 1 ? "" : "s")));
   const double scale = config.runtime.delay_scale;
   if (!config.consensus || scale == 0 || scale == 1 || config.runtime.scale_rating_deadline) return;
   if (const auto consensus = config.consensus.make(); consensus->ratings() && consensus->ratings()->deadline)
-    run.warnings.emplace_back(
+    add_warning(
+        run.warnings, "unscaled_deadline",
         "/consensus/rating_deadline counts real seconds, while all other time limits follow delay_scale; to scale it "
         "too, set /runtime/scale_rating_deadline to true");
 }

@@ -44,35 +44,41 @@ UsualWeights usual_weights(const Network& network, const NetworkRun& run, const 
   return usual;
 }
 
-void warn_of_light_attackers(const UsualWeights& usual, std::vector<std::string>& warnings) {
+void warn_of_light_attackers(const UsualWeights& usual, Warnings& warnings) {
   constexpr double kNotableFactor = 2;
   const double of_updates = usual.dishonest_updates / usual.updates, of_weight = usual.dishonest / usual.total;
   if (of_updates <= kNotableFactor * of_weight) return;
-  warnings.push_back(fmt::format(
-      "attackers have {:.3g} % of the weight but {:.3g} % of the updates, and each update can spoil its bucket, so "
-      R"("bucketing" may weaken the rule; compare a run without it in /aggregation/pre)",
-      100 * of_weight, 100 * of_updates));
+  add_warning(
+      warnings, "spoiled_buckets",
+      fmt::format(
+          "attackers have {:.3g} % of the weight but {:.3g} % of the updates, and each update can spoil its bucket, so "
+          R"("bucketing" may weaken the rule; compare a run without it in /aggregation/pre)",
+          100 * of_weight, 100 * of_updates));
 }
 
 }  // namespace
 
 void add_aggregation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
-                              std::vector<std::string>& warnings) {
+                              Warnings& warnings) {
   const aggregation::AggregationConfig& section = network.config.aggregation;
   if (workload.update_size() == 0) return;
   const UsualWeights usual = usual_weights(network, run, workload);
   if (usual.updates == 0) return;
   // Users of other programs give numbers of miners in these two fields.
   if (const double hostile = section.byzantine_weight.value_or(0); hostile > 0 && hostile < usual.smallest)
-    warnings.push_back(fmt::format(
-        R"(/aggregation/byzantine_weight is {}, less than any update weighs ({:.4g}); set "byzantine_share" instead)",
-        hostile, usual.smallest));
+    add_warning(
+        warnings, "small_weight",
+        fmt::format(
+            R"(/aggregation/byzantine_weight is {}, less than any update weighs ({:.4g}); set "byzantine_share" instead)",
+            hostile, usual.smallest));
   const auto* const krum = section.rule.options_as<aggregation::MultiKrum::Options>();
   if (krum != nullptr && krum->select && *krum->select > 1 && *krum->select <= usual.smallest)
-    warnings.push_back(fmt::format(
-        "/aggregation/select is {}, but each update weighs at least {:.4g}, so multi_krum takes only one; to count "
-        R"(updates, set "weighting" to "equal")",
-        *krum->select, usual.smallest));
+    add_warning(
+        warnings, "small_weight",
+        fmt::format(
+            "/aggregation/select is {}, but each update weighs at least {:.4g}, so multi_krum takes only one; to count "
+            R"(updates, set "weighting" to "equal")",
+            *krum->select, usual.smallest));
   const auto fills_buckets = [](const config::Choice<aggregation::PreAggregator>& step) {
     const auto* const buckets = step.options_as<aggregation::Bucketing::Options>();
     return buckets != nullptr && buckets->size > 1;

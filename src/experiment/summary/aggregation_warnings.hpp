@@ -3,13 +3,11 @@
 #pragma once
 
 #include "experiment/run/network_run.hpp"
-
-#include <string>
-#include <vector>
+#include "experiment/summary/warning_kinds.hpp"
 
 namespace stakemine::experiment {
 
 void add_aggregation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
-                              std::vector<std::string>& warnings);
+                              Warnings& warnings);
 
 }  // namespace stakemine::experiment

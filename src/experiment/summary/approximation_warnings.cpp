@@ -118,14 +118,14 @@ std::string unseen_infinities(const Network& network, const NetworkRun& run, con
 }  // namespace
 
 void add_approximation_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
-                                std::vector<std::string>& warnings) {
-  warnings.push_back(quorum_rounded_in_tree(network.config, run));
-  warnings.push_back(nothing_trimmed(network, run, workload));
-  warnings.push_back(free_retransmissions(network.config, run));
+                                Warnings& warnings) {
+  add_warning(warnings, "rounded_quorum", quorum_rounded_in_tree(network.config, run));
+  add_warning(warnings, "nothing_trimmed", nothing_trimmed(network, run, workload));
+  add_warning(warnings, "free_retransmissions", free_retransmissions(network.config, run));
   add_validator_warnings(network, run, warnings);
-  warnings.push_back(tie_at_last_permit(network));
-  warnings.push_back(last_round_without_scores(run, workload));
-  warnings.push_back(unseen_infinities(network, run, workload));
+  add_warning(warnings, "tied_permit", tie_at_last_permit(network));
+  add_warning(warnings, "last_round_unscored", last_round_without_scores(run, workload));
+  add_warning(warnings, "unseen_infinities", unseen_infinities(network, run, workload));
   add_round_warnings(network, run, warnings);
 }
 

@@ -142,32 +142,36 @@ bool is_written(const ExperimentConfig& config, std::string_view pointer) {
   return std::ranges::count(config.written, pointer) > 0;
 }
 
-std::vector<std::string> defaults_of_network(const ExperimentConfig& config) {
-  std::vector<std::string> defaults;
-  const auto add = [&](const char* name, const std::string& field, double value, Dimension dimension) {
+std::vector<UsedDefault> defaults_of_network(const ExperimentConfig& config) {
+  using enum UsedDefault::Effect;
+  std::vector<UsedDefault> defaults;
+  const auto add = [&](const char* name, const std::string& field, double value, UsedDefault::Effect effect) {
+    const Dimension dimension = effect == latency  ? Dimension::duration
+                                : effect == window ? Dimension::size
+                                                   : Dimension::bandwidth;
     const std::string text = fmt::format("{} {}", name, config::format_quantity(value, dimension));
-    if (!is_written(config, "/network/" + field) && std::ranges::count(defaults, text) == 0) defaults.push_back(text);
+    if (!is_written(config, "/network/" + field) && std::ranges::count(defaults, text, &UsedDefault::text) == 0)
+      defaults.push_back({text, value, effect});
   };
   const auto model = config.network.make();
-  if (const auto link = assumed_latency(config, model->link()))
-    add("latency", "link/latency", link->value, Dimension::duration);
+  if (const auto link = assumed_latency(config, model->link())) add("latency", "link/latency", link->value, latency);
   if (const auto link = assumed_bandwidth(config, model->link()))
-    add("bandwidth", "link/bandwidth", link->value, Dimension::bandwidth);
+    add("bandwidth", "link/bandwidth", link->value, own_link);
   if (!assumed_hub(config).empty() && !leaders_use_own_links(config) && !config.exchange.is_direct())
-    add("coordinator's link", "hub/bandwidth", network::HubConfig{}.bandwidth_bps, Dimension::bandwidth);
+    add("coordinator's link", "hub/bandwidth", network::HubConfig{}.bandwidth_bps, hub_link);
   if (const auto* const tcp = model->tcp();
       tcp != nullptr && tcp->max_window_bytes == network::TcpConfig{}.max_window_bytes)
-    add("TCP window", "tcp/max_window", tcp->max_window_bytes, Dimension::size);
+    add("TCP window", "tcp/max_window", tcp->max_window_bytes, window);
   const auto* const graph = config.network.options_as<network::Graph::Options>();
   if (graph == nullptr) return defaults;
   for (std::size_t link = 0; link < std::min(graph->links.size(), kWrittenElements); ++link)
     if (const double rate_bps = graph->links[link].bandwidth_bps; rate_bps == network::GraphLinkConfig{}.bandwidth_bps)
-      add("links without a bandwidth", fmt::format("links/{}/bandwidth", link), rate_bps, Dimension::bandwidth);
+      add("links without a bandwidth", fmt::format("links/{}/bandwidth", link), rate_bps, graph_link);
   if (const auto& file = graph->topology) {
     if (std::ranges::count(file->content->lacks_bandwidth, true) > 0)
-      add("links without a bandwidth", "topology/bandwidth", file->bandwidth_bps, Dimension::bandwidth);
+      add("links without a bandwidth", "topology/bandwidth", file->bandwidth_bps, graph_link);
     if (std::ranges::count(file->content->lacks_latency, true) > 0)
-      add("links without a latency", "topology/latency", file->latency_s, Dimension::duration);
+      add("links without a latency", "topology/latency", file->latency_s, latency);
   }
   return defaults;
 }

@@ -18,8 +18,25 @@ inline constexpr double kProposedLink_bps = 1e9, kProposedLink_s = 1e-3;
 inline constexpr std::size_t kWrittenElements = 100;
 /// Whether the user wrote this field (ExperimentConfig::written).
 [[nodiscard]] bool is_written(const ExperimentConfig& config, std::string_view pointer);
-/// Lists the values of the links that the user did not write, such as "latency 20 ms".
-[[nodiscard]] std::vector<std::string> defaults_of_network(const ExperimentConfig& config);
+
+/// A value that the user did not write, and that affects the time of a run.
+struct UsedDefault {
+  enum class Effect : std::uint8_t {
+    computing,
+    latency,
+    own_link,
+    hub_link,
+    graph_link,
+    window,
+    shard_size,
+    result_size
+  };
+
+  std::string text;  ///< such as "latency 20 ms"
+  double value = 0;
+  Effect effect = Effect::computing;
+};
+[[nodiscard]] std::vector<UsedDefault> defaults_of_network(const ExperimentConfig& config);
 
 /// As ScaleReport::assumed_values.
 [[nodiscard]] std::map<std::string, std::string> assumed_values_of_limits(const ExperimentConfig& config);

@@ -5,6 +5,7 @@
 
 #include "experiment/config/check_tree.hpp"
 #include "experiment/run/network_run.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -38,8 +39,8 @@ void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunR
   const std::optional<double> each_s = config.protocol.message_time_s;
   if (config.exchange.is_direct()) {
     if (each_s > 0)
-      summary.warnings.emplace_back(
-          "/protocol/message_time does not delay updates that miners exchange among themselves");
+      add_warning(summary, "unused_setting",
+                  "/protocol/message_time does not delay updates that miners exchange among themselves");
     return;
   }
   const OwnMessages messages = messages_of_coordinator(config, run, result);
@@ -48,9 +49,9 @@ void report_messages(const ExperimentConfig& config, const NetworkRun& run, RunR
     summary.coordinator = {per_s, std::min(1.0, per_s * *each_s)};
   } else if (std::max(per_s, messages.at_once) > kManyInASecond && messages.all >= kFewInARun) {
     summary.coordinator = CoordinatorReport{per_s};
-    summary.warnings.emplace_back(
-        "the coordinator handles more than 50,000 messages in a second, and no time was assumed for them; set "
-        "/protocol/message_time");
+    add_warning(summary, "untimed_messages",
+                "the coordinator handles more than 50,000 messages in a second, and no time was assumed for them; set "
+                "/protocol/message_time");
   }
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Lists the inputs of a run that its user may overlook.
+/// Carries the warnings about a config and its files into a result.
 #pragma once
 
 #include "stakemine/config/description.hpp"
@@ -7,9 +7,9 @@
 #include "stakemine/experiment/result.hpp"
 
 #include "core/input_warnings.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace stakemine::experiment {
@@ -37,11 +37,7 @@ class WarningsField final : public config::Field {
 [[nodiscard]] std::vector<std::string> input_warnings_after(const std::vector<config::Override>& edits,
                                                             const ExperimentConfig& config,
                                                             const ExperimentConfig& edited);
-/// As RunResult::inputs.
-[[nodiscard]] std::vector<RunNote> input_notes_of(const ExperimentConfig& config);
-/// Whether a note with this topic is about the inputs. All others are warnings.
-[[nodiscard]] bool is_input_topic(std::string_view topic);
-/// Lists the fields that the user wrote, and that change nothing under this clock. It may be empty.
-[[nodiscard]] std::string inputs_without_effect(const ExperimentConfig& config, Clock clock);
+/// The warnings of reading a config and its data, with their kinds.
+[[nodiscard]] Warnings warnings_of_inputs(const InputWarnings& found, const ExperimentConfig& config);
 
 }  // namespace stakemine::experiment

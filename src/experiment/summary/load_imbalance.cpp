@@ -3,6 +3,8 @@
 
 #include "stakemine/stake/apportionment_rules.hpp"
 
+#include "experiment/summary/warning_kinds.hpp"
+
 #include <algorithm>
 #include <functional>
 
@@ -24,17 +26,18 @@ LoadImbalance parts_of_imbalance(const RunResult& result) {
   return {.mismatch = mismatch_s * share_of_second, .rounding = rounding_s * share_of_second};
 }
 
-std::string rounding_warning(const ExperimentConfig& config, const RunResult& result) {
+void warn_of_rounding(const ExperimentConfig& config, RunResult& result) {
   const std::vector<double>& quotas = result.miners.quota;
   const bool may_round_better = !config.allocation_or_default().rule.is<stake::Dhondt>() &&
                                 std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
-  return fmt::format(
+  std::string text = fmt::format(
       "rounding to whole shards costs {}{:.0f} % of the time, because all wait for a miner that has more than its "
       "exact share; {}{}",
       result.summary.imbalance->rounding > 0.995 ? "over " : "",
       std::min(99.0, 100 * result.summary.imbalance->rounding),
       may_round_better ? R"(set /allocation/type to "dhondt", which gives the smallest miners no work, or )" : "",
       result.summary.lengths ? "hand out the shards with /protocol/dispatch" : "divide the same job into finer shards");
+  add_warning(result.summary, may_round_better ? "rounding" : "coarse_shards", std::move(text));
 }
 
 // Any free miner takes a chunk, however slow it is.
@@ -56,14 +59,15 @@ void report_imbalance(const ExperimentConfig& config, RunResult& result) {
   const double turns = static_cast<double>(summary.rounds) * static_cast<double>(summary.miners);
   summary.idle_share = std::max(0.0, 1 - result.totals["participants"].sum.value() / turns);
   if (waits_for_slow_chunk(config, summary))
-    summary.warnings.emplace_back(
+    add_warning(
+        summary, "slow_chunk",
         "most of the time passes while all wait for the chunk of a slow miner; set /protocol/dispatch/backups to 1, so "
         "that a free miner repeats it");
   const bool is_divided_in_advance =
       result.totals["rounding_s"].rounds > 0 && !(config.protocol.dispatch && config.protocol.dispatch->steal);
   if (!is_divided_in_advance || !summary.waits || !summary.parallel_efficiency) return;
   summary.imbalance = parts_of_imbalance(result);
-  if (summary.imbalance->rounding > kMuchRounding) summary.warnings.push_back(rounding_warning(config, result));
+  if (summary.imbalance->rounding > kMuchRounding) warn_of_rounding(config, result);
 }
 
 }  // namespace stakemine::experiment

@@ -6,37 +6,44 @@
 namespace stakemine::experiment {
 namespace {
 
-void warn_of_paid_silence(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
+void warn_of_paid_silence(const Network& network, const NetworkRun& run, Warnings& warnings) {
   const auto& slashing = network.config.incentives.slashing;
   if (!run.commits || (slashing && slashing->punishes_missed_votes())) return;
   for (std::uint32_t validator = 0; validator < run.validator_rewards.size(); ++validator) {
     const protocol::ValidatorGroup& group = network.population.validators.group_of(validator);
     if (run.validator_rewards[validator] == 0 || group.rater->voting() != consensus::VotingBehavior::silent) continue;
-    warnings.push_back(fmt::format(
-        "a silent validator of \"{}\" was paid without voting; to punish it, set /incentives/slashing/missed_votes",
-        group.name));
+    add_warning(
+        warnings, "paid_silence",
+        fmt::format(
+            "a silent validator of \"{}\" was paid without voting; to punish it, set /incentives/slashing/missed_votes",
+            group.name));
     return;
   }
 }
 
 }  // namespace
 
-void add_offence_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
+void add_offence_warnings(const Network& network, const NetworkRun& run, Warnings& warnings) {
   warn_of_paid_silence(network, run, warnings);
   if (run.verified.lone_quorums > 0)
-    warnings.push_back(fmt::format(
-        "one miner formed a quorum alone in {} of the checks, because checkers are drawn by stake with repetition if "
-        "/protocol/verification/copies exceeds the number of miners; lower the copies",
-        run.verified.lone_quorums));
+    add_warning(warnings, "lone_quorum",
+                fmt::format("one miner formed a quorum alone in {} of the checks, because checkers are drawn by stake "
+                            "with repetition if "
+                            "/protocol/verification/copies exceeds the number of miners; lower the copies",
+                            run.verified.lone_quorums));
   if (run.verified.late_large_copies > 0)
-    warnings.push_back(fmt::format(
-        "verification gave miners copies of over twice their own work, and {} of these missed the deadline; a checker "
-        "computes a whole range of shards, so raise /protocol/deadline, or choose the verification \"audit\"",
-        run.verified.late_large_copies));
+    add_warning(
+        warnings, "large_copies",
+        fmt::format(
+            "verification gave miners copies of over twice their own work, and {} of these missed the deadline; a "
+            "checker "
+            "computes a whole range of shards, so raise /protocol/deadline, or choose the verification \"audit\"",
+            run.verified.late_large_copies));
   if (run.rounds_in_jail > 0)
-    warnings.push_back(fmt::format(
-        "all miners were in jail for {} of {} rounds, which passed without work; see /incentives/slashing/jail_rounds",
-        run.rounds_in_jail, run.totals.rounds()));
+    add_warning(warnings, "all_in_jail",
+                fmt::format("all miners were in jail for {} of {} rounds, which passed without work; see "
+                            "/incentives/slashing/jail_rounds",
+                            run.rounds_in_jail, run.totals.rounds()));
 }
 
 }  // namespace stakemine::experiment

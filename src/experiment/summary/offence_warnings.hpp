@@ -3,12 +3,10 @@
 #pragma once
 
 #include "experiment/run/network_run.hpp"
-
-#include <string>
-#include <vector>
+#include "experiment/summary/warning_kinds.hpp"
 
 namespace stakemine::experiment {
 
-void add_offence_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings);
+void add_offence_warnings(const Network& network, const NetworkRun& run, Warnings& warnings);
 
 }  // namespace stakemine::experiment

@@ -3,14 +3,12 @@
 #pragma once
 
 #include "experiment/run/network_run.hpp"
-
-#include <string>
-#include <vector>
+#include "experiment/summary/warning_kinds.hpp"
 
 namespace stakemine::experiment {
 
 /// Collective, unless the run was interrupted.
 void add_privacy_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload,
-                          std::vector<std::string>& warnings);
+                          Warnings& warnings);
 
 }  // namespace stakemine::experiment

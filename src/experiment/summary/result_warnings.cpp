@@ -6,6 +6,7 @@
 
 #include "core/printable.hpp"
 #include "experiment/summary/unpaid_miners.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -15,11 +16,6 @@
 namespace stakemine::experiment {
 namespace {
 
-// The reader of the rows gives this warning. Runs of earlier releases have only the figure.
-bool is_about_copies(const std::string& warning) {
-  return warning.find("copies of training rows") != std::string::npos;
-}
-
 // Each test is a member, and all() is their table.
 class ResultWarnings {
  public:
@@ -28,70 +24,75 @@ class ResultWarnings {
 
   std::vector<RunNote> all() && {
     if (const auto step_s = summary_.step_time_s)
-      add("step time",
-          fmt::format("{} at the median `speed` (`step_time` is that at 1 Gflop/s)",
-                      config::format_quantity(std::stod(fmt::format("{:.3g}", *step_s)), config::Dimension::duration)));
-    add("outcome", problem_of(summary_, judgement_));
+      warn_of("step_time", fmt::format("{} at the median `speed` (`step_time` is that at 1 Gflop/s)",
+                                       config::format_quantity(std::stod(fmt::format("{:.3g}", *step_s)),
+                                                               config::Dimension::duration)));
+    warn_of("unusable_run", problem_of(summary_, judgement_));
     if (summary_.rounds == 0) return std::move(notes_);
     check_updates();
     if (summary_.own_work) check_own_work(*summary_.own_work);
-    for (const std::string& warning : summary_.warnings) add(is_about_copies(warning) ? "copies" : "warning", warning);
+    for (RunNote& note : warnings_of(summary_.warnings, summary_.warning_kinds)) notes_.push_back(std::move(note));
     if (summary_.test_rows) check_test_rows(*summary_.test_rows);
     check_idle_attackers();
     if (summary_.attack && judgement_.measure != Measure::time) check_attack(*summary_.attack);
     if (summary_.verification) check_verification(*summary_.verification);
     if (summary_.quorum) check_votes(*summary_.quorum);
     if (summary_.privacy) check_privacy(*summary_.privacy);
-    if (summary_.consensus) add("pay", unpaid_miners_warning(summary_, result_.miners));
-    if (summary_.consensus) add("pay", idle_miners_warning(result_.miners));
+    if (summary_.consensus) warn_of("unpaid_miners", unpaid_miners_warning(summary_, result_.miners));
+    if (summary_.consensus) warn_of("idle_miners", idle_miners_warning(result_.miners));
     if (summary_.joining && summary_.joining->diverged >= 1.0)
-      add("joining", fmt::format("training alone diverged for {:.0f} of the miners, which are not compared; try a "
-                                 "lower learning rate",
-                                 summary_.joining->diverged.value_or(0)));
+      warn_of("diverged_alone",
+              fmt::format("training alone diverged for {:.0f} of the miners, which are not compared; try a "
+                          "lower learning rate",
+                          summary_.joining->diverged.value_or(0)));
     return std::move(notes_);
   }
 
  private:
-  void add(const char* topic, std::string text) {
-    if (!text.empty()) notes_.push_back({topic, std::move(text)});
-  }
-  void add_rounds(const char* topic, std::uint64_t rounds, std::string_view text) {
-    if (rounds > 0) add(topic, fmt::format("in {} of {} rounds, {}", rounds, summary_.rounds, text));
+  void warn_of(const char* kind, std::string text) { add_warning(notes_, kind, std::move(text)); }
+  void warn_of_rounds(const char* kind, std::uint64_t rounds, std::string_view text) {
+    if (rounds > 0) warn_of(kind, fmt::format("in {} of {} rounds, {}", rounds, summary_.rounds, text));
   }
 
   void check_updates() {
     if (summary_.rounds_without_update < summary_.rounds)
-      add_rounds("no update", summary_.rounds_without_update,
-                 fmt::format("the {} did not change{}{}", summary_.own_work ? "state" : "model",
-                             summary_.last_refusal.empty() ? "" : "; in the last of them, ", summary_.last_refusal));
+      warn_of_rounds(
+          "no_update", summary_.rounds_without_update,
+          fmt::format("the {} did not change{}{}", summary_.own_work ? "state" : "model",
+                      summary_.last_refusal.empty() ? "" : "; in the last of them, ", summary_.last_refusal));
     if (const std::uint64_t rejected = result_.totals["rejected"].count(); rejected > 0)
-      add("outcome", fmt::format("{} of the updates had numbers that are not finite, and did not count", rejected));
+      warn_of("infinite_updates",
+              fmt::format("{} of the updates had numbers that are not finite, and did not count", rejected));
   }
 
   void check_own_work(const tasks::OwnWorkReport& work) {
     constexpr double kLeast_s = 1e-3, kShareOfImbalance = 0.25, kShareOfMerging = 0.1;
     if (work.missing_shards > 0)
-      add_rounds("own work", work.incomplete_rounds, "the result is incomplete, because shards are missing");
-    if (work.empty_shards > 0) add("own work", "the empty result of a free rider was accepted");
+      warn_of_rounds("missing_shards", work.incomplete_rounds, "the result is incomplete, because shards are missing");
+    if (work.empty_shards > 0) warn_of("empty_result", "the empty result of a free rider was accepted");
     if (work.shard_work_is_assumed && !work.measured_shard_s)
-      add("own work", "the time of your work is assumed; `profile` measures it");
+      warn_of("unprofiled_work", "the time of your work is assumed; `profile` measures it");
     if (!work.measured_shard_s || work.has_costs) return;
     const double one_round_s = round_s(summary_).value_or(0);
     if (work.measured_imbalance_s >= std::max(kLeast_s, kShareOfImbalance * one_round_s))
-      add("own work", "the shards differ much in their time; to simulate this work, measure it with `profile`");
+      warn_of("unprofiled_work",
+              "the shards differ much in their time; to simulate this work, measure it with `profile`");
     if (work.merge_s >= std::max(kLeast_s, kShareOfMerging * one_round_s))
-      add("own work", "merging takes over a tenth of a round; to simulate this work, measure it with `profile`");
+      warn_of("unprofiled_work",
+              "merging takes over a tenth of a round; to simulate this work, measure it with `profile`");
   }
 
   void check_test_rows(const learning::TestRows& rows) {
     constexpr double kNotableCopies = 0.02;
     if (lacks_test_rows(judgement_) && judgement_.guess >= 1.0)
-      add("outcome", "all test rows have one class, so they cannot show whether the model learned");
+      warn_of("one_test_class", "all test rows have one class, so they cannot show whether the model learned");
+    // The reader of the rows gives this warning. Runs of earlier releases have only the figure.
     if (rows.copies > kNotableCopies * static_cast<double>(rows.count) &&
-        std::ranges::none_of(summary_.warnings, is_about_copies))
-      add("copies", fmt::format("copies of training rows make up {:.0f} of the {} test rows, so the scores may be too "
-                                "good",
-                                rows.copies.value_or(0), rows.count));
+        std::ranges::count(summary_.warning_kinds, "copied_rows") == 0)
+      warn_of("copied_rows",
+              fmt::format("copies of training rows make up {:.0f} of the {} test rows, so the scores may be too "
+                          "good",
+                          rows.copies.value_or(0), rows.count));
     if (!summary_.scores || !judgement_.is_usable() || rows.count == 0) return;
     check_risks(*summary_.scores, rows);
     check_threshold(*summary_.scores, rows);
@@ -108,9 +109,10 @@ class ResultWarnings {
     // Rows of the rarer class have the longer gradients, so clipping moves the risks towards the other class.
     const bool may_be_clipping =
         summary_.privacy && summary_.privacy->unit == "record" && (predicted < observed) == (observed < 0.5);
-    add("risks", fmt::format("the predicted risks are too {}: {:.1f} % on average, but {:.1f} % were observed{}",
-                             predicted > observed ? "high" : "low", 100 * predicted, 100 * observed,
-                             may_be_clipping ? "; clipping can cause this, so try a larger /privacy/clip" : ""));
+    warn_of("miscalibrated",
+            fmt::format("the predicted risks are too {}: {:.1f} % on average, but {:.1f} % were observed{}",
+                        predicted > observed ? "high" : "low", 100 * predicted, 100 * observed,
+                        may_be_clipping ? "; clipping can cause this, so try a larger /privacy/clip" : ""));
   }
 
   // A model can order rows well although its accuracy is that of a guess. With class weights, it gives up accuracy to
@@ -122,7 +124,8 @@ class ResultWarnings {
         statistics::share_interval(*summary_.test_accuracy, rows.independent(rows.effective_for_accuracy));
     if (accuracy.low <= rows.most_frequent_class &&
         std::min(scores.figures.sensitivity, scores.figures.specificity) < kMostRows)
-      add("threshold",
+      warn_of(
+          "threshold",
           fmt::format(R"(the sensitivity is {:.1f} % and the specificity {:.1f} % for the class "{}"; for another )"
                       "balance, set /task/threshold, or give `stakemine predict` a threshold",
                       100 * scores.figures.sensitivity, 100 * scores.figures.specificity, printable(scores.positive)));
@@ -137,9 +140,10 @@ class ResultWarnings {
           one.figures.sensitivity < (worst != nullptr ? worst->figures.sensitivity : 0.5))
         worst = &one;
     if (worst != nullptr)
-      add("classes", fmt::format(R"(the model finds only {:.0f} % of the {} test rows of the rare class "{}"; to find )"
-                                 R"(more, try more rounds, or set /task/class_weights to "balanced")",
-                                 100 * worst->figures.sensitivity, worst->rows, printable(worst->name)));
+      warn_of("rare_class",
+              fmt::format(R"(the model finds only {:.0f} % of the {} test rows of the rare class "{}"; to find )"
+                          R"(more, try more rounds, or set /task/class_weights to "balanced")",
+                          100 * worst->figures.sensitivity, worst->rows, printable(worst->name)));
   }
 
   void check_idle_attackers() {
@@ -151,7 +155,8 @@ class ResultWarnings {
       shards[miners.group[miner]] = shards[miners.group[miner]].value_or(0) + miners.shards[miner];
     for (std::size_t group = 0; group < shards.size(); ++group)
       if (!is_honest(miners.behavior_names[group]) && shards[group] == 0U)
-        return add("attack", fmt::format("`{}` got no work, so its attack is not tested", miners.group_names[group]));
+        return warn_of("untested_attack",
+                       fmt::format("`{}` got no work, so its attack is not tested", miners.group_names[group]));
   }
 
   void check_attack(const AttackReport& attack) {
@@ -162,15 +167,16 @@ class ResultWarnings {
     // Attackers may wait for a round that never comes, miss every deadline, or be caught each time.
     if (judgement_.is_usable() && (result_.totals["attacker_weight_share"].mean() == 0.0 ||
                                    std::ranges::any_of(attack.baselines, is_unchanged_mean)))
-      add("attack", "no harmful update reached the aggregation rule, so the rule is not tested");
-    if (attack.weight_share >= 0.5) add("attack", "attackers have half of the weight or more, so no rule is safe");
+      warn_of("untested_attack", "no harmful update reached the aggregation rule, so the rule is not tested");
+    if (attack.weight_share >= 0.5)
+      warn_of("attacker_majority", "attackers have half of the weight or more, so no rule is safe");
     // If the run's own rule is a robust one, the warnings of its config say this.
     const bool has_small_buffer = result_.totals["staleness_mean"].rounds > 0 && result_.totals["results"].maximum <= 2;
     if (has_small_buffer && summary_.aggregation.starts_with("mean;") &&
         std::ranges::count(attack.baselines, "trimmed_mean", &Baseline::aggregation) > 0)
-      add("attack",
-          "`trimmed_mean` had no majority of updates to compare with; to test it, raise "
-          "/protocol/asynchronous/buffer, for example to 5");
+      warn_of("untested_attack",
+              "`trimmed_mean` had no majority of updates to compare with; to test it, raise "
+              "/protocol/asynchronous/buffer, for example to 5");
   }
 
   void check_verification(const VerificationReport& checks) {
@@ -178,42 +184,45 @@ class ResultWarnings {
     const protocol::RoundTotals& totals = result_.totals;
     if (checks.type != "overlap" && totals["results"].count() > 0 && totals["checked_shards"].rounds > 0 &&
         totals["checked_shards"].count() == 0 && totals["accepted_results"].count() == 0)
-      add("verification", "verification dropped all updates unchecked, because it got nothing to compare them with");
+      warn_of("unchecked_updates",
+              "verification dropped all updates unchecked, because it got nothing to compare them with");
     if (kOneIn * checks.right_rejected > checks.results)
-      add("verification", fmt::format("verification rejected {} of {} updates although they were correct",
-                                      checks.right_rejected, checks.results));
+      warn_of("wrong_rejections", fmt::format("verification rejected {} of {} updates although they were correct",
+                                              checks.right_rejected, checks.results));
   }
 
   void check_votes(const QuorumReport& quorum) {
-    add_rounds("commits", quorum.safety_violations,
-               "the votes were unsafe: honest validators committed different digests");
-    add_rounds(quorum.has_leaders ? "leaders" : "commits", std::max(quorum.forged, quorum.forgeries_committed),
-               "validators committed a forged aggregate");
+    warn_of_rounds("unsafe_votes", quorum.safety_violations,
+                   "the votes were unsafe: honest validators committed different digests");
+    warn_of_rounds(quorum.has_leaders ? "forging_leader" : "forged_commit",
+                   std::max(quorum.forged, quorum.forgeries_committed), "validators committed a forged aggregate");
     if (!quorum.has_leaders && summary_.money.flows.paid > 0) {
-      add_rounds("pay", quorum.uncommitted, "validators committed nothing, and pay does not wait for a commit");
+      warn_of_rounds("paid_without_commit", quorum.uncommitted,
+                     "validators committed nothing, and pay does not wait for a commit");
     } else if (quorum.uncommitted > quorum.committed + quorum.forged) {
-      add_rounds("commits", quorum.uncommitted, "validators committed nothing");
+      warn_of_rounds("no_commit", quorum.uncommitted, "validators committed nothing");
     }
   }
 
   void check_privacy(const PrivacyReport& privacy) {
     const auto& rows = summary_.test_rows;
     if (std::isinf(privacy.epsilon) && judgement_.measure != Measure::time)
-      add("privacy", fmt::format("no privacy is guaranteed, because {}",
-                                 privacy.noise_multiplier > 0 ? "the miners also send figures without noise"
-                                                              : "there is no noise"));
+      warn_of("no_privacy", fmt::format("no privacy is guaranteed, because {}",
+                                        privacy.noise_multiplier > 0 ? "the miners also send figures without noise"
+                                                                     : "there is no noise"));
     if (privacy.unit == "record" && std::isfinite(privacy.epsilon) && rows && rows->groups &&
         *rows->groups < static_cast<double>(rows->count))
-      add("privacy",
-          "a record is one row: k rows of one `group_column` value have up to k times this epsilon, and a larger "
-          "delta");
+      warn_of("grouped_records",
+              "a record is one row: k rows of one `group_column` value have up to k times this epsilon, and a larger "
+              "delta");
     if (privacy.unprotected && !judge(summary_, *privacy.unprotected).is_usable())
-      return add("privacy", "the run without protection fails, so the cost of privacy in quality is not known");
+      return warn_of("unknown_privacy_cost",
+                     "the run without protection fails, so the cost of privacy in quality is not known");
     // The gradients of a regression grow with its labels, so a clip that suits a classifier can be too small.
     if (judgement_.measure == Measure::rmse && judgement_.outcome == Outcome::not_learned &&
         summary_.rounds_without_update == 0 && summary_.train_loss && summary_.train_loss < summary_.first_train_loss)
-      add("privacy",
-          "the training loss fell, but clipping may have made the steps too short; try a larger /privacy/clip");
+      warn_of("small_clip",
+              "the training loss fell, but clipping may have made the steps too short; try a larger /privacy/clip");
   }
 
   const RunResult& result_;

@@ -132,15 +132,15 @@ std::string late_ratings(const NetworkRun& run) {
 
 }  // namespace
 
-void add_round_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
-  warnings.push_back(end_before_most_have_finished(network, run));
-  warnings.push_back(buffers_of_few_miners(network.config, run));
-  warnings.push_back(all_miners_overdue(network, run));
-  warnings.push_back(waited_for_leavers(network.config, run));
-  warnings.push_back(missing_copies(network.config.protocol, run));
-  warnings.push_back(large_retries(run));
-  warnings.push_back(late_ratings(run));
-  warnings.push_back(rejected_without_retry(network.config.protocol, run));
+void add_round_warnings(const Network& network, const NetworkRun& run, Warnings& warnings) {
+  add_warning(warnings, "unfinished_miners", end_before_most_have_finished(network, run));
+  add_warning(warnings, "few_miners_in_buffer", buffers_of_few_miners(network.config, run));
+  add_warning(warnings, "all_overdue", all_miners_overdue(network, run));
+  add_warning(warnings, "waited_for_leavers", waited_for_leavers(network.config, run));
+  add_warning(warnings, "missing_copies", missing_copies(network.config.protocol, run));
+  add_warning(warnings, "large_retries", large_retries(run));
+  add_warning(warnings, "late_ratings", late_ratings(run));
+  add_warning(warnings, "rejected_without_retry", rejected_without_retry(network.config.protocol, run));
 }
 
 }  // namespace stakemine::experiment

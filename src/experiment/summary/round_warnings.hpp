@@ -3,13 +3,11 @@
 #pragma once
 
 #include "experiment/run/network_run.hpp"
-
-#include <string>
-#include <vector>
+#include "experiment/summary/warning_kinds.hpp"
 
 namespace stakemine::experiment {
 
 /// Some of the added warnings may be empty.
-void add_round_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings);
+void add_round_warnings(const Network& network, const NetworkRun& run, Warnings& warnings);
 
 }  // namespace stakemine::experiment

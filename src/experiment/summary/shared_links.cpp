@@ -112,9 +112,9 @@ std::string packet_loss(const Network& network, const NetworkRun& run, const Run
   const double excess = kRoundTrips * 2 * farthest_s * turns / summary.virtual_time_s;
   if (excess < (farthest_s >= 2 * nearest_s ? kNotableIfUnequal : kNotableIfEqual)) return {};
   return fmt::format(
-      "{} about {:.0f} % longer: distant miners fill {} with their updates, and TCP's recovery from lost packets is "
-      "not simulated; allow for that, or widen the link",
-      kLongerRealRounds, 100 * excess, words_for_link(run.upload_link.name));
+      "real rounds may take about {:.0f} % longer: distant miners fill {} with their updates, and TCP's recovery from "
+      "lost packets is not simulated; allow for that, or widen the link",
+      100 * excess, words_for_link(run.upload_link.name));
 }
 
 // In a sorted list of stakes, the miners that get work stand together.
@@ -150,9 +150,9 @@ void keep_busiest_links(const Network& network, const network::Network& links, N
 
 void warn_of_shared_links(const Network& network, const NetworkRun& run, RunResult& result) {
   if (!run.hub || result.summary.virtual_time_s <= 0) return;
-  for (const std::string& warning : {miners_in_step(network, run, result), packet_loss(network, run, result),
-                                     uneven_aggregators(network, run, result)})
-    if (!warning.empty()) result.summary.warnings.push_back(warning);
+  add_warning(result.summary, "miners_in_step", miners_in_step(network, run, result));
+  add_warning(result.summary, "packet_loss", packet_loss(network, run, result));
+  add_warning(result.summary, "uneven_aggregators", uneven_aggregators(network, run, result));
 }
 
 }  // namespace stakemine::experiment

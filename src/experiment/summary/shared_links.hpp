@@ -6,12 +6,7 @@
 
 #include "experiment/run/network_run.hpp"
 
-#include <string_view>
-
 namespace stakemine::experiment {
-
-/// The warning about packet loss begins with these words. Journals store only its text, so a plan finds it by them.
-inline constexpr std::string_view kLongerRealRounds = "real rounds may take";
 
 /// Sets NetworkRun::busiest_link and NetworkRun::upload_link. \param links at the end of the run.
 void keep_busiest_links(const Network& network, const network::Network& links, NetworkRun& run);

@@ -246,7 +246,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     summary.test_rmse = run.rounds.back()["test_rmse"];
   }
   if (run.rounds.size() > 1) summary.first_train_loss = run.rounds.front()["train_loss"];
-  summary.warnings = run.warnings;
+  prepend_warnings(summary, run.warnings);
   summary.stop_when = stop_report(config, run, summary);
   if (run.destroyed_s > 0) summary.destroyed_work = std::min(1.0, run.destroyed_s / tree_sum(result.miners.compute_s));
   if (run.hub && summary.virtual_time_s > 0) {
@@ -267,8 +267,11 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.lengths = run.lengths;
   report_coordinator(config, run, result);
   summary.last_refusal = run.last_refusal;
-  if (!run.late_in_tree.empty())
-    (run.totals["results"].count() == 0 ? summary.last_refusal : summary.warnings.emplace_back()) = run.late_in_tree;
+  if (run.totals["results"].count() > 0) {
+    add_warning(summary, "late_in_tree", run.late_in_tree);
+  } else if (!run.late_in_tree.empty()) {
+    summary.last_refusal = run.late_in_tree;
+  }
   summary.work_largest_deviation = run.largest_deviation;
   summary.task = network.task->summary();
   summary.step_time_s = changed_step_time_s(network);

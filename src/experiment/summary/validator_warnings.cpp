@@ -111,15 +111,17 @@ std::string rating_of_latest_updates(const NetworkRun& run) {
 
 }  // namespace
 
-void add_validator_warnings(const Network& network, const NetworkRun& run, std::vector<std::string>& warnings) {
-  warnings.push_back(rating_of_latest_updates(run));
+void add_validator_warnings(const Network& network, const NetworkRun& run, Warnings& warnings) {
+  add_warning(warnings, "latest_updates_rated", rating_of_latest_updates(run));
   const auto leader = leader_options(network.config);
   if (!leader || !run.leaders) return;
-  if (leader->vote_after == consensus::VoteAfter::all) warnings.push_back(wait_for_slow_validators(network, run));
+  if (leader->vote_after == consensus::VoteAfter::all)
+    add_warning(warnings, "slow_validators", wait_for_slow_validators(network, run));
   if (!run.hub) return;  // The wall clock shares no link.
-  if (leader->link == consensus::LeaderLink::hub) return warnings.push_back(leaders_exceed_own_links(network, run));
-  warnings.push_back(cost_without_own_links(run));
-  warnings.push_back(unused_hub(network.config));
+  if (leader->link == consensus::LeaderLink::hub)
+    return add_warning(warnings, "leader_link", leaders_exceed_own_links(network, run));
+  add_warning(warnings, "leader_link_cost", cost_without_own_links(run));
+  add_warning(warnings, "unused_setting", unused_hub(network.config));
 }
 
 }  // namespace stakemine::experiment

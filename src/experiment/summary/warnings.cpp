@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
 #include "stakemine/protocol/staleness.hpp"
 
+#include "experiment/config/config_notes.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
@@ -15,6 +15,7 @@
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "protocol/as_model_workload.hpp"
 
 #include <algorithm>
@@ -63,15 +64,14 @@ std::string unsettled_outages(const config::Choice<network::OutageProcess>& proc
       found / usual);
 }
 
-void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& run,
-                         std::vector<std::string>& warnings) {
+void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& run, Warnings& warnings) {
   if (run.rounds.empty()) return;
   const double end_s = run.rounds.back()["virtual_time_s"].value_or(0);
   const auto check = [&](std::string_view key, const auto& list) {
     for (std::size_t index = 0; index < list.size(); ++index)
       for (const auto find : {late_trace, unsettled_outages})
         if (const std::string warning = find(list[index].process, end_s); !warning.empty())
-          warnings.push_back(fmt::format("/faults/{}/{}: {}", key, index, warning));
+          add_warning(warnings, "unusual_outages", fmt::format("/faults/{}/{}: {}", key, index, warning));
   };
   check("churn", faults.churn);
   check("partitions", faults.partitions);
@@ -79,7 +79,7 @@ void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& 
 }
 
 // A partition cuts only the messages with exactly one end inside.
-void add_idle_partitions(const Network& network, std::vector<std::string>& warnings) {
+void add_idle_partitions(const Network& network, Warnings& warnings) {
   const ExperimentConfig& config = network.config;
   if (config.faults.partitions.empty()) return;
   const NodeColumns nodes{network.population};
@@ -97,11 +97,14 @@ void add_idle_partitions(const Network& network, std::vector<std::string>& warni
     const bool has_hub = has_hub_inside(partition, config, network.population, places, place_names);
     if (inside > 0 && inside < nodes.group.size()) continue;
     if (!needs_no_hub && has_hub != (inside > 0)) continue;
-    warnings.push_back(fmt::format(
-        "/faults/partitions/{} stops no message, because {}", index,
-        inside == 0 ? "no node is inside, and traffic that only passes a place goes on; name the places of the nodes"
-        : has_hub   ? "all nodes and the hub are inside; name only some of the places"
-                    : "all miners are inside, and rings do not pass the hub; name only some of them"));
+    add_warning(
+        warnings, "idle_partition",
+        fmt::format(
+            "/faults/partitions/{} stops no message, because {}", index,
+            inside == 0
+                ? "no node is inside, and traffic that only passes a place goes on; name the places of the nodes"
+            : has_hub ? "all nodes and the hub are inside; name only some of the places"
+                      : "all miners are inside, and rings do not pass the hub; name only some of them"));
   }
 }
 
@@ -228,22 +231,20 @@ std::string refused_honest_miners(const Network& network) {
 
 }  // namespace
 
-std::vector<std::string> find_warnings(const Network& network, const NetworkRun& run,
-                                       const protocol::Workload& workload) {
-  std::vector<std::string> warnings = config_warnings(network.config, run.totals.rounds());
-  warnings.push_back(refused_honest_miners(network));
-  warnings.push_back(shard_beyond_deadline(network, run, workload.lengths()));
+Warnings find_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  Warnings warnings = config_notes(network.config, run.totals.rounds());
+  add_warning(warnings, "shut_out", refused_honest_miners(network));
+  add_warning(warnings, "long_shard", shard_beyond_deadline(network, run, workload.lengths()));
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);
-  warnings.push_back(drifting_control_variates(network, run, workload));
+  add_warning(warnings, "control_variates", drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
-  warnings.push_back(steering_by_test_rows(network, run, workload));
+  add_warning(warnings, "test_rows_steer", steering_by_test_rows(network, run, workload));
   add_outage_warnings(network.config.faults, run, warnings);
   add_idle_partitions(network, warnings);
-  warnings.push_back(retry_after_outage(network.config.protocol, run));
+  add_warning(warnings, "long_retry", retry_after_outage(network.config.protocol, run));
   add_approximation_warnings(network, run, workload, warnings);
-  warnings.push_back(missing_tcp_warning(network, run, workload));
-  std::erase(warnings, std::string{});
+  add_warning(warnings, "tcp", missing_tcp_warning(network, run, workload));
   return warnings;
 }
 

@@ -276,25 +276,26 @@ class DesignFindings {
     const experiment::ExperimentConfig config = study_->sweep->config_with(chosen().changes);
     for (const config::Axis& axis : study_->sweep->axes())
       if (axis.points.size() > 1 && is_adversity(axis.points.front().changes.front().path, config))
-        findings_.add("caveat", FindingRank::warning,
-                      say("nobody can choose `{}`, but the answer takes the value that suits the goal; to prepare for "
-                          "the worst case, give this axis only its worst value",
-                          axis.name));
+        findings_.add_warning(
+            "chosen_adversity",
+            say("nobody can choose `{}`, but the answer takes the value that suits the goal; to prepare for "
+                "the worst case, give this axis only its worst value",
+                axis.name));
   } catch (const UserError&) {  // A file of the config may be gone.
   }
 
   void add_warnings() {
-    constexpr FindingRank kWarning = FindingRank::warning;
     if (!has_ended_)
-      findings_.add("outcome", kWarning, say("the study has not ended; it has {}", plural(study_->run_count(), "run")));
+      findings_.add_warning("unfinished_study",
+                            say("the study has not ended; it has {}", plural(study_->run_count(), "run")));
     if (!study_->is_met()) return;
-    findings_.add("caveat", kWarning, study_->caveat);
+    findings_.add_warning("caveat", study_->caveat);
     warn_of_adversities();
     if (const auto rounds = study_->metric_of("rounds");
         rounds && chosen().mean(*rounds) < static_cast<double>(study_->due_rounds))
-      findings_.add("outcome", kWarning, say(kEarlyEndWarning, std::to_string(study_->due_rounds)));
+      findings_.add_warning("early_end", say(kEarlyEndWarning, std::to_string(study_->due_rounds)));
     if (std::ranges::all_of(chosen().runs, study::has_decisive_start, &study::DesignRun::values))
-      findings_.add("start", kWarning, kStartWarning);
+      findings_.add_warning("warm_up", kStartWarning);
   }
 
   const DesignStudy* study_;

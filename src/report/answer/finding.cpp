@@ -6,6 +6,7 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/json_members.hpp"
 
+#include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
 #include "report/text/column_unit.hpp"
 #include "report/text/judgement_words.hpp"
@@ -137,10 +138,25 @@ void ResultTable::add_ratios(std::string_view beside, std::string head, std::spa
 }
 
 void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label) {
-  if (clause.empty()) return;
-  const bool is_row = rank == FindingRank::card || rank >= FindingRank::line;
-  parts_.push_back({std::string{topic}, rank, clause.text, std::string{is_row && label.empty() ? topic : label}});
-  all_.push_back({std::string{topic}, rank, std::move(clause)});
+  add({std::string{topic}, rank, std::move(clause)}, Verbosity::brief, label);
+}
+
+void Findings::add(Finding finding, Verbosity least, std::string_view label) {
+  if (finding.clause.empty()) return;
+  const FindingRank rank = least == Verbosity::verbose ? FindingRank::detail : finding.rank;
+  if (label.empty() && (rank == FindingRank::card || rank >= FindingRank::line))
+    label = finding.rank == FindingRank::warning ? name_of_rank(finding.rank) : finding.topic;
+  parts_.push_back({finding.topic, rank, finding.clause.text, std::string{label}});
+  all_.push_back(std::move(finding));
+}
+
+void Findings::add_warning(std::string_view kind, Clause clause) {
+  const experiment::RunNote note = experiment::note_of_kind(kind, {});
+  add({note.topic, FindingRank::warning, std::move(clause), note.kind}, Verbosity::brief);
+}
+
+void Findings::add_standing_note(std::string_view topic, std::string_view label, Clause clause) {
+  add({std::string{topic}, FindingRank::line, std::move(clause)}, Verbosity::verbose, label);
 }
 
 void Findings::add(ResultTable table, FindingRank rank) {
@@ -173,12 +189,12 @@ void Findings::answer_without_verdict(std::string_view topic, Clause key_figures
     all_.insert(all_.begin(), {std::string{topic}, FindingRank::answer, std::move(key_figures)});
 }
 
-void Findings::keep(std::string_view topic, FindingRank rank, Clause clause) {
+void Findings::keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind) {
   const auto has_it = [&](const Finding& one) {
     return one.topic == topic && (rank != FindingRank::card || one.rank == rank);
   };
   if (!clause.empty() && std::ranges::none_of(all_, has_it) && std::ranges::none_of(only_stored_, has_it))
-    only_stored_.push_back({std::string{topic}, rank, std::move(clause)});
+    only_stored_.push_back({std::string{topic}, rank, std::move(clause), std::move(kind)});
 }
 
 std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> ranks) const {
@@ -251,6 +267,7 @@ void Findings::write(config::JsonWriter& json) const {
     json.begin_object();
     members.text("topic", finding.topic);
     members.text("rank", name_of_rank(finding.rank));
+    if (!finding.kind.empty()) members.text("kind", finding.kind);
     members.text("clause", finding.clause.text);
     json.key("figures");
     json.begin_array();

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "stakemine/config/value.hpp"
+#include "stakemine/report/closing_summary.hpp"
 
 #include "report/store/findings_name.hpp"
 
@@ -87,6 +88,7 @@ struct Finding {
   std::string topic;
   FindingRank rank = FindingRank::detail;
   Clause clause;
+  std::string kind{};  ///< of a warning or a note (experiment/summary/warning_kinds.hpp)
 };
 
 /// A table is built column by column. The first column names the rows. A result gives each further column one unit.
@@ -143,12 +145,17 @@ class Findings {
 
   /// \param label of a row; by default its topic. Programs read topics, so these stay if a label changes.
   void add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label = {});
+  /// \param least the verbosity from which a terminal shows it. The finding is stored with its own rank in any case.
+  void add(Finding finding, Verbosity least, std::string_view label = {});
+  void add_warning(std::string_view kind, Clause clause);
+  /// Adds a row that rarely bears on a decision, for `--verbose` and the page.
+  void add_standing_note(std::string_view topic, std::string_view label, Clause clause);
   void add(ResultTable table, FindingRank rank = FindingRank::line);
   void add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note);
   /// Makes this the answer, unless the result has a verdict. It repeats the key figures, so it is no part.
   void answer_without_verdict(std::string_view topic, Clause key_figures);
   /// Adds a record that is only stored, unless the result has this topic already. A card needs a card of its topic.
-  void keep(std::string_view topic, FindingRank rank, Clause clause);
+  void keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind = {});
 
   [[nodiscard]] const std::string& title() const { return title_; }
   [[nodiscard]] const std::vector<ResultPart>& parts() const { return parts_; }

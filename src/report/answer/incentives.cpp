@@ -117,7 +117,7 @@ void add_warnings_of_honest_run(const experiment::Summary& summary, Findings& fi
   study::TrialRecord record = record_of(result);
   std::erase_if(record.notes, [](const experiment::RunNote& note) { return note.topic == "outcome"; });
   const RowRuns row{"", {&record}};
-  add_notes(findings, {&row, 1});
+  add_notes(findings, {&row, 1}, ResultSubject::other);
 }
 
 }  // namespace

@@ -4,15 +4,16 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "experiment/summary/input_notes.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
 #include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <tuple>
 
 #include <fmt/core.h>
 
@@ -32,26 +33,32 @@ double clear_harm(const ResultFigure& figure, std::span<const double> own, std::
   return harm > least && are_apart ? harm : 0;
 }
 
-// Two warnings are of one kind if they begin alike and have the same remedy, apart from their numbers. Digits within a
-// name or a pointer still count.
-std::string kind_of_note(const experiment::RunNote& note) {
-  if (note.topic == "defaults" || note.topic == "no effect") return note.text;
-  std::string kind = " ";
+// Notes with the same key are shown as one. Digits within a name or a pointer are no numbers.
+std::string key_of_note(const experiment::RunNote& note) {
+  const experiment::NoteUse use = experiment::warning_kind(note.kind).use;
+  std::string key = note.kind + ' ';
+  if (use == experiment::NoteUse::one_warning) return key;
+  if (use >= experiment::NoteUse::listed) return key + note.text;
   for (const char character : note.text)
-    if (kind.back() != ' ' || std::string_view{"0123456789.,"}.find(character) == std::string_view::npos)
-      kind += character;
-  constexpr std::size_t kBeginning = 30;
-  if (const std::size_t remedy = kind.rfind(';'); remedy != std::string::npos && remedy > kBeginning)
-    kind.erase(kBeginning, remedy - kBeginning);
-  return kind;
+    if (key.back() != ' ' || std::string_view{"0123456789., "}.find(character) == std::string_view::npos)
+      key += character;
+  return key;
 }
 
 struct SharedNote {
-  std::string kind;
-  experiment::RunNote last;  // It belongs to the last of the rows.
+  std::string key;
+  experiment::RunNote quoted;
+  const RowRuns* quoted_row = nullptr;  // the last one; a rejected one only if all are
   std::vector<const RowRuns*> rows{};
   std::size_t runs = 0;
   bool has_other_numbers = false;
+
+  void add(const experiment::RunNote& note, const RowRuns& row) {
+    if (rows.empty() || rows.back() != &row) rows.push_back(&row);
+    has_other_numbers = has_other_numbers || quoted.text != note.text;
+    if (!row.is_rejected || quoted_row->is_rejected) std::tie(quoted, quoted_row) = std::pair{note, &row};
+    ++runs;
+  }
 
   // Such as " [10 nodes, 100 nodes; 7 of their 10 runs]". It is empty if every run has the same note.
   [[nodiscard]] std::string scope(std::size_t all_rows) const {
@@ -67,17 +74,26 @@ struct SharedNote {
     std::vector<Clause> parts{join_clauses(names, ", ")};
     if (runs < their_runs) parts.emplace_back(fmt::format("{} of {} runs", runs, their_runs));
     if (has_other_numbers)
-      parts.emplace_back("numbers of one run" + (rows.size() > 1 ? " of " + rows.back()->name : ""));
+      parts.emplace_back("numbers of one run" + (rows.size() > 1 ? " of " + quoted_row->name : ""));
     const std::string text = join_clauses(parts, "; ").text;
     return text.empty() ? text : " [" + text + "]";
   }
 };
 
-constexpr const char* kFailureTopic = "failures";
-
-std::vector<experiment::RunNote> notes_of_trial(const study::TrialRecord& run) {
-  if (run.failure.empty()) return run.notes;
-  return {{kFailureTopic, "a run failed: " + run.failure}};
+std::vector<SharedNote> shared_notes(std::span<const RowRuns> rows) {
+  std::vector<SharedNote> notes;
+  for (const RowRuns& row : rows)
+    for (const study::TrialRecord* run : row.runs) {
+      const experiment::Warnings failure{experiment::note_of_kind("failed_run", "a run failed: " + run->failure)};
+      std::vector<std::string> keys;  // The second note with a key in one run is a note of its own.
+      for (const experiment::RunNote& note : run->failure.empty() ? run->notes : failure) {
+        keys.push_back(key_of_note(note));
+        const std::string key = keys.back() + std::to_string(std::ranges::count(keys, keys.back()));
+        const auto shared = std::ranges::find(notes, key, &SharedNote::key);
+        (shared == notes.end() ? notes.insert(shared, {key, note, &row}) : shared)->add(note, row);
+      }
+    }
+  return notes;
 }
 
 }  // namespace
@@ -159,31 +175,28 @@ std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::
   return harms.empty() ? "" : ", but " + listed_words(harms);
 }
 
-void add_notes(Findings& findings, std::span<const RowRuns> rows) {
-  std::vector<SharedNote> notes;
-  std::size_t rows_with_results = 0;
-  for (const RowRuns& row : rows) {
-    if (std::ranges::any_of(row.runs, [](const study::TrialRecord* run) { return run->failure.empty(); }))
-      ++rows_with_results;
-    for (const study::TrialRecord* run : row.runs) {
-      std::vector<std::string> kinds;  // The second note of a kind in one run is a note of its own.
-      for (const experiment::RunNote& note : notes_of_trial(*run)) {
-        kinds.push_back(kind_of_note(note));
-        const std::string kind = kinds.back() + std::to_string(std::ranges::count(kinds, kinds.back()));
-        auto shared = std::ranges::find(notes, kind, &SharedNote::kind);
-        if (shared == notes.end()) shared = notes.insert(shared, {kind, note});
-        if (shared->rows.empty() || shared->rows.back() != &row) shared->rows.push_back(&row);
-        shared->has_other_numbers = shared->has_other_numbers || shared->last.text != note.text;
-        shared->last = note;
-        ++shared->runs;
-      }
+void add_notes(Findings& findings, std::span<const RowRuns> rows, ResultSubject subject) {
+  using experiment::NoteUse;
+  const auto with_results = static_cast<std::size_t>(std::ranges::count_if(rows, [](const RowRuns& row) {
+    return std::ranges::any_of(row.runs, [](const study::TrialRecord* run) { return run->failure.empty(); });
+  }));
+  std::vector<std::pair<Finding, Verbosity>> shown;
+  for (const SharedNote& note : shared_notes(rows)) {
+    const experiment::WarningKind& kind = experiment::warning_kind(note.quoted.kind);
+    const bool is_listed = kind.use == NoteUse::listed, is_rejected = note.quoted_row->is_rejected;
+    if ((is_listed && is_rejected) || (kind.name == "default_of_time" && subject != ResultSubject::time)) continue;
+    const auto list = std::ranges::find(shown, kind.name, [](const auto& one) { return one.first.kind; });
+    if (is_listed && list != shown.end()) {
+      list->first.clause += ", " + note.quoted.text;
+      continue;
     }
+    const std::string scope = is_listed ? "" : note.scope(kind.name == "failed_run" ? rows.size() : with_results);
+    const FindingRank rank = kind.is_warning() ? FindingRank::warning : FindingRank::line;
+    shown.emplace_back(Finding{note.quoted.topic, rank, note.quoted.text + scope, std::string{kind.name}},
+                       is_rejected || kind.use == NoteUse::standing ? Verbosity::verbose : Verbosity::brief);
   }
-  for (const FindingRank rank : {FindingRank::line, FindingRank::warning})
-    for (const SharedNote& note : notes)
-      if (experiment::is_input_topic(note.last.topic) == (rank == FindingRank::line))
-        findings.add(note.last.topic, rank,
-                     note.last.text + note.scope(note.last.topic == kFailureTopic ? rows.size() : rows_with_results));
+  std::ranges::stable_partition(shown, [](const auto& one) { return one.first.rank == FindingRank::line; });
+  for (auto& [finding, verbosity] : shown) findings.add(std::move(finding), verbosity);
 }
 
 }  // namespace stakemine::report

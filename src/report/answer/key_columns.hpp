@@ -24,6 +24,7 @@ inline constexpr const char* kRestsOnOneSeed = "this rests on one seed, so it is
 struct RowRuns {
   std::string name;                               ///< as a warning names it, such as "100 nodes"
   std::vector<const study::TrialRecord*> runs{};  ///< must outlive this
+  bool is_rejected = false;                       ///< by a search; a warning that only such rows have is a detail
 };
 
 /// Makes the record that a study would store of this run, without the study's own values.
@@ -50,7 +51,9 @@ void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::spa
 /// as ", but success of the attack 97 % (`krum`: 9 %)". \param measure the path by which the row is the best.
 [[nodiscard]] std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure);
 
+/// The defaults that decide the time matter only if the result is about time.
+enum class ResultSubject : std::uint8_t { time, other };
 /// Adds the rows of inputs, and then each warning once. A note that only some rows have names them.
-void add_notes(Findings& findings, std::span<const RowRuns> rows);
+void add_notes(Findings& findings, std::span<const RowRuns> rows, ResultSubject subject = ResultSubject::time);
 
 }  // namespace stakemine::report

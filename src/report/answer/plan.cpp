@@ -6,7 +6,6 @@
 
 #include "config/value_like.hpp"
 #include "experiment/summary/equal_miners.hpp"
-#include "experiment/summary/shared_links.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
@@ -56,9 +55,7 @@ bool depends_on_start(const study::PlanResult& result) {
 }
 
 bool warns_of_lost_packets(const PlanAttempt& attempt) {
-  return std::ranges::any_of(attempt.runs.front().notes, [](const experiment::RunNote& note) {
-    return note.text.starts_with(experiment::kLongerRealRounds);
-  });
+  return std::ranges::count(attempt.runs.front().notes, "packet_loss", &experiment::RunNote::kind) > 0;
 }
 
 // The values of a run are those of all conditions, and then those of study::PlanEnding.
@@ -212,26 +209,25 @@ class PlanFindings {
   }
 
   void add_warnings() {
-    constexpr FindingRank kWarning = FindingRank::warning;
     const auto& noisy = report_->with_noise;
-    findings_.add("caveat", kWarning, report_->caveat);
+    findings_.add_warning("caveat", report_->caveat);
     if (noisy)
-      findings_.add("noise", kWarning,
-                    say("{} With 5 % of noise in their speed, {}. {}", experiment::kEqualMinersInStep,
-                        noisy->meets ? "the answer is " + value_of_attempt(noisy->meets->value) : "no value suffices",
-                        experiment::kHowToAddNoise));
+      findings_.add_warning(
+          "noise", say("{} With 5 % of noise in their speed, {}. {}", experiment::kEqualMinersInStep,
+                       noisy->meets ? "the answer is " + value_of_attempt(noisy->meets->value) : "no value suffices",
+                       experiment::kHowToAddNoise));
     if (depends_on_start(*result_) || (noisy && depends_on_start(*noisy)))
-      findings_.add("start", kWarning, kStartWarning);
+      findings_.add_warning("warm_up", kStartWarning);
     if (result_->gave_up || (!result_->monotonic && turns_near_limit(*report_)))
-      findings_.add(
-          "plan", kWarning,
+      findings_.add_warning(
+          "not_monotonic",
           say("the {}, so better values may lie between those tried",
               result_->gave_up ? "search gave up" : head_of_figure(paths_.front()) + " both rises and falls"));
     const auto& meets = result_->meets;
     if (!meets || std::ranges::count(paths_, "rounds") > 0) return;
     for (const study::PlanRun& run : meets->runs)
       if (const double due = value_of_plan_run(run, paths_.size() + study::kRoundsIfCutOff).value_or(0); due > 0)
-        return findings_.add("outcome", kWarning, say(kEarlyEndWarning, fmt::format("{:.0f}", due)));
+        return findings_.add_warning("early_end", say(kEarlyEndWarning, fmt::format("{:.0f}", due)));
   }
 
   const PlanReport* report_;

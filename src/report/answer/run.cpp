@@ -3,7 +3,6 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "experiment/summary/result_warnings.hpp"
 #include "incentive/token.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
@@ -157,8 +156,7 @@ Findings findings_of(const experiment::RunResult& result, const std::string& rea
   study::TrialRecord record = record_of(result);
   const RowRuns row{"", {&record}};
   // The warning of a run that has failed is its verdict.
-  const std::string problem = experiment::problem_of(summary, run.judgement);
-  std::erase_if(record.notes, [&](const experiment::RunNote& note) { return note.text == problem; });
+  std::erase_if(record.notes, [](const experiment::RunNote& note) { return note.kind == "unusable_run"; });
   findings.add("outcome", FindingRank::answer, problem_sentence(summary, run.judgement));
   if (summary.rounds > 0) {
     const Clause key_figures = add_key_rows(run, row, findings);
@@ -166,7 +164,8 @@ Findings findings_of(const experiment::RunResult& result, const std::string& rea
     add_pay_tables(run, findings);
     add_model_tables(run, findings);
     findings.answer_without_verdict(run.is_about_pay() ? "pay" : run.has_model() ? "model" : "time", key_figures);
-    add_notes(findings, {&row, 1});
+    const bool time_matters = !(run.has_model() || run.is_about_pay()) || experiment::lost_share(summary) > 0;
+    add_notes(findings, {&row, 1}, time_matters ? ResultSubject::time : ResultSubject::other);
   }
   add_captions_of_page(run, findings);
   findings.add(kRoundsTopic, FindingRank::line, rounds_row(run) += real_time);

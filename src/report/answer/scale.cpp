@@ -187,7 +187,7 @@ void add_changes(const ScaleReport& report, Findings& findings) {
       findings.add("limit", FindingRank::basis, caution_of_options(rows, one.remedy->caution));
   }
   if (!report.search.is_complete()) {
-    findings.add("outcome", FindingRank::warning, "the search was interrupted, so there may be a better change");
+    findings.add_warning("unfinished_study", "the search was interrupted, so there may be a better change");
   } else if (first.empty()) {
     findings.add("limit", FindingRank::line, "none was found", "advice");
   }
@@ -225,7 +225,7 @@ Findings with_advice(const ScaleReport& report, Findings findings) {
     return findings;
   }
   add_changes(report, findings);
-  findings.add("noise", FindingRank::warning, noise_warning(report.search.sizes));
+  findings.add_warning("noise", noise_warning(report.search.sizes));
   return findings;
 }
 

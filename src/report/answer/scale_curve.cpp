@@ -103,10 +103,6 @@ ResultTable curve_table(const ScaleReport& report) {
     for (std::size_t place = 0; place < threads; ++place)
       rows.emplace_back(threads > 1 ? report.network_by_threads[place] : report.network, size);
   ResultTable table{.topic = "curve"};
-  const bool is_unlike = report.fits.has_unlike_medians;
-  if (!rows.empty() && rows.front().mean("speed_up"))
-    table.caption = is_unlike ? "no speed-up is shown, because the median miner differs between the sizes"
-                              : "the speed-up is relative to the median miner";
   table.add_column("nodes", rows, [](const ScaleSize& size) { return format_count(size.nodes()); });
   if (threads > 1) table.add_column("threads", report.simulator.cells, [](const auto& cell) { return cell[1]; });
   if (!have_equal_seeds(rows))
@@ -124,7 +120,7 @@ ResultTable curve_table(const ScaleReport& report) {
   };
   if (report.target) add(kTargetColumn, "time to " + target_words(report));
   add(kRoundColumn);
-  if (is_unlike)
+  if (report.fits.has_unlike_medians)
     table.add_column("throughput", rows, [&](const ScaleSize& size) { return throughput_text(size, rows); });
   else
     add("speed_up");
@@ -342,6 +338,11 @@ Findings curve_findings(const ScaleReport& report) {
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
   Findings findings{title_of_curve(report, sizes)};
   findings.add(curve_table(report));
+  if (!sizes.empty() && sizes.front().mean("speed_up"))
+    findings.add_standing_note("speed-up", "",
+                               report.fits.has_unlike_medians
+                                   ? "not shown, because the median miner differs between the sizes"
+                                   : "relative to the median miner");
   for (std::size_t size = 0; size < report.places.size(); ++size)
     findings.add("regions", line, report.places[size], plural(ScaleSize{report.network, size}.nodes(), "node"));
   if (report.longest_shard_s)
@@ -349,22 +350,22 @@ Findings curve_findings(const ScaleReport& report) {
                  format_duration(*report.longest_shard_s) + " on the fastest core, in the mean of the seeds",
                  "longest shard");
   add_notes(findings, runs_of_sizes(all_sizes(report)));
-  if (!sizes.empty()) findings.add("start", warning, start_warning(report, sizes.back()));
+  if (!sizes.empty()) findings.add_warning("warm_up", start_warning(report, sizes.back()));
   const ScaleSize largest{report.network, report.network.cells.size() - 1};
   if (const auto shards = largest.mean("shards"); shards && *shards < report.cores && !report.is_asynchronous)
-    findings.add(
-        "efficiency", warning,
+    findings.add_warning(
+        "few_shards",
         fmt::format("a round has only {} for {}", plural(static_cast<std::uint64_t>(std::llround(*shards)), "shard"),
                     plural(report.cores, report.cores == largest.nodes() ? "node" : "core")));
   if (sizes.size() < report.network.cells.size())
-    findings.add("outcome", warning,
-                 fmt::format("only {} of {} sizes have a result", sizes.size(), report.network.cells.size()));
+    findings.add_warning("unfinished_study",
+                         fmt::format("only {} of {} sizes have a result", sizes.size(), report.network.cells.size()));
   for (const std::string& column : report.metrics)
     if (!sizes.empty() &&
         std::ranges::none_of(sizes, [&](const ScaleSize& size) { return size.mean(column).has_value(); }))
-      findings.add("metric", warning, fmt::format("no run has a finite value of `{}`", column));
+      findings.add_warning("missing_metric", fmt::format("no run has a finite value of `{}`", column));
   if (report.outgrows_trace)
-    findings.add("trace", warning, "added miners never fail unless the trace of outages lists them");
+    findings.add_warning("short_trace", "added miners never fail unless the trace of outages lists them");
   findings.add("curve", answer, CurveVerdict{report, sizes}.text());
   return findings;
 }

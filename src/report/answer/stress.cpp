@@ -3,6 +3,7 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/plain_number.hpp"
@@ -130,7 +131,7 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
   findings.add(std::move(table));
   findings.add(std::move(totals), FindingRank::detail);
   if (std::ranges::any_of(report.cells, [](const StressCell& cell) { return cell.latencies > 0 && cell.corrected_s != cell.latency_s; }))
-    findings.add("throughput", FindingRank::line, "corrected for coordinated omission", "percentiles");
+    findings.add_standing_note("throughput", "percentiles", "corrected for coordinated omission");
   spread.topic = "spread";
   spread.caption = "range of the repetitions; the table above has their medians";
   if (spread.heads.size() > 2) findings.add(std::move(spread));
@@ -167,8 +168,8 @@ void add_coverage_rows(const StressReport& report, Findings& findings) {
     timed_s += cell.timed_s;
   }
   if (timed_s > 0)
-    findings.add("throughput", FindingRank::line,
-                 say("{} in {} of real time; the rest of the test only checks", plural(timed_messages, "message"), format_duration(timed_s)), "timed");
+    findings.add_standing_note("throughput", "timed",
+                 say("{} in {} of real time; the rest of the test only checks", plural(timed_messages, "message"), format_duration(timed_s)));
   std::vector<Clause> met{plural(sum.runs, "run"), plural(sum.rounds, "round")}, missing;
   for (const auto& [count, event] : {std::pair{sum.late, "late message"}, {sum.duplicates, "duplicate"}, {sum.overlapping, "parallel computation"}})
     (count > 0 ? met : missing).emplace_back(count > 0 ? plural(count, event) : fmt::format("{}s", event));
@@ -183,7 +184,6 @@ void add_coverage_rows(const StressReport& report, Findings& findings) {
 
 void add_stress_warnings(const StressReport& report, Findings& findings) {
   using stress::StressCell;
-  const auto warn = [&](const char* topic, Clause text) { findings.add(topic, FindingRank::warning, std::move(text)); };
   const auto first = [&](const auto& holds) -> const StressCell* {
     const auto cell = std::ranges::find_if(report.cells, holds);
     return cell == report.cells.end() ? nullptr : &*cell;
@@ -192,31 +192,32 @@ void add_stress_warnings(const StressReport& report, Findings& findings) {
     return std::ranges::any_of(report.kept_limits, [&](const std::string& line) { return config::figure_of_condition(line).starts_with(start); });
   };
   if (first(&StressCell::checked_nothing) != nullptr)
-    warn("unchecked", R"(a test checked nothing; to make that a failure, add `--fail-if "rate < 1"`)");
+    findings.add_warning("unchecked", R"(a test checked nothing; to make that a failure, add `--fail-if "rate < 1"`)");
   if (const std::vector<std::string> parts = unchecked_parts(report); !parts.empty())
-    warn("unchecked", say("not checked: {}{}", join_clauses({parts.begin(), parts.end()}, "; "),
+    findings.add_warning("unchecked", say("not checked: {}{}", join_clauses({parts.begin(), parts.end()}, "; "),
                           first(&StressCell::is_out_of_time) != nullptr ? "; a longer `--duration` checks more" : ""));
   if (const StressCell* const cell = first([](const StressCell& one) { return one.low_cpu_share().has_value(); }))
-    warn("cpu", say("the machine is busy or has too few cores: the threads got only {} of the CPU time that they asked for",
+    findings.add_warning("busy_machine", say("the machine is busy or has too few cores: the threads got only {} of the CPU time that they asked for",
                     format_percent(cell->low_cpu_share().value_or(0))));
   if (const StressCell* const cell = first(fell_behind))
-    warn("offered", say("the load fell behind: {} on {} handled {} of the offered rate, so the latencies grow with the duration",
+    findings.add_warning("load_fell_behind", say("the load fell behind: {} on {} handled {} of the offered rate, so the latencies grow with the duration",
                         plural(cell->nodes, "node"), plural(cell->threads, "thread"),
                         format_percent(share_of_offered(*cell))));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.rounding.empty(); }))
-    warn("rounding", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));
+    findings.add_warning("rounded_results", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));
   if (report.load == "network" && (has_kept_limit("p") || has_kept_limit("longest")))
-    warn("limits", "`--fail-if` has judged real rounds on this machine; `run` gives the round time of your network");
+    findings.add_warning("misleading_limit", "`--fail-if` has judged real rounds on this machine; `run` gives the round time of your network");
   if ((has_kept_limit("deepest") || has_kept_limit("max_queue_depth")) && first([](const StressCell& cell) { return cell.deepest_queue != 0U; }) == nullptr)
-    warn("limits", "no message waited; a limit on the queue's depth tests the coordinator only if /protocol/message_time is set");
+    findings.add_warning("misleading_limit", "no message waited; a limit on the queue's depth tests the coordinator only if /protocol/message_time is set");
   if (const StressCell* const cell = first([](const StressCell& one) { return one.queues && one.queues->dropped > 0; }))
-    warn("mailboxes", say("full mailboxes dropped {} of the messages with {} on {}, as their policy allows",
+    findings.add_warning("dropped_messages", say("full mailboxes dropped {} of the messages with {} on {}, as their policy allows",
                           format_percent(static_cast<double>(cell->queues->dropped) / static_cast<double>(cell->queues->dropped + cell->messages)),
                           plural(cell->nodes, "node"), plural(cell->threads, "thread")));
-  warn("mailboxes", describe_excess(report));
+  findings.add_warning("exceeded_bound", describe_excess(report));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.left_out.empty(); }))
-    warn("left out", "the test in real time left out what needs simulated time: " + listed_words(cell->left_out));
-  for (const std::string& warning : report.warnings) warn("warning", warning);
+    findings.add_warning("left_out", "the test in real time left out what needs simulated time: " + listed_words(cell->left_out));
+  for (const experiment::RunNote& note : experiment::warnings_of(report.warnings, report.warning_kinds))
+    findings.add({"warning", FindingRank::warning, note.text, note.kind}, Verbosity::brief);
 }
 
 }  // namespace

@@ -235,7 +235,7 @@ class SweepFindings {
     const std::string& path = judged_.figure().path;
     if ((judged_.gains_from_loss() || path == "useful_rate" || path == "useful_flop_rate") &&
         std::ranges::all_of(ranking.best().rows, study::has_decisive_start, values_of))
-      findings.add("start", FindingRank::warning, kStartWarning);
+      findings.add_warning("warm_up", kStartWarning);
   }
 
   void add_warnings(Findings& findings) const {
@@ -251,16 +251,17 @@ class SweepFindings {
       for (std::size_t metric = 0; metric < std::min(hashes.size(), subjects.size()); ++metric)
         if (hashes[metric]) subjects[metric].insert(*hashes[metric]);
     }
-    add_notes(findings, cells);
+    const bool is_timed = judged_.gains_from_loss() || study::pooling_of(judged_.figure().path) == study::Pooling::rate || judged_.figure().unit == FigureUnit::seconds;
+    add_notes(findings, cells, is_timed ? ResultSubject::time : ResultSubject::other);
     for (std::size_t metric = 0; metric < subjects.size(); ++metric)
       if (subjects[metric].size() > 1)
-        findings.add(
-            "warning", FindingRank::warning,
+        findings.add_warning(
+            "mixed_elements",
             say("the index in `{}` means {} different elements in these runs, and the means mix them; write an "
                 "element's name in its place",
                 metrics_[metric].field, format_count(subjects[metric].size())));
     if (const std::uint64_t ended = report_.result.records.size(); ended < sweep_.trial_count())
-      findings.add("outcome", FindingRank::warning,
+      findings.add_warning("unfinished_study",
                    say("this result has only {} of {}; the others may change it", format_count(ended),
                        plural(sweep_.trial_count(), "run")));
   }

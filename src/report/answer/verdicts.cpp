@@ -158,7 +158,7 @@ std::string why_unfit(const std::string& path, const std::function<experiment::E
 
 std::string shut_out_note(std::span<const experiment::RunNote> notes) {
   for (const experiment::RunNote& note : notes)
-    if (note.text.find(" shuts out ") != std::string::npos) return note.text;
+    if (note.kind == "shut_out") return note.text;
   return {};
 }
 

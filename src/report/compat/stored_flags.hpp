@@ -12,14 +12,13 @@ namespace stakemine::report {
 
 inline void keep_untimed_messages(std::span<const experiment::RunNote> notes, Findings& findings) {
   for (const experiment::RunNote& note : notes)
-    if (note.text.ends_with("set /protocol/message_time"))
-      findings.keep("coordinator", FindingRank::warning, note.text);
+    if (note.kind == "untimed_messages") findings.keep("coordinator", FindingRank::warning, note.text, note.kind);
 }
 
 inline void keep_forgery(std::span<const experiment::KeyFigure> figures, Findings& findings) {
   for (const experiment::KeyFigure& figure : figures)
     if (figure.path.starts_with("quorum/forge") && figure.value > 0)
-      findings.keep("forgery", FindingRank::warning, "the chosen design commits forged rounds");
+      findings.keep("forgery", FindingRank::warning, "the chosen design commits forged rounds", "forged_commit");
 }
 
 }  // namespace stakemine::report

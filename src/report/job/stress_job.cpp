@@ -5,7 +5,6 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/engine/workers.hpp"
-#include "stakemine/experiment/config_warnings.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/output_file.hpp"
@@ -16,7 +15,9 @@
 #include "core/platform/crash_catcher.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "experiment/config/config_notes.hpp"
 #include "experiment/run/wall_run.hpp"
+#include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/stress_limits.hpp"
@@ -142,22 +143,24 @@ class NetworkSubject final : public StressSubject {
     report.without_effect = experiment::inputs_without_effect(
         network_.config,
         experiment::timing_decides(network_.config) ? experiment::Clock::simulated : experiment::Clock::wall);
-    report.warnings = input_warnings();
-    for (std::string& warning : experiment::config_warnings(network_.config))
-      report.warnings.push_back(std::move(warning));
+    for (const auto& notes : {input_warnings(), experiment::config_notes(network_.config, network_.config.rounds)})
+      for (const experiment::RunNote& note : notes) {
+        report.warnings.push_back(note.text);
+        report.warning_kinds.push_back(note.kind);
+      }
     return report;
   }
 
  private:
   // The cells keep no summaries of their runs, so the files are read once more.
-  [[nodiscard]] std::vector<std::string> input_warnings() const {
+  [[nodiscard]] experiment::Warnings input_warnings() const {
     const experiment::ExperimentConfig& config = network_.config;
     const InputWarnings warnings;
     try {
       if (!config.files.empty() && !tasks::runs_users_code(config.task)) experiment::check_data(config);
     } catch (const UserError&) {  // The first cell reports it, if it also concerns that cell's size.
     }
-    return experiment::with_input_warnings(config.input_warnings, warnings, config);
+    return experiment::warnings_of_inputs(warnings, config);
   }
 
   stress::NetworkStress network_;

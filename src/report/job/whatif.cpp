@@ -11,8 +11,7 @@
 #include "stakemine/study/journal.hpp"
 
 #include "config/spellings.hpp"
-#include "experiment/summary/input_notes.hpp"
-#include "experiment/summary/result_warnings.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/text/judgement_words.hpp"
@@ -141,9 +140,8 @@ TargetAnswer answer_target(const experiment::RunResult& result, std::size_t poin
   answer.lost_share = experiment::lost_share(summary);
   answer.useful_shards = summary.useful_shards.value_or(0);
   answer.record = record_of(result);
-  const std::string problem = experiment::problem_of(summary, answer.judgement);
   for (const auto& [topic, text, kind] : answer.record.notes)
-    if (!experiment::is_input_topic(topic) && text != problem)
+    if (experiment::warning_kind(kind).is_warning() && kind != "unusable_run")
       answer.warning += (answer.warning.empty() ? "" : " ") + capitalised(text) + ".";
   const protocol::MetricId column{column_of(answer.judgement.measure)};
   std::vector<const experiment::RoundRecord*> evaluated;

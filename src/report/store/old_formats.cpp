@@ -7,6 +7,7 @@
 
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
+#include "study/old_formats.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -25,6 +26,8 @@ void upgrade(experiment::RunResult& result) {
 
 // 0.1.0 and 0.2.0 stored no judgement of a run, and no AUC of its rounds, which marks a rare outcome.
 void upgrade(experiment::Summary& summary, const config::Value& document) {
+  for (std::size_t next = summary.warning_kinds.size(); next < summary.warnings.size(); ++next)
+    summary.warning_kinds.push_back(study::kind_of_old_note("", summary.warnings[next]));
   if (document.find("judgement") != nullptr || !summary.scores || summary.scores->positive.empty() ||
       !summary.test_rows || !summary.test_rows->has_rare_outcome())
     return;

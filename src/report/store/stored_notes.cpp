@@ -4,8 +4,9 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 
-#include "experiment/summary/input_notes.hpp"
+#include "experiment/summary/warning_kinds.hpp"
 #include "report/store/findings_name.hpp"
+#include "study/old_formats.hpp"
 
 namespace stakemine::report {
 
@@ -20,8 +21,10 @@ std::vector<experiment::RunNote> stored_notes(const std::filesystem::path& folde
       return value != nullptr && value->is_string() ? value->string() : "";
     };
     if (finding.find("shown") != nullptr) continue;
-    if (text("rank") == "warning" || experiment::is_input_topic(text("topic")))
-      notes.push_back({text("topic"), text("clause")});
+    const std::string kind =
+        text("kind").empty() ? study::kind_of_old_note(text("topic"), text("clause")) : text("kind");
+    if (text("rank") == "warning" || !experiment::warning_kind(kind).is_warning())
+      notes.push_back({text("topic"), text("clause"), kind});
   }
   return notes;
 } catch (const UserError&) {

@@ -212,7 +212,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   read_baselines(directory / "baselines.csv", run.result);
   // config.json names every field, so only findings.json knows which of them were defaults.
   run.result.inputs = stored_notes(directory);
-  std::erase_if(run.result.inputs, [](const auto& note) { return note.topic != "defaults" && note.topic != "no effect"; });
+  std::erase_if(run.result.inputs, [](const auto& note) { return !note.kind.starts_with("default") && note.kind != "no_effect"; });
   const fs::path timeline = directory / "timeline.json";
   if (std::error_code ignored; fs::exists(timeline, ignored))
     run.result.timeline = timeline_from(config::parse_json_file(timeline), timeline.string());

@@ -4,6 +4,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/column_unit.hpp"
 #include "report/text/result_text.hpp"
@@ -38,10 +39,9 @@ std::string limits_table(const ScaleReport& report) {
 }
 
 std::string details_text(const ScaleReport& report) {
-  const Findings advice = with_advice(report, Findings{});
-  std::string text;
-  for (const ResultPart& part : advice.parts())
-    if (part.rank == FindingRank::detail) text += '\n' + table_text(part);
+  std::vector<ResultPart> details = findings_of(report).parts();
+  std::erase_if(details, [](const ResultPart& part) { return part.rank != FindingRank::detail; });
+  std::string text = (details.empty() ? "" : "\n") + result_text("", details, Verbosity::verbose, terminal_width());
   TextRows rows;
   for (std::uint64_t cell = 0; cell < report.simulator.cells.size(); ++cell)
     rows.push_back(simulator_row(report, cell));

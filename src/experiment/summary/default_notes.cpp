@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/default_notes.hpp"
+
+#include "stakemine/config/units.hpp"
+#include "stakemine/tasks/task.hpp"
+#include "stakemine/tasks/timing_task.hpp"
+
+#include "experiment/run/network_run.hpp"
+#include "experiment/summary/assumed_values.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+void append_input(std::string& list, const std::string& item) {
+  list += (list.empty() ? "" : ", ") + item;
+}
+
+// A task that states its work as a time does not depend on the default speed.
+bool uses_default_speed(const ExperimentConfig& config) {
+  for (const char* time : {"/task/step_time", "/task/shard_time", "/task/costs"})
+    if (is_written(config, time)) return false;
+  for (std::size_t index = 0; index < std::min(config.miners.size(), kWrittenElements); ++index)
+    if (const MinerGroup& group = config.miners[index]; group.nodes() > 0 && group.speed.is_constant() &&
+                                                        group.speed.constant() == MinerGroup{}.speed.constant() &&
+                                                        !is_written(config, fmt::format("/miners/{}/speed", index)))
+      return true;
+  return false;
+}
+
+std::vector<UsedDefault> defaults_of_time(const ExperimentConfig& config) {
+  using config::Dimension;
+  using enum UsedDefault::Effect;
+  if (config.runtime.clock == Clock::wall && config.runtime.delay_scale == 0) return {};
+  std::vector<UsedDefault> all = defaults_of_network(config);
+  if (const double speed = MinerGroup{}.speed.constant(); uses_default_speed(config))
+    all.push_back({"speed " + config::format_quantity(speed, Dimension::speed), speed, computing});
+  using Synthetic = tasks::SyntheticTask::Options;
+  const auto* const task = config.task.options_as<Synthetic>();
+  const auto add = [&](const std::string& key, double Synthetic::*member, Dimension unit, UsedDefault::Effect effect) {
+    if (task != nullptr && task->*member == Synthetic{}.*member && !is_written(config, "/task/" + key))
+      all.push_back({key + " " + config::format_quantity(task->*member, unit), task->*member, effect});
+  };
+  if (!is_written(config, "/task/shard_time"))
+    add("shard_work", &Synthetic::shard_work_flop, Dimension::work, computing);
+  add("shard_size", &Synthetic::shard_size_bytes, Dimension::size, shard_size);
+  add("result_size", &Synthetic::result_size_bytes, Dimension::size, result_size);
+  return all;
+}
+
+// Estimates the time on the critical path that follows from a default. The path does not divide the time of messages
+// into latency and transfer, so these parts are those of a message of mean size.
+double time_of_default_s(const UsedDefault& used, const Network& network, const RunResult& result) {
+  const Summary& summary = result.summary;
+  if (!summary.waits || summary.messages == 0) return 0;
+  const auto waited_s = [&](protocol::WaitKind wait) {
+    return summary.waits->times_s.at(static_cast<std::size_t>(wait));
+  };
+  const double messages_s = waited_s(protocol::WaitKind::download) + waited_s(protocol::WaitKind::upload);
+  const double shared_s = waited_s(protocol::WaitKind::shared_link);
+  const double bytes = std::max(1.0, static_cast<double>(summary.bytes));
+  const auto messages = static_cast<double>(summary.messages);
+  const double trips =
+      std::max(messages / static_cast<double>(summary.miners),
+               network.config.protocol.is_asynchronous() ? 0 : 2 * static_cast<double>(summary.rounds));
+  const auto transfer_s = [&](double rate_bps) {
+    return std::min(messages_s, trips * 8 * bytes / messages / rate_bps);
+  };
+  const auto sending_s = [&](std::uint64_t count) {
+    const double share = std::min(1.0, static_cast<double>(count) * used.value / bytes);
+    return share * (shared_s + transfer_s(std::ranges::min(network.population.bandwidth_bps)));
+  };
+  switch (used.effect) {
+    using enum UsedDefault::Effect;
+    case computing:
+      return waited_s(protocol::WaitKind::compute);
+    case latency:
+      return std::min(messages_s, trips * used.value);
+    case own_link:
+      return transfer_s(used.value);
+    case hub_link:
+      return summary.waits->hub_s;
+    case graph_link:
+      return summary.assumed.busiest_link.empty() ? 0 : shared_s - summary.waits->hub_s + transfer_s(used.value);
+    case window:
+      return bytes / messages > used.value ? messages_s - transfer_s(std::ranges::min(network.population.bandwidth_bps))
+                                           : 0;
+    case shard_size:
+      return sending_s(summary.work_total);
+    case result_size:
+      return sending_s(result.totals["results"].count());
+  }
+  return 0;
+}
+
+}  // namespace
+
+std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
+  std::string list;
+  for (const char* size : {"shard_size", "result_size", "parameters", "number_size"})
+    if (clock == Clock::wall && config.runtime.delay_scale == 0 && is_written(config, fmt::format("/task/{}", size)))
+      append_input(list, size);
+  if (!list.empty()) list += " (real messages carry no bytes; sizes only set the delays of a delay_scale)";
+  const auto has_cores = [](const MinerGroup& group) { return group.cores > 1; };
+  if (config.task.is<tasks::TimingTask>() && std::ranges::any_of(config.miners, has_cores))
+    append_input(list, "cores (under `timing`, a miner is one server)");
+  return list;
+}
+
+std::vector<RunNote> input_notes_of(const Network& network, const RunResult& result) {
+  constexpr double kDecidingShare = 1.0 / 3;
+  const ExperimentConfig& config = network.config;
+  Warnings notes;
+  std::string defaults;
+  for (const UsedDefault& used : defaults_of_time(config)) {
+    append_input(defaults, used.text);
+    if (time_of_default_s(used, network, result) > kDecidingShare * result.summary.virtual_time_s)
+      add_warning(notes, "default_of_time", used.text);
+  }
+  if (const auto share = config.aggregation.byzantine_share; share && config.aggregation.share_is_assumed) {
+    const std::string text = fmt::format("byzantine_share {:.3g}", *share);
+    append_input(defaults, text);
+    if (result.totals["attacker_weight_share"].mean() > 0.0) add_warning(notes, "default_of_defence", text);
+  }
+  add_warning(notes, "defaults", defaults);
+  add_warning(notes, "no_effect", inputs_without_effect(config, config.runtime.clock));
+  return notes;
+}
+
+}  // namespace stakemine::experiment
