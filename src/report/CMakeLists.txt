@@ -141,7 +141,6 @@ stakemine_module(NAME report
     store/trace_events.cpp
     store/waits_file.cpp
     text/closing_summary.cpp
-    text/column_unit.cpp
     text/incentives_words.cpp
     text/journal_damage.cpp
     text/judgement_words.cpp

@@ -42,13 +42,17 @@ experiment::RunResult honest_result(double accuracy) {
   return result;
 }
 
+std::string with_margin(std::string_view path, double value, double margin) {
+  return number_cell(path, value, statistics::Interval{value - margin, value + margin}).text;
+}
+
 TEST(FormatResult, GivesTheMarginOneDigit) {
-  EXPECT_EQ(format_result("test_accuracy", 0.8812, 0.0123), "88 % ± 1");
-  EXPECT_EQ(format_result("test_accuracy", 0.8812, 0.0031), "88.1 % ± 0.3");
-  EXPECT_EQ(format_result("test_accuracy", 0.8812, 0.12), "88 % ± 12");
-  EXPECT_EQ(format_result("test_accuracy", 0.8812, 0), "88.1 %") << "equal under every seed";
-  EXPECT_EQ(format_result("virtual_time_s", 12.34, 0.2), "12.3 s ± 0.2 s");
-  EXPECT_EQ(format_result("virtual_time_s", 3660, 2000), "61 min ± 30 min");
+  EXPECT_EQ(with_margin("test_accuracy", 0.8812, 0.0123), "88 % ± 1");
+  EXPECT_EQ(with_margin("test_accuracy", 0.8812, 0.0031), "88.1 % ± 0.3");
+  EXPECT_EQ(with_margin("test_accuracy", 0.7812, 0.12), "78 % ± 12");
+  EXPECT_EQ(with_margin("test_accuracy", 0.8812, 0), "88.1 %") << "equal under every seed";
+  EXPECT_EQ(with_margin("virtual_time_s", 12.34, 0.2), "12.3 s ± 0.2 s");
+  EXPECT_EQ(with_margin("virtual_time_s", 3660, 2000), "61 min ± 30 min");
   EXPECT_EQ(format_result("train_loss", 0.234), "0.234");
 }
 
@@ -245,7 +249,7 @@ TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
 }
 
 TEST(FormatEstimate, NeverSuggestsANegativeTime) {
-  EXPECT_EQ(format_estimate("virtual_time_s", 12, statistics::Interval{3, 40}), "12 s (3 s to 40 s)");
+  EXPECT_EQ(number_cell("virtual_time_s", 12, statistics::Interval{3, 40}).text, "12 s (3 to 40)");
 }
 
 TEST(JudgeLoss, ToleratesATenthUnlessTheUserHasAnotherLimit) {

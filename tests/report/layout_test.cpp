@@ -2,7 +2,6 @@
 // The units of columns, the names of advice, and the layout of tables in a terminal.
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
-#include "report/text/column_unit.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
 
@@ -18,43 +17,62 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-std::vector<std::string> in_one_unit(std::vector<std::string> cells) {
-  const ColumnUnit unit{cells};
-  for (std::string& cell : cells) cell = unit.convert(cell);
-  return cells;
+Clause cell(double value, double margin = 0, std::string_view path = "round_s") {
+  return number_cell(path, value, statistics::Interval{value - margin, value + margin});
 }
 
-TEST(ColumnUnit, IsTheOneInWhichTheCellsAreShortest) {
-  EXPECT_THAT(in_one_unit({"95 min ± 20 min", "550 s ± 60 s", "88.0 s ± 0.7 s"}),
-              ElementsAre("5,700 s ± 1,200 s", "550 s ± 60 s", "88.0 s ± 0.7 s"));
-  EXPECT_THAT(in_one_unit({"850 µs", "3 min 12 s", "not reached"}), ElementsAre("0.00085 s", "192 s", "not reached"));
-  EXPECT_THAT(in_one_unit({"+1.2 s (-300 ms to +2 s)", "4 s → 20 ms"}),
-              ElementsAre("+1.2 s (-0.3 s to +2 s)", "4 s → 0.02 s"));
-  EXPECT_THAT(in_one_unit({"900 kB", "12 MB", "1.5 GB"}), ElementsAre("0.9 MB", "12 MB", "1,500 MB"));
-}
-
-TEST(ColumnUnit, NeitherInventsNorLosesDigits) {
-  EXPECT_THAT(in_one_unit({"10.1 min", "11 min", "3 s", "4 s"}), ElementsAre("610 s", "660 s", "3 s", "4 s"));
-  EXPECT_THAT(in_one_unit({"2.5004 s", "20 ms", "1 ms", "3 ms"}), ElementsAre("2,500.4 ms", "20 ms", "1 ms", "3 ms"));
-}
-
-TEST(ColumnUnit, LeavesTheNamesOfRowsAndTexts) {
-  const TextRows rows{{"a", "500 ms", "misses 500 ms"}, {"a", "2 s", "misses 2 s"}};
-  EXPECT_EQ(in_column_units(rows), rows);
-}
-
-TEST(ColumnUnit, ReachesTheFiguresOfEveryTable) {
+std::vector<std::string> as_column(std::vector<Clause> cells) {
+  ResultTable table;
+  table.add_column("head", std::move(cells));
   Findings findings;
-  findings.add({.topic = "t",
-                .heads = {"name", "time"},
-                .rows = {{"a", "550 s"}, {"b", figure_in_summary("x", 1002, "16.7 min")}}});
-  EXPECT_EQ(findings.parts().front().rows.back().back(), "1,000 s");
-  EXPECT_EQ(findings.all().back().clause.figures.front().text, "1,000 s");
+  findings.add(std::move(table));
+  std::vector<std::string> texts;
+  for (const std::vector<std::string>& row : findings.parts().front().rows) texts.push_back(row.front());
+  return texts;
+}
+
+TEST(Column, HasTheUnitInWhichItsCellsAreShortest) {
+  EXPECT_THAT(as_column({cell(5712, 1180), cell(553, 61), cell(88.04, 0.71)}),
+              ElementsAre("5,700 s ± 1,000 s", "550 s ± 60 s", "88.0 s ± 0.7 s"));
+  EXPECT_THAT(as_column({cell(850e-6), cell(192), "not reached"}), ElementsAre("0.00085 s", "192 s", "not reached"));
+  EXPECT_THAT(as_column({say("{} → {} → {}", cell(0.3), cell(4), cell(0.02)), cell(2)}),
+              ElementsAre("0.3 s → 4 s → 0.02 s", "2 s"));
+  EXPECT_THAT(as_column({cell(9e5, 0, "bytes"), cell(12e6, 0, "bytes"), cell(1.5e9, 0, "bytes")}),
+              ElementsAre("0.9 MB", "12 MB", "1,500 MB"));
+}
+
+TEST(Column, RoundsEachNumberOnce) {
+  EXPECT_THAT(as_column({cell(1039), cell(665.16), cell(1039, 80), cell(3)}),
+              ElementsAre("1,039 s", "665 s", "1,040 s ± 80 s", "3 s"));
+}
+
+TEST(Column, KeepsTheDigitsThatTellAValueFromItsLimit) {
+  EXPECT_THAT(as_column({number_cell("round_s", 2.5004, {}, 2.5), cell(0.02), cell(0.001), cell(0.003)}),
+              ElementsAre("2,500.4 ms", "20 ms", "1 ms", "3 ms"));
+}
+
+TEST(Column, HasRangesEverywhereIfOneMarginReachesBelowZero) {
+  EXPECT_THAT(as_column({cell(12, 20), cell(50, 2)}), ElementsAre("12 s (0 to 32)", "50 s (48 to 52)"));
+}
+
+TEST(Column, LeavesTextsAsTheyAre) {
+  EXPECT_THAT(as_column({"500 ms", "2 s"}), ElementsAre("500 ms", "2 s"));
+}
+
+TEST(Column, ReachesTheStoredFiguresAndTheVerdict) {
+  Clause slow = cell(1002);
+  slow.figures = {figure_in_summary("x", 1002, slow.text)};
+  EXPECT_EQ(slow.text, "16.7 min");
+  Findings findings;
+  findings.add({.topic = "t", .heads = {"name", "time"}, .rows = {{"a", cell(550)}, {"b", slow}}});
+  EXPECT_EQ(findings.all().back().clause.figures.front().text, "1,002 s");
+  findings.add("t", FindingRank::answer, say("Slowest: {}.", slow));
+  EXPECT_EQ(findings.answer().text, "Slowest: 1,002 s.");
 }
 
 TEST(FormatResult, WritesNoExponent) {
-  EXPECT_EQ(format_result("speed_up", 9.6e-5, 5e-6), "0.000096 ± 0.000005");
-  EXPECT_EQ(format_result("speed_up", 0.01723, 1e-5), "0.01723 ± 0.00001");
+  EXPECT_EQ(cell(9.6e-5, 5e-6, "speed_up").text, "0.000096 ± 0.000005");
+  EXPECT_EQ(cell(0.01723, 1e-5, "speed_up").text, "0.01723 ± 0.00001");
   EXPECT_EQ(format_result("attack/loss_damage", -12345.6), "-12,346");
   EXPECT_EQ(format_result("round_s", 497), "497 s");
   EXPECT_EQ(factor_text(0.0042), "0.0042×");

@@ -5,19 +5,19 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/text/plain_number.hpp"
+#include "report/text/text_width.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {
 
-std::string percent_with_margin(double share, std::optional<double> margin) {
-  if (!margin || *margin < 5e-5) return format_percent(share);
-  const int decimals = std::clamp(-static_cast<int>(std::floor(std::log10(100 * *margin))), 0, 2);
-  return fmt::format("{:.{}f} % ± {:.{}f}", 100 * share, decimals, 100 * *margin, decimals);
+int percent_decimals(double margin) {
+  return std::clamp(-static_cast<int>(std::lround(std::log10(first_digit_of(100 * margin)))), 0, 2);
 }
 
 bool is_percentage(FigureUnit unit) {
@@ -30,88 +30,142 @@ FigureUnit unit_to_write(std::string_view path, double value) {
   return path.ends_with("test_accuracy") && value > 1 ? FigureUnit::number : figure_of(path).unit;
 }
 
-// A duration and its margin are written in one unit. Returns its seconds and its name.
-std::pair<double, const char*> unit_of_duration(double seconds) {
-  for (const auto& unit : {std::pair{86400.0, " d"}, {3600.0, " h"}, {60.0, " min"}})
-    if (seconds >= 10 * unit.first) return unit;
-  if (seconds >= 1) return {1, " s"};
-  return seconds >= 1e-3 ? std::pair{1e-3, " ms"} : std::pair{1e-6, " µs"};
+struct WrittenUnit {
+  const char* name = "";
+  double size = 1, least = 0;  // It is the usual unit from the value `least`.
+};
+
+std::span<const WrittenUnit> written_units(FigureUnit unit) {
+  static constexpr WrittenUnit kNone[1]{}, kPercent[]{{" %", 0.01}};
+  static constexpr WrittenUnit kTimes[]{{" ns", 1e-9},     {" µs", 1e-6, 1e-6}, {" ms", 1e-3, 1e-3}, {" s", 1, 1},
+                                        {" min", 60, 600}, {" h", 3600, 36e3},  {" d", 86400, 864e3}};
+  static constexpr WrittenUnit kSizes[]{{" bytes"},          {" kB", 1e3, 1e3},   {" MB", 1e6, 1e6},  {" GB", 1e9, 1e9},
+                                        {" TB", 1e12, 1e12}, {" PB", 1e15, 1e15}, {" EB", 1e18, 1e18}};
+  if (unit == FigureUnit::seconds) return kTimes;
+  if (unit == FigureUnit::bytes) return kSizes;
+  return is_percentage(unit) ? kPercent : kNone;
 }
 
-std::string with_unit(FigureUnit unit, double value) {
-  constexpr double kLargestCount = 1e18;
-  if (!std::isfinite(value)) return std::isnan(value) ? "not a number" : "infinite";
-  if (unit == FigureUnit::seconds) {
-    const auto [size, name] = unit_of_duration(value);
-    return value < 1 ? format_duration(value) : plain_number(value / size) + name;
-  }
-  if (constexpr double kRoundingError = 1e-7; unit == FigureUnit::score && std::abs(value) < kRoundingError) return "0";
-  if (value < 0 || value > kLargestCount) return plain_number(value);
-  const auto whole = static_cast<std::uint64_t>(std::llround(value));
-  if (unit == FigureUnit::bytes) return format_bytes(whole);
-  return unit == FigureUnit::count && whole >= 100 ? format_count(whole) : plain_number(value);
+const WrittenUnit& usual_unit(const CellNumber& number) {
+  constexpr double kRoundedUp = 0.9995;
+  const double size = number.value == 0 ? 1 : std::abs(number.value);
+  const auto is_too_large = [&](const WrittenUnit& one) { return size < kRoundedUp * one.least; };
+  return *std::prev(std::ranges::find_if(written_units(number.unit), is_too_large));
+}
+
+double margin_of(const CellNumber& number) {
+  return std::max(number.high - number.value, number.value - number.low);
+}
+
+// An interval is left out if it cannot change the three digits of the value.
+bool shows_interval(const CellNumber& number) {
+  if (!is_percentage(number.unit)) return margin_of(number) > 5e-4 * std::abs(number.value);
+  return margin_of(number) >= 5e-5 && (std::abs(number.value) >= 5e-4 || number.low >= 0 || number.high >= 1e-3);
 }
 
 double rounded_to(double number, double digit) {
   return digit > 0 ? std::round(number / digit) * digit : number;
 }
 
-// Whether value ± margin, exact and as it is written, stays among the values that the figure can have.
-bool fits_range(FigureUnit unit, double value, double margin) {
-  const statistics::Interval range = range_of(unit);
-  const auto fits = [&](double middle, double half) {
+// Whether value ± margin, exact or as it is written, leaves the values that the figure can have.
+bool needs_range(const CellNumber& number, const WrittenUnit& unit) {
+  const statistics::Interval range = range_of(number.unit);
+  const auto leaves = [&](double middle, double half) {
     constexpr double kRoundingError = 1e-12;
-    return middle - half >= range.low - kRoundingError && middle + half <= range.high + kRoundingError;
+    return middle - half < range.low - kRoundingError || middle + half > range.high + kRoundingError;
   };
-  if (!std::isfinite(margin) || margin < 5e-5 * std::abs(value) || margin <= 0) return true;
-  const double scale = unit == FigureUnit::seconds ? unit_of_duration(value).first : 1;
-  const double digit = scale * first_digit_of(margin / scale);
-  if (!is_percentage(unit)) return fits(value, margin) && fits(value, rounded_to(margin, digit));
+  const double value = number.value, margin = margin_of(number);
+  if (!shows_interval(number)) return false;
+  const double digit = unit.size * first_digit_of(margin / unit.size);
+  if (!is_percentage(number.unit)) return leaves(value, margin) || leaves(value, rounded_to(margin, digit));
   const double step = std::clamp(digit, 1e-4, 1e-2);
-  return fits(value, margin) && fits(rounded_to(value, step), rounded_to(margin, step));
+  return leaves(value, margin) || leaves(rounded_to(value, step), rounded_to(margin, step));
+}
+
+// Writes a value with three digits, or with those that its margin supports.
+std::string value_text(FigureUnit kind, double value, const WrittenUnit& unit, double margin = 0) {
+  if (is_percentage(kind))
+    return margin > 0 ? fmt::format("{:.{}f} %", 100 * value, percent_decimals(margin)) : format_percent(value);
+  if (constexpr double kRoundingError = 1e-7; kind == FigureUnit::score && std::abs(value) < kRoundingError) return "0";
+  if (margin <= 0) return plain_number(value / unit.size) + unit.name;
+  const double digit = first_digit_of(std::min(margin, std::abs(value) / 10) / unit.size);
+  return plain_number(value / unit.size, digit) + unit.name;
+}
+
+std::string value_beside_limit(const CellNumber& number, const WrittenUnit& unit, double margin) {
+  const double limit = number.limit.value_or(number.value), gap = std::abs(number.value - limit);
+  const auto text = [&](double value) { return value_text(number.unit, value, unit, margin); };
+  if (!number.limit || text(number.value) != text(limit)) return text(number.value);
+  if (margin > 0) return value_beside_limit(number, unit, 0);
+  if (gap <= 1e-12 * std::abs(limit)) return text(number.value);
+  return plain_number(number.value / unit.size, std::min(1.0, first_digit_of(gap / unit.size))) + unit.name;
+}
+
+struct Notation {
+  const WrittenUnit* unit = nullptr;
+  bool has_ranges = false;  // instead of margins
+
+  [[nodiscard]] std::string write(const CellNumber& number) const {
+    const double margin = shows_interval(number) ? margin_of(number) : 0;
+    std::string value = value_beside_limit(number, *unit, has_ranges ? 0 : margin);
+    if (margin == 0) return value;
+    const statistics::Interval range = range_of(number.unit);
+    const auto end = [&](double exact) {
+      const double digit = is_percentage(number.unit) ? std::min(0.1, first_digit_of(100 * margin)) : 0;
+      return plain_number(rounded_to(std::clamp(exact, range.low, range.high) / unit->size, digit));
+    };
+    if (has_ranges) return fmt::format("{} ({} to {})", value, end(number.low), end(number.high));
+    if (is_percentage(number.unit)) return fmt::format("{} ± {:.{}f}", value, 100 * margin, percent_decimals(margin));
+    return value + " ± " + plain_number(margin / unit->size, first_digit_of(margin / unit->size)) + unit->name;
+  }
+};
+
+Notation shortest_notation(std::span<const CellNumber> numbers) {
+  std::set<const WrittenUnit*> usual;
+  for (const CellNumber& number : numbers)
+    if (number.value != 0) usual.insert(&usual_unit(number));
+  if (usual.empty()) usual.insert(&usual_unit(numbers.front()));
+  std::map<std::size_t, Notation> by_length;
+  for (const WrittenUnit* unit = *usual.begin(); unit <= *usual.rbegin(); ++unit) {
+    const Notation notation{unit, std::ranges::any_of(numbers, [&](auto& one) { return needs_range(one, *unit); })};
+    std::size_t length = 0;
+    for (const CellNumber& number : numbers) length += width_of_text(notation.write(number));
+    by_length.emplace(length, notation);
+  }
+  return by_length.begin()->second;
 }
 
 }  // namespace
 
-std::string format_result(std::string_view path, double value, std::optional<double> margin) {
-  const FigureUnit unit = unit_to_write(path, value);
-  if (is_percentage(unit) && std::isfinite(value)) return percent_with_margin(value, margin);
-  const std::string text = with_unit(unit, value);
-  // A margin is left out if it cannot change the three digits of the value.
-  if (!margin || !std::isfinite(*margin) || *margin <= 5e-4 * std::abs(value)) return text;
-  const bool is_time = unit == FigureUnit::seconds;
-  const auto scale = is_time ? unit_of_duration(std::abs(value)) : std::pair{1.0, ""};
-  const auto written = [&](double number, double precision) {
-    const double digit = first_digit_of(precision / scale.first);
-    if (unit == FigureUnit::bytes) return with_unit(unit, rounded_to(number, digit));
-    return plain_number(number / scale.first, digit) + scale.second;
-  };
-  return written(value, std::min(*margin, std::abs(value) / 10)) + " ± " + written(*margin, *margin);
+Clause number_cell(std::string_view path, double value, const std::optional<statistics::Interval>& interval,
+                   std::optional<double> limit) {
+  if (!std::isfinite(value)) return std::isnan(value) ? "not a number" : "infinite";
+  CellNumber number{unit_to_write(path, value), value, value, value, limit};
+  if (interval && std::isfinite(interval->high - interval->low))
+    number = {number.unit, value, interval->low, interval->high, limit};
+  Clause cell{shortest_notation({&number, 1}).write(number)};
+  cell.numbers.push_back({number, 0, cell.text.size()});
+  return cell;
 }
 
-std::string format_estimate(std::string_view path, double value, const std::optional<statistics::Interval>& interval) {
-  const std::optional<double> margin = margin_of(value, interval);
-  const FigureUnit unit = unit_to_write(path, value);
-  if (!margin || fits_range(unit, value, *margin)) return format_result(path, value, margin);
-  const statistics::Interval range = range_of(unit);
-  const std::string low = format_result(path, std::max(interval->low, range.low));
-  const std::string high = format_result(path, std::min(interval->high, range.high));
-  if (low == high || format_result(path, value).starts_with("under")) return format_result(path, value);
-  return fmt::format("{} ({} to {})", format_result(path, value), low, high);
+std::map<CellNumber, std::string> give_one_notation(std::span<Clause* const> cells) {
+  std::map<FigureUnit, std::vector<CellNumber>> by_unit;
+  for (const Clause* cell : cells)
+    for (const Clause::Number& number : cell->numbers) by_unit[number.exact.unit].push_back(number.exact);
+  std::map<CellNumber, std::string> texts;
+  for (const auto& [unit, numbers] : by_unit)
+    for (const Notation notation = shortest_notation(numbers); const CellNumber& number : numbers)
+      texts[number] = notation.write(number);
+  for (Clause* cell : cells) cell->write_numbers([&](const CellNumber& number) { return texts.at(number); });
+  return texts;
+}
+
+std::string format_result(std::string_view path, double value) {
+  return number_cell(path, value).text;
 }
 
 std::string format_beside_limit(std::string_view path, double value, double limit) {
-  std::string usual = format_result(path, value);
-  if (usual != format_result(path, limit) || std::abs(value - limit) <= 1e-12 * std::abs(limit)) return usual;
-  const FigureUnit unit = figure_of(path).unit;
-  const double factor = is_percentage(unit) ? 100 : 1;
-  const char* suffix = is_percentage(unit) ? " %" : "";
-  if (unit == FigureUnit::seconds) suffix = " s";
-  if (unit == FigureUnit::bytes) suffix = " bytes";
-  constexpr int kMostDecimals = 24;
-  int decimals = 0;
-  while (decimals < kMostDecimals && std::abs(value - limit) * factor < std::pow(10, -decimals)) ++decimals;
-  return fmt::format("{:.{}f}{}", factor * value, decimals, suffix);
+  return number_cell(path, value, {}, limit).text;
 }
 
 std::string factor_text(double factor) {
@@ -138,11 +192,6 @@ ShownFigure figure_in_table(std::string file, std::string column, config::Value 
           .value = value,
           .place = config::Value::make_object(
               {{"file", std::move(file)}, {"column", std::move(column)}, {"where", std::move(where)}})};
-}
-
-std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval) {
-  if (!interval) return std::nullopt;
-  return std::max(interval->high - value, value - interval->low);
 }
 
 }  // namespace stakemine::report

@@ -14,13 +14,15 @@
 namespace stakemine::report {
 
 /// A value with half of the width of its interval: "88 % ± 1", "12.3 s ± 0.4 s". The margin has one significant digit,
-/// and the value no finer digits than its margin, but at least two. \param path of the value of the value's description
-/// (result_figures.hpp).
-[[nodiscard]] std::string format_result(std::string_view path, double value, std::optional<double> margin = {});
-/// The same with the interval. If a margin would reach beyond the values that the figure can have, it is
-/// "12 s (3 s to 40 s)".
-[[nodiscard]] std::string format_estimate(std::string_view path, double value,
-                                          const std::optional<statistics::Interval>& interval);
+/// and the value no finer digits than its margin, but at least two. If a margin would reach beyond the values that the
+/// figure can have, it is "12 s (3 to 40)". \param path of the value's description (result_figures.hpp).
+[[nodiscard]] Clause number_cell(std::string_view path, double value,
+                                 const std::optional<statistics::Interval>& interval = {},
+                                 std::optional<double> limit = {});
+/// Writes all numbers of these cells in the unit in which they are shortest, and all intervals alike. Returns the texts.
+std::map<CellNumber, std::string> give_one_notation(std::span<Clause* const> cells);
+/// The text of a value without an interval.
+[[nodiscard]] std::string format_result(std::string_view path, double value);
 /// The same for a value that the reader compares with a limit. It has the digits that tell the two apart.
 [[nodiscard]] std::string format_beside_limit(std::string_view path, double value, double limit);
 /// A ratio: "0.042×", "1.25×", "6.9×", "14×".
@@ -32,7 +34,5 @@ namespace stakemine::report {
 /// The mean of a column over the rows that match `where`.
 [[nodiscard]] ShownFigure figure_in_table(std::string file, std::string column, config::Value where, double value,
                                           std::string text);
-/// The larger distance from the value to an end of its interval.
-[[nodiscard]] std::optional<double> margin_of(double value, const std::optional<statistics::Interval>& interval);
 
 }  // namespace stakemine::report

@@ -76,7 +76,7 @@ std::vector<std::string> names_of_groups(const std::vector<StoredRun>& runs, con
 
 // Returns the mean of a figure in a group, or nothing if no run has it. \param value_of gives the value of a run.
 template <class ValueOf>
-std::string mean_in_group(const SeedGroup& group, std::string_view path, const ValueOf& value_of) {
+Clause mean_in_group(const SeedGroup& group, std::string_view path, const ValueOf& value_of) {
   std::vector<study::Observation> values;
   for (const std::size_t run : group)
     if (const std::optional<double> value = value_of(run)) values.push_back({*value, run});
@@ -142,11 +142,12 @@ void add_differing_columns(const std::vector<StoredRun>& runs, const std::vector
   std::vector<JudgedRun> judged;
   for (const StoredRun& run : runs) judged.emplace_back(run.result);
   const auto add_if_different = [&](const char* path) {
-    const auto text = [&](const SeedGroup& group) {
+    const auto cell = [&](const SeedGroup& group) {
       return mean_in_group(group, path, [&](std::size_t run) { return judged[run].number(path); });
     };
+    const auto text = [&](const SeedGroup& group) { return cell(group).text; };
     const bool differs = std::ranges::adjacent_find(groups, std::not_equal_to{}, text) != groups.end();
-    if (differs) table.add_column(label_among(runs, path), groups, text);
+    if (differs) table.add_column(label_among(runs, path), groups, cell);
     return differs;
   };
   for (const char* path : {"rounds", "virtual_time_s"}) add_if_different(path);
@@ -212,7 +213,7 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<S
     for (const Judgement& one : judgements)
       values.push_back({one.outcome == experiment::Outcome::diverged ? NAN : one.value.value_or(NAN), values.size()});
     return fmt::format("Mean {} of {}: {}.", label_among(runs, figure.path), plural(runs.size(), "seed"),
-                       mean_text(figure.path, values, runs.size()));
+                       mean_text(figure.path, values, runs.size()).text);
   }
   const std::vector<bool> does_less = by_time ? groups_with_less_work(runs, groups) : std::vector<bool>(groups.size());
   const std::vector<JudgedRow> ranked = ranked_rows(runs, groups, judgements, does_less);
@@ -245,7 +246,7 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<S
   return fmt::format("{} {}{}: {}, {}{}{}{}{}{}{}.", figure.better == Better::higher ? "Highest" : "Lowest",
                      label_among(runs, figure.path),
                      std::ranges::count(does_less, true) > 0 ? " of the runs with the most useful work" : "",
-                     rows[best_row].name, format_estimate(figure.path, best.value, best.interval),
+                     rows[best_row].name, number_cell(figure.path, best.value, best.interval).text,
                      harms_of(rows[best_row], rivals, by_time ? "round_s" : figure.path), others("; tied with ", tied),
                      others(groups.size() == runs.size() ? "; one seed leaves it undecided against "
                                                          : "; these seeds leave it undecided against ",
@@ -285,11 +286,11 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
   add_key_columns(table, rows, {}, currencies.size() == 1 ? *currencies.begin() : "");
   if (currencies.size() > 1)
     table.add_column(figure_of("cost/total").label, groups, [&](const SeedGroup& group) {
-      const std::string text = mean_in_group(group, "cost/total", [&](std::size_t run) {
+      Clause mean = mean_in_group(group, "cost/total", [&](std::size_t run) {
         const auto& cost = runs[run].result.summary.cost;
         return cost ? std::optional{cost->total} : std::nullopt;
       });
-      return text.empty() ? text : with_currency(text, "cost/total", runs[group.front()].result.summary.currency);
+      return mean.empty() ? mean : mean += with_currency("", "cost/total", runs[group.front()].result.summary.currency);
     });
   std::vector<std::optional<double>> ratios;
   const std::vector<double> first_s = key_values(rows.front(), "round_s");

@@ -8,7 +8,6 @@
 
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
-#include "report/text/column_unit.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
@@ -16,7 +15,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <iterator>
 #include <ostream>
 
 namespace stakemine::report {
@@ -40,22 +38,10 @@ void write_shown_figure(config::JsonWriter& json, const ShownFigure& figure) {
   json.end_object();
 }
 
-void give_columns_one_unit(ResultTable& table) {
-  TextRows texts;
-  for (const std::vector<Clause>& row : table.rows)
-    std::ranges::transform(row, std::back_inserter(texts.emplace_back()), &Clause::text);
-  const std::vector<ColumnUnit> units = units_of_columns(texts);
-  for (std::vector<Clause>& row : table.rows)
-    for (std::size_t column = 0; column < row.size(); ++column) {
-      const std::string before = std::exchange(row[column].text, units[column].convert(row[column].text));
-      if (before == row[column].text) continue;
-      for (ShownFigure& figure : row[column].figures) figure.text = units[column].convert(figure.text);
-    }
-}
-
 }  // namespace
 
 Clause& Clause::operator+=(const Clause& more) {
+  for (const Number& one : more.numbers) numbers.push_back({one.exact, text.size() + one.begin, one.length});
   text += more.text;
   figures.insert(figures.end(), more.figures.begin(), more.figures.end());
   return *this;
@@ -65,6 +51,18 @@ Clause Clause::of(const std::string& subject) const {
   Clause named = *this;
   for (ShownFigure& figure : named.figures) figure.subject = subject;
   return named;
+}
+
+void Clause::write_numbers(const std::function<std::string(const CellNumber&)>& text_of) {
+  const std::size_t before = text.size();
+  for (Number& one : numbers) {
+    one.begin = one.begin + text.size() - before;
+    const std::string written = text_of(one.exact);
+    if (written.empty()) continue;
+    for (ShownFigure& figure : figures)
+      if (figure.value == one.exact.value && figure.text == text.substr(one.begin, one.length)) figure.text = written;
+    text.replace(one.begin, std::exchange(one.length, written.size()), written);
+  }
 }
 
 Clause fill_clause(std::string_view pattern, std::initializer_list<Clause> parts) {
@@ -143,6 +141,8 @@ void Findings::add(std::string_view topic, FindingRank rank, Clause clause, std:
 
 void Findings::add(Finding finding, Verbosity least, std::string_view label) {
   if (finding.clause.empty()) return;
+  if (finding.rank == FindingRank::answer)
+    finding.clause.write_numbers([&](const CellNumber& one) { return cells_.contains(one) ? cells_.at(one) : ""; });
   const FindingRank rank = least == Verbosity::verbose ? FindingRank::detail : finding.rank;
   if (label.empty() && (rank == FindingRank::card || rank >= FindingRank::line))
     label = finding.rank == FindingRank::warning ? name_of_rank(finding.rank) : finding.topic;
@@ -161,7 +161,11 @@ void Findings::add_standing_note(std::string_view topic, std::string_view label,
 
 void Findings::add(ResultTable table, FindingRank rank) {
   if (table.rows.empty()) return;
-  give_columns_one_unit(table);
+  for (std::size_t column = 0; column < table.heads.size(); ++column) {
+    std::vector<Clause*> cells;
+    for (std::vector<Clause>& row : table.rows) cells.push_back(&row[column]);
+    cells_.merge(give_one_notation(cells));
+  }
   ResultPart& part = parts_.emplace_back(ResultPart{table.topic, rank, std::move(table.caption), "", table.heads});
   part.has_commands = table.has_commands;
   for (const std::vector<Clause>& row : table.rows) {

@@ -5,12 +5,15 @@
 
 #include "stakemine/config/value.hpp"
 #include "stakemine/report/closing_summary.hpp"
+#include "stakemine/report/result_figures.hpp"
 
 #include "report/store/findings_name.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <iosfwd>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -37,6 +40,15 @@ struct ShownFigure {
   std::string subject{};  ///< the name beside which it stands, if it belongs to one of several options
 };
 
+/// A number before it is rounded, so that a table can write it in the notation of its column (choice.hpp).
+struct CellNumber {
+  FigureUnit unit = FigureUnit::number;
+  double value = 0, low = 0, high = 0;  ///< without an interval, all three are equal
+  std::optional<double> limit{};        ///< the value gets the digits that tell it from this
+
+  auto operator<=>(const CellNumber&) const = default;
+};
+
 /// Words with the figures that they show.
 struct Clause {
   Clause() = default;
@@ -49,9 +61,16 @@ struct Clause {
   [[nodiscard]] bool empty() const { return text.empty(); }
   /// The same clause, whose figures belong to this name.
   [[nodiscard]] Clause of(const std::string& subject) const;
+  /// Gives each of its numbers the text that `text_of` returns, unless that is empty.
+  void write_numbers(const std::function<std::string(const CellNumber&)>& text_of);
 
   std::string text;
   std::vector<ShownFigure> figures;
+  struct Number {
+    CellNumber exact;
+    std::size_t begin = 0, length = 0;  ///< in the text
+  };
+  std::vector<Number> numbers;
 };
 
 /// Replaces each {} of the pattern by the next part.
@@ -91,9 +110,9 @@ struct Finding {
   std::string kind{};  ///< of a warning or a note (experiment/summary/warning_kinds.hpp)
 };
 
-/// A table is built column by column. The first column names the rows. A result gives each further column one unit.
+/// A table is built column by column. The first column names the rows. A result gives each column one notation.
 struct ResultTable {
-  std::string topic;
+  std::string topic{};
   std::string caption{};  ///< names the sample, unless the title does
   std::vector<std::string> heads{};
   std::vector<std::vector<Clause>> rows{};
@@ -177,6 +196,7 @@ class Findings {
   std::vector<ResultPart> parts_;
   std::vector<Finding> all_;
   std::vector<Finding> only_stored_;
+  std::map<CellNumber, std::string> cells_;  // A verdict quotes a number as its table has it.
 };
 
 }  // namespace stakemine::report

@@ -131,7 +131,8 @@ std::vector<double> key_values(const RowRuns& row, std::string_view path) {
   return values;
 }
 
-std::string mean_text(std::string_view path, std::span<const study::Observation> values, std::size_t runs) {
+Clause mean_text(std::string_view path, std::span<const study::Observation> values, std::size_t runs,
+                 std::optional<double> limit) {
   const bool is_target =
       path.ends_with("_to_target") || path.ends_with("_to_target_s") || path.starts_with("stop_when/");
   const auto finite =
@@ -140,10 +141,10 @@ std::string mean_text(std::string_view path, std::span<const study::Observation>
   if (finite == 0) return format_result(path, values.front().value);
   if (finite < runs) return fmt::format("{} in {} of {}", is_target ? "reached" : "known", finite, runs);
   const study::FigureEstimate found = study::estimate_figure(estimator_of(path), values);
-  return format_estimate(path, found.value, found.interval);
+  return number_cell(path, found.value, found.interval, limit);
 }
 
-std::string key_text(const RowRuns& row, std::string_view path) {
+Clause key_text(const RowRuns& row, std::string_view path) {
   std::vector<study::Observation> values;
   for (const study::TrialRecord* run : row.runs)
     for (const experiment::KeyFigure& figure : run->key_figures)
@@ -167,7 +168,7 @@ std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::
     const auto harm = [&](const RowRuns& rival) {
       return clear_harm(figure, key_values(best, path), key_values(rival, path));
     };
-    const auto text = [&](const RowRuns& row) { return key_text(row, path); };
+    const auto text = [&](const RowRuns& row) { return key_text(row, path).text; };
     const auto rival = std::ranges::max_element(rivals, {}, harm);
     if (path != measure && rival != rivals.end() && harm(*rival) > 0)
       harms.push_back(fmt::format("{} {} ({}: {})", figure.label, text(best), rival->name, text(*rival)));

@@ -38,10 +38,10 @@ struct RowRuns {
 /// Writes the estimate of a figure with its 95 % interval. If some runs lack a finite value, it counts the others
 /// instead, as in "reached in 1 of 3": a mean of the survivors would be too good. \param values those that the runs
 /// have.
-[[nodiscard]] std::string mean_text(std::string_view path, std::span<const study::Observation> values,
-                                    std::size_t runs);
+[[nodiscard]] Clause mean_text(std::string_view path, std::span<const study::Observation> values, std::size_t runs,
+                               std::optional<double> limit = {});
 /// The same for a key figure.
-[[nodiscard]] std::string key_text(const RowRuns& row, std::string_view path);
+[[nodiscard]] Clause key_text(const RowRuns& row, std::string_view path);
 
 /// Appends a column for each key figure. \param rows [table.rows]. \param shown the paths that the table has already.
 void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::span<const std::string> shown = {},

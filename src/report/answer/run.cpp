@@ -105,8 +105,11 @@ std::optional<double> JudgedRun::number(std::string_view path) const {
 Clause JudgedRun::at(std::string_view path) const {
   const std::optional<double> value = number(path);
   if (!value) return {};
-  if (figure_of(path).unit != FigureUnit::money) return at(path, format_result(path, *value));
-  return say("{} tokens", at(path, format_result(path, *value / incentive::kUnitsPerToken)));
+  if (figure_of(path).unit == FigureUnit::money)
+    return say("{} tokens", at(path, format_result(path, *value / incentive::kUnitsPerToken)));
+  Clause cell = number_cell(path, *value);
+  cell.figures = at(path, cell.text).figures;
+  return cell;
 }
 
 Clause JudgedRun::at(std::string_view path, std::string text) const {

@@ -62,8 +62,9 @@ Clause mean_of_size(const ScaleSize& size, const std::string& column) {
   if (values.count == 0 || values.count < size.runs())
     return mean_text(path, std::vector<study::Observation>(values.count, {values.mean}), size.runs());
   const config::Value row = config::Value::make_object({{"nodes", std::to_string(size.nodes())}, {"measure", column}});
-  return figure_in_table("summary.csv", "estimate", row, values.mean,
-                         format_estimate(path, values.mean, values.student));
+  Clause mean = number_cell(path, values.mean, values.student);
+  mean.figures = {figure_in_table("summary.csv", "estimate", row, values.mean, mean.text)};
+  return mean;
 }
 
 // All sizes get the unit of the highest throughput among them.
@@ -77,8 +78,7 @@ Clause throughput_text(const ScaleSize& size, const ScaleSizes& sizes) {
   for (; prefix + 1 < kPrefixes.size() && most >= kStep * unit; ++prefix) unit *= kStep;
   study::FigureEstimate rate = size.throughput();
   if (rate.interval) rate.interval = {rate.interval->low / unit, rate.interval->high / unit};
-  return fmt::format("{} {}flop/s", format_estimate("useful_flop_rate", rate.value / unit, rate.interval),
-                     kPrefixes.at(prefix));
+  return say("{} {}flop/s", number_cell("useful_flop_rate", rate.value / unit, rate.interval), kPrefixes.at(prefix));
 }
 
 bool have_equal_seeds(const ScaleSizes& sizes) {
@@ -113,8 +113,9 @@ ResultTable curve_table(const ScaleReport& report) {
     const std::size_t before = table.heads.size();
     table.add_column(head.empty() ? with_currency(figure_of(path).label, path, report.currency) : head, rows,
                      [&](const ScaleSize& size) {
-                       const Clause mean = mean_of_size(size, column);
-                       return threads > 1 ? Clause{mean.text} : mean;  // summary.csv has only the first threads.
+                       Clause mean = mean_of_size(size, column);
+                       if (threads > 1) mean.figures.clear();  // summary.csv has only the first threads.
+                       return mean;
                      });
     if (table.heads.size() > before) shown.push_back(path);
   };

@@ -105,7 +105,7 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
   ResultTable mailboxes = table, spread = table, totals = table;
   const std::string events = counted_event(report) + "s";
   totals.add_column(events, report.cells, [&](const StressCell& cell) { return count(cell, "messages", cell.messages); });
-  totals.add_column("duration", report.cells, [](const StressCell& cell) { return format_duration(cell.elapsed_s); });
+  totals.add_column("duration", report.cells, [](const StressCell& cell) { return number_cell("round_s", cell.elapsed_s); });
   add("offered messages/s", [&](const StressCell& cell) {
     return cell.offered_a_second ? count_of_cell(report, cell, "offered_a_second", *cell.offered_a_second) : Clause{};
   });
@@ -113,13 +113,13 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
   const auto add_range = [&](const std::string& head, const char* path, const auto& values_of) {
     spread.add_column(head, report.cells, [&](const StressCell& cell) {
       const std::vector<double> values = values_of(cell);
-      return values.size() < 2 ? "" : format_result(path, std::ranges::min(values)) + " to " + format_result(path, std::ranges::max(values));
+      return values.size() < 2 ? "" : say("{} to {}", number_cell(path, std::ranges::min(values)), number_cell(path, std::ranges::max(values)));
     });
   };
   add_range(events + "/s", "messages", repeated_rates);
   for (const auto& quantile : {std::pair{"p50", 0U}, {"p99", 2U}, {"p99.99", 4U}}) {
     const std::string head = fmt::format("{} {}", quantile.first, measured_time(report));
-    add(head, [&](const StressCell& cell) { return cell.latencies > 0 ? format_duration(cell.corrected_s.at(quantile.second)) : ""; });
+    add(head, [&](const StressCell& cell) { return cell.latencies > 0 ? number_cell("round_s", cell.corrected_s.at(quantile.second)) : ""; });
     add_range(head, "round_s", [&](const StressCell& cell) { return repeated_latencies_s(cell, quantile.second); });
   }
   add("max queue depth", [](const StressCell& cell) { return cell.deepest() ? format_count(*cell.deepest()) : ""; });

@@ -6,6 +6,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/printable.hpp"
+#include "report/answer/choice.hpp"
 #include "report/text/stress_words.hpp"
 
 #include <algorithm>
@@ -81,7 +82,7 @@ ResultTable table_of_tests(std::span<const StoredStress> tests) {
     for (const config::Value& cell : test.cells()) {
       const auto time = [&](std::size_t quantile) {
         const double time_s = speed_figure_of(cell, quantile);
-        return time_s > 0 ? format_duration(time_s) : "–";
+        return time_s > 0 ? number_cell("round_s", time_s) : "–";
       };
       const auto rate = static_cast<std::uint64_t>(std::llround(speed_figure_of(cell, {})));
       table.rows.push_back({test.name, format_count(count_of_stored_cell(cell, "nodes")),
@@ -111,14 +112,14 @@ std::string StoredStress::verdict() const {
   return is_set("unchecked") ? "partly checked" : "passed";
 }
 
-std::string StressChange::text_of(double value) const {
+Clause StressChange::text_of(double value) const {
   if (counts_undelivered(*this)) return format_count(static_cast<std::uint64_t>(value));
   return figure == "rate" ? format_count(static_cast<std::uint64_t>(std::llround(value))) + "/s"
-                          : format_duration(value);
+                          : number_cell("round_s", value);
 }
 
 std::string StressChange::change() const {
-  if (before == 0) return "+" + text_of(after);
+  if (before == 0) return "+" + text_of(after).text;
   return fmt::format("{:+.1f} %", 100 * (after / before - 1));
 }
 

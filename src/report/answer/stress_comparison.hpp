@@ -35,7 +35,7 @@ struct StressChange {
   std::optional<bool> is_clear;  ///< beyond the spread of the repetitions; absent if a test has none
   bool is_apart = false;         ///< all repetitions of one test lie above those of the other
 
-  [[nodiscard]] std::string text_of(double value) const;
+  [[nodiscard]] Clause text_of(double value) const;
   /// Such as "+12 %".
   [[nodiscard]] std::string change() const;
   /// Such as "within the spread".

@@ -21,17 +21,17 @@ namespace stakemine::report {
 namespace {
 
 // Shares differ by percentage points.
-std::string difference_to_baseline(const std::string& path, const study::MeasureSummary& summary) {
+Clause difference_to_baseline(const std::string& path, const study::MeasureSummary& summary) {
   if (!summary.difference) return "";
   const bool is_share = figure_of(path).unit == FigureUnit::share;
-  const auto with_sign = [&](double value) {
+  const auto with_sign = [&](double value) -> Clause {
     if (is_share) return fmt::format("{:+.1f}", 100 * value);
-    return (value < 0 ? "-" : value > 0 ? "+" : "") + format_result(path, std::abs(value));
+    return say(value < 0 ? "-{}" : value > 0 ? "+{}" : "{}", number_cell(path, std::abs(value)));
   };
-  std::string mean = with_sign(*summary.difference) + (is_share ? " points" : "");
+  Clause mean = say(is_share ? "{} points" : "{}", with_sign(*summary.difference));
   const auto& interval = summary.difference_student;
-  if (!interval || with_sign(interval->low) == with_sign(interval->high)) return mean;
-  return fmt::format("{} ({} to {})", mean, with_sign(interval->low), with_sign(interval->high));
+  if (!interval || with_sign(interval->low).text == with_sign(interval->high).text) return mean;
+  return say("{} ({} to {})", mean, with_sign(interval->low), with_sign(interval->high));
 }
 
 class SweepFindings {
@@ -130,7 +130,7 @@ class SweepFindings {
         table.add_column(head_of_metric(metrics_[metric]), rows,
                          [&](const Candidate& one) { return mean(one, axes, metric); });
       if (metric > 0 || rows.size() < 2 || (is_brief && !sweep_.sweep_config().baseline.is_object())) continue;
-      table.add_column("to baseline", rows, [&](const Candidate& one) -> std::string {
+      table.add_column("to baseline", rows, [&](const Candidate& one) -> Clause {
         if (one.cell == result.baseline) return "baseline";
         const study::MeasureSummary &own = result.estimate(one.cell, 0),
                                     &base = result.summary(sweep_.baseline_cell(), 0);
@@ -288,9 +288,7 @@ Answer answer_of(const SweepReport& report) {
 
 std::string sweep_table(const SweepReport& report, std::size_t most) {
   if (report.sweep->sweep_config().has_goal()) return first_table_text(findings_of(report));
-  Findings table;
-  table.add(SweepFindings{report}.table_of_cells(most, FindingRank::detail));
-  return result_text(table);
+  return table_text(SweepFindings{report}.table_of_cells(most, FindingRank::detail));
 }
 
 }  // namespace stakemine::report

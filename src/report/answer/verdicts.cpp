@@ -61,26 +61,16 @@ std::string head_of_metric(const study::MetricConfig& metric) {
 
 Clause MeanColumn::cell(std::span<const study::Observation> values, std::size_t runs, config::Value where,
                         std::span<const std::uint64_t> rows) const {
-  std::string text = mean_text(path, values, runs);
-  if (text.empty()) return "–";
-  const study::Estimator estimator = estimator_of(path);
-  const auto is_finite = [](const study::Observation& one) { return std::isfinite(one.value); };
-  if (values.size() < runs || !std::ranges::all_of(values, is_finite)) return text;
-  const study::FigureEstimate found = study::estimate_figure(estimator, values);
-  const double mean = found.value;
-  // Rounded to its margin, an estimate could seem to lie on the other side of its limit.
-  const std::optional<double> margin = margin_of(mean, found.interval);
-  if (limit && format_result(path, mean, margin) == format_result(path, *limit, margin))
-    text.replace(0, std::min(text.find(" ± "), text.find(" (")), format_beside_limit(path, mean, *limit));
-  text = with_currency(std::move(text), path, currency);
-  if (file.empty()) return text;
-  ShownFigure shown = figure_in_table(file, column, std::move(where), mean, std::move(text));
+  Clause mean = mean_text(path, values, runs, limit);
+  if (mean.numbers.empty()) return mean.empty() ? "–" : mean;
+  ShownFigure shown = figure_in_table(file, column, std::move(where), mean.numbers.front().exact.value, mean.text);
   if (!rows.empty()) shown.place.set("rows", config::Value::Array(rows.begin(), rows.end()));
-  if (estimator.pooling == study::Pooling::rate) {
-    const std::vector<double> weights = study::weights_of(estimator.pooling, values);
+  if (study::pooling_of(path) == study::Pooling::rate) {
+    const std::vector<double> weights = study::weights_of(study::Pooling::rate, values);
     shown.place.set("weights", config::Value::Array(weights.begin(), weights.end()));
   }
-  return shown;
+  if (!file.empty()) mean.figures = {std::move(shown)};
+  return mean += with_currency("", path, currency);
 }
 
 std::string names_or_count(const std::vector<std::string>& names, std::string_view noun) {

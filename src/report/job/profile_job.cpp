@@ -7,6 +7,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/byte_count.hpp"
+#include "report/answer/choice.hpp"
+#include "report/text/result_text.hpp"
 #include "tasks/own/held_bytes.hpp"
 #include "tasks/own/work_profile.hpp"
 
@@ -51,14 +53,16 @@ std::string describe_inequality(const tasks::CostModel& model) {
 }
 
 std::string table_of_costs(const tasks::WorkCosts& costs) {
-  std::string text = fmt::format("{:>8} {:>10} {:>10} {:>12}\n", "ranges", "compute", "merge", "one result");
-  for (const tasks::MeasuredDivision& division : costs.divisions)
-    text += fmt::format("{:>8} {:>10} {:>10} {:>12}\n", format_count(division.ranges),
-                        format_duration(division.compute_s), format_duration(division.merge_s),
-                        format_bytes(tasks::result_size_at(costs.result_sizes, costs.shards / division.ranges)));
-  return text + fmt::format("\nA call of compute takes {} by itself, and apply takes {}. The state has {}.\n",
-                            format_duration(costs.call_s), format_duration(costs.apply_s),
-                            format_bytes(byte_count(costs.state_bytes.back())));
+  ResultTable table{.heads = {"ranges", "compute", "merge", "one result"}};
+  for (const tasks::MeasuredDivision& division : costs.divisions) {
+    const auto bytes = static_cast<double>(tasks::result_size_at(costs.result_sizes, costs.shards / division.ranges));
+    table.rows.push_back({format_count(division.ranges), number_cell("round_s", division.compute_s),
+                          number_cell("round_s", division.merge_s), number_cell("bytes", bytes)});
+  }
+  return table_text(std::move(table)) +
+         fmt::format("\nA call of compute takes {} by itself, and apply takes {}. The state has {}.\n",
+                     format_duration(costs.call_s), format_duration(costs.apply_s),
+                     format_bytes(byte_count(costs.state_bytes.back())));
 }
 
 }  // namespace

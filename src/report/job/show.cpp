@@ -10,10 +10,11 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/run/wait_totals.hpp"
+#include "report/answer/choice.hpp"
 #include "report/answer/wait_words.hpp"
 #include "report/job/stored_history.hpp"
 #include "report/store/waits_file.hpp"
-#include "report/text/column_unit.hpp"
+#include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>
@@ -29,7 +30,7 @@ namespace stakemine::report {
 namespace {
 
 void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, double whole_s) {
-  TextRows rows;
+  ResultTable table{.heads = {"time", "share", "waited for"}};
   for (const auto& [kind, label] : kLabelledWaits) {
     const double time_s = waits.times_s.at(static_cast<std::size_t>(kind));
     if (time_s <= 0) continue;
@@ -38,12 +39,9 @@ void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, d
       words += ": " + config::shown_text(link->key);
     if (kind == protocol::WaitKind::queue && waits.deepest_queue > 0)
       words += ": up to " + plural(waits.deepest_queue, "message");
-    rows.push_back({format_duration(time_s), format_percent(time_s / whole_s), words});
+    table.rows.push_back({number_cell("round_s", time_s), format_percent(time_s / whole_s), words});
   }
-  std::vector<std::string> times;
-  for (const std::vector<std::string>& row : rows) times.push_back(row.front());
-  for (const ColumnUnit unit{times}; std::vector<std::string> & row : rows) row.front() = unit.convert(row.front());
-  if (!rows.empty()) out << '\n' << aligned_table({"time", "share", "waited for"}, rows);
+  if (!table.rows.empty()) out << '\n' << table_text(std::move(table));
 }
 
 // Writes the waits of the round, or of the rounds that the miner has ended. Returns the miner that ended them.
@@ -103,23 +101,23 @@ class ShownAssignments final : public protocol::HistoryObserver {
     std::vector<Row> shown = rows_;
     if (last_) shown.push_back(*last_);
     std::ranges::stable_sort(shown, {}, [](const Row& row) { return row.record.ended; });
-    const auto between = [](VirtualTime from, VirtualTime until) -> std::string {
-      return until == kNever || until < from ? "–" : format_duration(seconds(until - from));
+    const auto between = [](VirtualTime from, VirtualTime until) -> Clause {
+      return until == kNever || until < from ? "–" : number_cell("round_s", seconds(until - from));
     };
-    TextRows table;
+    ResultTable table{.heads = {"round", "miner", "shards", "sent at", "receiving",
+                                is_real_time ? "queued or working" : "working", "sending", "in all", "outcome"}};
     for (const auto& [round, record] : shown)
-      table.push_back({std::to_string(round), std::to_string(record.miner), format_count(record.shards.count),
-                       between({}, record.sent), between(record.sent, record.began), between(record.began, record.done),
-                       between(record.done, record.arrived), between(record.sent, record.ended),
-                       std::string{protocol::kWorkOutcomeNames.at(static_cast<std::size_t>(record.outcome))}});
+      table.rows.push_back({std::to_string(round), std::to_string(record.miner), format_count(record.shards.count),
+                            between({}, record.sent), between(record.sent, record.began),
+                            between(record.began, record.done), between(record.done, record.arrived),
+                            between(record.sent, record.ended),
+                            std::string{protocol::kWorkOutcomeNames.at(static_cast<std::size_t>(record.outcome))}});
     out << '\n';
     if (shown.empty()) {
       out << "No assignment has ended.\n";
       return;
     }
-    out << aligned_table({"round", "miner", "shards", "sent at", "receiving",
-                          is_real_time ? "queued or working" : "working", "sending", "in all", "outcome"},
-                         in_column_units(std::move(table)));
+    out << table_text(std::move(table));
     if (count_ > shown.size())
       out << fmt::format("These are {} of {}; failed and long ones are preferred.\n", shown.size(),
                          plural(count_, "assignment"));

@@ -18,7 +18,6 @@
 #include "report/page_data/page_json.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_notes.hpp"
-#include "report/text/column_unit.hpp"
 
 #include <algorithm>
 #include <map>
@@ -75,12 +74,12 @@ StoredCurves read_curves(const std::filesystem::path& folder) {
   return curves;
 }
 
-std::string mean_on_curve(const std::string& column, const StoredCurve& curve, std::uint64_t nodes) {
+Clause mean_on_curve(const std::string& column, const StoredCurve& curve, std::uint64_t nodes) {
   if (!curve.contains(nodes)) return {};
   const StoredMean& point = curve.at(nodes);
   const auto interval =
       point.low && point.high ? std::optional{statistics::Interval{*point.low, *point.high}} : std::nullopt;
-  return format_estimate(path_of_scale_column(column), point.mean, interval);
+  return number_cell(path_of_scale_column(column), point.mean, interval);
 }
 
 // Whether all studies say only that a rare harm did not occur.
@@ -146,18 +145,16 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   findings.add(std::move(table));
   findings.add(table_of_settings(names, folders));
   add_notes(findings, runs);
-  std::string verdict = "These studies have no size in common.";
+  Clause verdict = "These studies have no size in common.";
   for (const auto& [nodes, first] : studies.front()["round_time_s"]) {
-    std::vector<std::string> times;
-    for (std::size_t index = 0; rows.contains({nodes, index}); ++index)
-      times.push_back(mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes));
-    if (times.size() < studies.size()) continue;
-    const ColumnUnit unit{times};
-    for (std::size_t index = 0; index < times.size(); ++index) {
-      times[index] = fmt::format("{} in `{}`", unit.convert(times[index]), names[index]);
+    std::vector<Clause> times;
+    for (std::size_t index = 0; rows.contains({nodes, index}); ++index) {
+      times.push_back(
+          say("{} in `{}`", mean_on_curve("round_time_s", studies[index]["round_time_s"], nodes), names[index]));
       if (const auto own = ratio(nodes, index); own && index > 0) times[index] += " (" + factor_text(*own) + ")";
     }
-    verdict = fmt::format("Round time at {}: {}.", plural(nodes, "node"), listed_words(times));
+    if (times.size() == studies.size())
+      verdict = say("Round time at {}: {}.", plural(nodes, "node"), list_clauses(times, "and"));
   }
   findings.add("curve", FindingRank::answer, verdict);
   return findings;

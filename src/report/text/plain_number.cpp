@@ -11,7 +11,7 @@
 namespace stakemine::report {
 
 double first_digit_of(double number) {
-  return std::pow(10, std::floor(std::log10(number)));
+  return std::pow(10, std::floor(std::log10(number) + 1e-9));
 }
 
 std::string plain_number(double number, double digit) {
@@ -27,14 +27,11 @@ std::string plain_number(double number, double digit) {
 
 std::string plain_number(double number) {
   if (number == 0) return "0";
-  return without_final_zeros(plain_number(number, std::min(1.0, first_digit_of(std::abs(number)) / 100)));
-}
-
-std::string without_final_zeros(std::string number) {
-  if (number.find('.') == std::string::npos || number.find('e') != std::string::npos) return number;
-  number.erase(number.find_last_not_of('0') + 1);
-  if (number.back() == '.') number.pop_back();
-  return number;
+  std::string text = plain_number(number, std::min(1.0, first_digit_of(std::abs(number)) / 100));
+  if (text.find('.') == std::string::npos || text.find('e') != std::string::npos) return text;
+  text.erase(text.find_last_not_of('0') + 1);
+  if (text.back() == '.') text.pop_back();
+  return text;
 }
 
 }  // namespace stakemine::report

@@ -13,6 +13,5 @@ namespace stakemine::report {
 [[nodiscard]] std::string plain_number(double number, double digit);
 /// The same with three significant digits, or all whole digits, and without zeros at the end of a fraction.
 [[nodiscard]] std::string plain_number(double number);
-[[nodiscard]] std::string without_final_zeros(std::string number);
 
 }  // namespace stakemine::report

@@ -66,6 +66,12 @@ std::string table_text(const ResultPart& table, std::size_t width) {
   return caption + aligned_table(heads, rows, width) + '\n' + commands;
 }
 
+std::string table_text(ResultTable table) {
+  Findings findings;
+  findings.add(std::move(table));
+  return result_text(findings);
+}
+
 std::string result_text(const Findings& findings, Verbosity verbosity) {
   return result_text(findings.title(), findings.parts(), verbosity, terminal_width());
 }

@@ -20,5 +20,6 @@ namespace stakemine::report {
 [[nodiscard]] std::string with_config_name(const std::string& name, const std::string& text);
 /// Returns one table with its caption and its commands.
 [[nodiscard]] std::string table_text(const ResultPart& table, std::size_t width = terminal_width());
+[[nodiscard]] std::string table_text(ResultTable table);
 
 }  // namespace stakemine::report

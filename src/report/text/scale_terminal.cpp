@@ -6,7 +6,6 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/text/column_unit.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
 
@@ -23,8 +22,8 @@ std::string curve_text(const ScaleReport& report) {
   for (std::size_t cell = runs.cells.size() - threads; threads > 1 && cell < runs.cells.size(); ++cell) {
     const study::MeasureSummary &time_s = runs.summary(cell, 0), &gain = runs.summary(cell, runs.measures.size() - 1);
     if (gain.count > 0)
-      table.rows.push_back({runs.cells[cell][1], format_estimate("round_s", time_s.mean, time_s.student),
-                            format_estimate("speed_up", gain.mean, gain.student)});
+      table.rows.push_back({runs.cells[cell][1], number_cell("round_s", time_s.mean, time_s.student),
+                            number_cell("speed_up", gain.mean, gain.student)});
   }
   findings.add(std::move(table));
   return result_text(findings);
@@ -42,13 +41,12 @@ std::string details_text(const ScaleReport& report) {
   std::vector<ResultPart> details = findings_of(report).parts();
   std::erase_if(details, [](const ResultPart& part) { return part.rank != FindingRank::detail; });
   std::string text = (details.empty() ? "" : "\n") + result_text("", details, Verbosity::verbose, terminal_width());
-  TextRows rows;
+  ResultTable table{.heads = {"nodes", "threads", "round time", "speed-up", "parallel efficiency", "hub utilisation",
+                              "messages per round", "bytes per round", "real time per run", "messages per second",
+                              "real time per miner and round", "peak memory"}};
   for (std::uint64_t cell = 0; cell < report.simulator.cells.size(); ++cell)
-    rows.push_back(simulator_row(report, cell));
-  text += '\n' + aligned_table({"nodes", "threads", "round time", "speed-up", "parallel efficiency", "hub utilisation",
-                                "messages per round", "bytes per round", "real time per run", "messages per second",
-                                "real time per miner and round", "peak memory"},
-                               in_column_units(std::move(rows)));
+    table.rows.push_back(simulator_row(report, cell));
+  text += '\n' + table_text(std::move(table));
   for (const std::string& sentence : describe(report)) text += wrapped_lines("  ", sentence, 2);
   return text;
 }

@@ -4,6 +4,8 @@
 
 #include "stakemine/report/scale_report.hpp"
 
+#include "report/answer/finding.hpp"
+
 #include <string>
 #include <vector>
 
@@ -14,7 +16,7 @@ namespace stakemine::report {
 /// The bottleneck and the best changes, after an empty line.
 [[nodiscard]] std::string advice_text(const ScaleReport& report);
 /// The cells of scale_table_line().
-[[nodiscard]] std::vector<std::string> simulator_row(const ScaleReport& report, std::uint64_t cell);
+[[nodiscard]] std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell);
 /// All other changes and limits, and the cost of the simulator.
 [[nodiscard]] std::string details_text(const ScaleReport& report);
 

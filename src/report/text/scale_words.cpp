@@ -4,7 +4,6 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/text/plain_number.hpp"
 #include "report/text/scale_terminal.hpp"
 
 #include <cmath>
@@ -32,18 +31,8 @@ std::optional<double> cost_mean(const ScaleReport& report, std::uint64_t cell, s
   return summary.count > 0 ? std::optional{summary.mean} : std::nullopt;
 }
 
-std::string words(const std::optional<double>& value, std::string (*write)(double)) {
-  return value ? write(*value) : "–";
-}
-
-std::string as_count(double value) {
-  return format_count(static_cast<std::uint64_t>(std::llround(std::max(0.0, value))));
-}
-std::string as_bytes(double value) {
-  return format_bytes(static_cast<std::uint64_t>(std::llround(std::max(0.0, value))));
-}
-std::string as_nanoseconds(double value) {
-  return format_duration(value * 1e-9);
+Clause cell_or_dash(std::string_view path, const std::optional<double>& value, double scale = 1) {
+  return value ? number_cell(path, scale * *value) : "–";
 }
 
 // The value, followed by its interval in brackets.
@@ -70,24 +59,25 @@ std::string scale_table_head() {
                      "and round", "memory");
 }
 
-std::vector<std::string> simulator_row(const ScaleReport& report, std::uint64_t cell) {
+std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell) {
   const auto network = [&](ScaleMeasure measure) { return network_mean(report, cell, measure); };
   auto hub = network(ScaleMeasure::hub_utilisation_to_nodes);
   if (const auto back = network(ScaleMeasure::hub_utilisation_to_hub); hub && back) hub = std::max(*hub, *back);
   const ScaleSize size{report.network, cell * report.network.cells.size() / report.simulator.cells.size()};
   const auto& names = report.simulator.cells[cell];
   const MeasureSummary& wall_s = report.simulator.summary(cell, 0);
-  return {as_count(std::stod(names[0])), names[1],
-                     words(network(ScaleMeasure::round_time_s), format_duration),
-                     words(network(ScaleMeasure::speed_up), plain_number),
-                     words(size.mean("parallel_efficiency"), format_percent), words(hub, format_percent),
-                     words(network(ScaleMeasure::messages), as_count), words(network(ScaleMeasure::bytes), as_bytes),
-                     wall_s.count > 0 ? format_result("round_s", wall_s.mean, margin_of(wall_s.mean, wall_s.student)) : "–", words(cost_mean(report, cell, 3), as_count),
-                     words(cost_mean(report, cell, 4), as_nanoseconds), words(cost_mean(report, cell, 2), as_bytes)};
+  return {format_count(std::stoull(names[0])), names[1], cell_or_dash("round_s", network(ScaleMeasure::round_time_s)),
+          cell_or_dash("speed_up", network(ScaleMeasure::speed_up)),
+          cell_or_dash("parallel_efficiency", size.mean("parallel_efficiency")), hub ? format_percent(*hub) : "–",
+          cell_or_dash("messages", network(ScaleMeasure::messages)), cell_or_dash("bytes", network(ScaleMeasure::bytes)),
+          wall_s.count > 0 ? number_cell("round_s", wall_s.mean, wall_s.student) : "–",
+          cell_or_dash("messages", cost_mean(report, cell, 3)), cell_or_dash("round_s", cost_mean(report, cell, 4), 1e-9),
+          cell_or_dash("bytes", cost_mean(report, cell, 2))};
 }
 
 std::string scale_table_line(const ScaleReport& report, std::uint64_t cell) {
-  const std::vector<std::string> row = simulator_row(report, cell);
+  std::vector<std::string> row;
+  for (const Clause& one : simulator_row(report, cell)) row.push_back(one.text);
   return fmt::format(fmt::runtime(kLine), row[0], row[1], row[2], row[3], row[4], row[5], row[6], row[7], row[8], row[9], row[10], row[11]);
 }
 

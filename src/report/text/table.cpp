@@ -35,7 +35,9 @@ bool is_number_cell(std::string_view cell) {
   if (cell.starts_with("under ") || cell.starts_with("over ")) return cell.find('%') != std::string_view::npos;
   // An interval or a remark may follow the number.
   const std::string_view first = cell.substr(0, std::min(cell.find(", "), cell.find(" (")));
-  return begins_with_number(cell) && (first.ends_with('%') || std::ranges::count_if(first, is_letter) <= kMostLetters);
+  const std::size_t digit = cell.find_first_of("0123456789");
+  return digit == cell.find_first_not_of("+-−") && digit < cell.size() &&
+         (first.ends_with('%') || std::ranges::count_if(first, is_letter) <= kMostLetters);
 }
 
 // Whether the space is within a duration such as "6 min 27 s".
@@ -73,6 +75,16 @@ std::size_t first_break(std::string_view text) {
     if (!is_in_name && !is_joined) break;
   }
   return end;
+}
+
+// The number of leading columns that tell the rows apart; 1 if they cannot be told apart.
+std::size_t naming_columns(const TextRows& rows) {
+  std::vector<std::string> names(rows.size());
+  for (std::size_t column = 0; !rows.empty() && column < rows.front().size(); ++column) {
+    for (std::size_t row = 0; row < rows.size(); ++row) names[row] += rows[row][column] + '\n';
+    if (std::set(names.begin(), names.end()).size() == names.size()) return column + 1;
+  }
+  return 1;
 }
 
 struct TextColumn {
@@ -189,26 +201,11 @@ std::string path_line(const std::string& label, const std::string& path) {
   return padded_label(label) + printable(path) + '\n';
 }
 
-bool begins_with_number(std::string_view cell) {
-  for (const std::string_view sign : {"+", "-", "−"})
-    if (cell.starts_with(sign)) cell.remove_prefix(sign.size());
-  return cell.find_first_of("0123456789") == 0;
-}
-
 bool is_number_column(const TextRows& rows, std::size_t column) {
   std::size_t numbers = 0, texts = 0;
   for (const std::vector<std::string>& row : rows)
     if (const std::string& cell = row[column]; !cell.empty()) ++(is_number_cell(cell) ? numbers : texts);
   return numbers >= texts;
-}
-
-std::size_t naming_columns(const TextRows& rows) {
-  std::vector<std::string> names(rows.size());
-  for (std::size_t column = 0; !rows.empty() && column < rows.front().size(); ++column) {
-    for (std::size_t row = 0; row < rows.size(); ++row) names[row] += rows[row][column] + '\n';
-    if (std::set(names.begin(), names.end()).size() == names.size()) return column + 1;
-  }
-  return 1;
 }
 
 std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {

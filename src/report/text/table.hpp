@@ -6,7 +6,6 @@
 
 #include <cstddef>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace stakemine::report {
@@ -28,10 +27,7 @@ using TextRows = std::vector<std::vector<std::string>>;
 [[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows,
                                         std::size_t width = terminal_width());
 
-[[nodiscard]] bool begins_with_number(std::string_view cell);
 /// Whether at least half of the filled cells of a column begin with a number.
 [[nodiscard]] bool is_number_column(const TextRows& rows, std::size_t column);
-/// The number of leading columns that tell the rows apart; 1 if they cannot be told apart.
-[[nodiscard]] std::size_t naming_columns(const TextRows& rows);
 
 }  // namespace stakemine::report
