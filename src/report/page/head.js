@@ -5,15 +5,18 @@
 const data = JSON.parse(byId('data').textContent);
 const last = (list) => list[list.length - 1];
 
-const kShortAnswer = 125;  // characters; a longer answer has smaller type, so that it takes three lines
+// The kind of the result, and the config that its command names, such as "Sweep: allocation".
+function nameOfPage(kind) {
+  const [, quoted, plain] = data.command?.match(/ (?:run|scale|sweep|plan|stress|incentives) (?:'([^']+)'|([^-\s]\S*))/) ?? [];
+  return [capitalised(kind), (quoted ?? plain)?.replace(/^.*\/|\.json$/g, '')].filter(Boolean).join(': ');
+}
 
-// title: the description from the config; may be empty.
-function fillHead({title, kicker, story, notice = false}) {
-  const name = title || data.answer.replaceAll('`', '');
-  document.title = `${name.length > 80 ? name.slice(0, 77) + '…' : name} – stakemine`;
-  byId('kicker').textContent = [`stakemine ${data.version}`.trim(), ...kicker].join(' · ');
+// title: the description from the config; may be empty. kicker: the kind of the result, and facts about it.
+function fillHead({title, kicker: [kind, ...facts], story, notice = false}) {
+  byId('name').textContent = nameOfPage(kind);
+  document.title = `${nameOfPage(kind)} – stakemine`;
+  byId('kicker').textContent = [`stakemine ${data.version}`.trim(), ...facts].join(' · ');
   byId('answer').append(...withNames(data.answer));
-  byId('answer').classList.toggle('long', data.answer.length > kShortAnswer);
   // The stored conclusions of earlier releases have sentences in place of tables.
   if (data.result) drawResult(byId('tables'), data.result);
   if (!data.result || data.has_stored_answer) byId('basis').append(...withNames(data.answer_basis));

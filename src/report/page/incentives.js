@@ -108,7 +108,7 @@ function addRepairs() {
 const story = [];
 if (data.interrupted) story.push('The study was interrupted. This page shows the finished parts.');
 if (data.free_work_text) story.push(data.free_work_text);
-fillHead({title: data.description || 'Incentives', kicker: ['incentives', `seed ${data.seed}`], story, notice: data.interrupted});
+fillHead({title: data.description, kicker: ['incentives', `seed ${data.seed}`], story, notice: data.interrupted});
 addCards();
 if (deviations.length) addGains();
 addCoalitions();

@@ -159,7 +159,7 @@ const kContents = [
 ];
 
 fillHead({title: summary.description, story: data.story, notice: summary.interrupted,
-          kicker: [`seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
+          kicker: ['run', `seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
 addCardsOfFindings();
 // The sections that answer the config's question come first.

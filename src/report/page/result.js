@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Draws a result (answer/finding.hpp): its warnings, tables and rows. The page has the verdict in its headline.
+// Draws a result (answer/finding.hpp): its warnings, tables and rows. The page has the verdict below its name.
 'use strict';
 
 // Text in which names stand between backticks, as nodes. Numbers stay on one line with their units and margins.
@@ -40,7 +40,7 @@ function resultNodes(parts) {
 function drawResult(box, {title, parts}) {
   const nodesOf = (...ranks) => resultNodes(parts.filter(({rank}) => ranks.includes(rank)));
   const details = nodesOf('detail');
-  const heading = title && element('h2', {}, capitalised(title));
-  box.replaceChildren(...nodesOf('warning'), heading, ...nodesOf('line', 'basis'));
+  const sample = title && element('p', {class: 'small'}, capitalised(title));
+  box.replaceChildren(...nodesOf('warning'), sample, ...nodesOf('line', 'basis'));
   if (details.length) box.append(element('details', {}, element('summary', {}, 'More figures'), ...details));
 }

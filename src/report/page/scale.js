@@ -91,7 +91,6 @@ function addLearning(id) {
 
 function addNetwork() {
   const id = addPart('network', 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
-  showBelowAnswer(byId('network'));
   addLearning(id);
   if (speedUps.length) {
     const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...lawCurves()];
@@ -211,6 +210,7 @@ if (onFewestThreads) compareThreads();
 addLimits();
 if (known(ofNetwork('round_time_s')).length) {
   addNetwork();
+  showBelowAnswer(byId('network'));
   addSimulator();
 }
 addTables();

@@ -25,5 +25,6 @@ for (const chart of shownCharts) {
   addNodeChart(curves, {title: capitalised(chart.label), gist, measure: chart.measure, series});
   addTableOfChart(tablesOfCharts, chart);
 }
+showBelowAnswer();
 fillOrigin();
 keepDrawn();

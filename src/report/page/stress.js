@@ -80,10 +80,11 @@ function addInvariants() {
 
 const failedLimits = data.failed_limits ?? [];
 const chaos = data.chaos_seed === undefined ? [] : [`chaos ${data.chaos_seed}`];
-fillHead({title: data.title || `Stress: ${data.load}`, kicker: isComparison ? ['stress', 'comparison'] : ['stress', data.load, `seed ${data.seed}`, ...chaos],
+fillHead({title: data.title, kicker: isComparison ? ['stress test', 'comparison'] : ['stress test', data.load, `seed ${data.seed}`, ...chaos],
   story: data.result ? [] : [...failedLimits.map((one) => `It failed on ${one}.`), ...(data.kept_limits ?? []).map((one) => `It did not fail on ${one}.`)],
   notice: broken.length > 0 || data.interrupted});
 addThroughput();
+showBelowAnswer();
 addTables();
 addInvariants();
 fillStudyConfig('The complete configuration, default values included');

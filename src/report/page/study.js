@@ -24,9 +24,17 @@ function addPart(id, title, note = '') {
   return `${id}-charts`;
 }
 
-// Puts the part with the main chart directly below the result.
+// Puts the first row of a part's charts between the verdict and the tables. The rest of the part follows the tables.
 function showBelowAnswer(part = byId('parts').firstElementChild) {
-  if (part) byId('cards').parentNode.after(part);
+  if (!part) return;
+  const result = byId('cards').parentNode, main = [...part.querySelectorAll('.pair > figure')].slice(0, 2);
+  result.after(part);
+  if (!main.length) return;
+  const top = element('section', {}, element('h2', {class: 'aside'}, 'Main charts'), element('div', {class: 'pair'}, ...main));
+  result.before(top);
+  if (part.querySelector('figure, table')) return;
+  result.append(...part.querySelectorAll('p'));
+  part.hidden = true;
 }
 
 // A sentence replaces a chart that would show nothing, or only noise.
