@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "contract/source_rules.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <iterator>
+#include <regex>
 #include <string>
 
 #include <gmock/gmock.h>
@@ -50,6 +52,24 @@ TEST(SourceTree, HasNoClashingNamesInAModule) {
 
 TEST(SourceTree, KeepsTheDirectionOfIncludesInReport) {
   EXPECT_THAT(report_folder_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
+}
+
+// A rare warning with a misspelt kind would otherwise fail its assertion only when a user meets it.
+TEST(SourceTree, NamesOnlyKindsOfWarningsThatTheTableHas) {
+  const std::vector<SourceFile> files = read_sources(STAKEMINE_SOURCE_DIR);
+  const auto table = std::ranges::find(files, "src/experiment/summary/warning_kinds.cpp", &SourceFile::path);
+  ASSERT_TRUE(table != files.end());
+  const std::regex call{R"re((?:_rounds)?\(\s*(?:[\w.]+,\s*)?"(\w+)")re"};
+  std::size_t calls = 0;
+  for (const auto& [path, text] : files)
+    for (const std::string name : {"add_warning", "note_of_kind", "warn_of"})
+      for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + 1)) {
+        std::cmatch match;
+        if (!std::regex_search(&text[at + name.size()], match, call, std::regex_constants::match_continuous)) continue;
+        ++calls;
+        EXPECT_NE(table->text.find("{\"" + match.str(1) + '"'), std::string::npos) << path << ": " << match.str(1);
+      }
+  EXPECT_GT(calls, 100U);
 }
 
 TEST(SourceTree, DeclaresDependenciesWithinTheLayers) {

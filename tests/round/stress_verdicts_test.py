@@ -90,7 +90,7 @@ class StressVerdicts(unittest.TestCase):
 
     def test_latencies_of_a_steady_load_count_from_its_schedule(self):
         # All 500 messages are due at once. With 1 ms for each, the last ones cannot begin before 0.49 s.
-        words = ("--nodes", "2", "--messages", "500", "--fail-if", "p99 > 0.4 s")
+        words = ("--nodes", "2", "--messages", "500", "--fail-if", "p99 > 0.4 s", "--verbose")
         small = ("--set=/runtime/mailbox/capacity=64", "--set=/runtime/mailbox/when_full=refuse")
         text, _ = self.steady("1 ns", *words, *small, receiver="single", work="1 ms", status=1)
         self.assertIn("corrected for coordinated omission", text)

@@ -41,8 +41,6 @@ def written_number(text: str) -> tuple[float, float]:
         factor = UNITS.get(unit, 1)
         value += float(number.replace(",", "")) * factor
         step = 10.0 ** (int(exponent or 0) - len(decimals)) * factor
-        if unit in UNITS and unit != "%" and (whole := re.fullmatch(r"\d\d\d*?(0+)", number.replace(",", ""))):
-            step *= 10 ** len(whole[1])  # A column has one unit, so 10.1 min may stand there as 610 s.
     if "%" not in text and (margin := text.partition(" ± ")[2]):
         step = max(step, written_number(margin)[0] / 2)  # A mean is rounded to the first digit of its margin.
     return value, step

@@ -112,6 +112,9 @@ class Results(unittest.TestCase):
             for line, out in commands:
                 with self.subTest(planted=planted, command=line):
                     shown = json.dumps([part for part in self.parts(line, out) if part["rank"] != "detail"])
+                    if (stored := self.folder / out / "findings.json").exists():
+                        kinds = [one["kind"] for one in json.loads(stored.read_text()) if one["rank"] == "warning"]
+                        self.assertNotIn("other", kinds)
                     if planted:
                         self.assertEqual([text for text in texts_of(planted) if text not in shown], [], shown)
                     else:
@@ -360,6 +363,15 @@ class Results(unittest.TestCase):
         options += ["--window-size=1200,9000", "--virtual-time-budget=3000", f"--user-data-dir={self.folder}/profile"]
         done = subprocess.run(["chromium", *options, page.as_uri()], capture_output=True, encoding="utf-8", check=True)
         return re.sub(r"<script.*?</script>", "", done.stdout, flags=re.S)
+
+    @needs("Chromium", shutil.which("chromium"))
+    def test_the_page_of_a_study_begins_with_name_verdict_and_chart(self):
+        self.write(PLAIN)
+        page = self.drawn_page("scale net.json --nodes 2,6 --repetitions 1 --no-advice")
+        places = [page.index(text) for text in ("scaling: net</h1>", "Fastest:", "<figure", "<table")]
+        self.assertEqual(places, sorted(places))
+        headings = re.findall(r"<(?:h\d|caption).*?</(?:h\d|caption)>", page)
+        self.assertEqual([text for text in headings if "median miner" in text], [])
 
     @needs("Chromium", shutil.which("chromium"))
     def test_a_logarithmic_axis_ends_near_its_values(self):

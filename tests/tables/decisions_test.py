@@ -90,6 +90,11 @@ class Decisions(InFolder):
         done = self.command("plan", "base.json", "--most=/protocol/deadline=5s,20s", "--require=round_s <= 10 s")
         self.assertRegex(done.stdout, r"[\d.]+ % ± [\d.]+ +meets")
 
+    def test_a_sentence_of_the_user_is_no_caveat_of_an_advice(self):
+        base = TIMING | {"miners": [{"count": 2}], "warnings": ["our firewall shuts out port 80"]}
+        self.assertIn("port 80", self.sweep(base, "/exchange/type", ["star", "all_reduce"], "round_s"))
+        self.assertNotIn("port 80", advice_in("out")[0].get("caveat", ""))
+
     def test_shutting_miners_out_does_not_count_as_paying_them(self):
         small, large = SUBNET["miners"]
         base = SUBNET | {"miners": [small | {"latency": "1000 s"}, large]}

@@ -2,6 +2,7 @@
 """A default is no fact, and a typed config gets the hints that keep its units."""
 
 import json
+import re
 import unittest
 from pathlib import Path
 
@@ -31,6 +32,25 @@ class Answers(InFolder):
         self.assertIn("bandwidth 100 Mbit/s, coordinator's link 10 Gbit/s", self.defaults(config))
         self.assertNotIn("coordinator", self.defaults(config | {"network": {"hub": {"bandwidth": "5 Gbit/s"}}}))
         self.assertNotIn("bandwidth", self.defaults(config | {"miners": [{"count": 2, "bandwidth": "90 Mbit/s"}]}))
+
+    def test_the_terminal_has_only_the_defaults_that_decide_the_time(self):
+        for parameters, step, miners, shown in (
+            (10, "100 s", 2, []),
+            (10, "1 ms", 2, ["latency 20 ms"]),
+            (10**8, "1 ms", 2, ["bandwidth 100 Mbit/s"]),
+            (10**8, "1 ms", 1000, ["coordinator's link 10 Gbit/s"]),
+        ):
+            task = {"type": "timing", "parameters": parameters, "step_time": step}
+            config = SYNTHETIC | {"task": task, "miners": [{"count": miners}]}
+            stored = self.defaults(config)
+            self.assertEqual(re.findall("defaults +(.*)", self.said), shown)
+            self.defaults(config, "run", "--verbose")
+            self.assertIn(stored, " ".join(self.said.split()))
+
+    def test_scale_keeps_its_standing_notes_for_verbose(self):
+        for flags in ([], ["--verbose"]):
+            self.defaults(SYNTHETIC, *SCALE, "--no-advice", *flags)
+            self.assertEqual(["median miner" in self.said, "link 10 Gbit/s" in self.said], [bool(flags)] * 2)
 
     def test_scale_names_a_default_beside_its_limit(self):
         task = {"type": "timing", "parameters": 10, "step_time": "1 ms"}
