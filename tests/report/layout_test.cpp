@@ -139,6 +139,20 @@ TEST(Layout, NeverBreaksWithinANumberOrAnOption) {
     for (const std::string& piece : pieces) EXPECT_THAT(wrapped_lines("", text, 0, width), HasSubstr(piece)) << width;
 }
 
+TEST(Layout, NamesTheSpareColumnsThatHaveNoRoom) {
+  const ResultPart table{.topic = "t",
+                         .text = {},
+                         .heads = {"n", "first", "second", "third"},
+                         .rows = {{"1", "1,000,000 s", "2,000,000 s", "3,000,000 s"}},
+                         .spare = {"third", "second"}};
+  EXPECT_EQ(result_text("", {&table, 1}, Verbosity::brief, 30),
+            "  n        first        third\n"
+            "  1  1,000,000 s  3,000,000 s\n"
+            "  more with --verbose: second\n");
+  EXPECT_EQ(result_text("", {&table, 1}, Verbosity::verbose, 30), table_text(table, 30));
+  EXPECT_EQ(result_text("", {&table, 1}, Verbosity::brief, 80), table_text(table, 80));
+}
+
 TEST(Layout, ContinuesAWideTableBelow) {
   EXPECT_EQ(aligned_table({"n", "first", "second"}, {{"1", "1,000,000 s", "2,000,000 s"}}, 20),
             "  n        first\n"

@@ -168,6 +168,7 @@ void Findings::add(ResultTable table, FindingRank rank) {
   }
   ResultPart& part = parts_.emplace_back(ResultPart{table.topic, rank, std::move(table.caption), "", table.heads});
   part.has_commands = table.has_commands;
+  part.spare = std::move(table.spare);
   for (const std::vector<Clause>& row : table.rows) {
     std::vector<std::string>& texts = part.rows.emplace_back();
     std::vector<Clause> cells;

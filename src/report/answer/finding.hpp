@@ -117,6 +117,8 @@ struct ResultTable {
   std::vector<std::string> heads{};
   std::vector<std::vector<Clause>> rows{};
   bool has_commands = false;  ///< see add_commands()
+  /// The heads of the columns that a brief result may leave out to fit a terminal, the most important one first.
+  std::vector<std::string> spare{};
 
   /// Appends a column with a cell for each item, unless all its cells are empty.
   template <class Items, class CellOf>
@@ -146,6 +148,7 @@ struct ResultPart {
   std::vector<std::string> heads{};
   std::vector<std::vector<std::string>> rows{};
   bool has_commands = false;  ///< as in ResultTable
+  std::vector<std::string> spare{};
 
   [[nodiscard]] bool is_table() const { return !rows.empty(); }
 };

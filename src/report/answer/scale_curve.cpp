@@ -126,6 +126,7 @@ ResultTable curve_table(const ScaleReport& report) {
   else
     add("speed_up");
   add("parallel_efficiency");
+  const std::ptrdiff_t of_time = std::ssize(table.heads);
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
   for (const std::string& column : report.metrics)
@@ -139,6 +140,8 @@ ResultTable curve_table(const ScaleReport& report) {
     const auto path = critical_path([&](const std::string& column) { return size.mean("wait_" + column).value_or(0); });
     return path.empty() ? "" : path.front().name;
   });
+  table.spare.assign(table.heads.begin() + of_time, table.heads.end());
+  table.spare.insert(table.spare.end(), {figure_of("parallel_efficiency").label, "throughput", "speed-up"});
   return table;
 }
 

@@ -137,8 +137,17 @@ class SweepFindings {
         return std::min(own.count, base.count) < one.rows.size() ? "" : difference_to_baseline(shown.back(), own);
       });
     }
+    const std::ptrdiff_t own = std::ssize(table.heads), kept = std::ssize(axes) + 1;
     if (!is_averaged) add_key_columns(table, runs_of(report_, rows), shown, judged_.currency());
-    table.add_ratios(measure_, ranking_ ? "ratio to best" : "ratio to lowest", ratios_to_best(rows, is_averaged));
+    // Side effects matter most, then further metrics, and last what follows from the first metric.
+    const std::string ratio = ranking_ ? "ratio to best" : "ratio to lowest";
+    if (own >= kept)
+      std::rotate_copy(table.heads.begin() + kept, table.heads.begin() + own, table.heads.end(), std::back_inserter(table.spare));
+    table.spare.push_back(ratio);
+    std::ranges::stable_partition(table.spare, [&](const std::string& head) {
+      return head != "to baseline" && (head != figure_of("round_s").label || std::ranges::count(shown, "round_s") > 0);
+    });
+    table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
     table.add_column("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
       return join_clauses({is_ranked ? name_of(one.place) : "", one.failures.failed > 0 ? one.failures.text() : ""},

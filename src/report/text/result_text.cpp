@@ -18,14 +18,38 @@ bool continues_paragraph(const ResultPart& before, const ResultPart& part) {
   return before.label.empty() == part.label.empty() && (!part.label.empty() || before.rank == part.rank);
 }
 
-std::string paragraph_text(const ResultParts& parts, std::size_t width) {
+ResultPart without_columns(ResultPart table, const std::vector<std::string>& heads) {
+  for (const std::string& head : heads) {
+    const std::ptrdiff_t column = std::ranges::find(table.heads, head) - table.heads.begin();
+    if (column == std::ssize(table.heads)) continue;
+    table.heads.erase(table.heads.begin() + column);
+    for (std::vector<std::string>& row : table.rows) row.erase(row.begin() + column);
+  }
+  return table;
+}
+
+// Shows each spare column for which there is room, and names the others.
+std::string brief_table_text(const ResultPart& table, std::size_t width) {
+  std::vector<std::string> omitted = table.heads;
+  std::erase_if(omitted, [&](const std::string& head) { return std::ranges::count(table.spare, head) == 0; });
+  for (const std::string& head : table.spare) {
+    std::vector<std::string> others = omitted;
+    std::erase(others, head);
+    if (const ResultPart more = without_columns(table, others); fits_in_one_piece(more.heads, more.rows, width))
+      omitted = others;
+  }
+  return table_text(without_columns(table, omitted), width) +
+         (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
+}
+
+std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::size_t width) {
   constexpr std::size_t kShortestLabel = 11;
   std::size_t labels = kShortestLabel;
   for (const ResultPart* part : parts) labels = std::max(labels, width_of_text(part->label));
   std::string text;
   for (const ResultPart* part : parts) {
     if (part->is_table()) {
-      text += table_text(*part, width);
+      text += verbosity == Verbosity::brief ? brief_table_text(*part, width) : table_text(*part, width);
     } else if (!part->label.empty()) {
       const std::string gap(labels + 2 - width_of_text(part->label), ' ');
       text += wrapped_lines("  " + printable(part->label) + gap, part->text, labels + 4, width);
@@ -69,7 +93,7 @@ std::string table_text(const ResultPart& table, std::size_t width) {
 std::string table_text(ResultTable table) {
   Findings findings;
   findings.add(std::move(table));
-  return result_text(findings);
+  return result_text(findings, Verbosity::verbose);
 }
 
 std::string result_text(const Findings& findings, Verbosity verbosity) {
@@ -86,7 +110,8 @@ std::string result_text(const std::string& title, std::span<const ResultPart> pa
     paragraphs.back().push_back(&part);
   }
   std::string text = title.empty() ? "" : wrapped_lines("", title, 0, width);
-  for (const ResultParts& paragraph : paragraphs) text += (text.empty() ? "" : "\n") + paragraph_text(paragraph, width);
+  for (const ResultParts& paragraph : paragraphs)
+    text += (text.empty() ? "" : "\n") + paragraph_text(paragraph, verbosity, width);
   return text;
 }
 

@@ -39,7 +39,10 @@ std::string limits_table(const ScaleReport& report) {
 
 std::string details_text(const ScaleReport& report) {
   std::vector<ResultPart> details = findings_of(report).parts();
-  std::erase_if(details, [](const ResultPart& part) { return part.rank != FindingRank::detail; });
+  std::erase_if(details, [](const ResultPart& part) {
+    return part.rank != FindingRank::detail &&
+           (part.spare.empty() || fits_in_one_piece(part.heads, part.rows, terminal_width()));
+  });
   std::string text = (details.empty() ? "" : "\n") + result_text("", details, Verbosity::verbose, terminal_width());
   ResultTable table{.heads = {"nodes", "threads", "round time", "speed-up", "parallel efficiency", "hub utilisation",
                               "messages per round", "bytes per round", "real time per run", "messages per second",

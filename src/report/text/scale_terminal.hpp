@@ -17,7 +17,7 @@ namespace stakemine::report {
 [[nodiscard]] std::string advice_text(const ScaleReport& report);
 /// The cells of scale_table_line().
 [[nodiscard]] std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell);
-/// All other changes and limits, and the cost of the simulator.
+/// What these two leave out, and the cost of the simulator.
 [[nodiscard]] std::string details_text(const ScaleReport& report);
 
 }  // namespace stakemine::report

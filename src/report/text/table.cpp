@@ -143,6 +143,17 @@ void wrap_texts(std::vector<TextColumn>& columns, std::size_t width) {
   for (std::size_t limit = least == kNarrowest ? width : least; !fits_with(limit) && limit > least;) --limit;
 }
 
+std::vector<TextColumn> fitted_columns(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
+  std::vector<TextColumn> columns;
+  for (std::size_t index = 0; index < rows.front().size(); ++index) {
+    columns.push_back({{"", heads.empty() ? "" : printable(heads[index])}, is_number_column(rows, index)});
+    for (const std::vector<std::string>& row : rows) columns.back().cells.push_back(printable(row[index]));
+  }
+  if (width_of_columns(columns) > width) std::ranges::for_each(columns, &TextColumn::fold_head);
+  if (width_of_columns(columns) > width) wrap_texts(columns, width);
+  return columns;
+}
+
 std::string lines_of_columns(const std::vector<TextColumn>& columns, std::size_t width) {
   constexpr std::size_t kBelowRow = 6;
   std::vector<std::size_t> widths(columns.size());
@@ -208,15 +219,13 @@ bool is_number_column(const TextRows& rows, std::size_t column) {
   return numbers >= texts;
 }
 
+bool fits_in_one_piece(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
+  return width_of_columns(fitted_columns(heads, rows, width)) <= width;
+}
+
 std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
   if (rows.empty()) return {};
-  std::vector<TextColumn> columns;
-  for (std::size_t index = 0; index < rows.front().size(); ++index) {
-    columns.push_back({{"", heads.empty() ? "" : printable(heads[index])}, is_number_column(rows, index)});
-    for (const std::vector<std::string>& row : rows) columns.back().cells.push_back(printable(row[index]));
-  }
-  if (width_of_columns(columns) > width) std::ranges::for_each(columns, &TextColumn::fold_head);
-  if (width_of_columns(columns) > width) wrap_texts(columns, width);
+  const std::vector<TextColumn> columns = fitted_columns(heads, rows, width);
   // Each part of a split table repeats the columns that name the rows, as far as they leave room for others.
   std::vector<TextColumn> names = columns, shown;
   names.resize(naming_columns(rows));

@@ -26,6 +26,7 @@ using TextRows = std::vector<std::vector<std::string>>;
 /// column stands below its row. \param heads may be empty. \param rows have equal lengths.
 [[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows,
                                         std::size_t width = terminal_width());
+[[nodiscard]] bool fits_in_one_piece(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width);
 
 /// Whether at least half of the filled cells of a column begin with a number.
 [[nodiscard]] bool is_number_column(const TextRows& rows, std::size_t column);
