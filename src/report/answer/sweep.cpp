@@ -137,16 +137,16 @@ class SweepFindings {
         return std::min(own.count, base.count) < one.rows.size() ? "" : difference_to_baseline(shown.back(), own);
       });
     }
-    const std::ptrdiff_t own = std::ssize(table.heads), kept = std::ssize(axes) + 1;
-    if (!is_averaged) add_key_columns(table, runs_of(report_, rows), shown, judged_.currency());
-    // Side effects matter most, then further metrics, and last what follows from the first metric.
+    // Harms matter most, then the further metrics, and last the other key figures and the comparisons.
+    const std::vector<RowRuns> runs = runs_of(report_, rows);
     const std::string ratio = ranking_ ? "ratio to best" : "ratio to lowest";
-    if (own >= kept)
-      std::rotate_copy(table.heads.begin() + kept, table.heads.begin() + own, table.heads.end(), std::back_inserter(table.spare));
-    table.spare.push_back(ratio);
-    std::ranges::stable_partition(table.spare, [&](const std::string& head) {
-      return head != "to baseline" && (head != figure_of("round_s").label || std::ranges::count(shown, "round_s") > 0);
-    });
+    if (!is_averaged) add_key_columns(table, runs, shown, judged_.currency());
+    for (const std::string& path : key_paths(runs))
+      if (const ResultFigure figure = figure_of(path); figure.better == Better::lower && path != "round_s" && figure.label != measure_)
+        table.spare.push_back(figure.label);
+    for (std::size_t column = axes.size() + 1; column < table.heads.size(); ++column)
+      if (table.heads[column] != "to baseline") table.spare.push_back(table.heads[column]);
+    table.spare.insert(table.spare.end(), {ratio, "to baseline"});
     table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
     table.add_column("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();

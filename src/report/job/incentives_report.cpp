@@ -40,7 +40,7 @@ void gain_cells(CsvWriter& csv, const statistics::PairedGain& gain, std::uint64_
   csv.cell(name_of(gain.verdict));
 }
 
-std::string text_of_value(const config::Value& value) {
+std::string text_of_setting(const config::Value& value) {
   return value.is_string() ? value.string() : config::to_json(value);
 }
 
@@ -182,9 +182,9 @@ void write_repairs_csv(std::ostream& out, const game::Report& report) {
       {"pointer", "present", "low", "high", "extra_work_before", "extra_work_after", "profit_before", "profit_after"});
   for (const game::RepairReport& repair : report.repairs) {
     csv.cell(repair.pointer);
-    csv.cell(text_of_value(repair.present));
-    csv.cell(text_of_value(repair.low));
-    csv.cell(repair.high ? text_of_value(*repair.high) : std::string{});
+    csv.cell(text_of_setting(repair.present));
+    csv.cell(text_of_setting(repair.low));
+    csv.cell(repair.high ? text_of_setting(*repair.high) : std::string{});
     for (const double cost : {repair.costs_before.extra_work, repair.costs_after.extra_work, repair.costs_before.profit,
                               repair.costs_after.profit})
       csv.cell(repair.high ? std::optional{cost} : std::nullopt);

@@ -212,7 +212,8 @@ std::vector<std::vector<std::string>> curve_differences(const std::filesystem::p
         continue;
       const bool has_change = has_both && before.at(nodes).mean != 0;
       rows.push_back(
-          {column, plural(nodes, "node"), mean_on_curve(column, before, nodes), mean_on_curve(column, after, nodes),
+          {column, plural(nodes, "node"), mean_on_curve(column, before, nodes).text,
+           mean_on_curve(column, after, nodes).text,
            has_change ? fmt::format("{:+.1f} %", 100 * (after.at(nodes).mean / before.at(nodes).mean - 1)) : ""});
     }
   }
