@@ -31,6 +31,9 @@ class ChangingHub final : public Network {
   void cancel_late(Direction direction, VirtualTime at, std::uint64_t bytes) override {
     links_->cancel_late(direction, at, bytes);
   }
+  void set_pause(std::uint32_t node, const TcpConnections& connections) override {
+    links_->set_pause(node, connections);
+  }
   [[nodiscard]] std::optional<Duration> time_alone(const Transfer& transfer) const override {
     return links_->time_alone(transfer);
   }

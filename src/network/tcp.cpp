@@ -72,7 +72,8 @@ Halvings halvings_of(const TcpConnections& connections, std::size_t node, const 
                      const TcpPath& to_hub) {
   if (!can_restart(connections)) return {};
   const UsualBytes& bytes = connections.usual_bytes;
-  const double both_s = connections.pause_s[node] + to_node.latency_s + to_hub.latency_s;
+  const double both_s =
+      connections.own_pause_s.value_or(connections.pause_s[node]) + to_node.latency_s + to_hub.latency_s;
   const auto after = [&](double down_wait_s, double up_wait_s) -> Halvings {
     return {.to_node = halvings_after(both_s + up_wait_s + bytes.to_hub / to_hub.rate_Bps, to_node.latency_s),
             .to_hub = halvings_after(both_s + down_wait_s + bytes.to_node / to_node.rate_Bps, to_hub.latency_s)};

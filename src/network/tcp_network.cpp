@@ -30,10 +30,15 @@ TcpNetwork::TcpNetwork(std::unique_ptr<Network> fluid, TcpRoutes routes, const T
       routes_(std::move(routes)),
       part_of_singles_(equal_part(connections.simultaneous > 0 ? connections.simultaneous : routes_.to_nodes.size())),
       singles_(tcp_, routes_.from_hub_Bps) {
-  halvings_.reserve(routes_.to_nodes.size());
-  for (std::size_t node = 0; node < routes_.to_nodes.size(); ++node)
-    halvings_.push_back(halvings_of(connections, node, path_of(node, Direction::to_node, part_of_singles_),
-                                    path_of(node, Direction::to_hub, part_of_singles_)));
+  halvings_.resize(routes_.to_nodes.size());
+  for (std::uint32_t node = 0; node < halvings_.size(); ++node) set_pause(node, connections);
+}
+
+void TcpNetwork::set_pause(std::uint32_t node, const TcpConnections& connections) {
+  TcpConnections own = connections;
+  own.config = &tcp_;  // It has the windows of all servers.
+  halvings_[node] = halvings_of(own, node, path_of(node, Direction::to_node, part_of_singles_),
+                                path_of(node, Direction::to_hub, part_of_singles_));
 }
 
 TcpPath TcpNetwork::path_of(std::size_t node, Direction direction, double part) const {

@@ -49,6 +49,7 @@ class TcpNetwork final : public Network {
   void cancel_late(Direction direction, VirtualTime at, std::uint64_t bytes) override {
     fluid_->cancel_late(direction, at, bytes);
   }
+  void set_pause(std::uint32_t node, const TcpConnections& connections) override;
   [[nodiscard]] std::optional<Duration> time_alone(const Transfer& transfer) const override;
   [[nodiscard]] std::string fullest_link(std::uint32_t node, Direction direction) const override {
     return fluid_->fullest_link(node, direction);

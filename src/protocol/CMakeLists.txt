@@ -8,6 +8,8 @@ stakemine_module(NAME protocol
           staleness.cpp update_store.cpp validator_population.cpp verification.cpp work_exchange.cpp work_plan.cpp
           asynchronous/asynchronous_stages.cpp asynchronous/owed_work.cpp asynchronous/pending_updates.cpp
           asynchronous/rating_traffic.cpp asynchronous/work_turns.cpp
+          checks/balanced_draw.cpp checks/copy_dealer.cpp checks/copy_queue.cpp checks/dispatched_copies.cpp
+          checks/drawn_checkers.cpp
           exchange/gossip_rule.cpp exchange/local_rules.cpp exchange/masked_sum.cpp exchange/releases.cpp
           exchange/ring_attempts.cpp exchange/tree_rule.cpp
           leader/led_stage.cpp leader/validator_transfer.cpp
@@ -22,9 +24,9 @@ stakemine_module(NAME protocol
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/wait_tally.cpp
-          work/chunk_book.cpp work/chunk_queues.cpp work/copy_queue.cpp work/dispatch_config.cpp
-          work/dispatched_copies.cpp work/dispatcher.cpp work/dispatcher_faults.cpp work/dispatcher_sizes.cpp
-          work/downtime.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
+          work/chunk_book.cpp work/chunk_queues.cpp work/dispatch_config.cpp
+          work/dispatcher.cpp work/dispatcher_faults.cpp work/dispatcher_sizes.cpp
+          work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
           work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
           work/open_assignment.cpp work/overlap_verification.cpp work/presence.cpp work/residual_fetch.cpp
           work/shard_lengths.cpp work/spare_copies.cpp work/work_book.cpp

@@ -12,7 +12,15 @@ namespace {
 // The rows and weights of selected updates. Copies the rows unless the selection is the first updates of the round.
 class SomeUpdates {
  public:
-  SomeUpdates(const RoundState& round, std::span<const std::size_t> updates) {
+  SomeUpdates(const RoundState& round, std::span<const std::size_t> updates, const MergeSeen& merge) {
+    if (merge) {
+      WorkPlan plan = round.plan;
+      keep_updates(plan, merged_.emplace(round.updates), updates);
+      merge(plan, *merged_);
+      rows_ = merged_->rows();
+      weights_ = plan.weight;
+      return;
+    }
     const ConstMatrix all = round.updates.rows();
     rows_ = {all.data, updates.size(), all.columns};
     if (!updates.empty() && updates.back() + 1 != updates.size()) {
@@ -27,6 +35,7 @@ class SomeUpdates {
 
  private:
   Matrix copied_;
+  std::optional<UpdateStore> merged_;
   ConstMatrix rows_;
   std::vector<double> weights_;
 };
@@ -37,10 +46,14 @@ class Attack {
          std::size_t first_update)
       : seed_(seed), population_(population), try_rule_(try_rule), round_(round), first_update_(first_update) {}
 
-  void apply() {
-    const std::vector<std::size_t> attacking = attacking_updates();
+  void apply(const MergeSeen& merge) {
+    std::vector<std::size_t> attacking = attacking_updates();
     if (attacking.empty()) return;
-    const SomeUpdates seen{round_, honest_updates()};
+    if (merge)  // The chunks of different groups alternate.
+      std::ranges::stable_sort(attacking, {}, [this](std::size_t update) {
+        return std::pair{tries_rule(update), population_.group[round_.plan.miner[update]]};
+      });
+    const SomeUpdates seen{round_, honest_updates(), merge};
     std::span<const std::size_t> group;  // all updates with the same behaviour
     const auto rule = [&](std::span<const double> attack) {
       std::ranges::copy(attack, round_.updates.row(group.front()).begin());
@@ -54,7 +67,7 @@ class Attack {
                                      [&](std::size_t update) { return &behavior(update) != &behavior(*first); });
       group = {first, last};
       if (behavior(*first).knowledge() == adversary::Knowledge::colluders_updates) {
-        const SomeUpdates own{round_, group};
+        const SomeUpdates own{round_, group, merge};
         attack_by(group, view_of(own, {}));
       } else {
         attack_by(group, of_honest);
@@ -71,6 +84,9 @@ class Attack {
   }
   [[nodiscard]] const adversary::Behavior& behavior(std::size_t update) const {
     return population_.behavior(round_.plan.miner[update]);
+  }
+  [[nodiscard]] bool tries_rule(std::size_t update) const {
+    return behavior(update).knowledge() == adversary::Knowledge::honest_updates_and_rule;
   }
   [[nodiscard]] bool is_honest(std::size_t update) const {
     return behavior(update).is_honest() || round_.is_paused_attacker(round_.plan.miner[update]);
@@ -90,9 +106,7 @@ class Attack {
     std::vector<std::size_t> attacking;
     for (std::size_t update = first_update_; update < round_.plan.size(); ++update)
       if (!is_honest(update) && !repeats_earlier(update)) attacking.push_back(update);
-    std::ranges::stable_partition(attacking, [&](std::size_t update) {
-      return behavior(update).knowledge() != adversary::Knowledge::honest_updates_and_rule;
-    });
+    std::ranges::stable_partition(attacking, [this](std::size_t update) { return !tries_rule(update); });
     return attacking;
   }
 
@@ -139,8 +153,8 @@ class Attack {
 }  // namespace
 
 void apply_attacks(std::uint64_t seed, const Population& population, const TryRule& try_rule, RoundState& round,
-                   std::size_t first_update) {
-  Attack{seed, population, try_rule, round, first_update}.apply();
+                   std::size_t first_update, const MergeSeen& merge) {
+  Attack{seed, population, try_rule, round, first_update}.apply(merge);
 }
 
 }  // namespace stakemine::protocol

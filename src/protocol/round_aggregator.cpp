@@ -71,9 +71,26 @@ void RoundAggregator::merge_miners(WorkPlan& plan, UpdateStore& updates) const {
   merge_updates_of_miners(plan, updates, setup_.aggregation_weight_source == aggregation::WeightSource::samples);
 }
 
+void RoundAggregator::attack_merged(RoundState& round, const BlockRunner& runner) const {
+  WorkPlan plan = round.plan;
+  UpdateStore updates = round.updates;
+  merge_miners(round.plan, round.updates);
+  apply_attacks(round, 0, runner, {});
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    if (setup_.population->behavior(miner).is_honest() || round.is_paused_attacker(miner)) continue;
+    const auto merged = std::ranges::lower_bound(round.plan.miner, miner) - round.plan.miner.begin();
+    std::ranges::copy(round.updates.row(static_cast<std::size_t>(merged)), updates.row(update).begin());
+  }
+  round.plan = std::move(plan);
+  round.updates = std::move(updates);
+}
+
 void RoundAggregator::apply_attacks(RoundState& round, std::size_t first_update, const BlockRunner& runner,
                                     const Select& select) const {
   if (!round.updates.is_stored() || round.updates.rows().columns == 0) return;
+  if (std::ranges::all_of(setup_.population->groups, [](const auto& group) { return group.behavior->is_honest(); })) return;
+  if (select && setup_.attacks == AttackedUnit::miner) return attack_merged(round, runner);
   const auto try_rule = [&]() -> std::optional<std::vector<double>> {
     aggregation::Memory memory = memory_;
     aggregation::Updates updates = updates_of(round, runner);
@@ -90,7 +107,9 @@ void RoundAggregator::apply_attacks(RoundState& round, std::size_t first_update,
     if (aggregate.refused()) return std::nullopt;
     return std::move(aggregate.result);
   };
-  protocol::apply_attacks(setup_.seed, *setup_.population, try_rule, round, first_update);
+  MergeSeen merge;
+  if (setup_.attacks == AttackedUnit::part) merge = std::bind_front(&RoundAggregator::merge_miners, this);
+  protocol::apply_attacks(setup_.seed, *setup_.population, try_rule, round, first_update, merge);
 }
 
 }  // namespace stakemine::protocol

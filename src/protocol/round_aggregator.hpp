@@ -20,6 +20,13 @@
 
 namespace stakemine::protocol {
 
+/// What attackers see and forge, if a miner has several updates in a round.
+enum class AttackedUnit : std::uint8_t {
+  update,  ///< They see and forge single updates.
+  part,    ///< They see one merged update of each miner, but forge single ones, because copies of these are compared.
+  miner,   ///< They see and forge merged updates.
+};
+
 /// Used by aggregate_updates, and by the stages in which attackers act, because attackers may try the rule. Not
 /// thread-safe.
 class RoundAggregator {
@@ -33,6 +40,7 @@ class RoundAggregator {
     const network::TreeNetwork* tree = nullptr;  ///< each of its parents applies the rule; null: only the coordinator
     const Workload* workload = nullptr;
     GossipModels* gossip = nullptr;  ///< each member of a group applies the rule; may be null
+    AttackedUnit attacks = AttackedUnit::update;
   };
   explicit RoundAggregator(const Setup& setup);
 
@@ -66,6 +74,8 @@ class RoundAggregator {
   }
 
  private:
+  /// Each update of an attacker becomes the one that it would forge for all its shards together.
+  void attack_merged(RoundState& round, const BlockRunner& runner) const;
   void weigh_by_report(WorkPlan& plan, std::size_t update) const;
 
   Setup setup_;

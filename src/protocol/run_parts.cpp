@@ -80,6 +80,14 @@ std::optional<Downtime> make_downtime(const ProtocolSetup& setup) {
   return Downtime{setup.population->size(), slashing.missed_share};
 }
 
+// Hashes cannot be merged, and a rule that compares single updates must see a copied one as it is.
+AttackedUnit attacked_unit(const ProtocolSetup& setup) {
+  const bool cuts_work = setup.protocol.dispatch || setup.protocol.pieces;
+  if (!cuts_work || setup.merger != nullptr) return AttackedUnit::update;
+  if (setup.verification != nullptr) return setup.verification->recomputes() ? AttackedUnit::part : AttackedUnit::update;
+  return setup.protocol.replication.copies > 1 ? AttackedUnit::part : AttackedUnit::miner;
+}
+
 // Which messages of collect_updates take time. Miners that have the model and the data know what to do, and those that
 // exchange updates directly send none to the coordinator.
 engine::Travelling travelling_messages(const ExchangeConfig& exchange, const Workload& workload) {
@@ -129,7 +137,8 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                   .hostile = setup.hostile,
                   .tree = setup.tree,
                   .workload = &run_workload,
-                  .gossip = gossip_models_of(run_workload)}),
+                  .gossip = gossip_models_of(run_workload),
+                  .attacks = attacked_unit(setup)}),
       payroll(with_pay_window(setup, workload), own_stakes(population), stake_unit(population.stake)),
       speeds(make_speeds(setup, workload)),
       presence({.population = &population,
@@ -152,6 +161,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
   if (const ShardAmounts* const work = unequal_work(workload))
     book.pay_by({*work, population.size(), setup.payroll.rounds_per_epoch});
   if (speeds) setup.work_observers.push_back(&*speeds);
+  if (speeds) book.on_rejection([this](MinerIndex miner) { speeds->reject(miner); });
   if (setup.protocol.reputation) reputations.emplace(*setup.protocol.reputation, population);
   if (const auto votes = setup.consensus != nullptr ? setup.consensus->vote_options() : std::nullopt;
       votes && votes->leader)
@@ -195,6 +205,20 @@ void RunParts::accept(const WorkPlan& plan) {
 Duration RunParts::coordinator_time(VirtualTime now, Duration takes) const {
   if (!leadership || !leadership->round.leader || setup.availability == nullptr) return takes;
   return setup.availability->after_pauses(population.size() + *leadership->round.leader, now, takes) - now;
+}
+
+double RunParts::usual_compute_s(MinerIndex miner, ShardRange shards) const {
+  return population.usual_compute_s({.miner = miner,
+                                     .flops = population.work_share(miner) * flops_at_mean_length(workload, miner, shards),
+                                     .shards = setup.protocol.dispatch->per_core ? 1 : shards.count});
+}
+
+network::TcpConnections RunParts::connection_of_chunk(MinerIndex miner, ShardRange shards,
+                                                      network::UsualBytes bytes) const {
+  network::TcpConnections own = setup.tcp;
+  own.usual_bytes = bytes;
+  if (own.config != nullptr) own.own_pause_s = usual_compute_s(miner, shards) + own.rest_s;
+  return own;
 }
 
 std::uint64_t RunParts::tie_seed(Tie tie, std::uint64_t number) const {

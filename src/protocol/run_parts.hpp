@@ -10,6 +10,7 @@
 
 #include "protocol/differential_privacy.hpp"
 #include "protocol/work/downtime.hpp"
+#include "protocol/work/extra_work.hpp"
 #include "protocol/leader/leadership.hpp"
 #include "protocol/miner_clocks.hpp"
 #include "protocol/work/miner_speeds.hpp"
@@ -49,6 +50,7 @@ struct RunParts {
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
   std::optional<Leadership> leadership;                     ///< absent with one trusted coordinator
   CriticalPath path{*this};
+  ExtraWork extra_work{*this};
 
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
@@ -64,6 +66,13 @@ struct RunParts {
   enum class Tie : std::uint8_t { stake, arrival, copy, turn };
   /// The seed that orders equal miners (core/tie_rank.hpp); never 0. \param number of the round, request or draw.
   [[nodiscard]] std::uint64_t tie_seed(Tie tie, std::uint64_t number) const;
+  /// How long the miner computes a chunk with so many shards of the mean length, without a slowdown.
+  [[nodiscard]] double usual_compute_s(MinerIndex miner, ShardRange shards) const;
+  /// The miner's connection for a chunk with these messages. It pauses while the miner computes that chunk.
+  [[nodiscard]] network::TcpConnections connection_of_chunk(MinerIndex miner, ShardRange shards,
+                                                            network::UsualBytes bytes) const;
+  /// The scheduler if it chooses the sizes of chunks, else null.
+  [[nodiscard]] Scheduler* chunk_sizes() { return scheduler && scheduler->sizes_chunks() ? &*scheduler : nullptr; }
   /// The reputations if they affect this, else null.
   [[nodiscard]] const Reputations* reputations_for(AppliesTo what) const {
     return reputations && reputations->applies_to(what) ? &*reputations : nullptr;

@@ -120,7 +120,7 @@ void WorkExchange::leave_out_model(RoundState& round) const {
   const std::uint64_t model_bytes = setup_.workload->assignment_bytes({});
   for (std::size_t i = 0; i < assignments.size(); ++i) {
     const bool has_model = round.number == 1 || setup_.clocks->has_kept_up(miner_of(assignments.actor[i]));
-    assignments.bytes[i] -= (assignments.end_of(i) - assignments.first_update_of(i) - (has_model ? 0 : 1)) * model_bytes;
+    assignments.bytes[i] -= (assignments.models_of(i) - (has_model ? 0 : 1)) * model_bytes;
   }
 }
 
@@ -136,7 +136,7 @@ void WorkExchange::begin_round_of_tree(const Assignments& assignments) {
   if (holders_ && reason_ == Reason::round) sizes.lacks_model = holders_->lacks_model();
   if (assignments.updates_each > 1 || !assignments.first_updates.empty())
     for (std::size_t i = 0; i < assignments.size(); ++i)
-      sizes.models.push_back(static_cast<std::uint32_t>(assignments.end_of(i) - assignments.first_update_of(i)));
+      sizes.models.push_back(static_cast<std::uint32_t>(assignments.models_of(i)));
   setup_.tree->begin_round(sizes);
   // Aggregators that combine apply the quorum themselves. Any number lets the request end without all responses.
   if (request_.required == 0 || !setup_.tree->relays_updates()) request_.required = assignments.size();
@@ -185,6 +185,19 @@ void WorkExchange::count_accepted(const RoundState& round) {
     if (!is_honest && share == 1 && !round.is_paused_attacker(miner)) continue;
     has_numbers ? setup_.book->useful().add_unless_rejected(miner, done) : setup_.book->useful().add(done);
   }
+}
+
+std::uint64_t WorkExchange::share_of(MinerIndex miner) const {
+  const Assigner& assigner = *setup_.assigner;
+  return std::max(assigner.shards()[miner], static_cast<std::uint64_t>(std::ceil(assigner.quota(miner))));
+}
+
+void WorkExchange::count_awaited_extra(MinerIndex miner, std::uint64_t shards) {
+  if (shards > 2 * share_of(miner)) ++shortfalls_.awaited_oversized;
+}
+
+void WorkExchange::count_late_extra(MinerIndex miner, std::uint64_t shards) {
+  if (shards > share_of(miner)) ++shortfalls_.late_oversized;
 }
 
 void WorkExchange::count_destroyed(const RoundState& round, std::size_t update) const {
@@ -286,6 +299,8 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   if (reason_ == Reason::reassignment && record.outcome == WorkOutcome::late && ranges.front().count > 2 * usual.shards.count &&
       usual.shards.count > 0)
     ++shortfalls_.large_retries;
+  if (reason_ != Reason::round && record.outcome == WorkOutcome::late)
+    count_late_extra(wait.node, work_of(round, assignment).shards);
   double received_share = 0;  // of an assignment whose work has not begun
   if (holders_ && setup_.tree != nullptr) {
     received_share = setup_.tree->passage_of(wait.node).received_share;
@@ -321,6 +336,10 @@ void WorkExchange::on_responses(RoundState& round, const engine::Responses& resp
   metrics.add(kResults, reason_ == Reason::verification ? copies_in(round.assignments, responses) : responses.count);
   metrics.add(kLateMessages, responses.cancelled);
   if (responses.count > 0) record_last_response(round, responses);
+  if (reason_ != Reason::round && responses.count > 0 && responses.count == round.assignments.size()) {
+    const AssignedWork last = work_of(round, last_of(responses.arrivals));
+    count_awaited_extra(last.miner, last.shards);
+  }
   record_waiting_time(metrics, responses, now);
   count_wait_for_leavers(round.assignments, responses, now);
   for (WorkObserver* observer : observers_)

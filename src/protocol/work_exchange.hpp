@@ -75,6 +75,9 @@ class WorkExchange {
 
   /// Counts these shards as assigned to the miner.
   void count_assigned(MinerIndex miner, std::uint64_t shards) { shards_assigned_[miner] += shards; }
+  /// These two count retries and copies that are too large for their miner: one that has ended a wait, and a late one.
+  void count_awaited_extra(MinerIndex miner, std::uint64_t shards);
+  void count_late_extra(MinerIndex miner, std::uint64_t shards);
   /// Only for speed: loads the miner's sums, also those of the book.
   [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
     __builtin_prefetch(&shards_assigned_[miner]);
@@ -102,6 +105,8 @@ class WorkExchange {
   void report(RunOutcome& outcome) const;
 
  private:
+  /// The shards to which the miner is entitled in this round, rounded up.
+  [[nodiscard]] std::uint64_t share_of(MinerIndex miner) const;
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
   [[nodiscard]] VirtualTime early_departure(MinerIndex miner, VirtualTime done) const;

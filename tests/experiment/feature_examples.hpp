@@ -62,6 +62,7 @@ inline std::map<std::string, Changes> feature_examples() {
       {"dispatch", central + set("/protocol/dispatch/backups=1")},
       {"per_core", central + set("/protocol/dispatch/per_core=true")},
       {"prefetch", central + set("/protocol/dispatch/prefetch=1")},
+      {"pieces", set("/protocol/pieces=true")},
       {"notice_leave", set("/protocol/notice_leave=true")},
       {"match_speed", training("match_speed=true")},
       {"a majority of replicated copies", copies + set("/protocol/replication/take=majority")},

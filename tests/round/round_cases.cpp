@@ -20,9 +20,9 @@ using small::operator+;  // NOLINT(misc-unused-using-decls)
 const std::vector<std::vector<Changes>>& example_pairs() {
   static const auto pairs = [] {
     std::set<Changes> examples;
-    // draw_variants() adds the quorum of stake to all kinds of quorum.
+    // draw_variants() adds the quorum of stake to all kinds of quorum, and pieces to all extra work.
     for (const auto& example : small::feature_examples())
-      if (example.first != "a quorum of stake") examples.insert(example.second);
+      if (example.first != "a quorum of stake" && example.first != "pieces") examples.insert(example.second);
     std::vector<std::vector<Changes>> all;
     for (auto first = examples.begin(); first != examples.end(); ++first)
       for (auto second = std::next(first); second != examples.end(); ++second) all.push_back({*first, *second});
@@ -184,6 +184,11 @@ class CaseDrawer {
           0.4,
           {R"(/faults/churn=[{"groups": ["validators0"], "effect": "leave", "type": "exponential", "up": 20, "down": 9}])"});
     if (sets("/protocol/dispatch")) add_new(0.4, {"/protocol/dispatch/queue=guided"});
+    if (sets("/protocol/verification") || sets("/protocol/reassign")) add(0.5, {"/protocol/pieces=true"});
+    if (sets(R"(/task={"type": "synthetic")") && (sets("/protocol/pieces") || sets("/protocol/dispatch/queue=guided")))
+      add(0.6, {R"(/task/shard_work=)" + one_of({"50", R"({"type": "lognormal", "median": 40, "sigma": 0.8})"}),
+                "/task/shard_size=6", "/task/shards=" + whole(100, 400),
+                R"(/miners/0/stake={"type": "lognormal", "median": 1, "sigma": 1.2})"});
   }
 
   KeyedRandom random_;

@@ -79,7 +79,7 @@ struct FreeMiner {
   MinerIndex miner = 0;
   double share = 0;             ///< its part of the weights of all miners that are present, in (0, 1]
   std::uint64_t cores = 1;      ///< that will compute this chunk
-  std::uint64_t waiting = 0;    ///< the shards of the round that wait for a miner, ≥ 1
+  std::uint64_t waiting = 0;    ///< the shards of the round that wait, or those from which a backup is cut; ≥ 1
   std::uint64_t under_way = 0;  ///< the chunks for which the coordinator waits
   std::uint64_t usual = 0;      ///< the shards that /protocol/dispatch would give it
 };
@@ -88,9 +88,10 @@ struct FreeMiner {
 class ChunkPolicy : public AllocationPolicy {
  public:
   void weigh(const AllocationRound& /*round*/, std::span<double> /*weights*/) override {}
-  /// Returns the shards of the miner's next chunk, ≥ 0. The chunk is smaller if its queue has fewer, and a copy has the
-  /// size of its original. With 0, the miner stays idle. It is asked again when no chunk is under way, or when a
-  /// quarter of the weights has failed or left.
+  /// Returns the shards of the miner's next chunk, ≥ 0. The chunk is smaller if its queue has fewer, after a missed
+  /// deadline, or if /protocol/pieces limits checked results. A backup is sized like any chunk; replicas and checks
+  /// have the size of their original. With 0, the miner stays idle. It is asked again when no chunk is under way, or
+  /// when a quarter of the weights has failed or left.
   [[nodiscard]] virtual std::int64_t chunk(const AllocationRound& round, const FreeMiner& free) = 0;
 };
 

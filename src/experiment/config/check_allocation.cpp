@@ -54,6 +54,12 @@ bool has_sized_chunks(const ExperimentConfig& config) {
 
 void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
   const config::Value place;
+  if (config.protocol.pieces && config.protocol.dispatch && !has_sized_chunks(config)) {
+    const auto section = reader.enter("protocol");
+    reader.error_at(
+        "pieces", place,
+        R"(is impossible with chunks of a fixed size; set /protocol/dispatch/queue to "guided", or remove it)");
+  }
   if (!config.allocation) return;
   if (config.task.make()->miners_hold_data())
     return reader.error_at("allocation", place,

@@ -25,6 +25,7 @@ std::vector<Conflict> conflict_rows() {
   return {
     {Step::reading, {&kQuorum, &kOverProvisioning}, &kAsynchronous, contradicts,
      R"(a round ends when the "buffer" is full)"},
+    {Step::reading, {&kPieces}, &kAsynchronous, not_simulated, "the next miner that is free repeats a whole assignment"},
     {Step::reading, {&kWeightedCopies}, &kAsynchronous, not_simulated, "the next miner that is free computes a copy"},
     {Step::reading, {&kReplication}, &kAsynchronous},
     {Step::reading, {&kVerification}, &kReplication, not_simulated, "", "choose one of the two"},

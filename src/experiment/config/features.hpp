@@ -70,6 +70,7 @@ constexpr Feature kPerCore{"per_core", "/protocol/dispatch/per_core",
                            [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->per_core; }};
 constexpr Feature kPrefetch{"prefetch", "/protocol/dispatch/prefetch",
                             [](Of f) { return kDispatch.is_on(f) && f.config.protocol.dispatch->prefetch > 0; }};
+constexpr Feature kPieces{"pieces", "/protocol/pieces", [](Of f) { return f.config.protocol.pieces; }};
 constexpr Feature kNoticeLeave{"notice_leave", "/protocol/notice_leave",
                                [](Of f) { return f.config.protocol.notice_leave.value_or(false); }};
 constexpr Feature kReplication{"replication", "/protocol/replication",

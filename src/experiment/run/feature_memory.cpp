@@ -11,6 +11,7 @@
 #include "experiment/run/streaming.hpp"
 #include "network/whole_graph.hpp"
 #include "protocol/work/chunk_queues.hpp"
+#include "protocol/work/extra_work.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>
@@ -20,7 +21,7 @@
 namespace stakemine::experiment {
 namespace {
 
-constexpr double kTimerBytes = 250;
+constexpr double kTimerBytes = 250, kChunkBytes = 400;
 constexpr double kDispatchedMinerBytes = 2600;  // with a few chunks; chunk_bytes() counts more
 
 struct RouteShape {
@@ -86,9 +87,30 @@ double most_open_chunks(const ExperimentConfig& config, std::uint64_t shards) {
 // An open chunk has its messages. Each chunk has entries in the plan, the books and the history, and an update that
 // attackers may need twice.
 double chunk_bytes(const ExperimentConfig& config, std::uint64_t shards, double update_bytes, double copies) {
-  constexpr double kOpenChunkBytes = 1500, kChunkBytes = 400;
+  constexpr double kOpenChunkBytes = 1500;
   const auto chunks = static_cast<double>(protocol::most_chunks(config.protocol, shards, config.miner_count()));
   return kOpenChunkBytes * most_open_chunks(config, shards) + copies * chunks * (kChunkBytes + 2 * update_bytes);
+}
+
+std::string in_gigabytes(double bytes) {
+  return bytes < 1e11 ? fmt::format("{:.3g} GB", bytes / 1e9) : fmt::format("{:.0f} GB", bytes / 1e9);
+}
+
+// The number of pieces follows from the stakes, so the config alone does not tell it.
+void check_pieces(const Network& network, const protocol::Workload& workload) {
+  const ExperimentConfig& config = network.config;
+  if (!config.protocol.pieces || !config.protocol.verification) return;
+  const auto rule = config.protocol.verification.make();
+  const std::uint64_t pieces =
+      workload.shards() /
+      protocol::largest_piece(config.protocol, rule.get(), network.population.stake.units, workload.shards());
+  const double update_bytes = sizeof(double) * static_cast<double>(workload.update_size());
+  const double bytes = static_cast<double>(pieces) * rule->most_updates() * (kChunkBytes + 2 * update_bytes);
+  if (const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes()); bytes > limit)
+    throw UserError(fmt::format(
+        "{}: /protocol/pieces: with {} pieces in a round, the run would need about {} of memory, and {} may be used; "
+        "choose fewer shards or copies",
+        config.file, pieces, in_gigabytes(bytes), in_gigabytes(limit)));
 }
 
 }  // namespace
@@ -144,6 +166,7 @@ double further_timer_bytes(const ExperimentConfig& config) {
 
 void check_chunks(const Network& network, const protocol::Workload& workload) {
   const ExperimentConfig& config = network.config;
+  check_pieces(network, workload);
   if (!config.protocol.dispatch) return;
   const protocol::DispatchConfig& rules = *config.protocol.dispatch;
   const std::uint64_t chunks = protocol::most_chunks(config.protocol, workload.shards(), config.miner_count());
@@ -151,13 +174,12 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
   const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
   if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
-  const auto in_gigabytes = [](double size) {
-    return size < 1e11 ? fmt::format("{:.3g} GB", size / 1e9) : fmt::format("{:.0f} GB", size / 1e9);
-  };
+  const bool is_guided = rules.queue == protocol::QueueOrder::guided;
   throw UserError(fmt::format(
-      "{}: /protocol/dispatch/chunk: with up to {} chunks in a round, the run would need about {} of memory, and "
-      "{} may be used; choose larger chunks, or fewer backups or miners{}",
-      config.file, chunks, in_gigabytes(bytes), in_gigabytes(limit),
+      "{}: /protocol/dispatch/{}: with up to {} chunks in a round, the run would need about {} of memory, and "
+      "{} may be used; choose {}, or fewer backups or miners{}",
+      config.file, is_guided ? "queue" : "chunk", chunks, in_gigabytes(bytes), in_gigabytes(limit),
+      is_guided ? "a round without dispatch" : "larger chunks",
       rules.per_core || rules.prefetch > 0 ? ", or remove per_core and prefetch" : ""));
 }
 

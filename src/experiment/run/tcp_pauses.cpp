@@ -4,7 +4,6 @@
 #include "stakemine/protocol/link_delay.hpp"
 
 #include "experiment/summary/cost.hpp"
-#include "protocol/work/chunk_queues.hpp"
 #include "protocol/work/shard_lengths.hpp"
 
 #include <algorithm>
@@ -38,7 +37,7 @@ network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workl
   // Without a coordinator, a miner fetches the updates of all others.
   if (!exchange.is_hub() && !exchange.is_tree()) return {static_cast<double>(miners - 1) * update_bytes, update_bytes};
   if (exchange.fragments > 1) return {static_cast<double>(workload.uncompressed_update_bytes()), update_bytes};
-  const std::uint64_t shards = protocol::usual_shards(network.config.protocol, workload.shards() / miners, 1);
+  const std::uint64_t shards = std::max<std::uint64_t>(1, workload.shards() / miners);
   return {static_cast<double>(usual_assignment_bytes(workload, {0, std::min(workload.shards(), shards)})),
           update_bytes};
 }
@@ -64,8 +63,7 @@ TcpPauses::TcpPauses(const Network& network, const protocol::Workload& workload)
   const auto usual_shards = [&](MinerIndex miner) -> protocol::ShardRange {
     if (!held.empty()) return held[miner];
     const auto rounded = static_cast<std::uint64_t>(std::llround(shards_per_weight * weight_of(miner)));
-    const double cores = population.groups[population.group[miner]].host.cores;
-    return {0, std::min(workload.shards(), protocol::usual_shards(network.config.protocol, rounded, cores))};
+    return {0, std::min(workload.shards(), std::max<std::uint64_t>(1, rounded))};
   };
   pause_s_.reserve(population.latency_s.size());
   double longest_s = 0;

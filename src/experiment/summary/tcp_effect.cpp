@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numbers>
+#include <numeric>
 
 #include <fmt/core.h>
 
@@ -67,6 +68,9 @@ class TypicalRound {
       const auto steps = static_cast<double>(std::max<std::uint64_t>(1, workload.steps(miner, shards)));
       hidden_s_ = longest_compute_s_ * std::min(1.0, (static_cast<double>(overlap.steps) + overlap.backward) / steps);
     }
+    if (network.config.protocol.dispatch)  // A chunk is smaller than the share that usual_bytes_of() assumes.
+      usual_bytes_.to_node = static_cast<double>(std::reduce(assignment_bytes_.begin(), assignment_bytes_.end())) /
+                             static_cast<double>(sample.size());
   }
 
   /// In the asynchronous mode, this is the time in which the miners send one update each on average.

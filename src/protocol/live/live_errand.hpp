@@ -4,6 +4,7 @@
 #pragma once
 
 #include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/network/tcp_config.hpp"
 #include "stakemine/protocol/workload.hpp"
 
 #include <atomic>
@@ -20,6 +21,7 @@ struct LiveErrand {
   std::uint32_t node = 0;
   std::uint64_t tag = 0, bytes = 0, response_bytes = 0;
   engine::Travelling travelling = engine::Travelling::both;
+  std::optional<network::TcpConnections> tcp;  ///< absent: as in a usual round
   /// Decides how long the node is busy; nothing: it does not respond. The end of the wait never interrupts this.
   std::function<std::optional<Duration>(VirtualTime arrival)> serve;
   bool is_served_by_node = true;  ///< false: `serve` uses the coordinator's state, and runs on its thread

@@ -34,8 +34,9 @@ Duration LiveNetwork::link_time(const LiveErrand& errand, network::Direction dir
   const auto bytes = direction == network::Direction::to_node
                          ? Population::LinkBytes{.to_node = static_cast<double>(errand.bytes)}
                          : Population::LinkBytes{.from_node = static_cast<double>(errand.response_bytes)};
-  return duration_from_seconds(parts_.population.latency_s[errand.node] +
-                               own_link_s(parts_.population, parts_.setup.tcp, errand.node, bytes));
+  return duration_from_seconds(
+      parts_.population.latency_s[errand.node] +
+      own_link_s(parts_.population, errand.tcp.value_or(parts_.setup.tcp), errand.node, bytes));
 }
 
 LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direction direction, VirtualTime departure) {

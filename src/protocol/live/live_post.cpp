@@ -14,6 +14,7 @@ LiveNetwork::Handle LivePost::open(Conversation& conversation, const Errand& err
   live->tag = errand.tag;
   live->bytes = errand.bytes;
   live->response_bytes = conversation.response_bytes(errand);
+  live->tcp = conversation.connection(errand);
   live->travelling = errand.travelling;
   live->is_served_by_node = errand.is_served_by_node;
   live->serve = [&conversation, errand](VirtualTime arrival) { return conversation.serve(errand, arrival); };

@@ -41,6 +41,7 @@ std::optional<Request> AssignWork::begin(RoundState& round, engine::Context& con
   if (!parts_.workload.matches_speeds() && parts_.workload.shards_of_miners().empty() && round.plan.size() > 0)
     record_imbalance(round);
   if (parts_.setup.protocol.replication.copies > 1 && !parts_.setup.protocol.dispatch) add_copies(round, context.now());
+  if (!parts_.setup.protocol.dispatch) parts_.extra_work.cut_into_pieces(round);
   round.updates.resize(round.plan.size());
   parts_.workload.begin_round(round.number, round.plan);
   return std::nullopt;

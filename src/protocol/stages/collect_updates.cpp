@@ -13,6 +13,7 @@ namespace stakemine::protocol {
 std::optional<Request> CollectUpdates::begin(RoundState& round, engine::Context& context) {
   parts_.exchange.begin_round(round);
   arrived_.clear();
+  unsent_.clear();
   round.copy_arrivals.clear();
   reassignments_ = 0;
   requests_.clear();
@@ -48,6 +49,8 @@ std::optional<Request> CollectUpdates::on_responses(RoundState& round, const eng
     responses_ += responses.count;
     if (stake_quorum_ && stake_quorum_->is_reached()) required_ = responses_;
     record_arrivals(round, responses);
+    if (reassignments_ == 0 && parts_.setup.protocol.pieces)
+      parts_.extra_work.note_first_responses(responses.arrivals, requests_.front().sent);
     parts_.exchange.on_responses(round, responses, context);
   }
   if (has_arrival_lists_ && responses_ < required_ && reassignments_ < parts_.setup.protocol.reassign)
@@ -62,19 +65,24 @@ std::optional<Request> CollectUpdates::reassign_lost_work(RoundState& round, Vir
   const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round.number);
   std::vector<MinerIndex> available = responsive_miners(round.plan);
   parts_.presence.keep_working(available, now);
-  if (available.size() < lost.size()) {
-    std::vector<MinerIndex> idle = parts_.presence.idle_miners(asked_miners(round, available, now), now, tie_seed);
-    idle.resize(std::min(idle.size(), lost.size() - available.size()));
-    available.insert(available.end(), idle.begin(), idle.end());
-    std::ranges::sort(available);
-  }
-  if (available.empty()) {
+  std::vector<MinerIndex> idle;
+  if (parts_.setup.protocol.pieces || available.size() < lost.size())
+    idle = parts_.presence.idle_miners(asked_miners(round, available, now), now, tie_seed);
+  if (available.empty() && idle.empty()) {
     const VirtualTime first = parts_.presence.first_present(now);
     awaits_miners_ = first > now && first != kNever;
     return awaits_miners_ ? std::optional{Request{.timeout = first - now, .waits_for = WaitKind::queue}} : std::nullopt;
   }
   ++reassignments_;
-  reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments, tie_seed);
+  if (parts_.setup.protocol.pieces) {
+    unsent_ = parts_.extra_work.divide(round, lost, std::move(available), idle, failed_miners(round.plan));
+    required_ = responses_ + round.assignments.size() + unsent_.size();  // A quorum of miners cannot count pieces.
+  } else {
+    idle.resize(std::min(idle.size(), lost.size() - available.size()));
+    available.insert(available.end(), idle.begin(), idle.end());
+    std::ranges::sort(available);
+    reassign(lost, available, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments, tie_seed);
+  }
   for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
     round.record.metrics.add(kReassignedShards, round.plan.shards[update].count);
   round.updates.resize(round.plan.size());
@@ -111,16 +119,26 @@ void CollectUpdates::record_arrivals(RoundState& round, const engine::Responses&
 }
 
 std::vector<LostWork> CollectUpdates::lost_work(const WorkPlan& plan) const {
-  std::vector<LostWork> lost;
+  std::vector<LostWork> lost = unsent_;
+  // Pieces replace the ranges of all earlier requests.
+  const std::size_t first = parts_.setup.protocol.pieces ? requests_.back().first_update : 0;
   std::vector<bool> has_arrived(plan.size());
   for (const std::size_t update : arrived_) has_arrived[update] = true;
   for_each_group(
-      plan.size(), [&](std::size_t update) { return plan.shards[update].first; },
+      plan.size() - first, [&](std::size_t index) { return plan.shards[first + index].first; },
       [&](std::span<const std::size_t> copies) {
-        if (std::ranges::none_of(copies, [&](std::size_t update) { return has_arrived[update]; }))
-          lost.push_back({plan.miner[copies.back()], plan.shards[copies.back()]});
+        if (std::ranges::none_of(copies, [&](std::size_t index) { return has_arrived[first + index]; }))
+          lost.push_back({plan.miner[first + copies.back()], plan.shards[first + copies.back()]});
       });
   return lost;
+}
+
+std::vector<MinerIndex> CollectUpdates::failed_miners(const WorkPlan& plan) const {
+  std::vector<MinerIndex> miners;
+  for (std::size_t update = 0; update < plan.size(); ++update)
+    if (!std::ranges::binary_search(arrived_, update)) miners.push_back(plan.miner[update]);
+  std::ranges::sort(miners);
+  return miners;
 }
 
 std::vector<MinerIndex> CollectUpdates::responsive_miners(const WorkPlan& plan) const {
@@ -136,7 +154,7 @@ void CollectUpdates::finish(RoundState& round) {
   for (std::size_t update = 0; update < round.plan.size(); ++update)
     parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   if (has_arrival_lists_ && arrived_.size() < round.plan.size()) keep_updates(round.plan, round.updates, arrived_);
-  round.one_update_per_miner = parts_.setup.protocol.replication.copies == 1 && reassignments_ == 0;
+  if (parts_.setup.protocol.replication.copies > 1 || reassignments_ > 0) round.one_update_per_miner = false;
 }
 
 }  // namespace stakemine::protocol

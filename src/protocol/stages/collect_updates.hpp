@@ -53,6 +53,8 @@ class CollectUpdates final : public RoundStage {
   void record_arrivals(RoundState& round, const engine::Responses& responses);
   /// The shards for which no update has arrived.
   [[nodiscard]] std::vector<LostWork> lost_work(const WorkPlan& plan) const;
+  /// The miners of the updates that have not arrived, ascending.
+  [[nodiscard]] std::vector<MinerIndex> failed_miners(const WorkPlan& plan) const;
   /// The miners that have responded in this round, ascending.
   [[nodiscard]] std::vector<MinerIndex> responsive_miners(const WorkPlan& plan) const;
   void finish(RoundState& round);
@@ -64,6 +66,7 @@ class CollectUpdates final : public RoundStage {
   // all arrived at the first request.
   bool has_arrival_lists_ = false;
   std::vector<std::size_t> arrived_;  // indices of the updates that have arrived, ascending
+  std::vector<LostWork> unsent_;      // pieces for which the last retry had no room
   std::optional<EveryRange> every_range_;
   std::optional<StakeQuorum> stake_quorum_;  // of the round's first request; retries wait for all missing shards
   struct SentRequest {

@@ -36,8 +36,9 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   parts_.dispatcher = &dispatcher_.emplace(parts_, round, totals_, draw_order(allocated, round.number, context.now()));
   for (const MinerIndex miner : dispatcher_->miners()) own.push_back(allocated[miner]);
   round.plan.clear();
-  queues_.emplace(protocol, own, std::bind_front(&Dispatcher::others_can_work, parts_.dispatcher));
-  Scheduler* const sizes = parts_.scheduler && parts_.scheduler->sizes_chunks() ? &*parts_.scheduler : nullptr;
+  Scheduler* const sizes = parts_.chunk_sizes();
+  queues_.emplace(protocol, own, sizes != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup,
+                  std::bind_front(&Dispatcher::others_can_work, parts_.dispatcher));
   const Request request =
       dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now(), sizes);
   if (shards == 0)

@@ -12,6 +12,19 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+// Otherwise, a record of checks would measure how many pieces a miner has, and so its size.
+void keep_one_outcome_each(std::vector<MinerIndex>& passed, std::vector<MinerIndex>& failed,
+                           const BlockRunner& runner) {
+  for (std::vector<MinerIndex>* const miners : {&passed, &failed}) {
+    sort_indices(*miners, runner);
+    miners->erase(std::unique(miners->begin(), miners->end()), miners->end());
+  }
+  std::erase_if(passed, [&](MinerIndex miner) { return std::ranges::binary_search(failed, miner); });
+}
+
+}  // namespace
 
 void VerifyUpdates::note_authors(const RoundState& round) {
   const std::size_t known = authors_.size();
@@ -91,7 +104,7 @@ std::vector<std::size_t> VerifyUpdates::undecided(RoundState& round) {
 }
 
 bool VerifyUpdates::is_lone_quorum(const RoundState& round, const RangeToVerify& range) const {
-  if (rule_.checkers() != Checkers::stake) return false;  // Only then can a miner be drawn twice.
+  if (draw_ != CheckerDraw::with_repetition) return false;
   std::size_t votes = 0;
   for (const std::size_t update : range.updates) {
     if (!agree(round, update, *range.accepted)) continue;
@@ -168,12 +181,13 @@ void VerifyUpdates::finish(RoundState& round) {
   accepted_.assign(accepted.begin(), accepted.end());
   MetricRow& metrics = round.record.metrics;
   metrics.set(kAcceptedResults, accepted_.size());
+  for (const MinerIndex miner : failed) ++failed_checks_[miner];
+  if (parts_.setup.protocol.pieces) keep_one_outcome_each(passed, failed, runner_);
   // The count of a miner that has failed any check in this round starts again at 0.
   for (const MinerIndex miner : passed) ++round.checks_passed[miner];
-  for (const MinerIndex miner : failed) {
-    round.checks_passed[miner] = 0;
-    ++failed_checks_[miner];
-  }
+  for (const MinerIndex miner : failed) round.checks_passed[miner] = 0;
+  for (const MinerIndex miner : passed)
+    if (parts_.speeds && round.checks_passed[miner] > 0) parts_.speeds->confirm(miner);
   if (parts_.reputations) {
     sort_indices(passed, runner_);
     sort_indices(failed, runner_);

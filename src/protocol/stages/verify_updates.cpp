@@ -9,7 +9,9 @@
 
 #include "config/member_calls.hpp"
 #include "core/index_blocks.hpp"
+#include "protocol/checks/copy_dealer.hpp"
 #include "protocol/work/recomputation.hpp"
+#include "protocol/grouped_updates.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stake_lottery.hpp"
 
@@ -44,6 +46,7 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   caught_.clear();
   overdue_.clear();
   shards_to_verify_ = round.plan.shard_count();
+  draw_ = choose_draw(round, context.now());
   make_ranges(round);
   range_of_update_.resize(round.plan.size());
   std::iota(range_of_update_.begin(), range_of_update_.end(), std::size_t{0});
@@ -60,16 +63,46 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
   return next_request(round, context);
 }
 
-void VerifyUpdates::make_ranges(const RoundState& round) {
-  std::vector<double> draws(round.plan.size());
+CheckerDraw VerifyUpdates::choose_draw(const RoundState& round, VirtualTime now) const {
+  if (parts_.setup.protocol.is_asynchronous()) return CheckerDraw::identity;
+  std::uint32_t present = 0;  // Under `dispatch`, miners may join during the round.
+  for (MinerIndex miner = 0; miner < parts_.population.size() && present < rule_.maximum_copies(); ++miner)
+    if (parts_.presence.may_work(miner, round.began) || (parts_.dispatcher != nullptr && parts_.presence.may_work(miner, now)))
+      ++present;
+  return checker_draw(parts_.setup.protocol, &rule_, present);
+}
+
+std::vector<double> VerifyUpdates::draws_of(const WorkPlan& plan, Round round) const {
+  std::vector<double> draws(plan.size());
   run_index_blocks(runner_, draws.size(), [&](IndexBlock block) {
     for (std::size_t update = block.first; update < block.end; ++update) {
-      const std::uint64_t node = kRangeNode + round.plan.shards[update].first;
-      draws[update] = KeyedRandom{parts_.setup.seed, Purpose::allocation_order, node, round.number}.uniform();
+      const std::uint64_t node = kRangeNode + plan.shards[update].first;
+      draws[update] = KeyedRandom{parts_.setup.seed, Purpose::allocation_order, node, round}.uniform();
     }
   });
   if (const Reputations* reputations = parts_.reputations_for(AppliesTo::audit_rate))
-    reputations->weigh_draws(round.plan.miner, draws, rule_.audit_rate());
+    reputations->weigh_draws(plan.miner, draws, rule_.audit_rate());
+  return draws;
+}
+
+std::vector<double> VerifyUpdates::draws_of_miners(const WorkPlan& plan, Round round) const {
+  WorkPlan firsts;
+  std::vector<std::size_t> first_of(plan.size());
+  for_each_group(
+      plan.size(), [&](std::size_t update) { return plan.miner[update]; },
+      [&](std::span<const std::size_t> own) {
+        for (const std::size_t update : own) first_of[update] = firsts.size();
+        firsts.add(plan.miner[own.front()], plan.shards[own.front()], 0);
+      });
+  const std::vector<double> of_firsts = draws_of(firsts, round);
+  std::vector<double> draws;
+  for (const std::size_t first : first_of) draws.push_back(of_firsts[first]);
+  return draws;
+}
+
+void VerifyUpdates::make_ranges(const RoundState& round) {
+  const std::vector<double> draws =
+      parts_.setup.protocol.pieces ? draws_of_miners(round.plan, round.number) : draws_of(round.plan, round.number);
   if (ranges_.capacity() < draws.size()) ranges_.reserve(draws.size() + draws.size() / 8);  // Rounds differ a little.
   ranges_.resize(draws.size());
   run_index_blocks(runner_, draws.size(), [&](IndexBlock block) {
@@ -176,7 +209,7 @@ void VerifyUpdates::add_idle_miners(const RoundState& round, std::span<const std
 
 std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::span<const std::size_t> open_ranges,
                                                      VirtualTime now) {
-  if (parts_.dispatcher != nullptr) return dispatched_.request(round, ranges_, open_ranges, caught_, now);
+  if (parts_.dispatcher != nullptr) return dispatched_.request(round, ranges_, open_ranges, caught_, draw_, now);
   if (now >= parts_.faults.leader_fails()) return std::nullopt;  // Nobody is left to send a copy.
   parts_.presence.keep_working(available_, now);
   if (!parts_.setup.protocol.is_asynchronous()) add_idle_miners(round, open_ranges, now);
@@ -235,12 +268,6 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
                                                               std::span<const std::size_t> open_ranges) {
   const StakeLottery lottery{available_, parts_.payroll.effective_stakes().first(parts_.population.size())};
   std::vector<Copy> copies;
-  // If there are more copies than miners, all draws are independent, so that a miner has votes in proportion to its
-  // stake.
-  std::uint32_t present = 0;
-  for (MinerIndex miner = 0; miner < parts_.population.size() && present < rule_.maximum_copies(); ++miner)
-    if (parts_.presence.may_work(miner, round.began)) ++present;
-  const bool draws_again = rule_.maximum_copies() > present;
   std::vector<MinerIndex> excluded;
   for (const std::size_t index : open_ranges) {
     const RangeToVerify& range = ranges_[index];
@@ -251,7 +278,7 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
                        kCheckersNode + (times_assigned_ << 43) + first_shard, round.number};
     const std::uint32_t wanted = std::min(range.copies_needed, rule_.maximum_copies() - range.miners_asked);
     for (std::uint32_t copy = 0; copy < wanted; ++copy) {
-      if (draws_again) excluded.clear();
+      if (draw_ == CheckerDraw::with_repetition) excluded.clear();
       const auto miner = lottery.draw(excluded, random);
       if (!miner) break;
       excluded.push_back(*miner);
@@ -261,14 +288,41 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
   return copies;
 }
 
+std::vector<VerifyUpdates::Copy> VerifyUpdates::deal_pieces(const RoundState& round,
+                                                            std::span<const std::size_t> open_ranges) {
+  std::vector<CheckerCandidate> candidates(parts_.population.size());
+  for (const MinerIndex miner : available_) candidates[miner].weight = parts_.payroll.effective_stakes()[miner];
+  std::vector<ShardHolders> holders(ranges_.size());
+  std::vector<CopyToDeal> wanted;
+  std::vector<std::size_t> range_of_copy;
+  for (const std::size_t index : open_ranges) {
+    const RangeToVerify& range = ranges_[index];
+    for (const std::size_t update : range.updates) holders[index].push_back(round.plan.miner[update]);
+    const std::uint32_t count = std::min(range.copies_needed, rule_.most_updates() - range.miners_asked);
+    wanted.insert(wanted.end(), count, {round.plan.shards[range.updates.front()].count, &holders[index]});
+    range_of_copy.resize(wanted.size(), index);
+  }
+  CopyDealer dealer{candidates, rule_.most_updates(),
+                    {parts_.setup.seed, Purpose::allocation_order, kMinersNode + times_assigned_, round.number}};
+  std::vector<std::uint64_t> loads(candidates.size());
+  std::vector<Copy> copies;
+  for (const auto [copy, miner] : dealer.deal(wanted, CheckerChoice::Among::all)) {
+    if (loads[miner] > 0 && loads[miner] + wanted[copy].shards > parts_.extra_work.room_of(miner)) continue;
+    loads[miner] += wanted[copy].shards;
+    copies.push_back({miner, range_of_copy[copy]});
+  }
+  return copies;
+}
+
 bool VerifyUpdates::assign_copies(RoundState& round, std::span<const std::size_t> open_ranges) {
   std::vector<Copy> copies;
   if (!open_ranges.empty())
-    copies =
-        rule_.checkers() == Checkers::stake ? draw_by_stake(round, open_ranges) : draw_uniformly(round, open_ranges);
+    copies = draw_ == CheckerDraw::identity ? draw_uniformly(round, open_ranges)
+             : draw_ == CheckerDraw::pieces ? deal_pieces(round, open_ranges)
+                                            : draw_by_stake(round, open_ranges);
   ++times_assigned_;
   if (copies.empty()) return false;
-  // The copies ascend by range, and the sort keeps that order for each miner.
+  // The sort keeps the order of the copies of each miner.
   std::vector<KeyedIndex> by_miner(copies.size());
   for (std::size_t i = 0; i < copies.size(); ++i) {
     ++ranges_[copies[i].range].miners_asked;
@@ -280,24 +334,12 @@ bool VerifyUpdates::assign_copies(RoundState& round, std::span<const std::size_t
     for (std::size_t i = block.first; i < block.end; ++i)
       shards_of_copies[i] = round.plan.shards[ranges_[by_miner[i].index].updates.front()];
   });
-  Assignments& assignments = round.assignments;
-  assignments.restart(round.plan.size());
+  round.assignments.restart(round.plan.size());
   for (std::size_t i = 0; i < copies.size(); ++i) {
-    const auto miner = static_cast<MinerIndex>(by_miner[i].key);
-    const std::size_t index = by_miner[i].index;
-    const ShardRange shards = shards_of_copies[i];
-    round.record.metrics.add(kCheckedShards, shards.count);
-    range_of_update_.push_back(index);
-    const std::uint64_t bytes = parts_.workload.assignment_bytes(shards);
-    if (assignments.size() > 0 && assignments.actor.back() == actor_of(miner)) {
-      assignments.bytes.back() += bytes;
-    } else {
-      assignments.first_updates.push_back(round.plan.size());
-      assignments.add(miner, bytes);
-    }
-    round.plan.add(miner, shards, parts_.assigner.weight_of(miner, shards));
+    round.record.metrics.add(kCheckedShards, shards_of_copies[i].count);
+    range_of_update_.push_back(by_miner[i].index);
+    parts_.extra_work.add_update(round, static_cast<MinerIndex>(by_miner[i].key), shards_of_copies[i]);
   }
-  assignments.first_updates.push_back(round.plan.size());
   round.updates.resize(round.plan.size());
   return true;
 }

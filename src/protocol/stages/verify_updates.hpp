@@ -10,7 +10,7 @@
 
 #include "protocol/work/residual_fetch.hpp"
 #include "protocol/run_parts.hpp"
-#include "protocol/work/dispatched_copies.hpp"
+#include "protocol/checks/dispatched_copies.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -48,6 +48,11 @@ class VerifyUpdates final : public RoundStage {
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
+  [[nodiscard]] CheckerDraw choose_draw(const RoundState& round, VirtualTime now) const;
+  /// Returns the random numbers for the rule's decisions about the updates of a plan.
+  [[nodiscard]] std::vector<double> draws_of(const WorkPlan& plan, Round round) const;
+  /// The same, with one number for all pieces of a miner.
+  [[nodiscard]] std::vector<double> draws_of_miners(const WorkPlan& plan, Round round) const;
   void make_ranges(const RoundState& round);
   void take_gathered_copies(RoundState& round);
   /// Decides all ranges by a rule that computes nothing again.
@@ -81,6 +86,8 @@ class VerifyUpdates final : public RoundStage {
   [[nodiscard]] std::vector<Copy> draw_uniformly(const RoundState& round, std::span<const std::size_t> open_ranges);
   /// Draws as many copies for each range as it needs.
   [[nodiscard]] std::vector<Copy> draw_by_stake(const RoundState& round, std::span<const std::size_t> open_ranges);
+  /// Deals as many, but leaves those for the next request that would not fit into the deadline.
+  [[nodiscard]] std::vector<Copy> deal_pieces(const RoundState& round, std::span<const std::size_t> open_ranges);
   [[nodiscard]] std::optional<Request> next_request(RoundState& round, engine::Context& context);
   void take_copies(RoundState& round, const engine::Responses& responses);
   /// Lets other miners replace these copies, which have not arrived.
@@ -108,6 +115,7 @@ class VerifyUpdates final : public RoundStage {
 
   RunParts& parts_;
   const Verification& rule_;
+  CheckerDraw draw_ = CheckerDraw::identity;  // of this round
   BlockRunner runner_;           // valid during begin() and on_responses()
   std::vector<Author> authors_;  // [updates]
   std::uint64_t times_assigned_ = 0;  // number of batches of copies in this round

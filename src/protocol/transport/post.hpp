@@ -13,6 +13,7 @@
 #include "stakemine/core/time.hpp"
 #include "stakemine/engine/actor.hpp"
 #include "stakemine/engine/scatter_gather.hpp"
+#include "stakemine/network/tcp_config.hpp"
 #include "stakemine/protocol/messages.hpp"
 
 #include <cstdint>
@@ -82,6 +83,10 @@ class Conversation {
 
   /// Orders the messages that are sent together, as in engine::ScatterRequest.
   [[nodiscard]] virtual std::uint64_t tie_seed() const { return 0; }
+  /// How the node's connection pauses during this errand; absent: as in a usual round.
+  [[nodiscard]] virtual std::optional<network::TcpConnections> connection(const Errand& /*errand*/) const {
+    return std::nullopt;
+  }
   /// Whether the messages of a node travel one after another, where they would otherwise share its link.
   [[nodiscard]] virtual bool keeps_order() const { return false; }
   /// Only for speed: a call for this slot will follow soon.

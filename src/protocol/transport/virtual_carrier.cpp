@@ -20,9 +20,10 @@ namespace {
 class VirtualPost final : public Post {
  public:
   /// \param queue, ordered parts of the transport; null if it has no such part.
-  VirtualPost(Conversation& conversation, engine::Transport& transport, const QueuedTransport* queue,
-              OrderedTransport* ordered, engine::Context& context)
+  VirtualPost(Conversation& conversation, network::Network& links, engine::Transport& transport,
+              const QueuedTransport* queue, OrderedTransport* ordered, engine::Context& context)
       : conversation_(conversation),
+        links_(links),
         transport_(transport),
         queue_(queue),
         ordered_(ordered),
@@ -117,6 +118,7 @@ class VirtualPost final : public Post {
     const VirtualTime due = errand.timeout ? later(now_, *errand.timeout) : kNever;
     slots_[errand.slot] = {errand, due, true};
     if (due != kNever) timers_.push({due, errand.id, kCoordinator, errand.slot});
+    if (const auto tcp = conversation_.connection(errand)) links_.set_pause(miner_of(errand.target), *tcp);
     departing_.push_back({.time = now_,
                           .sequence = errand.id,
                           .bytes = errand.bytes,
@@ -248,6 +250,7 @@ class VirtualPost final : public Post {
   }
 
   Conversation& conversation_;
+  network::Network& links_;
   engine::Transport& transport_;
   const QueuedTransport* queue_;
   OrderedTransport* ordered_;
@@ -278,7 +281,8 @@ VirtualCarrier::Carried VirtualCarrier::carry(Conversation& conversation, engine
 
   links->rewind();
   transport->begin_request(conversation.tie_seed());
-  VirtualPost post{conversation, *transport, queued ? &*queued : nullptr, ordered ? &*ordered : nullptr, context};
+  VirtualPost post{conversation, *links, *transport, queued ? &*queued : nullptr, ordered ? &*ordered : nullptr,
+                   context};
   const VirtualTime end = post.run();
   Carried carried{end - context.now(), post.finish()};
   links->rewind();

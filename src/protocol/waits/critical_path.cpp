@@ -189,6 +189,13 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
   divider.add_until(until, path.steps);
 }
 
+// The time of a transfer alone depends on the pause of its chunk.
+void CriticalPath::restore_pause(const Trip& trip) const {
+  if (!parts_.setup.protocol.dispatch || parts_.setup.carrier == nullptr) return;
+  const network::UsualBytes bytes{static_cast<double>(trip.bytes), static_cast<double>(trip.response_bytes)};
+  parts_.setup.carrier->links->set_pause(trip.miner, parts_.connection_of_chunk(trip.miner, trip.shards, bytes));
+}
+
 // If no end of a trip has allowed a sending, a miner's return has. On real threads, the coordinator may be late too.
 void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
@@ -200,6 +207,7 @@ void CriticalPath::follow_trips() {
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
     const Trip& trip = *link.trip;
     if (may_be_absent) tally_.extend_without_miners(trip.sent);
+    restore_pause(trip);
     TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
   }

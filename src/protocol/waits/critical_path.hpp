@@ -73,6 +73,7 @@ class CriticalPath {
                                 VirtualTime now) const;
   void note_lag_of_last_trip();
   void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
+  void restore_pause(const Trip& trip) const;
   void follow_trips();
   void follow_timer(const Request& request, VirtualTime now);
 

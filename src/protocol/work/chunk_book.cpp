@@ -38,6 +38,7 @@ void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
   counted_at_.assign(first_update_, kNever);
   in_vain_.clear();
   vacant_.clear();
+  pieces_.clear();
   errands_ = 0;
   parts_.path.expect_trips(most_chunks);
   last_counted_ = now;
@@ -125,9 +126,14 @@ AssignedWork ChunkBook::work_of(const Slot& chunk) const {
   return work;
 }
 
+network::TcpConnections ChunkBook::connection_of(const Slot& chunk) const {
+  return parts_.connection_of_chunk(chunk.miner, chunk.shards,
+                                    {static_cast<double>(chunk.bytes), static_cast<double>(chunk.response_bytes)});
+}
+
 double ChunkBook::transfers_s(const Slot& chunk) const {
   return 2 * parts_.population.latency_s[chunk.miner] +
-         own_link_s(parts_.population, parts_.setup.tcp, chunk.miner,
+         own_link_s(parts_.population, connection_of(chunk), chunk.miner,
                     {static_cast<double>(chunk.bytes), static_cast<double>(chunk.response_bytes)});
 }
 
@@ -138,6 +144,14 @@ bool ChunkBook::is_too_slow(std::uint32_t slot) const {
   const Slot& chunk = slots_[slot];
   return parts_.faults.spends_time() &&
          parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s + transfers_s(chunk) >= seconds(*deadline_);
+}
+
+bool ChunkBook::is_too_large(const Slot& chunk) const {
+  Scheduler* const sizes = parts_.chunk_sizes();
+  if (sizes == nullptr) return false;
+  const double slower = parts_.population.nominal_speed_flops(chunk.miner) / sizes->expected_speed_flops(chunk.miner);
+  return parts_.faults.spends_time() &&
+         slower * parts_.usual_compute_s(chunk.miner, chunk.shards) + transfers_s(chunk) >= seconds(*deadline_);
 }
 
 void ChunkBook::prefetch(std::uint32_t slot) const {
@@ -231,7 +245,10 @@ EndedAssignment ChunkBook::judge(Slot& chunk, Wait wait) const {
   if (wait.arrived == kNever) {
     const std::uint64_t most =
         parts_.setup.protocol.dispatch->chunk * (per_core_ ? 1 : static_cast<std::uint64_t>(cores));
-    usual.shards = {chunk.shards.first, std::min(chunk.shards.count, most)};
+    usual.shards = chunk.shards;
+    // With a fixed size, a copy may have been cut for a miner with more cores.
+    if (parts_.chunk_sizes() == nullptr) usual.shards.count = std::min(chunk.shards.count, most);
+    usual.tcp = connection_of(chunk);
     usual.share = work_of(chunk).share;
     usual.model_bytes = model_bytes(chunk);
     usual.from = deadline_ ? std::max(chunk.sent, wait.ended - *deadline_) : chunk.sent;
@@ -239,6 +256,16 @@ EndedAssignment ChunkBook::judge(Slot& chunk, Wait wait) const {
   EndedAssignment ended = chunk.work.judge(parts_.exchange, wait, usual);
   if (per_core_) ended.effort.compute_s /= cores;
   return ended;
+}
+
+// A result is a sum, from which the shards of a piece cannot be taken out.
+void ChunkBook::replace_pieces(ShardRange shards) {
+  const auto end = pieces_.lower_bound(shards.first + shards.count);
+  for (auto piece = pieces_.lower_bound(shards.first); piece != end; piece = pieces_.erase(piece)) {
+    parts_.book.revise(round_, piece->second, {.outcome = WorkOutcome::not_needed});
+    counted_at_[piece->second] = kNever;
+    if (!reuses_places_) in_vain_.push_back(piece->second);
+  }
 }
 
 void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now) {
@@ -254,6 +281,7 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
   own.compute_s += ended.effort.compute_s;
   own.transfer_s = (has_one_slot_each() ? own.transfer_s : 0) + transfers_s(chunk);  // Otherwise, transfers overlap.
   if (outcome != WorkOutcome::counted) return;
+  replace_pieces(chunk.shards);
   counted_at_[chunk.update] = last_counted_ = now;
   round_.record.metrics.set(kComputingOfLast, own.compute_s);
   round_.record.metrics.set(kTransfersOfLast, own.transfer_s);
@@ -262,10 +290,11 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
 void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now) {
   Slot& chunk = slots_[slot];
   EndedAssignment ended = judge(chunk, {.ended = now, .otherwise = otherwise});
-  // A prefetched chunk is given up with the one before it, and may not have had its own time.
-  const std::optional<Duration> deadline = parts_.setup.protocol.deadline();
-  if (ended.record.outcome == WorkOutcome::late && deadline && now - chunk.sent < *deadline)
-    ended.record.is_missed = false;
+  if (ended.record.outcome == WorkOutcome::late && deadline_) {
+    // A prefetched chunk is given up with the one before it, and may not have had its own time.
+    if (now - chunk.sent < *deadline_ || is_too_large(chunk)) ended.record.is_missed = false;
+    if (has_checks()) parts_.exchange.count_late_extra(chunk.miner, chunk.shards.count);
+  }
   enter(chunk, ended);
   show(chunk, {.ended = now}, otherwise);
   if (reuses_places_) vacant_.push_back(chunk.update);
@@ -344,6 +373,8 @@ void ChunkBook::collect(engine::Context& context) {
   for (std::size_t update = first_update_; update < counted_at_.size(); ++update) {
     if (counted_at_[update] == kNever) continue;
     kept.push_back(update);
+    if (has_checks() && counted_at_[update] == last_counted_)
+      parts_.exchange.count_awaited_extra(round_.plan.miner[update], round_.plan.shards[update].count);
     if (parts_.setup.protocol.replication.copies > 1) round_.copy_arrivals.push_back(counted_at_[update]);
   }
   MetricRow& metrics = round_.record.metrics;

@@ -10,6 +10,7 @@
 #include "protocol/work/worker_timeline.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -43,6 +44,7 @@ class ChunkBook {
   [[nodiscard]] std::uint64_t tag(std::uint32_t slot) const { return slots_[slot].tag; }
   [[nodiscard]] std::uint64_t response_bytes(std::uint32_t slot) const { return slots_[slot].response_bytes; }
   [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
+  [[nodiscard]] network::TcpConnections connection(std::uint32_t slot) const { return connection_of(slots_[slot]); }
   /// Whether the miner's own machine and link need the whole deadline for every chunk like the slot's latest.
   [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
 
@@ -58,6 +60,8 @@ class ChunkBook {
 
   /// \param outcome `counted` or `not_needed`.
   void arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now);
+  /// The chunk that has just counted is a piece. A later result that covers its shards replaces it.
+  void note_piece(std::uint32_t slot) { pieces_.emplace(slots_[slot].shards.first, slots_[slot].update); }
   /// Ends the wait for a chunk whose errand has ended. \param otherwise as in Wait.
   void stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now);
   /// Tells the critical path that the round has waited for this chunk in vain.
@@ -94,7 +98,12 @@ class ChunkBook {
   [[nodiscard]] bool has_one_slot_each() const { return !per_core_ && depth_ == 1; }
   [[nodiscard]] std::uint64_t model_bytes(const Slot& chunk) const;
   [[nodiscard]] AssignedWork work_of(const Slot& chunk) const;
+  [[nodiscard]] network::TcpConnections connection_of(const Slot& chunk) const;
   [[nodiscard]] double transfers_s(const Slot& chunk) const;
+  /// Whether a miner with the median speed per weight would have missed the deadline with this chunk too.
+  [[nodiscard]] bool is_too_large(const Slot& chunk) const;
+  [[nodiscard]] bool has_checks() const { return first_update_ > 0; }
+  void replace_pieces(ShardRange shards);
   [[nodiscard]] VirtualTime can_begin(std::uint32_t slot, VirtualTime arrival);
   void note_real_end(std::uint32_t slot, VirtualTime done);
   [[nodiscard]] std::uint64_t next_tag(Miner& own);
@@ -117,9 +126,10 @@ class ChunkBook {
 
   // These members describe the chunks since begin().
   std::size_t first_update_ = 0, end_of_updates_ = 0;
-  std::vector<VirtualTime> counted_at_;  // [updates]; kNever if it does not count
-  std::vector<std::size_t> in_vain_;     // updates that miners have finished, and that do not count
-  std::vector<std::size_t> vacant_;      // places in the plan
+  std::vector<VirtualTime> counted_at_;          // [updates]; kNever if it does not count
+  std::vector<std::size_t> in_vain_;             // updates that miners have finished, and that do not count
+  std::vector<std::size_t> vacant_;              // places in the plan
+  std::map<std::uint64_t, std::size_t> pieces_;  // the updates of those that count, by their first shards
   std::uint64_t errands_ = 0;
   VirtualTime last_counted_{};
 };

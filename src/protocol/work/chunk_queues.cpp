@@ -12,12 +12,6 @@ constexpr std::uint64_t kGuidedTurns = 12;  // A miner usually gets so many chun
 
 }  // namespace
 
-std::uint64_t usual_shards(const ProtocolConfig& protocol, std::uint64_t share, double cores) {
-  if (!protocol.dispatch) return std::max<std::uint64_t>(1, share);
-  if (protocol.dispatch->queue == QueueOrder::guided) return std::max<std::uint64_t>(1, share / kGuidedTurns);
-  return protocol.dispatch->chunk * static_cast<std::uint64_t>(cores);
-}
-
 // Only the last chunk of a queue is short. Backups begin when the queues are empty, so if each miner has one open chunk
 // and none returns, there are few. A chunk that returns leaves its place in the plan to the next one.
 std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners) {
@@ -32,9 +26,10 @@ std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_
   return rules.per_core ? std::clamp<std::uint64_t>(shards, 1, static_cast<std::uint64_t>(cores)) : 1;
 }
 
-ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own,
+ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
                          ReturnedChunks::OthersCanWork others_can_work)
     : rules_(*protocol.dispatch),
+      backups_(backups),
       most_returns_(protocol.reassign),
       replicas_(static_cast<std::uint8_t>(std::clamp<std::size_t>(own.size(), 1, protocol.replication.copies) - 1)),
       places_(own.size()),
@@ -79,14 +74,42 @@ std::optional<std::size_t> ChunkQueues::chunk_to_replicate(std::optional<std::ui
   return std::nullopt;
 }
 
+bool ChunkQueues::holds(std::uint32_t place, std::size_t chunk) const {
+  for (std::optional next = chunk; next && !holders_.empty(); next = pieces_.parent_of(*next))
+    if (holders_.contains({*next, place})) return true;
+  return false;
+}
+
+std::uint64_t ChunkQueues::uncut_shards(std::size_t chunk) const {
+  const BackupPieces::Node* const node = pieces_.find(chunk);
+  return node != nullptr ? node->uncut : chunks_[chunk].shards.count;
+}
+
+// A piece that has failed may be cut again, while the chunk above it is awaited.
 std::optional<std::size_t> ChunkQueues::chunk_to_back_up(std::optional<std::uint32_t> place) {
   if (waiting_shards_ > 0 || rules_.backups == 0) return std::nullopt;
-  for (std::size_t chunk = oldest_; chunk < chunks_.size(); ++chunk) {
-    const bool is_wanted = chunks_[chunk].is_open() && chunks_[chunk].backups < rules_.backups;
-    if (is_wanted && !(place && holds(*place, chunk))) return chunk;
-    if (!is_wanted && chunk == oldest_) ++oldest_;
+  const auto is_wanted = [this](std::size_t chunk) {
+    return (chunks_[chunk].is_open() || pieces_.parent_of(chunk)) && chunks_[chunk].backups < rules_.backups &&
+           uncut_shards(chunk) > 0;
+  };
+  for (; listed_ < chunks_.size(); ++listed_)
+    if (is_wanted(listed_)) to_back_up_.emplace_hint(to_back_up_.end(), chunks_[listed_].backups, listed_);
+  for (auto next = to_back_up_.begin(); next != to_back_up_.end();) {
+    if (!is_wanted(next->second)) {
+      next = to_back_up_.erase(next);
+    } else if (place && holds(*place, next->second)) {
+      ++next;
+    } else {
+      return next->second;
+    }
   }
   return std::nullopt;
+}
+
+std::uint64_t ChunkQueues::shards_to_cut(std::uint32_t place) {
+  if (waiting_shards_ > 0 || chunk_to_replicate(place)) return waiting_shards_;
+  const std::optional<std::size_t> chunk = chunk_to_back_up(place);
+  return chunk ? uncut_shards(*chunk) : 0;
 }
 
 bool ChunkQueues::has_work_for(const Taker& taker) {
@@ -142,6 +165,19 @@ std::optional<WorkQueue::Offer> ChunkQueues::take_waiting(std::uint32_t place, s
   return cut(*queue, most, is_shared() ? Source::own : Source::stolen);
 }
 
+WorkQueue::Offer ChunkQueues::back_up(std::size_t chunk, std::uint64_t most) {
+  Chunk& whole = chunks_[chunk];
+  if (backups_ == Source::backup) {
+    ++whole.backups;
+    ++whole.awaited;
+    return {chunk, whole.shards, Source::backup};
+  }
+  const ShardRange shards = pieces_.cut(chunk, whole.shards, chunks_.size(), most);
+  chunks_.push_back({{shards, whole.returns}, static_cast<std::uint8_t>(whole.backups + 1)});
+  ++open_chunks_;
+  return {chunks_.size() - 1, shards, Source::piece};
+}
+
 // Replicas come first, so that all copies of a chunk are computed at about the same time.
 WorkQueue::Offer ChunkQueues::choose(const Taker& taker, std::uint64_t most) {
   if (const auto chunk = taker.reach != Reach::own && replicas_ > 0 ? chunk_to_replicate(taker.place) : std::nullopt) {
@@ -158,9 +194,7 @@ WorkQueue::Offer ChunkQueues::choose(const Taker& taker, std::uint64_t most) {
   }
   const auto chunk = chunk_to_back_up(taker.place);
   STAKEMINE_ASSERT(chunk.has_value(), "there is work for the miner");
-  ++chunks_[*chunk].backups;
-  ++chunks_[*chunk].awaited;
-  return {*chunk, chunks_[*chunk].shards, Source::backup};
+  return back_up(*chunk, most);
 }
 
 WorkQueue::Offer ChunkQueues::take(const Taker& taker, std::uint64_t most) {
@@ -169,20 +203,36 @@ WorkQueue::Offer ChunkQueues::take(const Taker& taker, std::uint64_t most) {
   return offer;
 }
 
+void ChunkQueues::close_with_pieces(std::size_t chunk) {
+  if (chunks_[chunk].is_open()) --open_chunks_;
+  chunks_[chunk].awaited = chunks_[chunk].replicas = 0;
+  failed_.erase(chunk);
+  for (const std::size_t piece : pieces_.dissolve(chunk)) close_with_pieces(piece);
+}
+
 // As without chunks, a replica that arrives before the round ends is paid, unless a backup has taken its place.
 WorkOutcome ChunkQueues::deliver(const Offer& offer, std::uint32_t place) {
   holders_.erase({offer.chunk, place});
   Chunk& chunk = chunks_[offer.chunk];
   if (chunk.is_open()) {
-    chunk.awaited = chunk.replicas = 0;
-    --open_chunks_;
-    failed_.erase(offer.chunk);
-    delivered_shards_ += chunk.shards.count;
-  } else if (replicas_ == 0 || offer.source == Source::backup || chunk.counted > replicas_) {
+    const BackupPieces::Node* const node = pieces_.find(offer.chunk);
+    delivered_shards_ += node != nullptr ? node->missing : chunk.shards.count;
+    close_with_pieces(node != nullptr ? pieces_.deliver(offer.chunk) : offer.chunk);
+  } else if (chunk.counted == 0 || offer.source == Source::backup || chunk.counted > replicas_) {
     return WorkOutcome::not_needed;
   }
   ++chunk.counted;
   return WorkOutcome::counted;
+}
+
+// Only those shards return that no piece has delivered, or may still deliver.
+void ChunkQueues::return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed) {
+  const ShardRange shards{chunks_[chunk].shards.first, uncut_shards(chunk)};
+  for (const std::size_t piece : pieces_.dissolve(chunk))
+    if (!chunks_[piece].is_open()) return_shards(piece, returns, failed);
+  if (returns > most_returns_ || shards.count == 0) return;
+  returned_.add({.shards = shards, .returns = returns, .failed = failed, .number = times_returned_++});
+  waiting_shards_ += shards.count;
 }
 
 void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
@@ -194,12 +244,10 @@ void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) 
   if (auto& places = failed_[offer.chunk]; std::ranges::count(places, place) == 0) places.push_back(place);
   if (chunk.is_open()) return;
   --open_chunks_;
-  ReturnedChunks::Places failed = std::move(failed_[offer.chunk]);
+  const ReturnedChunks::Places failed = std::move(failed_[offer.chunk]);
   failed_.erase(offer.chunk);
-  const std::uint32_t returns = chunk.returns + (retry == Retry::used ? 1 : 0);
-  if (returns > most_returns_) return;
-  returned_.add({.shards = chunk.shards, .returns = returns, .failed = std::move(failed), .number = times_returned_++});
-  waiting_shards_ += chunk.shards.count;
+  if (!pieces_.parent_of(offer.chunk))
+    return_shards(offer.chunk, chunk.returns + (retry == Retry::used ? 1 : 0), failed);
 }
 
 void ChunkQueues::excuse(std::uint32_t place) {

@@ -4,6 +4,7 @@
 
 #include "stakemine/protocol/protocol_config.hpp"
 
+#include "protocol/work/backup_pieces.hpp"
 #include "protocol/work/returned_chunks.hpp"
 #include "protocol/work/work_queue.hpp"
 
@@ -22,9 +23,6 @@ namespace stakemine::protocol {
 /// The chunks and copies in a round's plan: an upper bound for a fixed size, and an estimate if a policy sizes them.
 [[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
 
-/// The size of a usual assignment, ≥ 1, for a miner with this share of the round's shards.
-[[nodiscard]] std::uint64_t usual_shards(const ProtocolConfig& protocol, std::uint64_t share, double cores);
-
 /// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
 [[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
 
@@ -32,7 +30,8 @@ namespace stakemine::protocol {
 class ChunkQueues final : public WorkQueue {
  public:
   /// \param own [places] the shards of each miner. Of equally long queues, the first loses shards first.
-  ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own,
+  /// \param backups Source::backup or Source::piece.
+  ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
               ReturnedChunks::OthersCanWork others_can_work);
 
   [[nodiscard]] bool has_work_for(const Taker& taker) override;
@@ -51,6 +50,7 @@ class ChunkQueues final : public WorkQueue {
     return (waiting_shards_ == 0 && open_chunks_ == 0) || delivered_shards_ >= needed_shards_;
   }
   [[nodiscard]] std::uint64_t waiting_shards() const override { return waiting_shards_; }
+  [[nodiscard]] std::uint64_t shards_to_cut(std::uint32_t place) override;
 
  private:
   struct Queue {
@@ -58,7 +58,7 @@ class ChunkQueues final : public WorkQueue {
     std::uint32_t returns = 0;  // how often these shards have used a retry
   };
   struct Chunk : Queue {
-    std::uint8_t backups = 0;   // that were sent
+    std::uint8_t backups = 0;   // that were sent; of a piece, its depth
     std::uint8_t replicas = 0;  // that wait to be sent
     std::uint8_t awaited = 1;   // copies under way; this and `replicas` are 0 once one has arrived
     std::uint8_t counted = 0;   // copies that were paid
@@ -79,7 +79,9 @@ class ChunkQueues final : public WorkQueue {
     if (queues_[place].shards.count == 0) return false;
     return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(place) != nullptr;
   }
-  [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const { return holders_.contains({chunk, place}); }
+  /// Whether the miner computes the chunk, or one from which it was cut.
+  [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const;
+  [[nodiscard]] std::uint64_t uncut_shards(std::size_t chunk) const;
   void let_others_take(std::size_t queue);
   /// The queue from which a miner without work of its own takes.
   [[nodiscard]] std::optional<std::size_t> open_queue();
@@ -90,9 +92,13 @@ class ChunkQueues final : public WorkQueue {
   [[nodiscard]] Offer take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most);
   [[nodiscard]] std::optional<Offer> take_waiting(std::uint32_t place, std::uint64_t most);
   [[nodiscard]] Offer cut(std::size_t index, std::uint64_t most, Source source);
+  [[nodiscard]] Offer back_up(std::size_t chunk, std::uint64_t most);
   [[nodiscard]] Offer choose(const Taker& taker, std::uint64_t most);
+  void close_with_pieces(std::size_t chunk);
+  void return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed);
 
   DispatchConfig rules_;
+  Source backups_;
   std::uint32_t most_returns_;
   std::uint8_t replicas_;  // of each chunk, besides its first copy
   std::size_t places_;
@@ -101,7 +107,10 @@ class ChunkQueues final : public WorkQueue {
   std::vector<Queue> queues_;
   std::priority_queue<Length> lengths_;  // of the queues that others may take from, unless there is a shared one
   std::vector<Chunk> chunks_;            // the oldest first
-  std::size_t oldest_ = 0;               // No earlier chunk can get a backup.
+  // The depth and the number of the chunks that may get a backup, and of some others. It covers the first `listed_`.
+  std::set<std::pair<std::uint8_t, std::size_t>> to_back_up_;
+  std::size_t listed_ = 0;
+  BackupPieces pieces_;
   ReturnedChunks returned_;
   std::uint64_t times_returned_ = 0;
   std::map<std::size_t, ReturnedChunks::Places> failed_;  // by open chunk, if a miner has failed its shards

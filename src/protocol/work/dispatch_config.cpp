@@ -3,6 +3,13 @@
 #include "stakemine/protocol/protocol_config.hpp"
 
 namespace stakemine::protocol {
+namespace {
+
+void probe_under_guided(DispatchConfig& rules, const config::Value& given) {
+  if (rules.queue == QueueOrder::guided && given.find("probe") == nullptr) rules.probe = true;
+}
+
+}  // namespace
 
 std::span<const std::pair<std::string_view, QueueOrder>> enum_names(QueueOrder /*order*/) {
   static constexpr std::pair<std::string_view, QueueOrder> kNames[] = {
@@ -22,11 +29,13 @@ const config::ObjectDescription& DispatchConfig::description() {
                  "Whether a miner whose queue is empty gets shards from the end of the longest queue.")
           .field("backups", &DispatchConfig::backups,
                  "Maximum number of further copies of a chunk. If no shard waits, a free miner gets a copy of the "
-                 "oldest open chunk. The first response counts and is paid.",
+                 "oldest open chunk. The first response counts and is paid. With the queue \"guided\" or a policy for "
+                 "chunks, it gets only a piece of its own size.",
                  {.range = config::between(0, 64)})
           .field("probe", &DispatchConfig::probe,
                  "Whether an overdue miner is sent empty messages, and gets work again when it answers one. Otherwise "
-                 "it gets no more work in this round, unless it returns from a crash or a leave.")
+                 "it gets no more work in this round, unless it returns from a crash or a leave. With the queue "
+                 "\"guided\", the default is true.")
           .field("per_core", &DispatchConfig::per_core,
                  "Whether each core fetches its own chunks. Otherwise all cores of a miner wait for its slowest shard.")
           .field("prefetch", &DispatchConfig::prefetch,
@@ -41,6 +50,7 @@ const config::ObjectDescription& DispatchConfig::description() {
                  "For the queue \"guided\": a free miner gets its share of the waiting shards, divided by this. A "
                  "larger factor tolerates slower miners, and needs more chunks. Default: 3.",
                  {.range = config::between(1, 1000)})
+          .dependent_defaults<probe_under_guided>()
           .check([](const DispatchConfig& rules, const config::ReportError& report_error) {
             if (rules.queue != QueueOrder::by_stake && !rules.steal)
               report_error("steal", R"(cannot be false, because no miner owns a shared queue; remove it or "queue")");

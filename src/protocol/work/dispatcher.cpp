@@ -58,6 +58,7 @@ Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& total
   for (const Worker& worker : workers_) count_change(worker);
   if (depth_ > 1 || parts.presence.miners_can_fail()) timings_.resize(workers_.size());
   offers_.resize(workers_.size() * depth_);
+  largest_chunk_ = largest_chunk();
 }
 
 void Dispatcher::count_change(const Worker& worker) {
@@ -88,7 +89,7 @@ Request Dispatcher::hand_out(WorkQueue& queue, std::uint64_t most_chunks, Virtua
   queue_ = &queue;
   sizes_ = sizes;
   passed_over_.clear();
-  if (sizes != nullptr) sizes->begin_chunks();
+  if (sizes != nullptr) sizes->begin_chunks(miners_);
   book_.begin(most_chunks, now);
   return {.conversation = this};
 }
@@ -138,7 +139,10 @@ void Dispatcher::on_response(const Errand& errand, Post& post, VirtualTime now) 
     --awaited_;
     --worker.open;
     worker.missed_chunks = 0;
-    book_.arrive(errand.slot, queue_->deliver(offers_[errand.slot], worker.place), now);
+    const WorkOutcome outcome = queue_->deliver(offers_[errand.slot], worker.place);
+    book_.arrive(errand.slot, outcome, now);
+    if (outcome == WorkOutcome::counted && offers_[errand.slot].source == WorkQueue::Source::piece)
+      book_.note_piece(errand.slot);
     // With faults, a chunk may overtake one that was sent with it, but later ones must not keep a lost one open.
     if (depth_ > 1 && (worker.open == 0 || book_.sent(errand.slot) <= book_.sent(oldest_slot(index))))
       restart_deadline(index);
@@ -202,7 +206,7 @@ void Dispatcher::send_chunk(std::uint32_t index, std::uint64_t most) {
   const WorkQueue::Offer& offer = offers_[slot] = queue_->take(taker(worker), most);
   ++totals_.chunks;
   if (offer.source == stolen) totals_.stolen_shards += offer.shards.count;
-  if (offer.source == backup) totals_.backup_shards += offer.shards.count;
+  if (offer.source == backup || offer.source == piece) totals_.backup_shards += offer.shards.count;
   if (offer.source == returned) round_.record.metrics.add(kReassignedShards, offer.shards.count);
 
   Errand errand = book_.open(slot, {worker.miner, worker.place}, offer.shards, now_);
@@ -287,6 +291,11 @@ std::uint64_t Dispatcher::response_bytes(const Errand& errand) const {
   return errand.kind == MessageKind::probe ? 0 : book_.response_bytes(errand.slot);
 }
 
+std::optional<network::TcpConnections> Dispatcher::connection(const Errand& errand) const {
+  if (parts_.setup.tcp.config == nullptr || errand.kind == MessageKind::probe) return std::nullopt;
+  return book_.connection(errand.slot);
+}
+
 void Dispatcher::prefetch(std::uint32_t slot) const {
   __builtin_prefetch(&workers_[slot / depth_]);
   __builtin_prefetch(&offers_[slot]);
@@ -299,6 +308,7 @@ void Dispatcher::prefetch_rest(std::uint32_t slot, MessageKind kind) const {
   if (kind != MessageKind::response) return;
   queue_->prefetch(offers_[slot], worker.place);
   book_.prefetch_entries(slot);
+  if (sizes_ != nullptr) sizes_->prefetch(worker.miner);
 }
 
 Conversation::Computation Dispatcher::computation(const Errand& errand) {

@@ -86,6 +86,7 @@ class Dispatcher final : private Conversation {
   void end(Post& post, VirtualTime now) override;
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
+  [[nodiscard]] std::optional<network::TcpConnections> connection(const Errand& errand) const override;
   [[nodiscard]] bool keeps_order() const override { return depth_ > 1; }
   void prefetch(std::uint32_t slot) const override;
   void prefetch_rest(std::uint32_t slot, MessageKind kind) const override;
@@ -119,8 +120,12 @@ class Dispatcher final : private Conversation {
   void check_end();
 
   // These functions choose the size of a chunk. They are defined in dispatcher_sizes.cpp.
+  [[nodiscard]] std::uint64_t cores_of(const Worker& worker) const;
+  [[nodiscard]] std::uint64_t largest_chunk() const;
   /// Returns 0 if the worker shall stay idle.
   [[nodiscard]] std::uint64_t size_of_chunk(Worker& worker);
+  /// The worker has missed the deadline with so many shards. Returns whether its further chunks will be smaller.
+  [[nodiscard]] bool shrink_chunks(const Worker& worker, std::uint64_t missed);
   void count_presence(Worker& worker);
   void pass_over(std::uint32_t index);
   /// Offers work to the workers that were passed over, if the others cannot do it as planned.
@@ -160,6 +165,8 @@ class Dispatcher final : private Conversation {
   ChunkBook book_;
   std::vector<Machine> machines_;         // [places]; empty without `per_core`
   std::size_t usable_ = 0, trusted_ = 0;  // the usable workers, and the trusted ones among them
+  std::uint64_t largest_chunk_ = 0;
+  std::vector<std::uint64_t> shrunk_chunks_;  // [places] replaces that; empty until a deadline is missed
 
   // These members describe the current request.
   WorkQueue* queue_ = nullptr;

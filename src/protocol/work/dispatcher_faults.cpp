@@ -92,12 +92,14 @@ void Dispatcher::miss_deadline(std::uint32_t index) {
     waited_for_leaver_ = std::max(waited_for_leaver_, now_ - known);
   change_state(worker, [](Worker& own) { own.is_overdue = true; });
   ++worker.missed_chunks;
+  const bool can_shrink = shrink_chunks(worker, offers_[oldest].shards.count);
   if (rules_.per_core && machines_[worker.place].last_heard <= book_.sent(oldest))
     machines_[worker.place].is_silent = true;
   lose_chunks(index, kNever);
   queue_->abandon(worker.place);
   employ_idle_workers();
-  if (rules_.probe && worker.missed_chunks < patience() && !book_.is_too_slow(oldest) && !queue_->is_settled())
+  if (rules_.probe && worker.missed_chunks < patience() && (can_shrink || !book_.is_too_slow(oldest)) &&
+      !queue_->is_settled())
     send_probe(index);
 }
 

@@ -10,19 +10,35 @@
 
 namespace stakemine::protocol {
 
-std::uint64_t Dispatcher::size_of_chunk(Worker& worker) {
+std::uint64_t Dispatcher::cores_of(const Worker& worker) const {
   const Population& population = parts_.population;
-  const auto cores =
-      static_cast<std::uint64_t>(rules_.per_core ? 1 : population.groups[population.group[worker.miner]].host.cores);
-  const std::uint64_t usual = rules_.chunk * cores;
-  if (sizes_ == nullptr || queue_->waiting_shards() == 0) return usual;  // A copy has the size of its original.
-  count_presence(worker);                                                // It may have come back unnoticed.
-  return sizes_->chunk({.miner = worker.miner,
-                        .cores = cores,
-                        .waiting = queue_->waiting_shards(),
-                        .under_way = awaited_,
-                        .usual = usual},
-                       parts_.book.records(), now_);
+  if (rules_.per_core || population.has_plain_hosts) return 1;
+  return static_cast<std::uint64_t>(population.groups[population.group[worker.miner]].host.cores);
+}
+
+// Rounding up to the cores of the smallest machine costs no checker any time.
+std::uint64_t Dispatcher::largest_chunk() const {
+  std::uint64_t cores = UINT32_MAX;
+  for (const Worker& worker : workers_) cores = std::min(cores, cores_of(worker));
+  return (parts_.extra_work.largest_piece_among(miners_) + cores - 1) / cores * cores;
+}
+
+std::uint64_t Dispatcher::size_of_chunk(Worker& worker) {
+  const std::uint64_t cores = cores_of(worker), usual = rules_.chunk * cores;
+  const std::uint64_t waiting = sizes_ != nullptr ? queue_->shards_to_cut(worker.place) : 0;
+  if (waiting == 0) return usual;  // A copy has the size of its original.
+  count_presence(worker);          // It may have come back unnoticed.
+  const std::uint64_t shards =
+      sizes_->chunk({.miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = awaited_, .usual = usual},
+                    parts_.book.records(), now_);
+  return std::min(shards, shrunk_chunks_.empty() ? largest_chunk_ : shrunk_chunks_[worker.place]);
+}
+
+bool Dispatcher::shrink_chunks(const Worker& worker, std::uint64_t missed) {
+  if (sizes_ == nullptr) return false;
+  shrunk_chunks_.resize(miners_.size(), largest_chunk_);
+  shrunk_chunks_[worker.place] = std::min(shrunk_chunks_[worker.place], std::max(cores_of(worker), missed / 2));
+  return missed > cores_of(worker);
 }
 
 void Dispatcher::count_presence(Worker& worker) {

@@ -5,30 +5,40 @@
 /// A free miner with the share w of the weights gets ⌊w · max(waiting / factor, least)⌋ shards. `least` is 2 % of the
 /// round's shards, or more, so that the miner at the weighted median gets one. Rounding down leaves the smallest miners
 /// idle; one shard more would make everybody wait for them. With several cores, the rule holds for each core.
+///
+/// The shares count absent miners too, because a chunk cannot be taken back when they come. Only the median is among
+/// those that are present.
 #pragma once
 
 #include "stakemine/stake/allocation_policy.hpp"
 
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
 
-class GuidedChunks final : public stake::ChunkPolicy {
- public:
-  explicit GuidedChunks(std::optional<double> factor) : factor_(factor.value_or(3)) {}
+/// Returns the largest value that half of the weights reach. \param weighted values with their weights; not empty.
+[[nodiscard]] double median_by_weight(std::vector<std::pair<double, double>> weighted);
 
-  /// Only notes the weights.
-  void weigh(const stake::AllocationRound& round, std::span<double> weights) override;
-  /// O(1), and O(n log n) whenever a quarter of the weights has left or come back.
-  [[nodiscard]] std::int64_t chunk(const stake::AllocationRound& round, const stake::FreeMiner& free) override;
+class GuidedChunks {
+ public:
+  static constexpr double kDefaultFactor = 3;
+
+  explicit GuidedChunks(std::optional<double> factor) : factor_(factor.value_or(kDefaultFactor)) {}
+
+  /// \param weights [n], which must last for the round. \param all their sum over the miners that take part in it.
+  void begin_round(std::span<const std::uint64_t> weights, double all);
+  /// O(1), and O(n log n) whenever a fifth of the weights has left or come back.
+  [[nodiscard]] std::uint64_t chunk(const stake::AllocationRound& round, const stake::FreeMiner& free);
 
  private:
   void find_median(const stake::AllocationRound& round);
 
   double factor_;
-  std::vector<double> weights_;
+  std::span<const std::uint64_t> weights_;
+  double all_ = 0;
   double total_ = 0;           // of the miners that were present when the median was found
   double median_of_core_ = 0;  // half of that total is on cores with at least this weight
 };

@@ -41,7 +41,8 @@ MinerSpeeds::MinerSpeeds(const Population& population, const Workload& workload,
 }
 
 void MinerSpeeds::serialize(Archive& archive) {
-  archive(measured_);
+  archive(measured_, doubts_);
+  for (Tally& tally : tallies_) archive(tally.earlier_speed);  // An asynchronous update may still be rejected.
   if (!skipped_.empty()) archive(skipped_);
 }
 
@@ -54,6 +55,28 @@ void MinerSpeeds::raise_skipped(std::span<double> speeds) const {
   for (std::size_t miner = 0; miner < skipped_.size(); ++miner)
     if (measured_[miner] > 0 && measured_[miner] < usual)
       speeds[miner] = std::min(usual, measured_[miner] * (1.0 + skipped_[miner]));
+}
+
+void MinerSpeeds::reject(MinerIndex miner) {
+  if (measured_.empty()) return;
+  doubts_.resize(measured_.size());
+  const double earlier = tallies_[miner].earlier_speed;
+  doubts_[miner] = {std::min(doubts_[miner].most_speed, earlier > 0 ? earlier : kFastestSpeed), true};
+}
+
+void MinerSpeeds::confirm(MinerIndex miner) {
+  if (!doubts_.empty() && doubts_[miner].most_speed < HUGE_VAL) doubts_[miner] = {measured_[miner], false};
+}
+
+void MinerSpeeds::limit_doubted(std::span<double> speeds) const {
+  std::vector<double> trusted;
+  for (std::size_t miner = 0; miner < doubts_.size(); ++miner) {
+    speeds[miner] = std::min(speeds[miner], doubts_[miner].most_speed);
+    if (!doubts_[miner].is_caught) trusted.push_back(speeds[miner]);
+  }
+  const double usual = trusted.empty() ? std::ranges::min(speeds) : median_of_measured(std::move(trusted));
+  for (std::size_t miner = 0; miner < doubts_.size(); ++miner)
+    if (doubts_[miner].is_caught) speeds[miner] = std::min(speeds[miner], usual);
 }
 
 std::vector<double> MinerSpeeds::speeds() const {
@@ -75,6 +98,7 @@ void MinerSpeeds::offer_work(std::span<const std::uint64_t> weights) {
 void MinerSpeeds::weigh(std::span<std::uint64_t> weights) const {
   std::vector<double> products = speeds();
   raise_skipped(products);
+  if (!doubts_.empty()) limit_doubted(products);
   for (std::size_t miner = 0; miner < products.size(); ++miner) products[miner] *= static_cast<double>(weights[miner]);
   stake::round_weights(products, weights);
 }

@@ -8,6 +8,7 @@
 #include "stakemine/stake/allocation_config.hpp"
 #include "stakemine/stake/apportionment.hpp"
 
+#include <cmath>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -30,6 +31,9 @@ namespace stakemine::protocol {
 /// A miner that gets no shards is not measured again. A random apportionment gives it some sooner or later. With any
 /// other, its speed counts k + 1 times after k such rounds, up to the median of the miners that have worked. It is then
 /// tried about as often as by chance.
+///
+/// A cheat may answer without computing. So once work of a miner was rejected, only work that passes a check can raise
+/// its speed. Until then, it counts as no faster than before, and than the median of the miners that were not caught.
 class MinerSpeeds final : public WorkObserver {
  public:
   /// \param population, workload must outlive this. \param source is not `none`. \param tree if there is one, each
@@ -54,6 +58,10 @@ class MinerSpeeds final : public WorkObserver {
   void update_speeds();
   /// Measures a miner by this assignment alone.
   void measure(const Assignment& assignment);
+  /// The miner's latest work was rejected.
+  void reject(MinerIndex miner);
+  /// It has passed a check.
+  void confirm(MinerIndex miner);
 
   void run_begins(const RunInfo& /*run*/) override {}
   [[nodiscard]] bool observes(Round /*round*/) override { return !measured_.empty(); }
@@ -70,7 +78,15 @@ class MinerSpeeds final : public WorkObserver {
     double earlier_speed = 0;
   };
 
+  struct Doubt {
+    double most_speed = HUGE_VAL;
+    bool is_caught = false;  // and has passed no check since
+
+    void serialize(Archive& archive) { archive(most_speed, is_caught); }
+  };
+
   [[nodiscard]] std::vector<double> speeds() const;
+  void limit_doubted(std::span<double> speeds) const;
   void raise_skipped(std::span<double> speeds) const;
   /// The shards of mean length that all cores together could compute in the time that the assignment needs.
   [[nodiscard]] double load_of(const Assignment& assignment) const;
@@ -84,6 +100,7 @@ class MinerSpeeds final : public WorkObserver {
   const network::TreeNetwork* tree_;
   std::vector<double> measured_;        // [miners] shards/s, 0 if not measured yet; empty if speeds are nominal
   std::vector<Tally> tallies_;          // [miners] of the current round
+  std::vector<Doubt> doubts_;           // [miners]; empty until work is rejected
   std::vector<std::uint32_t> skipped_;  // [miners] offers since the latest shards; empty if not needed
 };
 

@@ -16,15 +16,14 @@ void ModelHolders::begin_round(const Workload& workload) {
   }
 }
 
-// An assignment contains the model once for each update that it asks for.
 void ModelHolders::send_changes(const Workload& workload, const WorkPlan& plan, Assignments& assignments) const {
   const std::uint64_t whole_bytes = workload.assignment_bytes({});
   const std::uint64_t change_bytes = workload.model_change_bytes().value_or(whole_bytes);
   for (std::size_t i = 0; i < assignments.size(); ++i) {
-    const std::size_t first = assignments.first_update_of(i), updates = assignments.end_of(i) - first;
+    const std::size_t first = assignments.first_update_of(i), models = assignments.models_of(i);
     const MinerIndex miner = plan.miner[first];
     const std::uint64_t model_bytes = left_bytes_[miner] == 0 ? change_bytes : needed_bytes_[miner];
-    assignments.bytes[i] = assignments.bytes[i] - updates * whole_bytes + updates * model_bytes;
+    assignments.bytes[i] = assignments.bytes[i] - models * whole_bytes + models * model_bytes;
   }
 }
 

@@ -5,6 +5,18 @@
 #include <utility>
 
 namespace stakemine::protocol {
+namespace {
+
+void keep_worst_of_each_miner(std::vector<incentive::Offence>& offences, MinerIndex miners) {
+  using incentive::Offence;
+  std::ranges::stable_sort(offences, {}, [](const Offence& one) { return std::pair{one.offender, -one.fraction}; });
+  const auto is_same_miner = [&](const Offence& a, const Offence& b) {
+    return a.offender == b.offender && a.offender < miners;
+  };
+  offences.erase(std::unique(offences.begin(), offences.end(), is_same_miner), offences.end());
+}
+
+}  // namespace
 
 OffenceBook::OffenceBook(RunParts& parts)
     : parts_(parts), penalties_(parts.payroll.setup().slashing.value_or(incentive::SlashingConfig{})) {
@@ -21,6 +33,7 @@ OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
     judged.offenders.push_back(offence.holder);
     if (parts_.payroll.setup().slashing) judged.slashed.push_back(with_penalty(offence, round.number));
   }
+  if (parts_.setup.protocol.pieces) keep_worst_of_each_miner(judged.slashed, parts_.population.size());
   std::ranges::stable_sort(judged.slashed, {}, &incentive::Offence::kind);
   count_misses(round);
   if (parts_.payroll.ends_epoch(round.number)) {

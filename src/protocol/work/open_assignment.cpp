@@ -14,7 +14,7 @@ TimesAlone times_alone(const WorkExchange& exchange, MinerIndex miner, const Usu
   const Workload& workload = *setup.workload;
   const auto on_link = [&](const Population::LinkBytes& bytes) {
     return duration_from_seconds(setup.population->latency_s[miner] +
-                                 own_link_s(*setup.population, setup.tcp, miner, bytes));
+                                 own_link_s(*setup.population, usual.tcp.value_or(setup.tcp), miner, bytes));
   };
   const auto whole_model = static_cast<double>(workload.assignment_bytes({}));
   const double model = usual.model_bytes ? static_cast<double>(*usual.model_bytes) : whole_model;

@@ -3,6 +3,7 @@
 /// use this, and differ only in when they send and how long they wait.
 #pragma once
 
+#include "stakemine/network/tcp_config.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "protocol/work/node_faults.hpp"
@@ -33,8 +34,9 @@ struct UsualWork {
   Round round = 0;      ///< keys its slowdown
   double share = 1;     ///< as in AssignedWork, like the next one
   bool is_on_one_core = false;
-  std::optional<std::uint64_t> model_bytes{};  ///< that it has to download; absent: the whole model
-  VirtualTime from{};                          ///< when the deadline began
+  std::optional<std::uint64_t> model_bytes{};    ///< that it has to download; absent: the whole model
+  VirtualTime from{};                            ///< when the deadline began
+  std::optional<network::TcpConnections> tcp{};  ///< absent: as in a usual round
 };
 
 /// An assignment that has ended, and is not in the book yet.

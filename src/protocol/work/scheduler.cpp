@@ -78,9 +78,6 @@ void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights
   }
   if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
   std::ranges::copy(weights_, weights.begin());
-  if (!guided_) return;
-  std::vector<double> as_numbers(weights.begin(), weights.end());
-  guided_->weigh(known({}, occasion.now), as_numbers);
 }
 
 void Scheduler::ask_for_weights(VirtualTime now) {
@@ -104,7 +101,11 @@ void Scheduler::ask_for_weights(VirtualTime now) {
   stake::round_weights(chosen, weights_);
 }
 
-void Scheduler::begin_chunks() {
+void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
+  stake::Uint128 all = 0;
+  for (const MinerIndex miner : miners) all += weights_[miner];
+  if (guided_) guided_->begin_round(weights_, static_cast<double>(all));
+  speed_per_weight_.reset();
   std::ranges::fill(present_, 0);
   workers_.assign(present_.size(), 0);
   present_weight_ = most_weight_ = shown_ = 0;
@@ -124,9 +125,20 @@ bool Scheduler::has_lost_much_weight() {
   return true;
 }
 
+double Scheduler::expected_speed_flops(MinerIndex miner) {
+  if (!speed_per_weight_) {
+    std::vector<std::pair<double, double>> miners;
+    for (MinerIndex other = 0; other < weights_.size(); ++other)
+      if (const auto weight = static_cast<double>(weights_[other]); weight > 0)
+        miners.emplace_back(setup_.population->nominal_speed_flops(other) / weight, weight);
+    speed_per_weight_ = median_by_weight(std::move(miners));
+  }
+  return *speed_per_weight_ * static_cast<double>(weights_[miner]);
+}
+
 std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now) {
   free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
-  if (guided_) free.usual = static_cast<std::uint64_t>(guided_->chunk(known({}, now), free));
+  if (guided_) free.usual = guided_->chunk(known({}, now), free);
   if (chunk_policy_ == nullptr) return free.usual;
   std::vector<stake::PastAssignment> ended;
   std::ranges::transform(of_round.subspan(std::exchange(shown_, of_round.size())), std::back_inserter(ended),

@@ -54,14 +54,21 @@ class Scheduler final : public HistoryObserver {
 
   // The rest is for the chunks of a round.
   [[nodiscard]] bool sizes_chunks() const { return guided_ || chunk_policy_ != nullptr; }
-  /// Nobody is present after this call, until count_worker() says so.
-  void begin_chunks();
+  /// Nobody is present after this call, until count_worker() says so. \param miners that take part in the round.
+  void begin_chunks(std::span<const MinerIndex> miners);
   /// \param change 1 if one more worker of the miner can get chunks, −1 if one fewer can.
   void count_worker(MinerIndex miner, int change);
   /// Whether a quarter of the weights has failed or left since this last returned true.
   [[nodiscard]] bool has_lost_much_weight();
   /// \param free all but its share. \param of_round the records of this round so far.
   [[nodiscard]] std::uint64_t chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now);
+  /// Only for speed: chunk() will follow soon.
+  [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
+    __builtin_prefetch(&weights_[miner]);
+    __builtin_prefetch(&cores_[miner]);
+  }
+  /// The speed that the miner would have at the median speed per weight.
+  [[nodiscard]] double expected_speed_flops(MinerIndex miner);
   /// Ends the run with an error. \param what continues a sentence whose subject is the user's policy.
   [[noreturn]] void fail(std::string_view what) const;
 
@@ -84,7 +91,8 @@ class Scheduler final : public HistoryObserver {
   std::vector<std::uint64_t> weights_;
   std::vector<int> workers_;  // that can get chunks
   stake::Uint128 present_weight_ = 0, most_weight_ = 0;
-  std::size_t shown_ = 0;  // records of this round that chunk() has passed on
+  std::optional<double> speed_per_weight_;  // the median, once it was needed
+  std::size_t shown_ = 0;                   // records of this round that chunk() has passed on
 };
 
 }  // namespace stakemine::protocol

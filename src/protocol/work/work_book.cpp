@@ -73,7 +73,8 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   if (revision.outcome != WorkOutcome::counted && paid_lengths_) paid_lengths_->refuse(miner, shards);
   const bool is_missed = revision.outcome == WorkOutcome::down || revision.outcome == WorkOutcome::late;
   if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
-  if (revision.outcome == WorkOutcome::lost) excuse(miner);
+  if (revision.outcome == WorkOutcome::lost || revision.outcome == WorkOutcome::not_needed) excuse(miner);
+  if (revision.outcome == WorkOutcome::rejected) tell_rejection_(miner);
   if (!keeps_history()) return;
   for (; indexed_ < records_.size(); ++indexed_)
     by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
@@ -96,6 +97,7 @@ void WorkBook::screen(const RoundState& round) {
     const MinerIndex miner = refused.emplace_back(round.plan.miner[update]);
     of_round_[WorkOutcome::counted] -= round.accepted_work[miner];
     of_round_[WorkOutcome::rejected] += round.accepted_work[miner];
+    tell_rejection_(miner);
   }
   std::sort(refused.begin(), refused.end());
   useful_.reject(refused);

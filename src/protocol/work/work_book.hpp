@@ -10,6 +10,7 @@
 #include "protocol/work/paid_lengths.hpp"
 #include "protocol/work/useful_tally.hpp"
 
+#include <functional>
 #include <map>
 #include <utility>
 #include <vector>
@@ -57,6 +58,8 @@ class WorkBook {
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr; }
   /// From here on, the scheduler gets the records too. It must outlive this.
   void show_to(HistoryObserver& scheduler) { scheduler_ = &scheduler; }
+  /// From here on, this function learns whose work is rejected.
+  void on_rejection(std::function<void(MinerIndex)> tell) { tell_rejection_ = std::move(tell); }
   /// From here on, a range that continues at shard 0 has two records in the history. \param shards of a round.
   void split_ranges_at(std::uint64_t shards) { wraps_at_ = shards; }
   /// Those of the current round, if keeps_history().
@@ -99,6 +102,7 @@ class WorkBook {
   Downtime* downtime_;
   HistoryObserver* history_;
   HistoryObserver* scheduler_ = nullptr;
+  std::function<void(MinerIndex)> tell_rejection_ = [](MinerIndex) {};
   std::optional<std::uint64_t> wraps_at_;
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
   std::vector<double> compute_s_, shards_done_;  // [miners]

@@ -25,7 +25,9 @@ class WorkQueue {
     std::uint32_t place = 0;
     Reach reach = Reach::everything;
   };
-  enum class Source : std::uint8_t { own, stolen, returned, replica, backup };
+  /// A `backup` repeats a whole chunk, and a `piece` a part of one. The chunk's own result replaces those of its
+  /// pieces.
+  enum class Source : std::uint8_t { own, stolen, returned, replica, backup, piece };
   struct Offer {
     std::size_t chunk = 0;  ///< the same for all copies
     ShardRange shards{};
@@ -61,6 +63,8 @@ class WorkQueue {
   [[nodiscard]] virtual bool is_settled() const = 0;
   /// The shards that have not been sent.
   [[nodiscard]] virtual std::uint64_t waiting_shards() const = 0;
+  /// The shards from which the miner's next chunk is cut; 0 if it gets a whole copy.
+  [[nodiscard]] virtual std::uint64_t shards_to_cut(std::uint32_t /*place*/) { return 0; }
 };
 
 }  // namespace stakemine::protocol

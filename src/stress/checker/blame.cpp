@@ -23,11 +23,14 @@ class OwnLateness {
   explicit OwnLateness(const CheckedRun& run) : run_(run), limit_s_(run.deadline_s), is_known_(is_known(run)) {
     if (const auto* const tree = run.config.exchange.pattern.options_as<network::TreeOptions>())
       limit_s_ = std::min(limit_s_, tree->wait_s.value_or(kNoTime));
-    // The history does not show which of the first ranges is the miner's own, so the largest one stands for it.
-    for (const CheckedRound& round : run.rounds)
-      for (const HistoryRow& row : round.rows)
-        if (run.is_asynchronous || run.has_own_clocks || row.sent_s == round.rows.front().sent_s)
-          own_shards_[key_of(row)] = std::max(own_shards_[key_of(row)], row.shards);
+    // With replicas, the history does not show which range is the miner's own, so the largest one stands for it.
+    for (const Assignment& work : run.assignments) {
+      if (!run.is_asynchronous && !run.has_own_clocks && work.sent_s != run.rounds[work.round - 1].rows.front().sent_s)
+        continue;
+      const std::uint64_t shards =
+          run.config.protocol.pieces ? work.shards : std::ranges::max(work.ranges, {}, &HistoryRow::shards).shards;
+      own_shards_[key_of(work)] = std::max(own_shards_[key_of(work)], shards);
+    }
   }
 
   [[nodiscard]] bool is_possible(const HistoryRow& row) const {
@@ -57,6 +60,7 @@ class OwnLateness {
     return {run_.is_asynchronous ? 0 : row.round, row.miner};
   }
   [[nodiscard]] double own_shards(const HistoryRow& row) const {
+    if (run_.has_sized_chunks) return static_cast<double>(row.shards);
     if (run_.is_dispatched)
       return static_cast<double>(run_.config.protocol.dispatch->chunk) * run_.cores_of_assignment(row.miner);
     const auto found = own_shards_.find(key_of(row));

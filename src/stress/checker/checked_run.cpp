@@ -41,9 +41,9 @@ auto message_key(const HistoryRow& row) {
 }
 
 // A range that continues at shard 0 after the last shard has two rows. Two ranges that meet there also stand apart, but
-// an asynchronous assignment has only one range.
+// an asynchronous assignment has only one range, and pieces may end anywhere.
 std::vector<HistoryRow> with_joined_ranges(const std::vector<HistoryRow>& rows, std::uint64_t shards,
-                                           bool is_asynchronous) {
+                                           const protocol::ProtocolConfig& rules) {
   const auto is_last = [&](const HistoryRow& row) {
     return row.first_shard > 0 && row.first_shard + row.shards == shards;
   };
@@ -53,7 +53,7 @@ std::vector<HistoryRow> with_joined_ranges(const std::vector<HistoryRow>& rows, 
   };
   std::set<std::pair<std::uint64_t, std::uint64_t>> apart;  // round and first shard
   for (std::size_t index = 0; index < rows.size(); ++index)
-    if (!is_asynchronous && is_last(rows[index]) && !continues(index))
+    if (!rules.is_asynchronous() && !rules.pieces && is_last(rows[index]) && !continues(index))
       apart.emplace(rows[index].round, rows[index].first_shard);
   std::vector<HistoryRow> joined;
   for (std::size_t index = 0; index < rows.size(); ++index) {
@@ -161,9 +161,8 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       population(experiment::build_population(config, config.network.make()->link())),
       costs(config),
       outages(list_outages(config, end_s())),
-      rows(costs.may_wrap() && !is_dispatched
-               ? with_joined_ranges(tables.history, costs.shards(), config.protocol.is_asynchronous())
-               : tables.history),
+      rows(costs.may_wrap() && !is_dispatched ? with_joined_ranges(tables.history, costs.shards(), config.protocol)
+                                              : tables.history),
       first_rejection(population.size(), UINT64_MAX) {
   for (HistoryRow& row : rows) row.is_dropped = is_dropped_by_leader(*this, row);
   std::ranges::stable_sort(rows, {}, message_key);

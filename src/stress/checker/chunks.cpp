@@ -8,6 +8,10 @@
 namespace stakemine::stress::checker {
 namespace {
 
+bool has_arrived(const HistoryRow& row) {
+  return row.arrived_s != kNoTime;
+}
+
 // A chunk can end at the moment at which it is sent, and be sent again at once.
 void sort_by_sending(Chunks& chunks) {
   std::ranges::stable_sort(chunks, {}, [](const Assignment* work) {
@@ -62,6 +66,13 @@ void check_outcome_of_chunk(const ChunkRound& chunks, const Assignment& work, co
   } else if (work.outcome == Outcome::not_needed) {
     law.expect(not_after(std::min(first_s, chunks.quorum_s), work.ended_s), "a chunk is needed until a copy arrives",
                work, first_s);
+    // Only a piece of a larger chunk is replaced after its arrival.
+    const double taken_s = chunks.first_taken.of(work);
+    const bool may_be_piece = chunks.run.has_sized_chunks && chunks.rules.backups > 0;
+    if (has_arrived(work))
+      law.expect(not_after(std::min(taken_s, chunks.quorum_s),
+                           may_be_piece ? chunks.round.waits.front().ended_s : work.ended_s),
+                 "a result is needed unless another one counts for its shards", work, taken_s);
   } else {
     law.expect(work.arrived_s == kNoTime, "a chunk that arrives in time is taken", work);
   }
@@ -73,30 +84,13 @@ void check_outcome_of_chunk(const ChunkRound& chunks, const Assignment& work, co
 class Attempts {
  public:
   Attempts(const ChunkRound& chunks, const LawCheck& law)
-      : chunks_(chunks), rules_(chunks.run.config.protocol), law_(law) {}
+      : chunks_(chunks), rules_(chunks.run.config.protocol), law_(law), latest_(chunks.spans.size()) {}
 
   /// Returns whether its shards are sent for the first time.
   bool add(const Assignment& work) {
-    const std::uint64_t end_shard = work.first_shard + work.shards;
-    const auto next = latest_.upper_bound(work.first_shard);
-    const bool is_first = next == latest_.begin() || std::prev(next)->second.end_shard <= work.first_shard;
-    Attempt own{.end_shard = end_shard, .ended_s = work.ended_s, .is_free = chunks_.ends_with_another(work)};
-    if (!is_first) {
-      Attempt& earlier = std::prev(next)->second;
-      if (work.sent_s < earlier.ended_s) {
-        add_copy(work, earlier);
-        return false;
-      }
-      own.sendings = earlier.sendings + (earlier.is_free ? 0 : 1);
-      // A backup can also be sent at the very moment at which the chunk ends, and a replica later still.
-      const bool may_be_copy = replicas() > 0 || (work.sent_s == earlier.ended_s && earlier.copies < backups());
-      own.returns = earlier.returns + (may_be_copy || earlier.is_free ? 0 : 1);
-      law_.expect(own.returns <= rules_.reassign && own.sendings < (1 + rules_.reassign) * (1 + replicas() + backups()),
-                  "a chunk returns no more often than allowed", work);
-      if (earlier.end_shard > end_shard) latest_[end_shard] = earlier;
-      earlier.end_shard = work.first_shard;
-    }
-    latest_[work.first_shard] = own;
+    const std::vector<std::size_t> spans = chunks_.spans.of(work);
+    const bool is_first = std::ranges::none_of(spans, [this](std::size_t span) { return latest_[span].has_value(); });
+    for (const std::size_t span : spans) add_attempt(work, latest_[span]);
     // A copy that is sent together with its chunk has the size for the other miner.
     const double most = chunks_.run.cores_of_assignment(work.miner) * static_cast<double>(chunks_.rules.chunk);
     if (backups() + replicas() == 0 && !chunks_.run.has_sized_chunks)
@@ -107,13 +101,27 @@ class Attempts {
 
  private:
   struct Attempt {
-    std::uint64_t end_shard = 0, sendings = 0, returns = 0, copies = 0;
+    std::uint64_t sendings = 0, returns = 0, copies = 0;
     double ended_s = 0;
     bool is_free = false;  // It may have returned without using a retry.
   };
 
   [[nodiscard]] std::uint64_t replicas() const { return rules_.replication.copies - 1; }
   [[nodiscard]] std::uint64_t backups() const { return chunks_.rules.backups; }
+
+  void add_attempt(const Assignment& work, std::optional<Attempt>& earlier) {
+    if (earlier && work.sent_s < earlier->ended_s) return add_copy(work, *earlier);
+    Attempt own{.ended_s = work.ended_s, .is_free = chunks_.ends_with_another(work)};
+    if (earlier) {
+      own.sendings = earlier->sendings + (earlier->is_free ? 0 : 1);
+      // A backup can also be sent at the very moment at which the chunk ends, and a replica later still.
+      const bool may_be_copy = replicas() > 0 || (work.sent_s == earlier->ended_s && earlier->copies < backups());
+      own.returns = earlier->returns + (may_be_copy || earlier->is_free ? 0 : 1);
+      law_.expect(own.returns <= rules_.reassign && own.sendings < (1 + rules_.reassign) * (1 + replicas() + backups()),
+                  "a chunk returns no more often than allowed", work);
+    }
+    earlier = own;
+  }
 
   void add_copy(const Assignment& work, Attempt& earlier) {
     ++earlier.copies;
@@ -128,7 +136,7 @@ class Attempts {
   const ChunkRound& chunks_;
   const protocol::ProtocolConfig& rules_;
   const LawCheck& law_;
-  std::map<std::uint64_t, Attempt> latest_;  // by first shard; the ranges are disjoint
+  std::vector<std::optional<Attempt>> latest_;  // [spans]
   double first_backup_s_ = kNoTime;
 };
 
@@ -138,16 +146,21 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
     : run(its_run),
       round(its_round),
       rules(*run.config.protocol.dispatch),
-      first(round),
-      first_check(round, round.waits.front().ended_s),
+      spans(run, round),
+      first(round, spans, has_arrived),
+      first_taken(round, spans, was_taken),
+      first_check(
+          round, spans,
+          [this](const HistoryRow& row) { return was_taken(row) && row.arrived_s > round.waits.front().ended_s; }),
       first_work(round.waits.front().assignments) {
   const protocol::ProtocolConfig& protocol = run.config.protocol;
   const double share = protocol.quorum.value_or(1 / (1 + protocol.over_provisioning));
   const double needed = std::ceil(share * static_cast<double>(round.shards) - 1e-9);
-  std::map<std::uint64_t, bool> has_arrived;
+  std::set<std::size_t> arrived;
   for (const Assignment* work : first_work) {  // They are still in the order of arrival.
-    if (!was_taken(*work) || std::exchange(has_arrived[work->first_shard], true)) continue;
-    delivered += static_cast<double>(work->shards);
+    if (!has_arrived(*work)) continue;
+    for (const std::size_t span : spans.of(*work))
+      if (arrived.insert(span).second) delivered += static_cast<double>(spans.shards(span));
     if (share < 1 && delivered >= needed) quorum_s = std::min(quorum_s, work->arrived_s);
   }
   sort_by_sending(first_work);
@@ -209,7 +222,8 @@ double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law) {
 
 double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round) {
   if (!run.config.protocol.verification) return kNoTime;
-  const FirstResponses first{round};
+  const ShardSpans spans{run, round};
+  const FirstResponses first{round, spans, has_arrived};
   double end_s = 0;
   for (const HistoryRow& row : round.rows)
     if (row.sent_s < first.of(row) || row.sent_s < end_s) end_s = std::max(end_s, row.ended_s);

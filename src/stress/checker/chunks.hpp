@@ -2,7 +2,7 @@
 /// The chunks of one round of /protocol/dispatch, as its history shows them.
 #pragma once
 
-#include "stress/checker/checked_run.hpp"
+#include "stress/checker/shard_spans.hpp"
 
 #include <map>
 #include <set>
@@ -12,20 +12,27 @@ namespace stakemine::stress::checker {
 
 using Chunks = std::vector<const Assignment*>;  ///< in the order of sending
 
-/// When the first update of each chunk was taken, after a given time.
+/// When the first result for each shard has arrived, among some rows.
 class FirstResponses {
  public:
-  explicit FirstResponses(const CheckedRound& round, double after_s = -kNoTime) {
+  /// \param spans must outlive this.
+  template <class IsWanted>
+  FirstResponses(const CheckedRound& round, const ShardSpans& spans, const IsWanted& is_wanted)
+      : spans_(spans), times_s_(spans.size(), kNoTime) {
     for (const HistoryRow& row : round.rows)
-      if (was_taken(row) && row.arrived_s > after_s) times_s_[row.first_shard] = std::min(of(row), row.arrived_s);
+      if (is_wanted(row))
+        for (const std::size_t span : spans.of(row)) times_s_[span] = std::min(times_s_[span], row.arrived_s);
   }
+  /// When all shards of the row had one.
   [[nodiscard]] double of(const HistoryRow& row) const {
-    const auto found = times_s_.find(row.first_shard);
-    return found == times_s_.end() ? kNoTime : found->second;
+    double last_s = 0;
+    for (const std::size_t span : spans_.of(row)) last_s = std::max(last_s, times_s_[span]);
+    return last_s;
   }
 
  private:
-  std::map<std::uint64_t, double> times_s_;
+  const ShardSpans& spans_;
+  std::vector<double> times_s_;
 };
 
 struct ChunkRound {
@@ -42,7 +49,8 @@ struct ChunkRound {
   const CheckedRun& run;
   const CheckedRound& round;
   const protocol::DispatchConfig& rules;
-  FirstResponses first, first_check;
+  ShardSpans spans;
+  FirstResponses first, first_taken, first_check;    ///< `first` includes the pieces that were replaced
   Chunks first_work;                                 ///< all but the copies for verification
   std::map<std::uint32_t, Chunks> of_miners;         ///< with these copies
   std::map<std::uint32_t, std::set<double>> ends_s;  ///< of each miner's chunks, if they are prefetched

@@ -85,8 +85,8 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
     law.expect_between(lost, all - taken.distinct, all - counted.distinct,
                        "lost_shards are those without a counted update", place);
     if (round.is_void) law.expect_between(shards - lost, 0, 0, "a void round loses all its shards", place);
-    if (run.config.protocol.verification) continue;
-    law.expect_between(counted.with_copies, counted.distinct, counted.distinct * run.config.protocol.replication.copies,
+    law.expect_between(counted.with_copies, counted.distinct,
+                       counted.distinct * run.most_copies * run.config.protocol.replication.copies,
                        "no shard counts more often than it has copies", place);
   }
 }

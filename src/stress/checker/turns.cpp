@@ -94,7 +94,8 @@ void check_somebody_works(const ChunkRound& chunks, double waiting_until_s, cons
   for (const Assignment* work : chunks.first_work) {
     const double free_s = work->arrived_s;
     if (not_after(until_s, free_s) || run.outages[work->miner].away.first_s(free_s) <= free_s) continue;
-    if (chunks.rules.steal && !chunks.rules.probe && may_steal(chunks, work->miner))
+    const bool may_await_probe = chunks.rules.probe && count.missed(free_s) > 0;
+    if (chunks.rules.steal && !may_await_probe && may_steal(chunks, work->miner))
       law.expect(count.open(free_s) > 0, "shards never wait while all miners are idle", *work);
   }
 }

@@ -2,7 +2,7 @@
 // Law 4: a wait ends when its purpose is served, or at its deadline, and nothing later counts.
 #include "stakemine/network/tree.hpp"
 
-#include "stress/checker/checked_run.hpp"
+#include "stress/checker/shard_spans.hpp"
 
 #include <set>
 
@@ -39,10 +39,10 @@ double responses_with_stake(const CheckedRun& run, const Wait& wait) {
   return asked;
 }
 
-/// What a synchronous round still needs: a quorum of responses, or one copy of every range.
+/// What a synchronous round still needs: a quorum of responses, or one copy of every shard.
 class Need {
  public:
-  Need(const CheckedRun& run, const Wait& first) {
+  Need(const CheckedRun& run, const Wait& first) : spans_(run, run.rounds[first.assignments.front()->round - 1]) {
     const protocol::ProtocolConfig& rules = run.config.protocol;
     takes_first_copy_ = rules.replication.copies > 1 && rules.replication.take == protocol::Take::first;
     const auto asked = static_cast<double>(first.assignments.size());
@@ -50,21 +50,29 @@ class Need {
     responses_ = std::clamp(quorum > 1 ? quorum : std::ceil(quorum * asked - 1e-9), 1.0, asked);
     if (rules.quorum_of == protocol::QuorumOf::stake && quorum < 1) responses_ = responses_with_stake(run, first);
     for (const Assignment* work : first.assignments)
-      for (const HistoryRow& range : work->ranges) ranges_.insert(range.first_shard);
+      for (const HistoryRow& range : work->ranges)
+        for (const std::size_t span : spans_.of(range)) missing_.insert(span);
   }
 
   void take(const Assignment& work) {
     --responses_;
-    for (const HistoryRow& range : work.ranges) ranges_.erase(range.first_shard);
+    for (const HistoryRow& range : work.ranges)
+      for (const std::size_t span : spans_.of(range)) missing_.erase(span);
   }
+  void ignore_quorum() { responses_ = HUGE_VAL; }
   [[nodiscard]] bool has_quorum() const { return responses_ <= 0; }
-  [[nodiscard]] bool is_served() const { return has_quorum() || (takes_first_copy_ && ranges_.empty()); }
-  [[nodiscard]] bool lacks(const Assignment& work) const { return ranges_.contains(work.first_shard); }
+  [[nodiscard]] bool is_served() const { return has_quorum() || (takes_first_copy_ && missing_.empty()); }
+  [[nodiscard]] bool lacks(const Assignment& work) const {
+    return std::ranges::all_of(work.ranges, [this](const HistoryRow& range) {
+      return std::ranges::all_of(spans_.of(range), [this](std::size_t span) { return missing_.contains(span); });
+    });
+  }
 
  private:
+  ShardSpans spans_;
   bool takes_first_copy_ = false;
   double responses_ = 0;
-  std::set<std::uint64_t> ranges_;
+  std::set<std::size_t> missing_;  // spans
 };
 
 // Returns when the wait had served its purpose, or kNoTime.
@@ -74,7 +82,10 @@ double follow_arrivals(const CheckedRun& run, const Wait& wait, Need& need, cons
   if (std::ranges::all_of(wait.assignments, [](const Assignment* work) { return was_taken(*work); }))
     served_s = wait.ended_s;
   if (run.config.protocol.verification && !need.lacks(first)) return served_s;  // It waits for all checking copies.
-  law.expect(!need.is_served() && need.lacks(first), "only work that is needed is reassigned", first);
+  for (const Assignment* work : wait.assignments)
+    law.expect(!need.is_served() && need.lacks(*work), "only work that is needed is reassigned", *work);
+  // Retries in pieces go to any number of miners, so all of them are awaited.
+  if (run.config.protocol.pieces && &wait != run.rounds[first.round - 1].waits.data()) need.ignore_quorum();
   for (const Assignment* work : wait.assignments) {
     if (!was_taken(*work)) continue;
     law.expect(!need.has_quorum(), "no update counts after the quorum", *work);
@@ -154,18 +165,24 @@ bool waits_like_hub(const CheckedRun& run) {
   return (rules.verification || rules.replication.copies > 1) && !run.config.exchange.may_end_early();
 }
 
-// Without dispatch, checkers that are drawn by stake may be drawn twice if there are fewer miners than copies.
+// Checkers that are drawn by stake may be drawn twice if there are fewer miners than copies.
 void check_single_copies(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  std::set<std::uint32_t> first_miners;
+  for (const HistoryRow& row : round.rows)
+    if (row.sent_s == round.rows.front().sent_s) first_miners.insert(row.miner);
   const auto& verification = run.config.protocol.verification;
-  if (!run.is_dispatched && verification && verification.make()->checkers() == protocol::Checkers::stake &&
-      run.most_copies > static_cast<double>(round.waits.front().assignments.size()))
+  if (verification && verification.make()->checkers() == protocol::Checkers::stake &&
+      run.most_copies > static_cast<double>(first_miners.size()))
     return;
-  std::map<std::pair<std::uint32_t, std::uint64_t>, double> held_until_s;  // by miner and first shard
+  const ShardSpans spans{run, round};
+  std::map<std::pair<std::uint32_t, std::size_t>, double> held_until_s;  // by miner and span
   for (const HistoryRow& row : round.rows) {
     if (row.ended_s == row.sent_s) continue;  // It was taken back at once.
-    double& until_s = held_until_s[{row.miner, row.first_shard}];
-    law.expect(not_after(until_s, row.sent_s), "a miner gets at most one copy of the same shards", row);
-    until_s = was_taken(row) ? kNoTime : row.ended_s;
+    for (const std::size_t span : spans.of(row)) {
+      double& until_s = held_until_s[{row.miner, span}];
+      law.expect(not_after(until_s, row.sent_s), "a miner gets at most one copy of the same shards", row);
+      until_s = was_taken(row) ? kNoTime : row.ended_s;
+    }
   }
 }
 

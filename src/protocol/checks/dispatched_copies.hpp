@@ -4,14 +4,14 @@
 
 #include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/checks/copy_queue.hpp"
 #include "protocol/run_parts.hpp"
-#include "protocol/work/copy_queue.hpp"
 #include "protocol/work/update_list.hpp"
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
+#include <unordered_map>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -37,16 +37,17 @@ class DispatchedCopies {
   /// ascending; these miners check nothing.
   [[nodiscard]] std::optional<Request> request(RoundState& round, std::span<RangeToVerify> ranges,
                                                std::span<const std::size_t> open, std::span<const MinerIndex> caught,
-                                               VirtualTime now);
+                                               CheckerDraw how, VirtualTime now);
   /// Call it when that request has ended. Adds the copies that have arrived to their ranges.
   void collect(RoundState& round, std::span<RangeToVerify> ranges, engine::Context& context);
 
  private:
-  [[nodiscard]] std::vector<CopyQueue::Checker> checkers(std::span<const MinerIndex> caught, VirtualTime now) const;
+  [[nodiscard]] std::vector<CheckerCandidate> candidates(CheckerDraw how, std::span<const MinerIndex> caught,
+                                                         VirtualTime now) const;
 
   RunParts& parts_;
   std::optional<CopyQueue> queue_;
-  std::map<std::uint64_t, std::size_t> range_of_shard_;  // by the first shard of each open range
+  std::unordered_map<std::uint64_t, std::size_t> range_of_shard_;  // by the first shard of each open range
   VirtualTime sent_{};
   Round round_ = 0;
   std::uint64_t requests_ = 0;  // in that round

@@ -6,14 +6,15 @@
 /// drawn among at least these. So no miner's chance for a copy is more than twice that of a draw among all.
 #pragma once
 
-#include "stakemine/core/random.hpp"
 #include "stakemine/protocol/protocol_config.hpp"
 
+#include "protocol/checks/checker_choice.hpp"
 #include "protocol/work/work_queue.hpp"
 
 #include <cstdint>
-#include <functional>
+#include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
@@ -26,18 +27,13 @@ class CopyQueue final : public WorkQueue {
   struct Wanted {
     ShardRange shards{};
     std::uint32_t copies = 1;
-    std::vector<std::uint32_t> holders{};  ///< the places that have had them; grows with each draw
-    std::vector<std::uint32_t> failed{};   ///< the holders whose copy did not arrive
-  };
-  struct Checker {
-    double weight = 0;  ///< 0: it checks nothing
-    bool is_available = false;
+    ShardHolders holders{};               ///< the places that have had them; grows with each draw
+    std::vector<std::uint32_t> failed{};  ///< the holders whose copy did not arrive
   };
 
-  /// Draws the checkers. \param checkers [places]. \param how Checkers::stake draws each by the weights. Otherwise the
-  /// weights must be 0 or 1, and the copies are dealt evenly.
-  CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted, std::span<const Checker> checkers, Checkers how,
-            const KeyedRandom& random);
+  /// Draws the checkers. \param candidates [places] those of the choice.
+  CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted, std::span<const CheckerCandidate> candidates,
+            std::unique_ptr<CheckerChoice> choice);
 
   /// An upper bound on the chunks that the Dispatcher keeps in the plan.
   [[nodiscard]] std::uint64_t most_chunks() const { return copies_.size() * (1 + rules_.backups); }
@@ -70,43 +66,43 @@ class CopyQueue final : public WorkQueue {
     std::size_t copy = 0;
     Source source = Source::own;
   };
-  struct Place : Checker {
+  struct Place : CheckerCandidate {
     std::vector<Entry> queue{};  // the last one is next
     std::uint32_t open = 0;
-    bool counts_as_free = false, counts_as_available = false, is_behind = false;
   };
-  using Pool = std::function<bool(const Place&)>;
 
-  [[nodiscard]] bool may_check(std::uint32_t place, const Entry& entry) const;
-  [[nodiscard]] std::optional<std::uint32_t> draw(const Entry& entry, const Pool& pool);
-  /// Gives each entry to a checker of the pool. \return those for which it has none.
-  [[nodiscard]] std::vector<Entry> deal(std::span<const Entry> entries, const Pool& pool);
+  [[nodiscard]] ShardHolders& holders_of(const Entry& entry) { return wanted_[copies_[entry.copy].wanted].holders; }
+  [[nodiscard]] bool may_check(std::uint32_t place, const Entry& entry);
+  /// Gives each entry to a checker. \return those for which there is none.
+  [[nodiscard]] std::vector<Entry> deal(std::span<const Entry> entries, CheckerChoice::Among among);
   void deal_to_any(std::span<const Entry> entries);
   void give(std::uint32_t place, const Entry& entry);
   /// Empties the miner's queue.
   [[nodiscard]] std::vector<Entry> withdraw(std::uint32_t place);
-  void count_weight(Place& place);
+  void update_state(std::uint32_t place);
+  void note_end(std::uint32_t place);
   void replace_slow_checkers();
   void send_backups();
   void settle(Copy& copy);
 
   DispatchConfig rules_;
   std::uint32_t most_returns_;
-  Checkers how_;
-  KeyedRandom random_;
+  std::unique_ptr<CheckerChoice> choice_;
   std::vector<Wanted> wanted_;
   std::vector<Copy> copies_;
   std::vector<Place> places_;
-  std::vector<double> weight_ends_;  // [places] the sum of the weights up to and including each
-  std::vector<Entry> undrawn_;       // They wait for the first miner to come that may take them.
+  std::vector<Entry> undrawn_;  // They wait for the first miner to come that may take them.
   std::vector<std::uint32_t> called_;
   std::map<std::uint32_t, std::vector<std::size_t>> failed_by_;  // the indices in `wanted_` that a place has failed
   std::vector<std::uint32_t> with_queue_;  // all places whose queue is not empty, and perhaps others
   bool has_news_ = false;                  // a chunk has ended since the last replacement
   std::size_t queued_ = 0, unsettled_ = 0;
   std::uint64_t sent_shards_ = 0;
-  std::size_t oldest_ = 0;  // No earlier copy can get a backup.
-  double free_weight_ = 0, available_weight_ = 0;
+  std::uint32_t most_backups_ = 0;     // of a copy, by now
+  std::list<std::size_t> to_back_up_;  // all open copies with fewer, and perhaps others
+  // The copies that had to stay with their checkers. Looking at all of them after each chunk would take quadratic time,
+  // so each chunk that ends lowers this number, and the next look waits until it is small.
+  std::size_t refused_ = 0;
 };
 
 }  // namespace stakemine::protocol

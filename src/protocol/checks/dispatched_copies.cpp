@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "protocol/work/dispatched_copies.hpp"
+#include "protocol/checks/dispatched_copies.hpp"
 
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/checks/copy_dealer.hpp"
+#include "protocol/checks/drawn_checkers.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/work/dispatcher.hpp"
 
@@ -11,23 +13,27 @@
 
 namespace stakemine::protocol {
 
-// Miners without an update are drawn too, since fast cheats may have taken all chunks.
-std::vector<CopyQueue::Checker> DispatchedCopies::checkers(std::span<const MinerIndex> caught, VirtualTime now) const {
+// The allocation decides who has a share, since fast cheats may have taken all chunks. A miner that has joined later
+// has one if its weight is worth a shard.
+std::vector<CheckerCandidate> DispatchedCopies::candidates(CheckerDraw how, std::span<const MinerIndex> caught,
+                                                           VirtualTime now) const {
   const Dispatcher& dispatcher = *parts_.dispatcher;
-  const bool is_by_stake = parts_.setup.verification->checkers() == Checkers::stake;
-  std::vector<CopyQueue::Checker> all;
+  const Assigner& assigner = parts_.assigner;
+  std::vector<CheckerCandidate> all;
   for (std::uint32_t place = 0; place < dispatcher.miners().size(); ++place) {
     const MinerIndex miner = dispatcher.miners()[place];
-    const double weight = is_by_stake ? static_cast<double>(parts_.payroll.effective_stakes()[miner]) : 1;
+    const std::uint64_t weight = how == CheckerDraw::identity ? 1 : parts_.payroll.effective_stakes()[miner];
+    const bool was_absent = parts_.presence.weights()[miner] == 0;
     all.push_back({.weight = std::ranges::binary_search(caught, miner) ? 0 : weight,
-                   .is_available = dispatcher.is_available(place, now)});
+                   .is_available = dispatcher.is_available(place, now),
+                   .has_share = was_absent ? assigner.quota(miner) >= 1 : assigner.shards()[miner] > 0});
   }
   return all;
 }
 
 std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<RangeToVerify> ranges,
                                                  std::span<const std::size_t> open, std::span<const MinerIndex> caught,
-                                                 VirtualTime now) {
+                                                 CheckerDraw how, VirtualTime now) {
   constexpr std::uint64_t kCopiesNode = std::uint64_t{1} << 37U;  // No miner's own draws use this key.
   if (open.empty()) return std::nullopt;
   if (std::exchange(round_, round.number) != round.number) requests_ = 0;
@@ -35,6 +41,15 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
   std::vector<std::uint32_t> place_of(parts_.population.size());
   for (std::uint32_t place = 0; place < parts_.dispatcher->miners().size(); ++place)
     place_of[parts_.dispatcher->miners()[place]] = place;
+
+  const std::vector<CheckerCandidate> miners = candidates(how, caught, now);
+  const KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kCopiesNode + requests_++, round.number};
+  std::unique_ptr<CheckerChoice> choice;
+  if (how == CheckerDraw::pieces) {
+    choice = std::make_unique<CopyDealer>(miners, rule.most_updates(), random);
+  } else {
+    choice = std::make_unique<DrawnCheckers>(miners, how, random);
+  }
 
   range_of_shard_.clear();
   std::vector<CopyQueue::Wanted> wanted;
@@ -44,12 +59,11 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
     next.shards = round.plan.shards[range.updates.front()];
     if (range.miners_asked < rule.maximum_copies())
       next.copies = std::clamp(range.copies_needed, 1U, rule.maximum_copies() - range.miners_asked);
-    for (const std::size_t update : range.updates) next.holders.push_back(place_of[round.plan.miner[update]]);
+    for (const std::size_t update : range.updates) choice->add_holder(next.holders, place_of[round.plan.miner[update]]);
     range.miners_asked += next.copies;
     range_of_shard_[next.shards.first] = index;
   }
-  queue_.emplace(parts_.setup.protocol, std::move(wanted), checkers(caught, now), rule.checkers(),
-                 KeyedRandom{parts_.setup.seed, Purpose::allocation_order, kCopiesNode + requests_++, round.number});
+  queue_.emplace(parts_.setup.protocol, std::move(wanted), miners, std::move(choice));
   sent_ = now;
   return parts_.dispatcher->hand_out(*queue_, queue_->most_chunks(), now);
 }

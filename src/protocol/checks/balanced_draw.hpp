@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Draws miners by stake for the copies of a batch, so that each gets about its share of the batch's shards.
+///
+/// A copy is drawn among the miners that have none yet, or that stay within their share with it. If there is no such
+/// miner, it goes to the one that it overloads least.
+#pragma once
+
+#include "stakemine/core/random.hpp"
+
+#include "protocol/checks/weight_tree.hpp"
+
+#include <cmath>
+#include <optional>
+#include <span>
+
+namespace stakemine::protocol {
+
+/// A draw takes O(log miners) for each excluded miner. No call but the constructor visits all miners.
+class BalancedDraw {
+ public:
+  /// Nobody is available at first. \param stakes positive and falling; their sum fits into 64 bits.
+  explicit BalancedDraw(std::span<const std::uint64_t> stakes);
+
+  /// Call it only between batches.
+  void set_available(std::uint32_t miner, bool is_available);
+  [[nodiscard]] std::uint64_t available_stake(std::uint32_t miner) const { return groups_.front().stakes[miner]; }
+  [[nodiscard]] std::uint64_t available_stake() const { return groups_.front().stakes.total(); }
+
+  /// \param sizes the shards of each copy.
+  void begin_batch(std::vector<std::uint64_t> sizes);
+  /// Returns nothing if all available miners are excluded. \param shards one of the batch's sizes.
+  [[nodiscard]] std::optional<std::uint32_t> draw(std::uint64_t shards, std::span<const std::uint32_t> excluded,
+                                                  KeyedRandom& random);
+  void end_batch();
+
+ private:
+  struct Miner {
+    std::uint64_t stake = 0, load = 0;
+    std::size_t group = 0, place = 0;  // in that group
+    bool is_available = false;
+  };
+  // Group 0 has the miners without a copy. Those of group k have room for the k-th largest size, and for no larger one.
+  struct Group {
+    WeightTree stakes;
+    std::vector<std::uint32_t> miners;  // also those that have moved on, with the stake 0
+  };
+  struct Search {
+    double shards = 0;
+    std::span<const std::uint32_t> excluded;
+    std::optional<std::uint32_t> best{};
+    double least = HUGE_VAL;  // shards per stake, with the copy
+  };
+
+  [[nodiscard]] std::size_t group_with_room(std::uint64_t shards) const;
+  void set_drawn_stake(const Miner& miner, std::uint64_t stake);
+  /// Enters the miner's state into its group and into `loads_`.
+  void update(std::uint32_t index);
+  void add_load(std::uint32_t index, std::uint64_t shards);
+  [[nodiscard]] double least_load_with(std::size_t node, double shards) const;
+  void find_least_loaded(std::size_t node, Search& search) const;
+
+  std::vector<Miner> miners_;
+  std::vector<Group> groups_;
+  WeightTree of_groups_{1};
+  std::size_t leaves_;
+  std::vector<double> loads_;  // a binary tree with the root at 1: the fewest shards per stake below each node
+
+  // These members describe the current batch.
+  std::vector<std::uint64_t> sizes_;  // distinct and falling
+  std::vector<std::uint32_t> loaded_;
+  double shards_per_stake_ = 0;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/checks/copy_queue.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+constexpr std::size_t kRefusalsForEachChunk = 64;
+
+}  // namespace
+
+CopyQueue::CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted,
+                     std::span<const CheckerCandidate> candidates, std::unique_ptr<CheckerChoice> choice)
+    : rules_(*protocol.dispatch),
+      most_returns_(protocol.reassign),
+      choice_(std::move(choice)),
+      wanted_(std::move(wanted)) {
+  for (const CheckerCandidate& candidate : candidates) places_.push_back({candidate});
+  std::vector<Entry> entries;
+  for (std::size_t index = 0; index < wanted_.size(); ++index)
+    for (std::uint32_t copy = 0; copy < wanted_[index].copies; ++copy) {
+      entries.push_back({copies_.size()});
+      copies_.push_back({.wanted = index, .awaited = 1});
+    }
+  unsettled_ = copies_.size();
+  deal_to_any(entries);
+  for (Place& place : places_) std::ranges::reverse(place.queue);
+}
+
+bool CopyQueue::may_check(std::uint32_t place, const Entry& entry) {
+  return places_[place].weight > 0 && std::ranges::count(holders_of(entry), place) == 0;
+}
+
+std::vector<CopyQueue::Entry> CopyQueue::deal(std::span<const Entry> entries, CheckerChoice::Among among) {
+  std::vector<CopyToDeal> copies;
+  for (const Entry& entry : entries)
+    copies.push_back({wanted_[copies_[entry.copy].wanted].shards.count, &holders_of(entry)});
+  std::vector<bool> is_dealt(entries.size());
+  for (const auto [index, place] : choice_->deal(copies, among)) {
+    give(place, entries[index]);
+    is_dealt[index] = true;
+  }
+  std::vector<Entry> left;
+  for (std::size_t index = 0; index < entries.size(); ++index)
+    if (!is_dealt[index]) left.push_back(entries[index]);
+  return left;
+}
+
+// If no other checker is available, those that have failed the shards may try again.
+void CopyQueue::deal_to_any(std::span<const Entry> entries) {
+  for (const Entry& entry : deal(entries, CheckerChoice::Among::all)) {
+    undrawn_.push_back(entry);
+    Wanted& wanted = wanted_[copies_[entry.copy].wanted];
+    for (const std::uint32_t place : std::exchange(wanted.failed, {})) {
+      std::erase(wanted.holders, place);
+      called_.push_back(place);
+    }
+  }
+}
+
+void CopyQueue::give(std::uint32_t place, const Entry& entry) {
+  if (places_[place].queue.empty()) {
+    called_.push_back(place);
+    with_queue_.push_back(place);
+  }
+  places_[place].queue.push_back(entry);
+  ++queued_;
+  update_state(place);
+}
+
+std::vector<CopyQueue::Entry> CopyQueue::withdraw(std::uint32_t place) {
+  std::vector<Entry> entries = std::exchange(places_[place].queue, {});
+  queued_ -= entries.size();
+  for (const Entry& entry : entries) std::erase(holders_of(entry), place);
+  std::erase_if(entries, [this](const Entry& entry) { return copies_[entry.copy].is_settled; });
+  update_state(place);
+  return entries;
+}
+
+void CopyQueue::update_state(std::uint32_t place) {
+  using State = CheckerChoice::State;
+  const Place& own = places_[place];
+  const State if_available = own.open == 0 && own.queue.empty() ? State::free : State::busy;
+  choice_->set_state(place, own.is_available ? if_available : State::unavailable);
+}
+
+void CopyQueue::note_end(std::uint32_t place) {
+  --places_[place].open;
+  has_news_ = true;
+  refused_ -= std::min(refused_, kRefusalsForEachChunk);
+  update_state(place);
+}
+
+bool CopyQueue::has_work_for(const Taker& taker) {
+  Place& own = places_[taker.place];
+  for (; !own.queue.empty() && copies_[own.queue.back().copy].is_settled; own.queue.pop_back()) --queued_;
+  update_state(taker.place);
+  std::erase_if(undrawn_, [this](const Entry& entry) { return copies_[entry.copy].is_settled; });
+  return !own.queue.empty() ||
+         std::ranges::any_of(undrawn_, [&](const Entry& entry) { return may_check(taker.place, entry); });
+}
+
+WorkQueue::Offer CopyQueue::take(const Taker& taker, std::uint64_t /*most*/) {
+  Place& own = places_[taker.place];
+  if (own.queue.empty()) {
+    const auto found =
+        std::ranges::find_if(undrawn_, [&](const Entry& entry) { return may_check(taker.place, entry); });
+    choice_->add_holder(holders_of(*found), taker.place);
+    give(taker.place, *found);
+    undrawn_.erase(found);
+  }
+  const Entry entry = own.queue.back();
+  own.queue.pop_back();
+  --queued_;
+  ++own.open;
+  update_state(taker.place);
+  const ShardRange shards = wanted_[copies_[entry.copy].wanted].shards;
+  sent_shards_ += shards.count;
+  return {entry.copy, shards, entry.source};
+}
+
+void CopyQueue::settle(Copy& copy) {
+  copy.is_settled = true;
+  --unsettled_;
+}
+
+WorkOutcome CopyQueue::deliver(const Offer& offer, std::uint32_t place) {
+  note_end(place);
+  if (!is_open(offer)) return WorkOutcome::not_needed;
+  settle(copies_[offer.chunk]);
+  return WorkOutcome::counted;
+}
+
+void CopyQueue::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
+  note_end(place);
+  Copy& copy = copies_[offer.chunk];
+  if (may_check(place, {offer.chunk})) wanted_[copy.wanted].holders.push_back(place);  // It may hold several votes.
+  wanted_[copy.wanted].failed.push_back(place);
+  failed_by_[place].push_back(copy.wanted);
+  if (copy.is_settled || --copy.awaited > 0) return;
+  if (retry == Retry::used && ++copy.returns > most_returns_) return settle(copy);
+  copy.awaited = 1;
+  const Entry again{offer.chunk, Source::returned};
+  deal_to_any({&again, 1});
+}
+
+void CopyQueue::abandon(std::uint32_t place) {
+  places_[place].is_available = false;
+  deal_to_any(withdraw(place));
+}
+
+void CopyQueue::excuse(std::uint32_t place) {
+  for (const std::size_t index : failed_by_[place])
+    if (std::erase(wanted_[index].failed, place) > 0) std::erase(wanted_[index].holders, place);
+  failed_by_.erase(place);
+}
+
+void CopyQueue::welcome(std::uint32_t place) {
+  places_[place].is_available = true;
+  update_state(place);
+}
+
+void CopyQueue::replace_slow_checkers() {
+  std::vector<std::uint32_t> behind;
+  std::vector<Entry> entries;
+  for (const std::uint32_t place : std::exchange(with_queue_, {})) {
+    const std::vector<Entry>& queue = places_[place].queue;
+    if (queue.empty()) continue;
+    behind.push_back(place);
+    if (std::ranges::all_of(queue,
+                            [&](const Entry& entry) { return choice_->may_replace(holders_of(entry), place); })) {
+      std::ranges::copy(withdraw(place), std::back_inserter(entries));
+    } else {
+      with_queue_.push_back(place);
+      ++refused_;
+    }
+  }
+  if (entries.empty()) return;
+  for (Entry& entry : entries)
+    if (entry.source == Source::own) entry.source = Source::stolen;
+  for (const std::uint32_t place : behind) choice_->set_state(place, CheckerChoice::State::unavailable);
+  const std::vector<Entry> left = deal(entries, CheckerChoice::Among::checkers);
+  for (const std::uint32_t place : behind) update_state(place);
+  deal_to_any(left);
+}
+
+void CopyQueue::send_backups() {
+  const std::uint32_t most = std::min(rules_.backups, choice_->most_backups(unsettled_, copies_.size()));
+  if (std::exchange(most_backups_, most) != most) {
+    to_back_up_.clear();
+    for (std::size_t index = 0; index < copies_.size(); ++index)
+      if (!copies_[index].is_settled) to_back_up_.push_back(index);
+  }
+  for (auto next = to_back_up_.begin(); next != to_back_up_.end() && choice_->is_half_free();) {
+    Copy& copy = copies_[*next];
+    if (copy.is_settled || copy.backups == most) {
+      next = to_back_up_.erase(next);
+      continue;
+    }
+    const Entry backup{*next++, Source::backup};
+    if (!choice_->may_replace(holders_of(backup), {})) {
+      ++refused_;
+    } else if (const auto place = choice_->draw_free(holders_of(backup))) {
+      ++copy.backups;
+      ++copy.awaited;
+      choice_->add_holder(holders_of(backup), *place);
+      give(*place, backup);
+    }
+  }
+}
+
+std::optional<std::uint32_t> CopyQueue::next_called() {
+  if (called_.empty() && unsettled_ > 0 && refused_ < kRefusalsForEachChunk && choice_->is_half_free()) {
+    refused_ = 0;
+    if (rules_.steal && queued_ > 0 && std::exchange(has_news_, false)) replace_slow_checkers();
+    if (called_.empty() && queued_ == 0 && rules_.backups > 0) send_backups();
+  }
+  if (called_.empty()) return std::nullopt;
+  const std::uint32_t place = called_.back();
+  called_.pop_back();
+  return place;
+}
+
+}  // namespace stakemine::protocol

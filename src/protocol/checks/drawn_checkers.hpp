@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Chooses the checkers of chunks without /protocol/pieces. The sizes of the copies do not matter here.
+#pragma once
+
+#include "stakemine/core/random.hpp"
+
+#include "protocol/checks/checker_choice.hpp"
+
+namespace stakemine::protocol {
+
+/// As in a round without chunks, the candidates without a share of the first work are the reserve. Otherwise, many idle
+/// identities could outvote those who work.
+class DrawnCheckers final : public CheckerChoice {
+ public:
+  /// \param how with CheckerDraw::identity, the weights must be 0 or 1, and the copies are dealt evenly.
+  DrawnCheckers(std::span<const CheckerCandidate> candidates, CheckerDraw how, const KeyedRandom& random);
+
+  void set_state(std::uint32_t candidate, State state) override;
+  [[nodiscard]] std::vector<DealtCopy> deal(std::span<const CopyToDeal> copies, Among among) override;
+  [[nodiscard]] std::optional<std::uint32_t> draw_free(const ShardHolders& holders) override {
+    return draw(checkers_, holders, State::free);
+  }
+  void add_holder(ShardHolders& holders, std::uint32_t candidate) const override {
+    if (how_ != CheckerDraw::with_repetition) holders.push_back(candidate);
+  }
+  [[nodiscard]] bool is_half_free() const override { return free_weight_ > 0 && 2 * free_weight_ >= available_weight_; }
+  [[nodiscard]] bool may_replace(const ShardHolders&, std::optional<std::uint32_t>) const override { return true; }
+  [[nodiscard]] std::uint32_t most_backups(std::size_t, std::size_t) const override { return UINT32_MAX; }
+
+ private:
+  struct Pool {
+    std::vector<double> weights;  // [candidates]
+    std::vector<double> ends;     // [candidates] the sum of the weights up to and including each
+    double total = 0;
+
+    void add(double weight) {
+      weights.push_back(weight);
+      ends.push_back(total += weight);
+    }
+  };
+
+  /// \param least the state that the candidate must have at least.
+  [[nodiscard]] std::optional<std::uint32_t> draw(const Pool& pool, const ShardHolders& holders, State least);
+
+  CheckerDraw how_;
+  KeyedRandom random_;
+  Pool checkers_, reserve_;
+  std::vector<State> states_;
+  double free_weight_ = 0, available_weight_ = 0;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Follows the backups of chunks whose sizes differ. Such a backup is a *piece* from the end of an open chunk. It is a
+/// chunk itself, and may get backups too, so the chunks form trees.
+#pragma once
+
+#include "stakemine/protocol/shard_range.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// It has entries only for pieces, and for chunks from which one was cut.
+class BackupPieces {
+ public:
+  struct Node {
+    std::uint64_t uncut = 0;    ///< its first shards, which are in no piece and may still be needed
+    std::uint64_t missing = 0;  ///< its shards without a result
+    std::optional<std::size_t> parent{};
+    std::vector<std::size_t> pieces{};
+  };
+
+  /// Null if the chunk has no entry.
+  [[nodiscard]] const Node* find(std::size_t chunk) const {
+    const auto found = nodes_.empty() ? nodes_.end() : nodes_.find(chunk);
+    return found == nodes_.end() ? nullptr : &found->second;
+  }
+  [[nodiscard]] std::optional<std::size_t> parent_of(std::size_t chunk) const {
+    const Node* const node = find(chunk);
+    return node != nullptr ? node->parent : std::nullopt;
+  }
+
+  /// Returns the shards of the new chunk `piece`. \param shards all of the chunk.
+  [[nodiscard]] ShardRange cut(std::size_t chunk, ShardRange shards, std::size_t piece, std::uint64_t most) {
+    Node& whole = nodes_.try_emplace(chunk, Node{shards.count, shards.count}).first->second;
+    const std::uint64_t count = std::min(most, whole.uncut);
+    whole.uncut -= count;
+    whole.pieces.push_back(piece);
+    nodes_[piece] = {count, count, chunk};
+    return {shards.first + whole.uncut, count};
+  }
+
+  /// The result of a chunk has arrived. \return the largest chunk that this completes.
+  [[nodiscard]] std::size_t deliver(std::size_t chunk) {
+    const std::uint64_t fresh = nodes_.at(chunk).missing;
+    for (std::optional next = chunk; next; next = parent_of(*next)) {
+      nodes_.at(*next).missing -= fresh;
+      if (nodes_.at(*next).missing == 0) chunk = *next;
+    }
+    return chunk;
+  }
+
+  /// Nothing more is cut from the chunk, and its pieces stand alone. \return these pieces.
+  [[nodiscard]] std::vector<std::size_t> dissolve(std::size_t chunk) {
+    if (find(chunk) == nullptr) return {};
+    Node& node = nodes_.at(chunk);
+    node.uncut = 0;
+    for (const std::size_t piece : node.pieces) nodes_.at(piece).parent.reset();
+    return std::exchange(node.pieces, {});
+  }
+
+ private:
+  std::unordered_map<std::size_t, Node> nodes_;
+};
+
+}  // namespace stakemine::protocol
