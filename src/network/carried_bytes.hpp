@@ -30,6 +30,11 @@ class CarriedBytes {
     (arrival <= end_ ? finished_ : unfinished_) += size;
     if (arrival > end_) partial_ += size * carried_share(start, arrival, end_);
   }
+  /// Adds transfers that have ended in time.
+  void add_finished(VirtualTime first_start, double bytes) {
+    first_start_ = std::min(first_start_, first_start);
+    finished_ += bytes;
+  }
   /// The whole size of the transfers that have ended in time, and of the others.
   [[nodiscard]] double finished() const { return finished_; }
   [[nodiscard]] double unfinished() const { return unfinished_; }

@@ -115,17 +115,39 @@ bool NetworkTransport::carry(const engine::Batch& batch, VirtualTime before, std
 void NetworkTransport::begin_request(std::uint64_t tie_seed) {
   is_in_request_ = true;
   tie_seed_ = tie_seed;
-  to_nodes_.ends.clear();
-  to_hub_.ends.clear();
+  keeps_sums_ = false;
+  for (RequestTransfers* const transfers : {&to_nodes_, &to_hub_}) {
+    transfers->starts.clear();
+    transfers->ends.clear();
+    transfers->bytes.clear();
+    transfers->summed_bytes = 0;
+    transfers->summed_from = kNever;
+  }
+}
+
+void NetworkTransport::sum_transfers_until(VirtualTime time) {
+  keeps_sums_ = true;
+  for (RequestTransfers* const transfers : {&to_nodes_, &to_hub_}) {
+    std::size_t count = 0;
+    for (; count < transfers->ends.size() && transfers->ends[count] <= time; ++count) {
+      transfers->summed_bytes += static_cast<double>(transfers->bytes[count]);
+      transfers->summed_from = std::min(transfers->summed_from, transfers->starts[count]);
+    }
+    const auto drop = [count](auto&... columns) {
+      (columns.erase(columns.begin(), columns.begin() + static_cast<std::ptrdiff_t>(count)), ...);
+    };
+    drop(transfers->starts, transfers->ends, transfers->bytes);
+  }
 }
 
 void NetworkTransport::remember(const engine::Message& message, VirtualTime end) {
   RequestTransfers& transfers = message.source == kCoordinator ? to_nodes_ : to_hub_;
-  const std::uint64_t target = message.body.as<engine::ScatterItem>().index;
-  const std::size_t count = std::max(transfers.ends.size(), target + 1);
-  transfers.starts.resize(count);
-  transfers.ends.resize(count, kNever);
-  transfers.bytes.resize(count);
+  const std::uint64_t target = keeps_sums_ ? transfers.ends.size() : message.body.as<engine::ScatterItem>().index;
+  while (transfers.ends.size() <= target) {
+    transfers.starts.emplace_back();
+    transfers.ends.push_back(kNever);
+    transfers.bytes.emplace_back();
+  }
   transfers.starts[target] = message.time;
   transfers.ends[target] = end;
   transfers.bytes[target] = message.bytes;
@@ -134,10 +156,12 @@ void NetworkTransport::remember(const engine::Message& message, VirtualTime end)
 engine::CutTransfers NetworkTransport::end_request(VirtualTime end) {
   is_in_request_ = false;
   if (couples_directions()) network_.rewind();
-  engine::CutTransfers cut{.message_ends = to_nodes_.ends};
+  engine::CutTransfers cut;
+  if (!keeps_sums_) cut.message_ends = to_nodes_.ends;
   for (const bool outward : {true, false}) {
     const RequestTransfers& transfers = outward ? to_nodes_ : to_hub_;
     network::CarriedBytes carried{end};
+    carried.add_finished(transfers.summed_from, transfers.summed_bytes);
     for (std::size_t i = 0; i < transfers.ends.size(); ++i)
       carried.add(transfers.starts[transfers.starts.size() == 1 ? 0 : i], transfers.ends[i], transfers.bytes[i]);
     if (!outward) cut.received_bytes = carried.finished();

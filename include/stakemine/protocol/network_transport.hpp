@@ -32,15 +32,20 @@ class NetworkTransport final : public engine::Transport {
   void begin_request(std::uint64_t tie_seed) override;
   [[nodiscard]] bool couples_directions() const override { return !network_.carries_batches(); }
   engine::CutTransfers end_request(VirtualTime end) override;
+  /// The request will not end before this time, so only the sum of the transfers up to it is kept. The first call must
+  /// precede all arrivals. From then on, end_request() gives no `message_ends`.
+  void sum_transfers_until(VirtualTime time);
 
   /// Saves or restores the messages in transit.
   void serialize(Archive& archive) { archive(in_transit_, free_); }
 
  private:
-  /// The transfers of a request in one direction, by target.
+  /// The transfers of a request in one direction, by target; in the order of their ends if only sums are kept.
   struct RequestTransfers {
     std::vector<VirtualTime> starts, ends;  ///< `starts` may have one value for all
     std::vector<std::uint64_t> bytes;
+    double summed_bytes = 0;  ///< of those that are no longer listed
+    VirtualTime summed_from = kNever;
   };
   /// Stores the message until it arrives.
   [[nodiscard]] network::Transfer begin_transfer(const engine::Message& message);
@@ -53,6 +58,7 @@ class NetworkTransport final : public engine::Transport {
   std::vector<network::Arrival> arrived_;
   std::vector<std::uint32_t> nodes_;
   bool is_in_request_ = false;  // between begin_request() and end_request()
+  bool keeps_sums_ = false;
   std::uint64_t tie_seed_ = 0;
   RequestTransfers to_nodes_, to_hub_;
 };

@@ -50,6 +50,7 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
 
 std::optional<Request> DispatchChunks::on_responses(RoundState& round, const engine::Responses& /*responses*/,
                                                     engine::Context& context) {
+  queues_.reset();
   dispatcher_->collect(context);
   round.one_update_per_miner = false;
   // These estimates assume that each miner computes its share.

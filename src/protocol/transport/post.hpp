@@ -89,6 +89,10 @@ class Conversation {
   }
   /// Whether the messages of a node travel one after another, where they would otherwise share its link.
   [[nodiscard]] virtual bool keeps_order() const { return false; }
+  /// Whether it reads Traffic::message_ends, which take memory for each errand.
+  [[nodiscard]] virtual bool needs_message_ends() const { return true; }
+  /// Only for speed: the number of slots that it will use, or 0.
+  [[nodiscard]] virtual std::size_t slots() const { return 0; }
   /// Only for speed: a call for this slot will follow soon.
   virtual void prefetch(std::uint32_t /*slot*/) const {}
   /// Follows that a little later, and loads what the slot refers to. \param kind of the message that arrives.

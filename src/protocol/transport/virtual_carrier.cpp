@@ -19,16 +19,21 @@ namespace {
 
 class VirtualPost final : public Post {
  public:
-  /// \param queue, ordered parts of the transport; null if it has no such part.
+  /// \param plain, queue, ordered parts of the transport; null if it has no such part.
   VirtualPost(Conversation& conversation, network::Network& links, engine::Transport& transport,
-              const QueuedTransport* queue, OrderedTransport* ordered, engine::Context& context)
+              NetworkTransport& plain, const QueuedTransport* queue, OrderedTransport* ordered,
+              engine::Context& context)
       : conversation_(conversation),
         links_(links),
         transport_(transport),
+        plain_(plain),
         queue_(queue),
         ordered_(ordered),
         context_(context),
-        now_(context.now()) {}
+        now_(context.now()) {
+    slots_.reserve(conversation.slots());
+    departing_.reserve(conversation.slots());
+  }
 
   void send(Conversation& /*conversation*/, std::span<const Errand> errands) override {
     for (const Errand& errand : errands) send_one(errand);
@@ -149,7 +154,8 @@ class VirtualPost final : public Post {
 
   void hand_over() {
     if (departing_.empty()) return;
-    std::sort(departing_.begin(), departing_.end(), engine::CommitOrder{});
+    const bool takes_any_order = &transport_ == &plain_ && conversation_.tie_seed() == 0;
+    if (!takes_any_order) std::sort(departing_.begin(), departing_.end(), engine::CommitOrder{});
     transport_.send(departing_);
     departing_.clear();
   }
@@ -157,6 +163,7 @@ class VirtualPost final : public Post {
   void advance(VirtualTime until) {
     arriving_.clear();
     delivered_ = 0;
+    if (!conversation_.needs_message_ends()) plain_.sum_transfers_until(now_);
     transport_.advance(until, arriving_);
   }
 
@@ -252,6 +259,7 @@ class VirtualPost final : public Post {
   Conversation& conversation_;
   network::Network& links_;
   engine::Transport& transport_;
+  NetworkTransport& plain_;
   const QueuedTransport* queue_;
   OrderedTransport* ordered_;
   engine::Context& context_;
@@ -281,7 +289,7 @@ VirtualCarrier::Carried VirtualCarrier::carry(Conversation& conversation, engine
 
   links->rewind();
   transport->begin_request(conversation.tie_seed());
-  VirtualPost post{conversation, *links, *transport, queued ? &*queued : nullptr, ordered ? &*ordered : nullptr,
+  VirtualPost post{conversation, *links, *transport, plain, queued ? &*queued : nullptr, ordered ? &*ordered : nullptr,
                    context};
   const VirtualTime end = post.run();
   Carried carried{end - context.now(), post.finish()};

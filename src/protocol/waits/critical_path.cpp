@@ -143,9 +143,9 @@ Duration CriticalPath::lag_of(std::size_t target, const Request& request, const 
 }
 
 void CriticalPath::note_lag_of_last_trip() {
-  const auto is_of_other = [this](const Trip& trip) { return trip.miner != trips_.back().miner; };
-  if (const auto other = std::find_if(trips_.rbegin(), trips_.rend(), is_of_other); other != trips_.rend())
-    tally_.add_lag(trips_.back().miner, trips_.back().ended - other->ended);
+  for (std::size_t index = trips_.size(); index-- > 0;)
+    if (const Trip other = trips_[index]; other.miner != trips_.back().miner)
+      return tally_.add_lag(trips_.back().miner, trips_.back().ended - other.ended);
 }
 
 void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
@@ -205,7 +205,7 @@ void CriticalPath::follow_trips() {
   const bool may_be_absent = parts_.setup.real_time == nullptr || parts_.setup.availability != nullptr;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
-    const Trip& trip = *link.trip;
+    const Trip trip = trips_[link.trip];
     if (may_be_absent) tally_.extend_without_miners(trip.sent);
     restore_pause(trip);
     TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
@@ -213,7 +213,7 @@ void CriticalPath::follow_trips() {
   }
   if (!delays.empty()) {
     const RequestTrips all{trips_.size(), [this](std::size_t index) { return trips_[index]; },
-                           has_several_trips_ || !std::ranges::all_of(trips_, &Trip::has_arrived)};
+                           has_several_trips_ || !trips_.have_all_arrived()};
     name_full_links(delays, all, *parts_.setup.links(), tally_);
   }
   trips_.clear();

@@ -5,7 +5,7 @@
 
 #include "stakemine/protocol/round_state.hpp"
 
-#include "protocol/waits/trip.hpp"
+#include "protocol/waits/trip_log.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -41,9 +41,8 @@ class CriticalPath {
   // Chunks and asynchronous assignments:
   /// From now on, a miner may have several trips at once. Call it in each round.
   void allow_several_trips();
-  void expect_trips(std::size_t count) { trips_.reserve(count); }
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
-  void add_trip(const Trip& trip) { complete(trips_.emplace_back(trip)); }
+  void add_trip(const Trip& trip) { complete(trips_.add(trip)); }
   /// The same for an asynchronous assignment, which the observers also get as a whole.
   void add_assignment(const Trip& trip);
   /// The last of these trips has completed an asynchronous round.
@@ -80,7 +79,7 @@ class CriticalPath {
   const RunParts& parts_;
   WaitTally tally_, of_assignment_;
   Round round_ = 0;  // of the tally
-  std::vector<Trip> trips_;
+  TripLog trips_;
   bool has_several_trips_ = false;
   std::vector<Stretch> proposed_;
   std::vector<Duration> waits_for_threads_;  // [miners]; empty in virtual time

@@ -40,7 +40,9 @@ void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
   vacant_.clear();
   pieces_.clear();
   errands_ = 0;
-  parts_.path.expect_trips(most_chunks);
+  // Growing would copy these lists, and touch twice the memory.
+  const auto reserve = [this](auto&... columns) { (columns.reserve(end_of_updates_), ...); };
+  reserve(round_.plan.miner, round_.plan.shards, round_.plan.weight, counted_at_);
   last_counted_ = now;
 }
 
@@ -381,6 +383,7 @@ void ChunkBook::collect(engine::Context& context) {
   metrics.set(kParticipants, std::ranges::count_if(miners_, [](const Miner& one) { return one.chunks > 0; }));
   metrics.add(kResults, kept.size() - first_update_);
   metrics.add(MetricId{"idle_wait_s"}, seconds(context.now() - last_counted_));
+  counted_at_ = std::vector<VirtualTime>();
   round_.updates.resize(round_.plan.size());
   if (parts_.workload.update_size() > 0)
     compute({kept.begin() + static_cast<std::ptrdiff_t>(first_update_), kept.end()}, context);

@@ -35,12 +35,14 @@ ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRa
       places_(own.size()),
       returned_(is_shared() ? ReturnedChunks::Order::oldest_first : ReturnedChunks::Order::longest_first,
                 std::move(others_can_work)) {
+  queues_.reserve(own.size() + 1);
   for (const ShardRange& shards : own) {
     queues_.push_back({shards});
     waiting_shards_ += shards.count;
     if (rules_.steal) let_others_take(queues_.size() - 1);
   }
   all_shards_ = waiting_shards_;
+  chunks_.reserve(most_chunks(protocol, all_shards_, places_));
   if (is_shared()) queues_.push_back({{.first = 0, .count = waiting_shards_}});
   const bool has_quorum = protocol.quorum || protocol.over_provisioning > 0;
   needed_shards_ = has_quorum ? protocol.required_responses(waiting_shards_) : waiting_shards_;

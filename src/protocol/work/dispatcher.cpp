@@ -38,6 +38,7 @@ Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& total
              .workers = count_workers(parts, miners_),
              .depth = depth_}) {
   const Reputations* const reputations = parts.reputations_for(AppliesTo::allocation);
+  workers_.reserve(miners_.size());
   std::vector<std::uint32_t> latest;  // the worker of each miner that gets a further one
   for (std::uint32_t place = 0; place < miners_.size(); ++place) {
     const MinerIndex miner = miners_[place];

@@ -37,7 +37,7 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] bool others_can_work(std::span<const std::uint32_t> places) const;
 
   /// Returns the request that hands out the queue's chunks. They are appended to the round's plan. \param queue must
-  /// live until collect(). \param most_chunks as in ChunkBook::begin(). \param sizes decides the sizes of the
+  /// live until it has ended. \param most_chunks as in ChunkBook::begin(). \param sizes decides the sizes of the
   /// chunks; null: the config's `chunk` does.
   [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now,
                                  Scheduler* sizes = nullptr);
@@ -88,6 +88,8 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
   [[nodiscard]] std::optional<network::TcpConnections> connection(const Errand& errand) const override;
   [[nodiscard]] bool keeps_order() const override { return depth_ > 1; }
+  [[nodiscard]] bool needs_message_ends() const override { return false; }
+  [[nodiscard]] std::size_t slots() const override { return offers_.size(); }
   void prefetch(std::uint32_t slot) const override;
   void prefetch_rest(std::uint32_t slot, MessageKind kind) const override;
   [[nodiscard]] Computation computation(const Errand& errand) override;
