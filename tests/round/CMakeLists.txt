@@ -74,6 +74,9 @@ set_tests_properties(Round.CoordinatorHasTheKnownAnswers Round.QueueHasTheKnownA
 add_test(NAME Round.GuidedChunksFollowTheModel COMMAND ${round_python}/guided_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.GuidedChunksFollowTheModel PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.UnequalMinersGetPieces COMMAND ${round_python}/unequal_miners_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.UnequalMinersGetPieces PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RetriesFindAnotherMiner COMMAND ${round_python}/retries_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RetriesFindAnotherMiner PROPERTIES LABELS random TIMEOUT 600)
 

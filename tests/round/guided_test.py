@@ -100,7 +100,7 @@ class Guided(unittest.TestCase):
         config = network([1], 600, faults={"churn": [away]})
         config["miners"] = [{"name": "early", "stake": 1}, {"name": "late", "stake": 1}]
         chunks = chunks_of(WholeRun(PROGRAM, config, ["--history"]))
-        self.assertEqual((chunks[0][0], chunks[1][0]), (600 // 3, 400 // 3 // 2))
+        self.assertEqual((chunks[0][0], chunks[1][0]), (600 // 3 // 2, 500 // 3 // 2))
 
     def test_chunks_fill_all_cores(self):
         config = network([1, 3], 960)

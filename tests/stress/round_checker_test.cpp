@@ -342,6 +342,47 @@ TEST_F(ChunkChecker, CatchesAMinerThatIsGivenUpAfterOneLoss) {
   EXPECT_THAT(violations(), testing::Not(testing::Contains(testing::HasSubstr("is probed while shards wait"))));
 }
 
+// Miner 0 repeats the second shard of miner 1, whose own result then replaces that piece.
+class PieceChecker : public RoundChecker {
+ protected:
+  PieceChecker() {
+    changes_ = {"/task/shards=3", R"(/miners=[{}, {"speed": 5e8}])", "/faults={}", "/protocol/deadline=9",
+                R"(/protocol/dispatch={"queue": "guided", "backups": 1})"};
+    tables_ = {.history = {{1, 0, 0, 1, 0, 0.5, 1.5, 2, 2, counted},
+                           {1, 1, 1, 2, 0, 0.5, 4.5, 5, 5, counted},
+                           {1, 0, 2, 1, 2, 2.5, 3.5, 4, 4, not_needed},
+                           {1, 0, 1, 1, 4, 4.5, kNoTime, kNoTime, 5, not_needed}},
+               .rounds = {{5, 3, 0}},
+               .miners = {{2.5, 333333333}, {4, 666666667}}};
+    expect_sound();
+  }
+};
+
+TEST_F(PieceChecker, CatchesAPieceThatCountsBesideItsChunk) {
+  row(2).outcome = counted;
+  expect_caught("law 5", "no shard counts more often");
+}
+
+TEST_F(PieceChecker, CatchesAPieceThatNothingReplaces) {
+  row(1).outcome = not_needed;
+  expect_caught("law 4 (waits), round 1, miner 0", "unless another one counts");
+}
+
+TEST_F(PieceChecker, CatchesTooManyBackupsOfOneShard) {
+  row(3).first_shard = 2;
+  expect_caught("law 4", "no more backups");
+}
+
+TEST_F(PieceChecker, CatchesAWaitForAChunkWhosePiecesHaveArrived) {
+  row(3).arrived_s = row(3).ended_s = 4.9;
+  expect_caught("law 4", "nobody waits for spare copies");
+}
+
+TEST_F(PieceChecker, CatchesAPieceOfTheMinersOwnChunk) {
+  row(2).miner = 1;
+  expect_caught("law 4", "at most one copy of the same shards");
+}
+
 // Two equal miners compute two chunks each. A third one is away.
 class QueueChecker : public RoundChecker {
  protected:
