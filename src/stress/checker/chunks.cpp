@@ -86,16 +86,18 @@ class Attempts {
   Attempts(const ChunkRound& chunks, const LawCheck& law)
       : chunks_(chunks), rules_(chunks.run.config.protocol), law_(law), latest_(chunks.spans.size()) {}
 
-  /// Returns whether its shards are sent for the first time.
-  bool add(const Assignment& work) {
-    const std::vector<std::size_t> spans = chunks_.spans.of(work);
-    const bool is_first = std::ranges::none_of(spans, [this](std::size_t span) { return latest_[span].has_value(); });
-    for (const std::size_t span : spans) add_attempt(work, latest_[span]);
+  /// Returns how many of its shards are sent for the first time.
+  std::uint64_t add(const Assignment& work) {
+    std::uint64_t fresh = 0;
+    for (const std::size_t span : chunks_.spans.of(work)) {
+      if (!latest_[span]) fresh += chunks_.spans.shards(span);
+      add_attempt(work, latest_[span]);
+    }
     // A copy that is sent together with its chunk has the size for the other miner.
     const double most = chunks_.run.cores_of_assignment(work.miner) * static_cast<double>(chunks_.rules.chunk);
     if (backups() + replicas() == 0 && !chunks_.run.has_sized_chunks)
       law_.expect(static_cast<double>(work.shards) <= most, "a chunk has no more shards than allowed", work, most);
-    return is_first;
+    return fresh;
   }
   [[nodiscard]] double first_backup_s() const { return first_backup_s_; }
 
@@ -210,9 +212,9 @@ double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law) {
   double waiting_until_s = 0;
   std::uint64_t sent = 0;
   for (const Assignment* work : chunks.first_work) {
-    if (!attempts.add(*work)) continue;
-    sent += work->shards;
-    waiting_until_s = work->sent_s;
+    const std::uint64_t fresh = attempts.add(*work);
+    sent += fresh;
+    if (fresh > 0) waiting_until_s = work->sent_s;
   }
   if (sent < chunks.round.shards) waiting_until_s = kNoTime;
   law.expect_between(attempts.first_backup_s(), waiting_until_s, kNoTime, "backups begin when no shard waits",
