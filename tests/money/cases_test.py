@@ -216,7 +216,8 @@ class Verification(unittest.TestCase):
         miners = [group("large", 1, 900, speed="10 Gflop/s"), group("small", 10, 10)]
         for deadline in (10, 1000):
             run = Run(miners=miners, protocol={"deadline": f"{deadline} s", "verification": "majority"})
-            self.assertEqual("over twice their own work" in run.answer, deadline == 10)
+            self.assertEqual("share, and missed the deadline" in run.answer, deadline == 10)
+            self.assertIn("/protocol/pieces", run.answer)
 
 
 class Identities(unittest.TestCase):

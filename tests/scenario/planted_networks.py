@@ -189,7 +189,7 @@ PLANTED = FEW_PLANTED | {
     | {"rounds": 9}
     | miners(1, stake=9)
     | protocol(verification={"type": "adaptive", "checkers": "stake", "copies": 12}),
-    "twice their own work": PLAIN | miners(1, stake=19, speed=2e10) | protocol(deadline=2, verification="majority"),
+    "twice its miner's share": PLAIN | miners(1, stake=19, speed=2e10) | protocol(verification="majority"),
     ("were in jail", "failed an audit are lost"): PLAIN
     | miners(6, behavior="free_rider")
     | protocol(deadline=9, reassign=1, verification={"type": "audit", "probability": 1})
@@ -233,7 +233,7 @@ PLANTED = FEW_PLANTED | {
     "still on their way": PLAIN | tree() | network(hub={"download": 1e4}) | protocol(deadline=9),
     "were not passed on": PLAIN | miners(1, speed=1e7) | tree() | protocol(deadline=9),
     "too few miners could work": PLAIN | miners(5, stake=0) | protocol(replication={"copies": 3}),
-    "retries were late": PLAIN | miners(1, stake=19) | protocol(deadline=2, reassign=1),
+    "exceeded their miner's share": PLAIN | miners(1, stake=19) | protocol(deadline=2, reassign=1),
     "rounds its part up": TIMING | tree(aggregators=3) | protocol(quorum=4),
     "retransmissions would add": PLAIN | faults(loss={"rate": 0.5, "retransmit": {}}) | protocol(deadline=999),
     "stay in step": PLAIN | protocol(dispatch={}) | network(hub={"upload": 4e7}),

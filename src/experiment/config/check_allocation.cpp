@@ -101,7 +101,7 @@ void warn_of_allocation(const ExperimentConfig& config, Warnings& warnings) {
   if (is_guided && config.protocol.dispatch->chunk > 1)
     add_warning(warnings, "unused_setting",
                 R"(/protocol/dispatch/chunk has no effect with the queue "guided"; remove it)");
-  if (!is_guided && config.protocol.dispatch->factor)
+  if (!is_guided && !config.protocol.pieces && config.protocol.dispatch->factor)
     add_warning(warnings, "unused_setting",
                 R"(/protocol/dispatch/factor has no effect without the queue "guided"; remove it)");
 }

@@ -107,6 +107,9 @@ std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
   const auto has_cores = [](const MinerGroup& group) { return group.cores > 1; };
   if (config.task.is<tasks::TimingTask>() && std::ranges::any_of(config.miners, has_cores))
     append_input(list, "cores (under `timing`, a miner is one server)");
+  const protocol::ProtocolConfig& rules = config.protocol;
+  if (rules.pieces && !rules.verification && (rules.dispatch || rules.reassign == 0))
+    append_input(list, "pieces (it needs verification, or reassign without dispatch)");
   return list;
 }
 

@@ -31,14 +31,6 @@ void add_offence_warnings(const Network& network, const NetworkRun& run, Warning
                             "with repetition if "
                             "/protocol/verification/copies exceeds the number of miners; lower the copies",
                             run.verified.lone_quorums));
-  if (run.verified.late_large_copies > 0)
-    add_warning(
-        warnings, "large_copies",
-        fmt::format(
-            "verification gave miners copies of over twice their own work, and {} of these missed the deadline; a "
-            "checker "
-            "computes a whole range of shards, so raise /protocol/deadline, or choose the verification \"audit\"",
-            run.verified.late_large_copies));
   if (run.rounds_in_jail > 0)
     add_warning(warnings, "all_in_jail",
                 fmt::format("all miners were in jail for {} of {} rounds, which passed without work; see "

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/round_warnings.hpp"
 
+#include "experiment/config/check_allocation.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/wall_run.hpp"
 
 #include <algorithm>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 namespace stakemine::experiment {
 namespace {
@@ -114,12 +115,31 @@ std::string missing_copies(const protocol::ProtocolConfig& rules, const NetworkR
       run.shortfalls.missing_copies);
 }
 
-std::string large_retries(const NetworkRun& run) {
-  if (run.shortfalls.large_retries == 0 || run.totals["lost_shards"].count() == 0) return {};
-  return fmt::format(
-      "{} retries were late after a miner had got over twice its own number of shards, which is not its fault; "
-      "/protocol/reassign moves whole ranges, and /protocol/dispatch would divide them",
-      run.shortfalls.large_retries);
+// Empty if the work is in pieces already, or cannot be.
+std::string settings_for_pieces(const ExperimentConfig& config) {
+  const protocol::ProtocolConfig& rules = config.protocol;
+  const auto rule = rules.verification ? rules.verification.make() : nullptr;
+  const std::uint32_t copies = rule ? rule->maximum_copies() : 1;
+  if (copies > config.miner_count()) return {};
+  std::vector<std::string_view> settings;
+  if (!rules.pieces) settings.emplace_back("/protocol/pieces to true");
+  if (copies > 1 && rule->checkers() != protocol::Checkers::stake) {
+    if (!rules.verification.info().is_built_in) return {};
+    settings.emplace_back(R"(/protocol/verification/checkers to "stake")");
+  }
+  if (rules.dispatch && !has_sized_chunks(config)) settings.emplace_back(R"(/protocol/dispatch/queue to "guided")");
+  return fmt::to_string(fmt::join(settings, ", and "));
+}
+
+std::string oversized_work(const ExperimentConfig& config, const NetworkRun& run) {
+  const std::uint64_t late = run.shortfalls.late_oversized, awaited = run.shortfalls.awaited_oversized;
+  if (late + awaited == 0) return {};
+  const std::string what =
+      late > 0 ? fmt::format("{} of the retries and copies exceeded their miner's share, and missed the deadline", late)
+               : fmt::format("a retry or copy of over twice its miner's share held up {} of the requests", awaited);
+  if (const std::string settings = settings_for_pieces(config); !settings.empty())
+    return fmt::format("{}; to divide such work, set {}", what, settings);
+  return late > 0 && run.totals["lost_shards"].count() > 0 ? what + "; raise /protocol/deadline" : "";
 }
 
 std::string late_ratings(const NetworkRun& run) {
@@ -138,7 +158,7 @@ void add_round_warnings(const Network& network, const NetworkRun& run, Warnings&
   add_warning(warnings, "all_overdue", all_miners_overdue(network, run));
   add_warning(warnings, "waited_for_leavers", waited_for_leavers(network.config, run));
   add_warning(warnings, "missing_copies", missing_copies(network.config.protocol, run));
-  add_warning(warnings, "large_retries", large_retries(run));
+  add_warning(warnings, "oversized_work", oversized_work(network.config, run));
   add_warning(warnings, "late_ratings", late_ratings(run));
   add_warning(warnings, "rejected_without_retry", rejected_without_retry(network.config.protocol, run));
 }

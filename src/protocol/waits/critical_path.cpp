@@ -191,7 +191,7 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
 
 // The time of a transfer alone depends on the pause of its chunk.
 void CriticalPath::restore_pause(const Trip& trip) const {
-  if (!parts_.setup.protocol.dispatch || parts_.setup.carrier == nullptr) return;
+  if (!parts_.setup.protocol.dispatch || parts_.setup.links() == nullptr) return;
   const network::UsualBytes bytes{static_cast<double>(trip.bytes), static_cast<double>(trip.response_bytes)};
   parts_.setup.carrier->links->set_pause(trip.miner, parts_.connection_of_chunk(trip.miner, trip.shards, bytes));
 }
