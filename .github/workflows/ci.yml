@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, asan, tsan, test]
+        stage: [lint, asan, tsan, test, conda]
     runs-on: ubuntu-latest
     container:
       image: debian:bookworm

@@ -11,7 +11,7 @@ set_tests_properties(long.subproject PROPERTIES LABELS long)
 stakemine_add_test_with_tools(NAME install.compiler_cache TOOLS ccache ninja
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_cache_test.sh)
 set_tests_properties(install.compiler_cache PROPERTIES ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
-foreach(name bootstrap scripts build_jobs configure ci_stages)
+foreach(name bootstrap scripts users build_jobs configure ci_stages)
   add_test(NAME install.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 set_tests_properties(install.configure PROPERTIES TIMEOUT 600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})

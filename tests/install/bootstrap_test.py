@@ -20,7 +20,7 @@ EXPECTED = {
     "--numpy2": SUITE | {"numpy"},
     "--torch": SUITE | {"numpy", "pytorch-cpu"},
     "--reference": SUITE | {"libsimgrid-dev"},
-    "--site": SUITE | {"mkdocs", "mkdocstrings", "doxygen"},
+    "--site": {"mkdocs", "mkdocstrings", "doxygen"},
 }
 
 
@@ -77,6 +77,7 @@ class Bootstrap(unittest.TestCase):
 
     def test_a_version_that_is_too_old_is_named_before_anything_is_installed(self):
         machine = NewMachine(self)
+        machine.remove("micromamba")
         machine.offer({"g++": "4:11.2.0-1ubuntu1", "cmake": "3.22.1-1ubuntu1", "libfmt-dev": "8.1.1+ds1-2"})
         machine.offer({"nlohmann-json3-dev": "3.10.5-2", "python3": "3.10.6-1~22.04"})
         message = self.expect(1, machine, "--best-effort")
@@ -107,6 +108,14 @@ class Bootstrap(unittest.TestCase):
         self.assertIn("offers no package of these names: chromium", self.expect(1, machine, ""))
         self.assertNotRegex(self.expect(0, machine, "--best-effort"), "apt-get install.*chromium")
         self.assertEqual(installed(machine), SUITE)
+
+    def test_without_apt_the_tools_of_the_site_are_named(self):
+        machine = NewMachine(self)
+        machine.remove("apt-get")
+        for tool in ("mkdocs", "doxygen"):
+            self.assertIn(f"{tool} is missing", self.expect(1, machine, "--site"))
+            machine.stand_in(tool, "")
+        self.expect(0, machine, "--site")
 
     def test_without_a_network_only_the_best_effort_goes_on(self):
         machine = NewMachine(self)

@@ -22,7 +22,7 @@ def run_ci(*arguments, failing=""):
             (root / folder).mkdir(parents=True)
         for script in (".ci/run", "tools/build_jobs"):
             shutil.copy(ROOT / script, root / script)
-        for tool in ("bootstrap", "debian_node", "lint", "tsan_onetbb", "test", "cmake", "ctest"):
+        for tool in ("bootstrap", "conda_check", "debian_node", "lint", "tsan_onetbb", "test", "cmake", "ctest"):
             (root / "tools" / tool).write_text(STAND_IN)
             (root / "tools" / tool).chmod(0o755)
         variables = os.environ | {"PATH": f"{root}/tools:{os.environ['PATH']}", "FAILING": failing}
@@ -51,11 +51,11 @@ class Stages(unittest.TestCase):
 
     def test_all_adds_modules_and_cases(self):
         plain, whole = run_ci()[2], run_ci("all")[2]
-        for words in ("--target all_module_tests", "all=1 ctest --preset tsan", "all=1 test"):
+        for words in ("--target all_module_tests", "all=1 ctest --preset tsan", "all=1 test", "conda_check"):
             self.assertEqual((words in plain, words in whole), (False, True), words)
 
     def test_the_workflow_has_each_stage(self):
-        self.assertIn(f"stage: [{', '.join(run_ci()[1])}]", (ROOT / ".github/workflows/ci.yml").read_text())
+        self.assertIn(f"stage: [{', '.join(run_ci('all')[1])}]", (ROOT / ".github/workflows/ci.yml").read_text())
 
 
 if __name__ == "__main__":

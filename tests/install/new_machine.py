@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A copy of the scripts on an imitated Debian 12. Its PATH has only stand-ins for the installers and the compilers."""
 
-import os
 import re
 import shutil
 import subprocess
@@ -9,12 +8,13 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SCRIPTS = ("bootstrap", "build_jobs", "build_steps", "requirements", "run", "test")
-REAL_COMMANDS = """bash cat cmp cp cut dirname grep mkdir mktemp printf realpath rm sed sleep sort tail tee touch tr
-                   uname xargs""".split()
+SCRIPTS = ("bootstrap", "build_jobs", "build_steps", "conda_environment", "requirements", "run", "test")
+REAL_COMMANDS = """bash cat cksum cmp cp cut dirname env grep ln mkdir mktemp printf realpath rm sed sleep sort tail tee
+                   touch tr uname xargs""".split()
 STAND_INS = {
     # A package brings its program.
-    "apt-get": """[[ $1 != update ]] || exit 0
+    "apt-get": """[[ $(id -u) == 0 ]] || exit 100
+                  [[ $1 != update ]] || exit 0
                   printf "installed %s\\n" "${@:4}" >>"$HOME/debian"
                   for package in "${@:4}"; do cp "$HOME/packages/$package"/* "$HOME/bin" 2>/dev/null; done; true""",
     "apt-cache": """for package in "${@:2}"; do
@@ -23,11 +23,13 @@ STAND_INS = {
                       [[ -z $version ]] || echo " $package | $version | a mirror"
                     done""",
     "dpkg-query": '[[ $2 == *Version* ]] || cat "$HOME/debian"',
+    "id": 'echo "${USER_ID:-0}"',
     "node": "",
     "npm": """[[ $* != *--prefix* ]] || cd "${@: -1}"
               [[ -f package-lock.json ]] && mkdir -p node_modules && touch node_modules/.package-lock.json""",
     # Like the real one, `install` fails if `create` has not made the environment.
     "micromamba": '''[[ $1 != create ]] || mkdir -p "$4"
+                     [[ $* != *gxx* ]] || { mkdir "$4"/{bin,conda-meta}; cp "$HOME"/packages/*/* "$4/bin"; }
                      echo "${@:8}" >>"$4/packages"''',
     "nproc": "echo 1",
     "ctest": 'echo "ctest $*" >>"$HOME/calls"',
@@ -42,6 +44,7 @@ PROGRAMS = (
         "cmake",
         f"""[[ $1 != --version ]] || {{ echo cmake version 3.25.1; exit; }}
             echo "cmake$(printf ' <%s>' "${{@:3}}")" >>"$HOME/calls"
+            [[ ! -f $HOME/while_configuring ]] || source "$HOME/while_configuring"
             touch {BUILD}/build.ninja
             [[ $* == *BUILD_TESTING=OFF* || $* != *preset* || -f $HOME/no_gtest ]] ||
               {{ mkdir -p {BUILD}/tests; touch {BUILD}/tests/CTestTestfile.cmake; }}""",
@@ -78,6 +81,7 @@ class NewMachine:
             (self.source / folder).mkdir(parents=True)
             for name in ("package.json", "package-lock.json"):
                 shutil.copy(ROOT / folder / name, self.source / folder)
+        shutil.copy(ROOT / "environment.yml", self.source)
         for name in SCRIPTS:
             shutil.copy(ROOT / "tools" / name, self.source / "tools")
         for folder in ("bin", "cache", "offers"):
@@ -105,18 +109,13 @@ class NewMachine:
         for package, version in versions.items():
             (self.home / "offers" / package).write_text(version or "")
 
-    def run(self, *command):
+    def run(self, *command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE):
         return subprocess.run(
-            command, cwd=self.source, env=self.variables, stdin=subprocess.DEVNULL, capture_output=True, text=True
+            command, cwd=self.source, env=self.variables, stdin=stdin, stdout=subprocess.PIPE, stderr=stderr, text=True
         )
 
     def bootstrap(self, options):
-        """Without root, the script only prints a command. This runs that command and tries again, as a user would."""
-        done = self.run("tools/bootstrap", *options.split())
-        if os.geteuid() != 0 and "--check" not in options and (advice := re.search("apt-get install.*", done.stderr)):
-            self.run(*advice[0].split())
-            return self.run("tools/bootstrap", *options.split())
-        return done
+        return self.run("tools/bootstrap", *options.split())
 
     def installed(self):
         names = {name for name, folder in NPM_FOLDERS.items() if (self.home / folder / "node_modules").exists()}

@@ -16,7 +16,7 @@ class Scripts(unittest.TestCase):
         """The machine has the tools, and no package manager."""
         self.machine = NewMachine(self)
         self.machine.add_build_tools()
-        self.machine.remove("dpkg-query", "apt-get", "apt-cache")
+        self.machine.remove("dpkg-query", "apt-get", "apt-cache", "micromamba")
 
     def expect(self, status, command, **variables):
         self.machine.variables |= variables
@@ -33,6 +33,10 @@ class Scripts(unittest.TestCase):
         self.expect(0, (*TEST, "-R", "Stake"))
         self.assertRegex("\n".join(self.machine.calls()), r"^cmake <--preset> <release>\nninja -j 1 all\nctest .* -R Stake$")
         self.assertEqual(self.machine.installed(), {"web", "hub"})
+
+    def test_the_progress_counts_up_once(self):
+        self.expect(0, RUN)
+        self.assertEqual(self.machine.calls()[1:], ["ninja -j 1 stakemine"])
 
     def test_the_program_says_which_words_are_commands(self):
         for word, called in (("show", "show"), ("run", "run"), ("sho", "run sho"), ("s.ow", "run s.ow")):

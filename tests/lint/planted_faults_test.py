@@ -14,6 +14,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SETTINGS = [
     "tools/lint",
     "tools/bootstrap",
+    "tools/conda_environment",
     "tools/requirements",
     ".clang-format",
     ".clang-tidy",

@@ -6,7 +6,9 @@ file(COPY ${SOURCE}/package.json ${SOURCE}/package-lock.json DESTINATION ${TARGE
 
 find_program(npm npm)
 set(obstacle "npm is missing")
-if(npm)
+if(NOT "$ENV{STAKEMINE_NO_INSTALL}" MATCHES "^0?$")
+  set(obstacle "STAKEMINE_NO_INSTALL is set")
+elseif(npm)
   # node has its own list of certificate authorities. It should also trust those of this machine.
   if(NOT DEFINED ENV{NODE_EXTRA_CA_CERTS} AND EXISTS /etc/ssl/certs/ca-certificates.crt)
     set(ENV{NODE_EXTRA_CA_CERTS} /etc/ssl/certs/ca-certificates.crt)
