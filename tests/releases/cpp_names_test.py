@@ -24,7 +24,7 @@ def compile_errors(source, wanted, headers):
 
 def promised():
     """The names of all releases. Those that 0.2.0 removed are promised only if a later release had them again."""
-    first, *later = sorted(folder / "cpp.txt" for folder in HERE.glob("*/names"))
+    first, *later = (release / "names/cpp.txt" for release in names.releases())
     lost = cpp_names.read_lists([HERE / "lost_cpp_names.txt"])
     wanted = cpp_names.read_lists(later)
     for name, members in cpp_names.read_lists([first]).items():

@@ -20,6 +20,12 @@ SCHEMAS = {"config": [], "sweep": ["--sweep"], "stress": ["--stress"]}
 PAGES = ["GET /", "GET /network"]
 
 
+def releases() -> list[Path]:
+    """The folders of the recorded releases, the oldest first. As text, 0.10.0 would come before 0.2.0."""
+    folders = (folder.parent for folder in Path(__file__).resolve().parent.glob("*/names"))
+    return sorted(folders, key=lambda folder: [int(number) for number in folder.name.split(".")])
+
+
 def output_of(program: Path, *arguments: str) -> str:
     return subprocess.run([str(program), *arguments], capture_output=True, text=True, check=True).stdout
 

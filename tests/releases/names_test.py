@@ -14,7 +14,7 @@ import write_folders
 PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
 HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
-RELEASES = sorted(folder.parent for folder in HERE.glob("*/names"))
+RELEASES = names.releases()
 
 
 def listed(release, kind):

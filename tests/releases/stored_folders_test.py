@@ -22,10 +22,11 @@ import urllib.request
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
+from names import releases  # noqa: E402
 from needs import skip_without  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
-RELEASES = sorted(pathlib.Path(__file__).resolve().parent.glob("*/folders"))
+RELEASES = [release / "folders" for release in releases()]
 CORRECTED = pathlib.Path(__file__).resolve().parent / "corrected"
 IS_UPDATING = "--update" in sys.argv
 RUNS = ["run", "validators", "model", "interrupted-run"]
