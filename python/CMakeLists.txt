@@ -38,6 +38,7 @@ target_compile_definitions(stakemine_python PRIVATE STAKEMINE_VERSION="${PROJECT
 target_compile_options(stakemine_python PRIVATE $<$<CONFIG:Release>:-O1>)
 target_include_directories(stakemine_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine_figures stakemine::report fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)
+stakemine_link_fastest_first(stakemine_python)
 # Only the module's entry point is visible, so that other modules may contain other versions of the same libraries.
 target_link_options(stakemine_python PRIVATE -Wl,--exclude-libs,ALL $<$<CONFIG:Release>:-s>)
 

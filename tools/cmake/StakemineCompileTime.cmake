@@ -55,18 +55,37 @@ stakemine_compile_group(NAME working
   OPTIONS -fno-semantic-interposition
   HEADERS ${usual_headers})
 
-# This code prepares the work and reports on it. With -O1, it compiles in 70 % of the time. -Og would slow runs down,
-# since the linker may take a template such as std::sort from here for all modules.
-stakemine_compile_group(NAME directing
-  TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_experiment stakemine_study
-          stakemine_game stakemine_report stakemine_calc stakemine_figures stakemine_hub stakemine_commands stakemine
-  OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
-  HEADERS ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
-          <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)
+set(headers_of_runs ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
+  <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)
 
-# With -O1, g++ 12 falsely warns of the empty optionals in a config that is swapped (GCC bug 80635).
+# This code prepares the work and reports on it, often for each miner. With -O1, it compiles in 70 % of the time.
+stakemine_compile_group(NAME directing
+  TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_experiment stakemine_report
+          stakemine
+  OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
+  HEADERS ${headers_of_runs})
+
+# This code only starts runs and compares them. -Og saves another quarter.
+set(starting_targets stakemine_study stakemine_game stakemine_calc stakemine_figures stakemine_hub stakemine_commands)
+stakemine_compile_group(NAME starting
+  TARGETS ${starting_targets}
+  OPTIONS $<$<CONFIG:Release>:-Og> -fPIC
+  HEADERS ${headers_of_runs})
+
+# stakemine_link_fastest_first(target): the linker takes the first copy of a template such as std::sort for all modules.
+function(stakemine_link_fastest_first target)
+  set(archives tasks protocol engine statistics privacy incentive consensus adversary aggregation stake learning network
+    config core experiment report)
+  list(TRANSFORM archives REPLACE ".+" "$<TARGET_FILE:stakemine_\\0>")
+  target_link_options(${target} PRIVATE LINKER:--whole-archive ${archives} LINKER:--no-whole-archive)
+endfunction()
+if(TARGET stakemine)
+  stakemine_link_fastest_first(stakemine)
+endif()
+
+# With little optimisation, g++ 12 falsely warns of empty optionals (GCC bug 80635).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  foreach(target stakemine_experiment stakemine_calc)
+  foreach(target stakemine_experiment ${starting_targets})
     if(TARGET ${target})
       target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
     endif()
