@@ -21,13 +21,19 @@ namespace {
 constexpr std::size_t kPipeBytes = std::size_t{1} << 20;
 constexpr int kWait_ms = 100, kMostWaits = 50;  // for a program that opens a pipe for writing
 
+// O_NONBLOCK: opening a pipe must not wait for a writer, who may never come.
+int open_for_reading(const std::string& path) {
+  const int number = ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  // Standard input cannot be opened again if it is a socket, or belongs to another user.
+  return number < 0 && path == "/dev/stdin" ? ::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0) : number;
+}
+
 }  // namespace
 
-// O_NONBLOCK: opening a pipe must not wait for a writer, who may never come.
 ByteSource::ByteSource(const std::string& path, Pipes pipes, double memory_bytes)
     : path_(path), file_(nullptr, &std::fclose) {
   struct ::stat about {};
-  const int number = ::open(path_.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  const int number = open_for_reading(path_);
   if (number >= 0) file_.reset(::fdopen(number, "rb"));
   if (!file_ || ::fstat(number, &about) != 0) fail("opened");
   is_regular_ = S_ISREG(about.st_mode);
@@ -94,6 +100,7 @@ std::size_t ByteSource::read_pipe(std::span<char> to) const {
     interruption_point();
     ::pollfd state{.fd = file, .events = POLLIN, .revents = 0};
     const int ready = ::poll(&state, 1, kWait_ms);
+    if (ready <= 0 && (::fcntl(file, F_GETFL) & O_NONBLOCK) == 0) continue;  // A read could not be interrupted.
     const ssize_t count = ::read(file, to.data(), to.size());
     if (count > 0) return static_cast<std::size_t>(count);
     if (count < 0 && errno != EAGAIN && errno != EINTR) fail("read");
