@@ -338,6 +338,14 @@ class Comparison(unittest.TestCase):
         text = stakemine("diff", "old", "new", status=1).stdout
         self.assertRegex(text, r"1 line differs.* line 3 \(nodes = 8\); cells that differ: 1 of \d\n +messages +7 ")
 
+    def test_between_releases_only_the_trials_decide(self):
+        stakemine("scale", "network.json", "--nodes", "4,8", "--repetitions", "2", "--no-advice", "--out", "new")
+        shutil.copytree("new", "old")
+        rewrite_rows("old/summary.csv", lambda row: row | {"mean": repr(1.001 * float(row["mean"] or 0))})
+        self.assertIn("summary.csv", stakemine("diff", "old", "new", status=1).stdout)
+        replace_in("old/manifest.json", rb'"version": "[^"]*"', b'"version": "0.8.0"')
+        self.assertEqual(stakemine("diff", "old", "new").stdout, "equal\n")
+
     def test_the_threads_of_a_scaling_study_are_no_difference(self):
         for threads in ("1", "2"):
             stakemine("scale", "network.json", "--nodes", "4", "--no-advice", "--threads", threads, "--out", threads)

@@ -94,10 +94,16 @@ class DifferenceSearch {
     for (const char* name : {"sweep.json", "scale.json", "plan.json"})
       if (has(left, name) && has(right, name)) compare_definitions(name);
     if (has(left, "config.json") && has(right, "config.json")) compare_networks();
-    if (holds_scaling_study(left) && holds_scaling_study(right)) compare_curves();
-    for (const char* name : {"sweep.csv", "scale.csv", "plan.csv", "summary.csv", "fits.csv", "deviations.csv",
-                             "coalitions.csv", "repairs.csv"})
-      if (has(left, name) || has(right, name)) compare_tables(name);
+    const auto compare = [&](std::initializer_list<const char*> names) {
+      for (const char* name : names)
+        if (has(left, name) || has(right, name)) compare_tables(name);
+    };
+    // Releases may derive other intervals, fits and last digits from equal trials.
+    const bool compares_derived = !has_two_releases() || !have_equal_trials();
+    if (compares_derived && holds_scaling_study(left) && holds_scaling_study(right)) compare_curves();
+    compare({"sweep.csv", "scale.csv", "plan.csv"});
+    if (compares_derived) compare({"summary.csv", "fits.csv"});
+    compare({"deviations.csv", "coalitions.csv", "repairs.csv"});
     list_lost_names();
     if (!found_.differs) out_ << "equal\n";
     return std::move(found_);
@@ -241,6 +247,13 @@ class DifferenceSearch {
       found_.metrics.push_back(std::move(difference));
     }
     write_columns("summary", std::move(rows));
+  }
+
+  [[nodiscard]] bool have_equal_trials() const {
+    return std::ranges::any_of(std::array{"sweep.csv", "scale.csv", "plan.csv"}, [&](const char* name) {
+      return exists(folder(0) / name) && exists(folder(1) / name) &&
+             table_difference(folder(0) / name, folder(1) / name, ComparedNames::shared).lines == 0;
+    });
   }
 
   void compare_curves() {
