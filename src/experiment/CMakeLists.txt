@@ -33,6 +33,7 @@ stakemine_module(NAME experiment
     run/round_times.cpp
     run/wait_totals.cpp
     summary/wait_causes.cpp
+    run/row_orders.cpp
     run/run_keeper.cpp
     run/run_network.cpp
     run/simulate.cpp

@@ -4,7 +4,9 @@
 Usage: limits_test.py PROGRAM
 """
 
+import json
 import resource
+import socket
 
 from program import ProgramTest, main
 
@@ -131,6 +133,24 @@ class Limits(ProgramTest):
         self.write("network.json", config)
         self.assertIn('"krum" compares at most 20000', self.call("validate", "network.json", status=2).stderr)
         self.call("validate", "network.json", "--set", "/task/training/clients_per_round=10", status=0)
+
+    def test_a_list_with_unstaked_rows_scales_from_one_miner(self):
+        for small, rules in ((0, {}), (1, {"identity": {"registration_cost": 2}})):
+            stakes = [50, 20] + [small] * 38
+            self.write("nodes.csv", "name,stake\n" + "".join(f"n{row},{stake}\n" for row, stake in enumerate(stakes)))
+            for group in ({"count": 40, "stake": {"type": "explicit", "values": stakes}}, {"table": "nodes.csv"}):
+                self.write("network.json", SMALL | rules | {"miners": [group]})
+                self.call("scale", "network.json", "--nodes", "1,2,40", "--no-advice", status=0)
+        self.write("network.json", SMALL | rules | {"miners": [group | {"count": 1, "shuffle": True}]})
+        self.call("run", "network.json", "--out", "one", status=0)
+        self.assertRegex((self.folder / "one/miners.csv").read_text(), r"\bn[01]\b")
+
+    def test_standard_input_may_be_a_socket(self):
+        ours, theirs = socket.socketpair()
+        with ours, theirs:
+            ours.sendall(json.dumps(SMALL).encode())
+            ours.shutdown(socket.SHUT_WR)
+            self.assertIn("5 miners", self.call("run", "-", status=0, stdin=theirs).stdout)
 
     def test_rows_times_stake_need_no_classes(self):
         task = {"type": "row_times_stake", "data": "make_regression"}

@@ -30,7 +30,7 @@ using ListedTexts = std::span<const std::string>;
 class NodeTexts {
  public:
   enum class BeyondRows : std::uint8_t { empty, repeated };
-  NodeTexts(std::uint64_t seed, BeyondRows beyond) : orders_(seed), beyond_(beyond) {}
+  NodeTexts(const ExperimentConfig& config, BeyondRows beyond) : orders_(config), beyond_(beyond) {}
 
   void add(const MinerGroup& group, ListedTexts of_rows) {
     add(group, group.count.value_or(0), group.identities, of_rows);
@@ -123,20 +123,20 @@ void fit_servers_of(ExperimentConfig& config) {
 }  // namespace
 
 std::vector<std::string> names_of_miners(const ExperimentConfig& config) {
-  NodeTexts names{config.seed, NodeTexts::BeyondRows::empty};
+  NodeTexts names{config, NodeTexts::BeyondRows::empty};
   for (const MinerGroup& group : config.miners) names.add(group, names_of_rows(group));
   return names.take();
 }
 
 std::vector<std::string> names_of_validators(const ExperimentConfig& config) {
-  NodeTexts names{config.seed, NodeTexts::BeyondRows::empty};
+  NodeTexts names{config, NodeTexts::BeyondRows::empty};
   for (const ValidatorGroupConfig& group : config.validators)
     names.add(group, group.table != nullptr ? names_of_rows(group) : ListedTexts{});
   return names.take();
 }
 
 std::vector<std::string> listed_places(const ExperimentConfig& config) {
-  NodeTexts places{config.seed, NodeTexts::BeyondRows::repeated};
+  NodeTexts places{config, NodeTexts::BeyondRows::repeated};
   for (const MinerGroup& group : config.miners) places.add(group, places_of_rows(group));
   for (const ValidatorGroupConfig& group : config.validators) places.add(group, places_of_rows(group));
   return places.take();
@@ -147,7 +147,7 @@ void name_miners_in_traces(ExperimentConfig& config) {
   for (network::ChurnConfig& churn : config.faults.churn) {
     const auto* const trace = churn.process.options_as<network::TraceOutages::Options>();
     if (trace == nullptr || churn.aggregators || config.miner_count() > kMostNamedMiners) continue;
-    NodeTexts names{config.seed, NodeTexts::BeyondRows::empty};
+    NodeTexts names{config, NodeTexts::BeyondRows::empty};
     for (const MinerGroup& group : config.miners)
       names.add(group, group.rows.first_place ? ListedTexts{} : names_of_rows(group));
     network::TraceOutages::Options named = *trace;

@@ -376,7 +376,7 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
     column->reserve(miners);
 
   Owners owners;
-  RowOrders orders{config.seed};
+  RowOrders orders{config};
   LinkDraws link_draws{config, links, population};
   CapacityDraws capacity_draws{config, population};
   const auto draw_holders = [&](const auto& group, const config::Quantity& stake, std::uint64_t count,

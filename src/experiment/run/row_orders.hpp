@@ -2,39 +2,31 @@
 /// Says which rows of a divided file the owners of a group get.
 #pragma once
 
-#include "stakemine/core/random.hpp"
+#include "stakemine/experiment/config.hpp"
 #include "stakemine/experiment/taken_rows.hpp"
 
 #include <cstdint>
 #include <map>
-#include <numeric>
 #include <span>
 #include <vector>
 
 namespace stakemine::experiment {
 
 /// Random orders of the rows of CSV files, by their number of rows. They depend only on it and the seed. A group that
-/// takes more rows therefore keeps those that it had, and so do the groups before it.
+/// takes more rows therefore keeps those that it had, and so do the groups before it. There is one exception: if no miner
+/// would have stake, the next row with stake comes first.
 class RowOrders {
  public:
-  explicit RowOrders(std::uint64_t seed) : seed_(seed) {}
+  /// \param config must outlive this.
+  explicit RowOrders(const ExperimentConfig& config) : config_(config) {}
 
-  [[nodiscard]] std::span<const std::uint32_t> rows(const TakenRows& taken, std::uint64_t first, std::uint64_t count) {
-    if (!taken.first_place) return {};
-    std::vector<std::uint32_t>& order = by_total_[taken.total];
-    if (order.empty() && taken.total > 0) {
-      order.resize(taken.total);
-      std::iota(order.begin(), order.end(), 0U);
-      KeyedRandom random{seed_, Purpose::stake, kRowOrderNode + taken.total};
-      shuffle(std::span{order}, random);
-    }
-    return std::span{order}.subspan(*taken.first_place + first, count);
-  }
+  [[nodiscard]] std::span<const std::uint32_t> rows(const TakenRows& taken, std::uint64_t first, std::uint64_t count);
 
  private:
-  static constexpr std::uint64_t kRowOrderNode = std::uint64_t{1} << 40;  // no owner's own draws use such keys
+  void bring_stake_forward();
+  std::span<std::uint32_t> order(std::uint64_t total);
 
-  std::uint64_t seed_;
+  const ExperimentConfig& config_;
   std::map<std::uint64_t, std::vector<std::uint32_t>> by_total_;
 };
 
