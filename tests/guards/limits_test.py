@@ -126,6 +126,25 @@ class Limits(ProgramTest):
             done = self.call("run", "network.json", status=2, preexec_fn=lambda of=kind: resource.setrlimit(of, (10**9,) * 2))
             self.assertRegex(done.stderr, r"/miners/0/count: the run would need .*; 0\.[0-9]+ GB may be used")
 
+    def test_under_ulimit_a_run_ends_or_is_refused_or_can_be_resumed(self):
+        data = {"type": "make_blobs", "n_samples": 4000, "n_features": 300, "centers": 3}
+        training = {"type": "federated_averaging", "local_optimizer": "adam", "keep_optimizer_state": True}
+        task = {"type": "learning", "data": data, "placement": "iid", "training": training}
+        self.write("network.json", SMALL | {"task": task, "miners": [{"count": 2000}, {"behavior": "sign_flip"}]})
+        run = ("run", "network.json", "--threads", "1", "--quiet", "--out")
+        self.call(*run, "whole", status=0)
+        for limit in (135_000_000, 195_000_000):
+            out = str(limit)
+            done = self.call(*run, out, preexec_fn=lambda to=limit: resource.setrlimit(resource.RLIMIT_AS, (to, to)))
+            if done.returncode == 2:
+                self.assertIn("may be used", done.stderr)
+                continue
+            if done.returncode != 0:
+                self.assertIn(f"the finished rounds are in {out}", done.stderr)
+                self.call(*run, out, "--resume", status=0)
+            for key in ("digest", "attack"):
+                self.assertEqual(self.read(f"{out}/summary.json")[key], self.read("whole/summary.json")[key])
+
     def test_too_many_updates_to_compare_are_refused_before_the_run(self):
         data = {"type": "make_blobs", "n_samples": 30_000, "n_features": 2}
         task = {"type": "learning", "data": data, "placement": "iid", "training": {"type": "federated_averaging"}}

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <mutex>
+#include <new>
 
 #include <fmt/core.h>
 
@@ -49,12 +50,15 @@ MemoryWatch::~MemoryWatch() {
   process.granted_bytes -= std::min(budget_.bound_bytes, budget_.limit_bytes);
 }
 
-void MemoryWatch::measure() {
+void MemoryWatch::measure() try {
   WatchedProcess& process = watched_process();
   std::unique_lock lock{process.mutex};
   const double allowed_bytes = process.before_bytes + process.most_granted_bytes;
   lock.unlock();
   if (is_exceeded_ || platform::resident_memory_bytes().value_or(0) <= allowed_bytes) return;
+  is_exceeded_ = true;
+  source_.request_stop();
+} catch (const std::bad_alloc&) {  // Even measuring needs some memory.
   is_exceeded_ = true;
   source_.request_stop();
 }

@@ -30,6 +30,8 @@ class MemoryWatch {
 
   /// Takes the place of the caller's token.
   [[nodiscard]] std::stop_token token() const { return ticker_ ? source_.get_token() : callers_; }
+  /// Counts an allocation that the system has refused as an excess. Returns false if the run's bound fits its limit.
+  [[nodiscard]] bool note_failed_allocation() { return is_exceeded_ = ticker_.has_value(); }
   /// Says that the limit was exceeded; empty if it was not.
   [[nodiscard]] std::string excess() const;
 

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include <new>
 #include <utility>
 
 #include <fmt/core.h>
@@ -65,26 +66,14 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
   if (!ranks_.is_first()) return;
   engine::RunState engine_state = state;
   const auto write_state = [&](Archive& archive) { serialize(archive, engine_state); };
-  const bool is_due = checkpoints_->is_due();
+  const bool is_due = checkpoints_->is_due() || stop_.is_requested();
   if (saved_ == 0) {  // Counting the bytes is much faster than beginning a copy that does not fit.
     Archive counter{[&](std::string_view piece) { state_bytes_ += piece.size(); }};
     write_state(counter);
     counter.finish();
     fits_in_memory_ = state_bytes_ <= kMostBytesInMemory;
   }
-  if (!is_due && fits_in_memory_) {
-    checkpoints_->discard_in_memory(run_);  // so that there are never two copies of the state
-    std::string copy;
-    copy.reserve(state_bytes_ + state_bytes_ / 8);  // The state may have grown.
-    Archive archive{[&](std::string_view piece) {
-      fits_in_memory_ = fits_in_memory_ && copy.size() + piece.size() <= kMostBytesInMemory;
-      if (fits_in_memory_) copy += piece;
-    }};
-    write_state(archive);
-    archive.finish();
-    state_bytes_ = copy.size();
-    if (fits_in_memory_) checkpoints_->store_in_memory(run_, {finished, std::move(copy)});
-  }
+  if (!is_due && fits_in_memory_) copy_to_memory(finished, engine_state);
   if (is_due || !fits_in_memory_) {
     if (parts_.spool != nullptr) parts_.spool->sync();
     checkpoints_->write(run_, finished, write_state);
@@ -95,9 +84,28 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
     next_ = SteadyClock::now() + kPause * (SteadyClock::now() - asked_);
   if (!stop_.is_requested()) return;
   stop_.end_now();
-  // This state was taken between two windows, and the engine begins no further one.
-  is_as_saved_ = state.is_under_way && ranks_.count() == 1;
-  if (is_as_saved_) restored_ = std::move(engine_state);
+  // The run ends in this very state, since restoring it would need memory for a second one. After a state that was
+  // taken between two windows, the engine begins no further one.
+  is_as_saved_ = ranks_.count() == 1;
+  if (!is_as_saved_) return;
+  restored_ = std::move(engine_state);
+  if (!state.is_under_way) throw Interrupted{};
+}
+
+void RunKeeper::copy_to_memory(Round finished, engine::RunState& state) try {
+  checkpoints_->discard_in_memory(run_);  // so that there are never two copies of the state
+  std::string copy;
+  copy.reserve(state_bytes_ + state_bytes_ / 8);  // The state may have grown.
+  Archive archive{[&](std::string_view piece) {
+    fits_in_memory_ = fits_in_memory_ && copy.size() + piece.size() <= kMostBytesInMemory;
+    if (fits_in_memory_) copy += piece;
+  }};
+  serialize(archive, state);
+  archive.finish();
+  state_bytes_ = copy.size();
+  if (fits_in_memory_) checkpoints_->store_in_memory(run_, {finished, std::move(copy)});
+} catch (const std::bad_alloc&) {
+  fits_in_memory_ = false;
 }
 
 void RunKeeper::serialize(Archive& archive, engine::RunState& state) {

@@ -61,6 +61,7 @@ class RunKeeper final : public protocol::CheckpointSink {
 
   [[nodiscard]] Checkpoint latest() const;  ///< without a state if there is none
   [[nodiscard]] const engine::RunState* restore(const Checkpoint& checkpoint);
+  void copy_to_memory(Round finished, engine::RunState& state);  ///< clears fits_in_memory_ if it fails
   void serialize(Archive& archive, engine::RunState& state);
 
   Checkpoints* checkpoints_;

@@ -6,6 +6,7 @@
 #include "stakemine/engine/ticker.hpp"
 
 #include <atomic>
+#include <exception>
 #include <functional>
 #include <optional>
 #include <stop_token>
@@ -20,7 +21,10 @@ class RunStop {
   RunStop(const std::stop_token& requested, Duration patience)
       : requested_(requested), forward_(requested, [this, patience] {
           if (patience == Duration{0}) return end_now();
-          ticker_.emplace(patience, [this] { end_now(); });
+          try {
+            ticker_.emplace(patience, [this] { end_now(); });
+          } catch (const std::exception&) {  // Without memory for a thread, the run ends at its next checkpoint.
+          }
         }) {}
   RunStop(const RunStop&) = delete;
   RunStop& operator=(const RunStop&) = delete;

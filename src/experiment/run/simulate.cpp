@@ -258,6 +258,9 @@ RunResult simulate(const ExperimentConfig& config, const SimulateOptions& option
     run_and_compare(config, current, result, watch);
   } catch (const Interrupted&) {  // Interrupted while loading data.
     result.summary.interrupted = true;
+  } catch (const std::bad_alloc&) {
+    if (!watch || !watch->note_failed_allocation()) throw;
+    result.summary.interrupted = true;
   }
   if (options.checkpoints != nullptr && options.checkpoints->has_pending()) {
     if (!result.summary.interrupted) {

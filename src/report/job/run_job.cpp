@@ -179,9 +179,15 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   }
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
+  const auto out_of_memory = [&](const std::filesystem::path& saved) {
+    return RunError(fmt::format("{}; the finished rounds are in {}, so allow more memory and continue with {}",
+                                excess_of_memory, saved.string(),
+                                shell_command({"--resume", "--out", job.target.string()})));
+  };
   if (interrupted && job.result.summary.rounds == 0) {
     if (excess_of_memory.empty()) return job;
-    throw RunError(excess_of_memory + "; no round was finished, so allow more memory and start again");
+    if (job.has_checkpoints) throw out_of_memory(state.place->checkpoints);
+    throw UserError(excess_of_memory + "; no round was finished, so allow more memory and start again");
   }
   if (trace)
     if (const std::string left_out = trace->finish(); !left_out.empty())
@@ -192,10 +198,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   history.reset();
   job.result.all_rounds = {};  // the spool ends here; the rounds are in rounds.csv
   spool.reset();               // On NFS and Windows, its open file would keep the folder from being removed.
-  if (!excess_of_memory.empty())
-    throw RunError(fmt::format("{}; the finished rounds are in {}, so allow more memory and continue with {}",
-                               excess_of_memory, job.directory.string(),
-                               shell_command({"--resume", "--out", job.target.string()})));
+  if (!excess_of_memory.empty()) throw out_of_memory(job.directory);
   if (!interrupted) checkpoints.remove();
   if (!interrupted && job.result.work && job.result.summary.failure.empty())
     tasks::finish_work(*job.result.work, job.directory.string());
