@@ -17,6 +17,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "support"))
 
 from few_cases import few_or_all, some_of  # noqa: E402
+from open_mpi import ranks_named_as_dead, session_variables, with_second_rank  # noqa: E402
 
 PROGRAM, CONTROL = sys.argv[1:3]
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
@@ -34,7 +35,7 @@ WITH_STATE = {
 
 def mpirun(ranks, transport="shared memory"):
     as_root = ["--allow-run-as-root"] if os.geteuid() == 0 else []
-    return ["mpirun", *as_root, "--quiet", "--oversubscribe", "--bind-to", "none", "--mca", "pml", "ob1", *TRANSPORTS[transport], "-n", str(ranks)]
+    return ["mpirun", *as_root, "--oversubscribe", "--bind-to", "none", "--mca", "pml", "ob1", *TRANSPORTS[transport], "-n", str(ranks)]
 
 
 def is_valid(*arguments):
@@ -59,8 +60,8 @@ class RanksTest(unittest.TestCase):
         self.folder = Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, self.folder)
         self.out = self.folder / "run"
-        # Launchers share a folder by default, and one that ends removes it under another that starts.
-        sessions = os.environ["OMPI_MCA_orte_tmpdir_base"] = tempfile.mkdtemp()
+        sessions = tempfile.mkdtemp()
+        os.environ.update(session_variables(sessions))
         self.addCleanup(shutil.rmtree, sessions, ignore_errors=True)
 
     def write(self, config):
@@ -95,7 +96,7 @@ class RanksTest(unittest.TestCase):
                 self.assert_same(self.result(mpirun(ranks, transport), config, *shorter, "--threads", threads, delays=delays), expected)
 
     def signal_during_run(self, rank, number, *options, ranks=3, after_s=0):
-        """Sends the signal after the second checkpoint. Returns the exit status and our lines on standard error."""
+        """Sends the signal after the second checkpoint. Returns the exit status, our lines, and those that name a killed rank."""
         launcher = self.start(mpirun(ranks), self.write(WITH_STATE), "--quiet", "--checkpoint-every", 0, *options, delays=1)
         while not (self.folder / "run.checkpoints/run-1.checkpoint").exists():
             self.assertIsNone(launcher.poll())
@@ -103,7 +104,7 @@ class RanksTest(unittest.TestCase):
         time.sleep(after_s)
         os.kill(process_of(rank, launcher), number)
         lines = launcher.communicate()[1].splitlines()
-        return launcher.returncode, [line for line in lines if line.startswith(("stakemine", "Interrupted"))]
+        return launcher.returncode, [line for line in lines if line.startswith(("stakemine", "Interrupted")) or "noticed that" in line]
 
     def kill_and_resume(self, times):
         rounds = ("--rounds", few_or_all(400, 1000))
@@ -114,7 +115,7 @@ class RanksTest(unittest.TestCase):
             rank = draw.randrange(before)
             status, lines = self.signal_during_run(rank, signal.SIGKILL, *rounds, ranks=before, after_s=draw.uniform(0, 0.2))
             self.assertNotEqual(status, 0)
-            self.assertEqual([line.split(";")[0] for line in lines], [f"stakemine: rank {rank} has died"])
+            self.assertEqual(ranks_named_as_dead("\n".join(lines)), [rank], lines)
             self.assert_same(self.result(mpirun(after), self.write(WITH_STATE), *rounds, "--resume"), expected)
 
 
@@ -191,8 +192,8 @@ class Failures(RanksTest):
             ([], [other_build, "run", config], "rank 1 has another program file than rank 0"),
         ]:
             with self.subTest(expected):
-                launcher = [*mpirun(1), "--mca", "odls_base_sigkill_timeout", "0"]
-                process = self.start(launcher, config, *options, ":", "-n", 1, *second_rank)
+                launcher = [*mpirun(2), "--mca", "odls_base_sigkill_timeout", "0", *with_second_rank(second_rank)]
+                process = self.start(launcher, config, *options)
                 errors = process.communicate()[1]
                 self.assertEqual((process.returncode, errors.count(expected)), (2, 1), errors)
                 self.assertEqual(list(self.folder.glob("*run*")), [])

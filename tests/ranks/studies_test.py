@@ -2,21 +2,27 @@
 """Runs studies under Open MPI's mpirun. Usage: studies_test.py STAKEMINE [TEST…]"""
 
 import os
+import shlex
 import signal
 import unittest
 from pathlib import Path
 
+from open_mpi import ranks_named_as_dead, session_variables, with_second_rank
 from study_folders import SWEEP, StudyFolders
 
-MPIRUN = "mpirun --allow-run-as-root --quiet --oversubscribe --bind-to none --mca pml ob1"
+MPIRUN = "mpirun --allow-run-as-root --oversubscribe --bind-to none --mca pml ob1"
 MEMORY = f"{MPIRUN} --mca btl self,vader"
 TCP = f"{MPIRUN} --mca btl self,tcp --mca btl_tcp_if_include lo --mca odls_base_sigkill_timeout 0"
+
+
+def two_ranks(launcher, first, second):
+    return f"{launcher} -n 2 {shlex.join(with_second_rank(second.split()))} {first}"
 
 
 class Studies(StudyFolders):
     def setUp(self):
         super().setUp()
-        self.environment["OMPI_MCA_orte_tmpdir_base"] = str(self.folder)
+        self.environment |= session_variables(self.folder)
 
     def compare(self, study, launcher, threads):
         expected = self.call(f"stakemine {study} --threads 1 --out out")[0]
@@ -28,7 +34,7 @@ class Studies(StudyFolders):
         self.write("my-sweep.json", SWEEP | {"keep_runs": "first", "repetitions": 1})
         study = "stakemine sweep my-sweep.json --out"
         self.call(f"{study} alone")
-        self.call(f"{MEMORY} -n 1 {study} out : -n 1 {study} out --watchdog 77")
+        self.call(two_ranks(MEMORY, f"{study} out", f"{study} out --watchdog 77"))
         self.assert_same_results("out", "alone")
         manifests = self.folder.glob("out/runs/*/manifest.json")
         self.assertEqual({"--watchdog" in file.read_text() for file in manifests}, {False, True})
@@ -59,9 +65,9 @@ class Studies(StudyFolders):
     def test_a_sweep_resumes_after_a_signal_and_after_a_killed_rank(self):
         self.write("my-sweep.json", SWEEP | {"repetitions": 600, "new_seeds": False})
         study = "stakemine sweep my-sweep.json --quiet --threads 1 --resume --out"
-        for launcher, number, statuses, line in [
-            (f"{TCP} -n 2", signal.SIGINT, {130}, "Interrupted. The finished runs are saved"),
-            (f"{MEMORY} -n 3", signal.SIGKILL, {1, 137}, "stakemine: rank 1 has died"),
+        for launcher, number, statuses, dead in [
+            (f"{TCP} -n 2", signal.SIGINT, {130}, []),
+            (f"{MEMORY} -n 3", signal.SIGKILL, {1, 137}, [1]),
         ]:
             before = len(self.journal("out"))
             process = self.start(f"{launcher} {study} out")
@@ -69,7 +75,9 @@ class Studies(StudyFolders):
             self.signal_rank(process, 1, number)
             errors = process.communicate()[1]
             self.assertIn(process.returncode, statuses, errors)
-            self.assertEqual((errors.count(line), "rank 0" in errors), (1, False), errors)
+            self.assertEqual((ranks_named_as_dead(errors), "rank 0" in errors), (dead, False), errors)
+            if not dead:
+                self.assertEqual(errors.count("Interrupted. The finished runs are saved"), 1, errors)
         self.call(f"{MEMORY} -n 2 {study} out")
         self.call(f"{study} alone")
         self.assert_same_results("out", "alone")
@@ -83,7 +91,7 @@ class Studies(StudyFolders):
             ("stakemine sweep missing.json", "rank 1: ", False),
             (f"{sweep} --set /new_seeds=false", "rank 1 asks for other runs", True),
         ]:
-            errors = self.call(f"{TCP} -n 1 {sweep} --out out : -n 1 {second}", status=2)[1]
+            errors = self.call(two_ranks(TCP, f"{sweep} --out out", second), status=2)[1]
             self.assertEqual((errors.count(line), (self.folder / "out").exists()), (1, has_folder), errors)
 
 
