@@ -76,9 +76,11 @@ class Studies(StudyFolders):
             errors = process.communicate()[1]
             self.assertIn(process.returncode, statuses, errors)
             self.assertEqual((ranks_named_as_dead(errors), "rank 0" in errors), (dead, False), errors)
+            self.assertIn("unfinished", self.call("stakemine report out")[1])
             if not dead:
                 self.assertEqual(errors.count("Interrupted. The finished runs are saved"), 1, errors)
         self.call(f"{MEMORY} -n 2 {study} out")
+        self.assertNotIn("unfinished", self.call("stakemine report out")[1])
         self.call(f"{study} alone")
         self.assert_same_results("out", "alone")
 

@@ -188,7 +188,7 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
   };
   const game::Report& report = result.report.emplace(game::play(config_, play));
   findings.finish(report);
-  session.end_work();
+  session.end_work(play.stop);
 
   write_incentives_advice(session.directory(), report, config_, session.manifest());
   write_incentives_files(session.directory(), report, resolved, session.manifest());

@@ -211,7 +211,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
     result.report = make_scale_report(study_, session.journal().records());
     if (options_.found) options_.found(advice_text(result.report));
   }
-  session.end_work();
+  session.end_work(trials.stop);
 
   write_scale_files(session.directory(), study_, result.report, resolved, session.manifest());
   session.hand_over(result);

@@ -85,9 +85,9 @@ std::filesystem::path StudySession::shared_folder() const {
   return folder;
 }
 
-void StudySession::end_work() {
+void StudySession::end_work(const std::stop_token& stop) {
   journal_.sync();
-  manifest_.finished = current_time_utc();
+  if (!stop.stop_requested()) manifest_.finished = current_time_utc();
 }
 
 void StudySession::hand_over(StudyJobResult& result) {

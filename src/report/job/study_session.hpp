@@ -49,7 +49,8 @@ class StudySession {
   /// rank does not see it.
   [[nodiscard]] std::filesystem::path shared_folder() const;
   /// Syncs the journal and notes the time in the manifest. Call it before the files are written.
-  void end_work();
+  /// If `stop` was requested, the manifest gets no time of the end, so readers of the folder call it unfinished.
+  void end_work(const std::stop_token& stop = {});
   /// Fills `directory` and `files` of the result. Call it after the files are written.
   void hand_over(StudyJobResult& result);
 

@@ -334,7 +334,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   SweepJobResult result;
   result.is_complete =
       study::run_study(sweep_, estimates_, session.journal(), trials) && check_answer(session.journal(), trials);
-  session.end_work();
+  session.end_work(trials.stop);
 
   std::vector<study::TrialRecord> failed = records_of_grid(sweep_, session.journal());
   std::erase_if(failed, [this](const study::TrialRecord& record) {
