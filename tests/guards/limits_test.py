@@ -157,7 +157,7 @@ class Limits(ProgramTest):
         for small, rules in ((0, {}), (1, {"identity": {"registration_cost": 2}})):
             stakes = [50, 20] + [small] * 38
             self.write("nodes.csv", "name,stake\n" + "".join(f"n{row},{stake}\n" for row, stake in enumerate(stakes)))
-            for group in ({"count": 40, "stake": {"type": "explicit", "values": stakes}}, {"table": "nodes.csv"}):
+            for group in ({"count": 40, "stake": {"type": "explicit", "values": stakes}}, {"table": {"path": "nodes.csv", "name": "name", "stake": "stake"}}):
                 self.write("network.json", SMALL | rules | {"miners": [group]})
                 self.call("scale", "network.json", "--nodes", "1,2,40", "--no-advice", status=0)
         self.write("network.json", SMALL | rules | {"miners": [group | {"count": 1, "shuffle": True}]})

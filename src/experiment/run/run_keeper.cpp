@@ -2,6 +2,7 @@
 #include "experiment/run/run_keeper.hpp"
 
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/interruption.hpp"
 
 #include <new>
@@ -14,6 +15,7 @@ namespace {
 
 constexpr int kPause = 100;  // minimum time between states in memory, as a multiple of the time to save one
 constexpr std::size_t kLargeStateBytes = std::size_t{4} << 20;
+constexpr double kMostShareOfMemory = 0.25;  // for a copy of the state; the run itself may need the rest
 
 }  // namespace
 
@@ -71,7 +73,9 @@ void RunKeeper::save(Round finished, const engine::RunState& state) {
     Archive counter{[&](std::string_view piece) { state_bytes_ += piece.size(); }};
     write_state(counter);
     counter.finish();
-    fits_in_memory_ = state_bytes_ <= kMostBytesInMemory;
+    const bool has_room =
+        state_bytes_ <= kLargeStateBytes || static_cast<double>(state_bytes_) <= kMostShareOfMemory * usable_memory_bytes();
+    fits_in_memory_ = state_bytes_ <= kMostBytesInMemory && has_room;
   }
   if (!is_due && fits_in_memory_) copy_to_memory(finished, engine_state);
   if (is_due || !fits_in_memory_) {
