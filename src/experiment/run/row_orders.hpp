@@ -13,8 +13,8 @@
 namespace stakemine::experiment {
 
 /// Random orders of the rows of CSV files, by their number of rows. They depend only on it and the seed. A group that
-/// takes more rows therefore keeps those that it had, and so do the groups before it. There is one exception: if no miner
-/// would have stake, the next row with stake comes first.
+/// takes more rows therefore keeps those that it had, and so do the groups before it. There is one exception: if no
+/// miner would have stake, the next row with stake comes first.
 class RowOrders {
  public:
   /// \param config must outlive this.
