@@ -24,6 +24,8 @@ THREE = [{"stake": 70}, {"stake": 20}, {"stake": 10}]
 RIDER = [*EIGHT, {"stake": 50, "behavior": "free_rider"}]
 LOSS: dict[str, Any] = {"faults": {"loss": {"rate": 0.15}}, "protocol": {"deadline": 5}}
 REASSIGNED = {**LOSS, "protocol": {"deadline": 5, "reassign": 9}}
+PIECES = {"verification": "majority", "pieces": True}
+GUIDED = {"dispatch": {"queue": "guided", "backups": 8}}
 COMPLETE: list[dict[str, Any]] = [
     {},
     {"miners": [{"count": 300}]},
@@ -36,6 +38,10 @@ COMPLETE: list[dict[str, Any]] = [
     {"protocol": {"replication": {"copies": 2}}},
     {"miners": RIDER, "protocol": {"replication": {"copies": 3, "take": "majority"}}},
     {"miners": RIDER, "protocol": {"verification": "majority"}},
+    {"miners": RIDER, "protocol": PIECES},
+    {"miners": RIDER, "protocol": PIECES | GUIDED},
+    {"miners": RIDER, "protocol": PIECES | GUIDED, "runtime": {"clock": "wall"}},
+    {**LOSS, "protocol": {"deadline": 5, "reassign": 16, "pieces": True}},
     {"protocol": {"verification": {"type": "audit", "probability": 1}}},
     {"exchange": {"type": "tree", "aggregators": 3}},
     {"validators": [{"count": 4}], "consensus": "quorum"},
