@@ -338,8 +338,9 @@ void WorkExchange::on_responses(RoundState& round, const engine::Responses& resp
   if (responses.count > 0) record_last_response(round, responses);
   if (reason_ != Reason::round && responses.count > 0 && responses.count == round.assignments.size()) {
     const AssignedWork last = work_of(round, last_of(responses.arrivals));
+    const bool computing_decides = 2 * effort_of(last, round.number).compute_s > seconds(now - sent_at_);
     // The number of ranges follows from the copies, also among equal miners.
-    if (!last.ranges.empty()) count_awaited_extra(last.miner, std::ranges::max(last.ranges, {}, &ShardRange::count).count);
+    if (computing_decides && !last.ranges.empty()) count_awaited_extra(last.miner, std::ranges::max(last.ranges, {}, &ShardRange::count).count);
   }
   record_waiting_time(metrics, responses, now);
   count_wait_for_leavers(round.assignments, responses, now);

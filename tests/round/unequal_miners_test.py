@@ -141,6 +141,13 @@ class Checks(unittest.TestCase):
         for protocol in (PIECES, GUIDED, GUIDED | PIECES, {"dispatch": {"chunk": 10}}):
             self.assertEqual(times_counted(run([{"count": 13}], protocol | {"verification": rule}, 130)), {17: 130})
 
+    def test_the_absence_of_others_gives_a_cheat_no_second_vote(self):
+        miners = [{"stake": 9, "behavior": "free_rider"}, {"count": 1}, {"name": "away", "count": 5}]
+        away = {"churn": [{"type": "window", "effect": "leave", "groups": ["away"]}]}
+        for queue in ({}, GUIDED):
+            result = run(miners, MAJORITY | queue | {"deadline": 999}, 100, faults=away, rounds=5)
+            self.assertEqual(result.summary["verification"]["accepted_wrong"], 0)
+
     def test_an_explicit_draw_by_identity_keeps_whole_results(self):
         rule = {"verification": {"type": "majority", "checkers": "identity"}}
         self.assertEqual(*(run([WHALE, {"count": 75}], rule | more).tables["history"] for more in ({}, PIECES)))
@@ -190,6 +197,7 @@ class Messages(unittest.TestCase):
             self.assertNotIn("/protocol/pieces", warnings(cut))
             self.assertLess(cut.summary["round_s"], whole.summary["round_s"] / 2)
         self.assertNotIn("/protocol/pieces", warnings(run([{"count": 75}], checks)))
+        self.assertNotIn("/protocol/pieces", warnings(run([WHALE, {"count": 75}], checks, network={"link": {"latency": 500}})))
 
     def test_fixed_chunks_and_asynchronous_rounds_refuse_pieces(self):
         for protocol in ({"dispatch": {}}, {"mode": "asynchronous"}):

@@ -65,6 +65,8 @@ std::optional<Request> VerifyUpdates::begin(RoundState& round, engine::Context& 
 
 CheckerDraw VerifyUpdates::choose_draw(const RoundState& round, VirtualTime now) const {
   if (parts_.setup.protocol.is_asynchronous()) return CheckerDraw::identity;
+  // With pieces, the absence of others does not let a miner confirm its own work.
+  if (parts_.setup.protocol.pieces) return checker_draw(parts_.setup.protocol, &rule_, parts_.population.size());
   std::uint32_t present = 0;  // Under `dispatch`, miners may join during the round.
   for (MinerIndex miner = 0; miner < parts_.population.size() && present < rule_.maximum_copies(); ++miner)
     if (parts_.presence.may_work(miner, round.began) || (parts_.dispatcher != nullptr && parts_.presence.may_work(miner, now)))
