@@ -8,7 +8,8 @@
 namespace stakemine::privacy {
 
 FixedPoint::FixedPoint(double largest, std::uint64_t terms, unsigned bits) : step_(1), bits_(bits) {
-  const double most = std::ldexp(1.0, static_cast<int>(bits) - 1) - 1 - static_cast<double>(terms);
+  // One bit is the sign. Another stays free, because rounded terms can add up to slightly more than `largest`.
+  const double most = std::ldexp(1.0, static_cast<int>(bits) - 2) - 1 - static_cast<double>(terms);
   if (largest > 0) step_ = largest / most;
 }
 

@@ -89,6 +89,15 @@ TEST(FixedPoint, SumsFitAndWrapAround) {
   EXPECT_EQ(numbers.encode(std::numeric_limits<double>::infinity()), std::uint64_t{1} << 63);
 }
 
+// An update that is clipped, and then rounded to 32 or 16 bits, can be slightly longer than the clip.
+TEST(FixedPoint, ASumAtItsLimitKeepsItsSign) {
+  for (const unsigned bits : {32U, 64U})
+    for (const double term : {0.5, -0.5, 0.5 + 3e-8, -0.5005}) {
+      const FixedPoint numbers{2, 4, bits};
+      EXPECT_NEAR(numbers.decode(4 * numbers.encode(term)), 4 * term, 1e-8) << bits;
+    }
+}
+
 TEST(MembershipAuc, CountsPairsAndHalvesTies) {
   EXPECT_DOUBLE_EQ(membership_auc({1, 2}, {3}), 1);
   EXPECT_DOUBLE_EQ(membership_auc({1, 2, 3}, {2}), 0.5);

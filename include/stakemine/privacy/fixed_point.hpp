@@ -8,8 +8,8 @@ namespace stakemine::privacy {
 
 class FixedPoint {
  public:
-  /// Chooses the finest step with which sums fit. \param largest ≥ 0: limit of |sum| before rounding. \param terms
-  /// number of terms, each of which is rounded. \param bits 32 or 64.
+  /// Chooses the finest step with which sums fit into half of the range. \param largest ≥ 0: limit of |sum| before
+  /// rounding. \param terms number of terms, each of which is rounded. \param bits 32 or 64.
   FixedPoint(double largest, std::uint64_t terms, unsigned bits);
 
   /// A number too large for the range wraps around, and one that is not finite becomes 2^63.

@@ -30,7 +30,6 @@ class SumIntegers {
       return;
     }
     const bool is_wide = parts.workload.update_message_bytes() / parts.workload.update_size() >= sizeof(std::uint64_t);
-    if (is_wide && parts.setup.privacy->has_private_steps && reaches(round, of_sum)) of_sum *= 2;
     fine_.emplace(of_sum, round.plan.size(), is_wide ? 64U : 32U);
   }
 
@@ -58,16 +57,6 @@ class SumIntegers {
     for (const double number : round.updates.row(update))
       if (std::isfinite(number)) largest = std::max(largest, std::abs(number));
     return round.plan.weight[update] * largest;
-  }
-
-  // A double has too few digits to tell a sum at the limit of 64 bits from one that wraps around. A sum gets there if
-  // all updates have their largest number in the same place, such as the intercept of a regression.
-  static bool reaches(const RoundState& round, double limit) {
-    constexpr double kNearly = 1 - 1e-9;
-    std::vector<double> sums(round.updates.rows().columns);
-    for (std::size_t update = 0; update < round.plan.size(); ++update)
-      for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += round.plan.weight[update] * round.updates.row(update)[i];
-    return std::ranges::any_of(sums, [&](double sum) { return std::abs(sum) >= kNearly * limit; });
   }
 
   unsigned sum_bits_;
