@@ -68,6 +68,9 @@ aggregation::Aggregate RoundAggregator::aggregate(RoundState& round, const aggre
 }
 
 void RoundAggregator::merge_miners(WorkPlan& plan, UpdateStore& updates) const {
+  plan.merged_samples.reserve(plan.size());
+  for (std::size_t update = plan.merged_samples.size(); update < plan.size(); ++update)
+    plan.merged_samples.push_back(setup_.workload->samples(plan.shards[update]));
   merge_updates_of_miners(plan, updates, setup_.aggregation_weight_source == aggregation::WeightSource::samples);
 }
 

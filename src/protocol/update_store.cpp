@@ -164,10 +164,12 @@ void keep_updates(WorkPlan& plan, UpdateStore& updates, std::span<const std::siz
     plan.miner[to] = plan.miner[from];
     plan.shards[to] = plan.shards[from];
     plan.weight[to] = plan.weight[from];
+    if (!plan.merged_samples.empty()) plan.merged_samples[to] = plan.merged_samples[from];
   }
   plan.miner.resize(kept.size());
   plan.shards.resize(kept.size());
   plan.weight.resize(kept.size());
+  if (!plan.merged_samples.empty()) plan.merged_samples.resize(kept.size());
 }
 
 void merge_updates_of_miners(WorkPlan& plan, UpdateStore& updates, bool weighted_by_samples) {
@@ -175,11 +177,22 @@ void merge_updates_of_miners(WorkPlan& plan, UpdateStore& updates, bool weighted
   merged.miner.reserve(plan.size());
   merged.shards.reserve(plan.size());
   merged.weight.reserve(plan.size());
+  const std::vector<double>& samples = plan.merged_samples;
+  const auto count_of = [&](std::size_t update) { return static_cast<double>(plan.shards[update].count); };
+  // The unit is a mean shard of the miner's first update, so equal shards give whole numbers, which are exact.
+  const auto size_of = [&](std::size_t update, std::size_t first) {
+    if (samples.empty() || samples[first] == 0) return count_of(update);
+    return samples[update] * count_of(first) / samples[first];
+  };
   Matrix sums;
   for_each_group(
       plan.size(), [&](std::size_t update) { return plan.miner[update]; },
       [&](std::span<const std::size_t> own) {
         merged.add(plan.miner[own.front()], plan.shards[own.front()], plan.weight[own.front()]);
+        if (!samples.empty()) {
+          double& of_miner = merged.merged_samples.emplace_back();
+          for (const std::size_t update : own) of_miner += samples[update];
+        }
         const auto first = updates.row(own.front());
         if (own.size() == 1) {
           sums.data.insert(sums.data.end(), first.begin(), first.end());
@@ -190,8 +203,7 @@ void merge_updates_of_miners(WorkPlan& plan, UpdateStore& updates, bool weighted
         double total = 0;
         for (const std::size_t update : own) {
           shards += plan.shards[update].count;
-          const double weight =
-              weighted_by_samples ? plan.weight[update] : static_cast<double>(plan.shards[update].count);
+          const double weight = weighted_by_samples ? plan.weight[update] : size_of(update, own.front());
           total += weight;
           for (std::size_t j = 0; j < sum.size(); ++j) sum[j] += weight * updates.row(update)[j];
         }

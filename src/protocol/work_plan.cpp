@@ -9,6 +9,7 @@ void WorkPlan::clear() {
   miner.clear();
   shards.clear();
   weight.clear();
+  merged_samples.clear();
 }
 
 std::uint64_t WorkPlan::shard_count() const {

@@ -32,6 +32,31 @@ TEST(Ratings, CountUntilTheMinerIsRatedAgain) {
   EXPECT_EQ(share_of_miners(run_with(nine_rate_five_of_a_hundred() + Changes{"/consensus/rating_epochs=1"})), 0);
 }
 
+TEST(Ratings, OfSamplesPayALargeMinerForAllItsWork) {
+  const RunResult result =
+      run_with(yuma() + Changes{R"(/miners=[{"stake": 40}, {"count": 40}])", "/rounds=300", "/validators/0/sample=8",
+                                R"(/task={"type": "synthetic", "shards": 80})"});
+  const auto all = static_cast<double>(sum_from(0, result.miners.reward));
+  EXPECT_NEAR(static_cast<double>(result.miners.reward[0]) / all, 0.5, 0.02);
+}
+
+// The shards have one or two rows.
+TEST(Ratings, AndTheModelAreTheSameWithChunksAndUnusedRetries) {
+  for (const std::string weighting : {"samples", "stake"}) {
+    const Changes whole = yuma() + central_data() +
+                          Changes{R"(/miners=[{"stake": 70}, {"stake": 20}, {"stake": 10}])", "/rounds=3",
+                                  "/task/placement/shards=830", "/aggregation/weighting=" + weighting};
+    const RunResult expected = run_with(whole);
+    EXPECT_NEAR(static_cast<double>(expected.miners.reward[0]) / (1.5 * kToken), 0.7, 0.002);
+    for (const char* parts :
+         {R"(/protocol/dispatch={"chunk": 7, "steal": false})", R"(/protocol={"deadline": "1 h", "reassign": 2})"}) {
+      const RunResult found = run_with(whole + Changes{parts});
+      EXPECT_EQ(found.miners.reward, expected.miners.reward) << parts;
+      EXPECT_THAT(found.parameters, testing::Pointwise(testing::DoubleNear(1e-12), expected.parameters)) << parts;
+    }
+  }
+}
+
 TEST(Ratings, OfEarlierEpochsDoNotPayMinersThatHaveLeft) {
   for (const char* validators :
        {R"(/validators=[{"count": 3, "sample": 8}])", R"(/validators=[{"name": "late", "count": 3}])"}) {

@@ -157,8 +157,7 @@ TEST(Validators, RefuseOptionsWithoutEffect) {
   EXPECT_THROW(run({.consensus = R"({"type": "yuma", "rounds_per_epoch": 13})"}), UserError);
 }
 
-// Updates of a miner on several ranges of shards are merged, so they cannot be recomputed as one.
-TEST(Validators, CannotRecomputeMergedUpdates) {
+TEST(Validators, RecomputeMergedUpdates) {
   const auto run_with = [](std::string_view protocol) {
     return simulate(
         read_config_text(fmt::format(R"({{"seed": 1, "rounds": 1, "task": {{"type": "learning", "data": "make_blobs"}},
@@ -168,7 +167,8 @@ TEST(Validators, CannotRecomputeMergedUpdates) {
                          "config"));
   };
   EXPECT_EQ(run_with("{}").rounds.size(), 1U);
-  EXPECT_THROW(run_with(R"({"replication": {"copies": 3}})"), UserError);
+  const std::vector<std::uint64_t> pay = run_with(R"({"replication": {"copies": 4}})").miners.reward;
+  EXPECT_EQ(pay, std::vector<std::uint64_t>(4, 125'000'000));  // Each has computed all rows.
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ class UpdateStore {
 void keep_updates(WorkPlan& plan, UpdateStore& updates, std::span<const std::size_t> kept);
 
 /// Merges the updates of each miner into one. With weights by samples, this is their weighted mean, and their weights
-/// are added. Otherwise it is their mean weighted by the number of shards, with the weight of a single update.
+/// are added. Otherwise it is their mean by `merged_samples`, or else by shards, with the weight of a single update.
 /// Afterwards the miners are in ascending order, and only the `count` of the plan's shard ranges is valid.
 void merge_updates_of_miners(WorkPlan& plan, UpdateStore& updates, bool weighted_by_samples);
 

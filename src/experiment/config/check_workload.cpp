@@ -61,7 +61,7 @@ void check_records(const ExperimentConfig& config, const protocol::Workload& wor
   reader.throw_if_errors();
 }
 
-// If a miner computes several ranges of shards in a round, its updates are merged and cannot be recomputed as one.
+// If a miner computes several ranges of shards in a round, its updates are merged into one.
 bool merges_updates(const protocol::ProtocolConfig& protocol) {
   return protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch ||
          (protocol.verification && protocol.verification.make()->most_updates() > 1);
@@ -93,13 +93,12 @@ protocol::ValidatorPopulation choose_evaluations(const ExperimentConfig& config,
   using Method = protocol::EvaluationMethod;
   const bool has_test_rows = workload.held_out(0, KeyedRandom{config.seed, Purpose::held_out}) != nullptr;
   const bool has_updates = workload.update_size() > 0 && workload.merger() == nullptr;
-  const bool is_merged = merges_updates(config.protocol);
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     Method& method = validators.groups[index].evaluation;
     const ValidatorGroupConfig& group = config.validators[index];
     // Recomputing pays equal miners equally. It needs the miners' rows, so it is not the default if miners hold them.
-    const bool recomputes = !has_updates || (workload.can_recompute() && !workload.compute_has_effects() &&
-                                             !is_merged && !group.evaluation_rows);
+    const bool recomputes =
+        !has_updates || (workload.can_recompute() && !workload.compute_has_effects() && !group.evaluation_rows);
     if (!group.evaluation)
       method = recomputes ? Method::recomputation : has_test_rows ? Method::loss_improvement : Method::similarity;
     if (validators.groups[index].rater->tests_own_data()) {
@@ -109,12 +108,6 @@ protocol::ValidatorPopulation choose_evaluations(const ExperimentConfig& config,
     if ((method == Method::loss_improvement && !has_test_rows) || (method == Method::similarity && !has_updates))
       throw UserError(fmt::format("{}: /validators/{}/evaluation: the task has no {}; choose another evaluation",
                                   config.file, index, has_updates ? "test rows" : "updates"));
-    if (method == Method::recomputation && has_updates && is_merged)
-      throw UserError(fmt::format(
-          "{}: /validators/{}/evaluation: \"recomputation\" is impossible if miners also work on the shards of others; "
-          "choose another evaluation, or remove dispatch, replication, reassign and copies for verification from "
-          "/protocol",
-          config.file, index));
   }
   return validators;
 }

@@ -102,7 +102,7 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
               "evaluation", &Self::evaluation,
               "How honest validators measure the quality of an update. loss_improvement: how much it reduces the loss "
               "on test rows. similarity: its cosine with the aggregate. recomputation: whether it was computed "
-              "correctly. Default: recomputation if the coordinator holds the data and updates are not merged; else "
+              "correctly. Default: recomputation if the coordinator holds the data; else "
               "the "
               "first of these that the task supports.")
           .field("evaluation_rows", &Self::evaluation_rows,

@@ -70,12 +70,8 @@ EpochUpdates::EpochUpdates(const RunParts& parts)
       places_(parts.population.size()),
       gains_(leaves_out_earlier_work(parts.setup) ? parts.population.size() : 0) {}
 
-// An asynchronous round merges the updates of a fast miner. Only the number of their shards is then known.
-double EpochUpdates::samples_of(ShardRange shards) const {
-  const Workload& workload = parts_.workload;
-  if (!parts_.setup.protocol.is_asynchronous()) return workload.samples(shards);
-  return workload.samples({.first = 0, .count = workload.shards()}) * static_cast<double>(shards.count) /
-         static_cast<double>(workload.shards());
+double EpochUpdates::samples_of(const WorkPlan& plan, std::size_t update) const {
+  return plan.merged_samples.empty() ? parts_.workload.samples(plan.shards[update]) : plan.merged_samples[update];
 }
 
 EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) const {
@@ -83,7 +79,7 @@ EpochUpdate EpochUpdates::describe(const RoundState& round, std::size_t update) 
   described.miner = round.rated_plan().miner[update];
   const bool is_correct =
       parts_.population.behavior(described.miner).is_honest() || round.is_paused_attacker(described.miner);
-  if (needs_samples_) described.samples = samples_of(round.rated_plan().shards[update]);
+  if (needs_samples_) described.samples = samples_of(round.rated_plan(), update);
   if (is_correct) described.correct_samples = described.samples;
   if (!needs_similarity_ && !needs_values_) return described;
   const std::span<const double> row = round.rated_updates().row(update);

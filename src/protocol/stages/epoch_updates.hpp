@@ -65,7 +65,7 @@ class EpochUpdates {
 
  private:
   [[nodiscard]] EpochUpdate describe(const RoundState& round, std::size_t update) const;
-  [[nodiscard]] double samples_of(ShardRange shards) const;
+  [[nodiscard]] double samples_of(const WorkPlan& plan, std::size_t update) const;
   /// Null if the miner has no update in this epoch.
   [[nodiscard]] EpochUpdate* latest_of(MinerIndex miner);
 

@@ -91,7 +91,7 @@ std::optional<Request> RateMiners::begin(RoundState& round, engine::Context& con
   for (std::uint32_t validator = 0; validator < validators_.size(); ++validator) {
     assign(validator, round.number, validators_.group_of(validator).rater->keeps_skills() ? players : updates);
     if (const auto key = common_quality_key(validator); key && !common_qualities_.contains(*key))
-      common_qualities_[*key] = evaluate(round, validator);
+      common_qualities_[*key] = evaluate(round, validator, updates);
   }
   return Request{.targets = message_.targets,
                  .bytes = message_.bytes,
@@ -142,8 +142,9 @@ std::span<const MinerIndex> RateMiners::rated_miners(std::uint32_t validator) co
 
 std::optional<RateMiners::QualityKey> RateMiners::common_quality_key(std::uint32_t validator) const {
   const ValidatorGroup& group = validators_.group_of(validator);
-  if (!group.rater->evaluates() || group.rater->keeps_skills() || tasks_[validator].sample.size() < updated_.size() ||
-      group.evaluation == EvaluationMethod::loss_improvement)
+  if (!group.rater->evaluates() || group.rater->keeps_skills() ||
+      group.evaluation == EvaluationMethod::loss_improvement ||
+      (group.evaluation == EvaluationMethod::similarity && tasks_[validator].sample.size() < updated_.size()))
     return std::nullopt;
   return QualityKey{group.evaluation, rates_whole_epoch(validator)};
 }
@@ -182,15 +183,18 @@ void RateMiners::rate(const RoundState& round, std::uint32_t validator) {
       favoured.push_back(groups[parts_.population.group[miner]].name == groups[*group.favoured].name ? 1 : 0);
   std::vector<double> quality;
   const std::optional<QualityKey> common = common_quality_key(validator);
+  const bool is_sampled = task.sample.size() < updated_.size();
   if (group.rater->keeps_skills()) {
     matches_.play(validator, round.number, task.sample);
   } else if (group.rater->evaluates() && !common) {
-    quality = evaluate(round, validator);
+    quality = evaluate(round, validator, task.sample);
+  } else if (common && is_sampled) {
+    for (const std::uint32_t update : task.sample) quality.push_back(common_qualities_.at(*common)[update]);
   }
   KeyedRandom random{parts_.setup.seed, Purpose::rating, validator, round.number};
   task.ratings.resize(miners.size());
   group.rater->rate({.miners = miners,
-                     .quality = common ? common_qualities_.at(*common) : quality,
+                     .quality = common && !is_sampled ? common_qualities_.at(*common) : quality,
                      .favoured = favoured,
                      .published = task.published,
                      .noise = group.noise,
@@ -204,13 +208,14 @@ bool RateMiners::rates_whole_epoch(std::uint32_t validator) const {
   return options_.rated_work == consensus::RatedWork::epoch && rater.evaluates() && !rater.keeps_skills();
 }
 
-std::vector<double> RateMiners::evaluate(const RoundState& round, std::uint32_t validator) const {
+std::vector<double> RateMiners::evaluate(const RoundState& round, std::uint32_t validator,
+                                         std::span<const std::uint32_t> updates) const {
   UpdateEvaluator evaluator{parts_, validator, round.number};
   std::vector<double> quality;
   const EvaluationMethod method = validators_.group_of(validator).evaluation;
   const bool counts_work = rates_whole_epoch(validator);
-  quality.reserve(tasks_[validator].sample.size());
-  for (const std::uint32_t index : tasks_[validator].sample) {
+  quality.reserve(updates.size());
+  for (const std::uint32_t index : updates) {
     const EpochUpdate& update = epoch_.latest()[index];
     quality.push_back(evaluator.quality(update) * (counts_work ? update.epoch_factor(method) : 1));
   }

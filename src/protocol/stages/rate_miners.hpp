@@ -85,9 +85,12 @@ class RateMiners final : public RoundStage {
   void rate(const RoundState& round, std::uint32_t validator);
   /// Whether the validator's ratings grow with the work that a miner has done in the epoch.
   [[nodiscard]] bool rates_whole_epoch(std::uint32_t validator) const;
-  [[nodiscard]] std::vector<double> evaluate(const RoundState& round, std::uint32_t validator) const;
+  /// The qualities of these updates of the epoch, divided by their mean.
+  [[nodiscard]] std::vector<double> evaluate(const RoundState& round, std::uint32_t validator,
+                                             std::span<const std::uint32_t> updates) const;
   /// Validators that evaluate all updates without test rows of their own find the same qualities. Returns a key of
-  /// these.
+  /// these. A sample of recomputed updates takes its values from them too: divided by the sample's own mean, no rating
+  /// could exceed the size of the sample, however much work it stands for.
   [[nodiscard]] std::optional<QualityKey> common_quality_key(std::uint32_t validator) const;
   /// Empty if there are too few ratings for threads.
   [[nodiscard]] BlockRunner runner_for_ratings(engine::Context& context) const;
