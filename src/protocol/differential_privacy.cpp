@@ -7,6 +7,7 @@
 #include "protocol/exchange/side_channel.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 
 #include <fmt/core.h>
@@ -17,6 +18,17 @@ namespace {
 // The probability with which a unit takes part in a round that is counted for its miner.
 std::vector<double> unit_rates(const PrivacySetup& setup, std::size_t miners) {
   return std::vector<double>(miners, setup.config.unit == privacy::Unit::record ? setup.record_rate : 1);
+}
+
+// A step draws at least one of k records with the probability 1 − (1 − q)^k, and they then add at most k times as much
+// as one. They may lie with any miners, so the least noise and the most rounds of all miners count.
+privacy::Exposure exposure_of_group(const privacy::PrivacyAccount& account, const PrivacySetup& setup) {
+  const auto records = static_cast<double>(setup.group_rows);
+  privacy::Exposure group{.rate = 1 - std::pow(1 - setup.record_rate, records),
+                          .noise_multiplier = account.noise_multiplier() / records};
+  for (MinerIndex miner = 0; miner < account.miners(); ++miner)
+    group.rounds = std::max(group.rounds, account.published_about(miner).rounds);
+  return group;
 }
 
 }  // namespace
@@ -160,6 +172,11 @@ PrivacyOutcome DifferentialPrivacy::outcome() const {
     return outcome;
   }
   outcome.best_guess = privacy::measure_loss(most.exposure, delta).best_guess;
+  if (setup_.group_rows > 1) {
+    const privacy::PrivacyLoss loss = privacy::measure_loss(exposure_of_group(releases_.account(), setup_), delta);
+    outcome.group_epsilon = loss.epsilon;
+    outcome.group_best_guess = loss.best_guess;
+  }
   if (const std::optional<double> drawn = assigner_.mean_participation(); drawn && !setup_.is_asynchronous) {
     const double rate = *drawn * (setup_.config.unit == privacy::Unit::record ? setup_.record_rate : 1);
     outcome.epsilon_at_mean_rate =

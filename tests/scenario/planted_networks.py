@@ -196,7 +196,7 @@ PLANTED = FEW_PLANTED | {
     | incentives(slashing={"wrong_result": 0.1, "jail_rounds": 2}),
     # These warnings are about privacy.
     ("epsilon", "there is no noise"): LEARNING | privacy(noise_multiplier=0),
-    "a record is one row": learning(data=from_table("days", group_column="person"), model="linear_regression")
+    "epsilon of a group": learning(data=from_table("days", group_column="person"), model="linear_regression")
     | {"rounds": 80}
     | privacy(clip=100),
     ("undoes most of", "cover the threshold"): learning(

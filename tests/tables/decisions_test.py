@@ -68,11 +68,6 @@ class Decisions(InFolder):
             said = self.sweep(base, "/task/model", ["softmax_regression", other], metric)
             self.assertNotIn("cannot be compared", said)
 
-    def test_a_patient_with_several_rows_has_a_larger_epsilon(self):
-        private = {"rounds": 2, "privacy": {"unit": "record", "clip": 1, "budget": 4}}
-        self.assertIn("k times this epsilon", self.findings(visits(group_column="patient") | private))
-        self.assertNotIn("k times", self.findings(visits(ignore=["patient"]) | private))
-
     def test_a_larger_clip_corrects_low_risks(self):
         config, privacy = visits(ignore=["patient"]), {"unit": "record", "budget": 8}
         self.assertRegex(self.findings(config | {"privacy": privacy | {"clip": 0.5}}), "(?s)too low.*/privacy/clip")

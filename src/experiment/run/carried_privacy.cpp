@@ -45,8 +45,19 @@ bool has_uncounted_start(const Network& network) {
   return continued_task(network) != nullptr && (earlier == nullptr || !earlier->is_complete);
 }
 
+std::uint64_t most_records_of_a_group(const Network& network) {
+  const auto* const task = dynamic_cast<const tasks::LearningTask*>(network.task.get());
+  if (task == nullptr || network.config.privacy->unit != privacy::Unit::record) return 1;
+  const learning::Dataset& data = *task->data();
+  if (data.groups.empty()) return 1;
+  std::vector<std::uint32_t> rows(std::size_t{std::ranges::max(data.groups)} + 1);
+  for (std::size_t row = 0; row < data.train_count; ++row) ++rows[data.groups[row]];
+  return std::ranges::max(rows);
+}
+
 std::optional<protocol::PrivacySetup> continued_privacy_setup(const Network& network) {
   std::optional<protocol::PrivacySetup> setup = privacy_setup(network.config);
+  if (setup) setup->group_rows = most_records_of_a_group(network);
   const tasks::LearningTask* const task = continued_task(network);
   if (!setup || task == nullptr) return setup;
   if (const auto* const earlier = earlier_account(network)) setup->earlier_divergences = earlier->divergences;

@@ -13,7 +13,9 @@ namespace stakemine::experiment {
 [[nodiscard]] const learning::StoredPrivacy* earlier_account(const Network& network);
 /// Whether a private run starts from a model that reveals more than earlier_account() has.
 [[nodiscard]] bool has_uncounted_start(const Network& network);
-/// privacy_setup() with that account, and with noise that depends on the starting model.
+/// The most training rows with one value of "group_column" in a private run; 1 without it, or if the unit is a miner.
+[[nodiscard]] std::uint64_t most_records_of_a_group(const Network& network);
+/// privacy_setup() with that number and that account, and with noise that depends on the starting model.
 [[nodiscard]] std::optional<protocol::PrivacySetup> continued_privacy_setup(const Network& network);
 /// The account for model.json; nothing unless the run has a finite epsilon.
 [[nodiscard]] std::optional<learning::StoredPrivacy> account_after(const Network& network, const NetworkRun& run);

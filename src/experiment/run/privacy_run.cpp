@@ -4,11 +4,13 @@
 #include "stakemine/privacy/accounting.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
+#include "experiment/run/carried_privacy.hpp"
 #include "experiment/run/common_grid.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <limits>
 #include <map>
 
@@ -121,6 +123,11 @@ std::optional<PrivacyReport> report_privacy(const Network& network, const Networ
     report.epsilon_at_mean_rate = run.privacy->epsilon_at_mean_rate;
     report.noise_multiplier = run.privacy->noise_multiplier;
     report.best_guess = run.privacy->best_guess;
+  }
+  if (const std::uint64_t rows = most_records_of_a_group(network); rows > 1 && std::isfinite(report.epsilon)) {
+    report.group_rows = static_cast<double>(rows);
+    report.group_epsilon = run.privacy->group_epsilon;
+    report.group_best_guess = run.privacy->group_best_guess;
   }
   if (run.secure_aggregation) report_phases(network, *run.secure_aggregation, report);
   if (run.leakage) {

@@ -24,6 +24,7 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
   if (summary.quorum && summary.quorum->has_leaders)
     add("quorum/forgeries_committed", static_cast<double>(summary.quorum->forgeries_committed));
   if (summary.privacy) add("privacy/epsilon", summary.privacy->epsilon);
+  if (summary.privacy) add("privacy/group_epsilon", summary.privacy->group_epsilon);
   if (summary.attack) add("attack/reward_share", summary.attack->reward_share);
   if (summary.cost) add("cost/total", summary.cost->total);
   return figures;

@@ -10,12 +10,19 @@
 namespace stakemine::experiment {
 
 /// The paths of all figures that can be key figures, in the order of their columns.
-inline constexpr std::array kKeyPaths{"test_accuracy",   "scores/auc",
-                                      "test_rmse",       "train_loss",
-                                      "round_s",         "lost_share",
-                                      "destroyed_work",  "attack/targeted_success_rate",
-                                      "quorum/forged",   "quorum/forgeries_committed",
-                                      "privacy/epsilon", "attack/reward_share",
+inline constexpr std::array kKeyPaths{"test_accuracy",
+                                      "scores/auc",
+                                      "test_rmse",
+                                      "train_loss",
+                                      "round_s",
+                                      "lost_share",
+                                      "destroyed_work",
+                                      "attack/targeted_success_rate",
+                                      "quorum/forged",
+                                      "quorum/forgeries_committed",
+                                      "privacy/epsilon",
+                                      "privacy/group_epsilon",
+                                      "attack/reward_share",
                                       "cost/total"};
 
 /// Returns the round time, and whichever apply of quality, lost work, an attack's success, forged rounds, epsilon, the

@@ -205,16 +205,10 @@ class ResultWarnings {
   }
 
   void check_privacy(const PrivacyReport& privacy) {
-    const auto& rows = summary_.test_rows;
     if (std::isinf(privacy.epsilon) && judgement_.measure != Measure::time)
       warn_of("no_privacy", fmt::format("no privacy is guaranteed, because {}",
                                         privacy.noise_multiplier > 0 ? "the miners also send figures without noise"
                                                                      : "there is no noise"));
-    if (privacy.unit == "record" && std::isfinite(privacy.epsilon) && rows && rows->groups &&
-        *rows->groups < static_cast<double>(rows->count))
-      warn_of("grouped_records",
-              "a record is one row: k rows of one `group_column` value have up to k times this epsilon, and a larger "
-              "delta");
     if (privacy.unprotected && !judge(summary_, *privacy.unprotected).is_usable())
       return warn_of("unknown_privacy_cost",
                      "the run without protection fails, so the cost of privacy in quality is not known");

@@ -30,6 +30,10 @@ Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
   if (path == "attack/reward_share") return say("for {} of the stake", run.at("attack/stake_share"));
   if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));
+  if (path == "privacy/group_epsilon") return say("for up to {} rows", run.at("privacy/group_rows"));
+  if (path == "privacy/epsilon" && run.summary.privacy->group_rows && !run.summary.privacy->group_epsilon)
+    return say("for a record, delta {}; more for a group of up to {} rows", run.at("privacy/delta"),
+               run.at("privacy/group_rows"));
   if (path == "privacy/epsilon") return say("for a {}, delta {}", run.summary.privacy->unit, run.at("privacy/delta"));
   if (path == "round_s") {
     if (run.is_asynchronous()) return "asynchronous, " + plural(static_cast<std::uint64_t>(run.result.totals["results"].maximum), "update");

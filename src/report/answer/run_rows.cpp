@@ -150,7 +150,7 @@ void add_model_rows(const JudgedRun& run, Findings& findings) {
   if (!summary.privacy) return;
   findings.add("privacy", line,
                say("against {}; {}", summary.privacy->trusts_coordinator ? "readers of the models" : "the coordinator",
-                   run.labelled("privacy/", {"best_guess"}, {"rounds_given_up"})));
+                   run.labelled("privacy/", {"best_guess", "group_best_guess"}, {"rounds_given_up"})));
   if (summary.privacy->records > 0)
     findings.add(
         "leakage", line,
