@@ -63,6 +63,7 @@ struct Taker {
   TakenRows* rows;
   std::optional<double> share;
   std::optional<std::uint64_t> count;
+  bool keeps_order = false;  // its "shuffle" is false
 
   [[nodiscard]] bool is_of_miners() const { return std::string_view{list} == "miners"; }
 };
@@ -92,10 +93,13 @@ class Division {
       return report(*rest, "stake",
                     fmt::format("other groups take all {} rows of the file; lower a \"share\" or a \"count\"", total_));
     if (rest != nullptr) rest->count = total_ - taken_;
-    std::uint64_t place = 0;
+    std::uint64_t ordered_rows = 0;
+    for (const Taker& taker : takers) ordered_rows += taker.keeps_order ? *taker.count : 0;
+    std::uint64_t next_ordered = 0, next_drawn = ordered_rows;
     for (Taker& taker : takers) {
-      taker.rows->first_place = place;
-      place += *taker.count;
+      std::uint64_t& next = taker.keeps_order ? next_ordered : next_drawn;
+      taker.rows->first_place = std::exchange(next, next + *taker.count);
+      taker.rows->ordered_rows = ordered_rows;
     }
   }
 
@@ -166,7 +170,7 @@ void divide_rows(ExperimentConfig& config, config::Reader& reader) {
   };
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     MinerGroup& group = config.miners[index];
-    add(*group.stake, {"miners", index, &group.rows, group.share, group.count});
+    add(*group.stake, {"miners", index, &group.rows, group.share, group.count, !group.shuffle.value_or(true)});
   }
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     ValidatorGroupConfig& group = config.validators[index];

@@ -149,7 +149,7 @@ void name_miners_in_traces(ExperimentConfig& config) {
     if (trace == nullptr || churn.aggregators || config.miner_count() > kMostNamedMiners) continue;
     NodeTexts names{config, NodeTexts::BeyondRows::empty};
     for (const MinerGroup& group : config.miners)
-      names.add(group, group.rows.first_place ? ListedTexts{} : names_of_rows(group));
+      names.add(group, are_drawn(group.rows) ? ListedTexts{} : names_of_rows(group));
     network::TraceOutages::Options named = *trace;
     named.names = std::make_shared<const std::vector<std::string>>(names.take());
     replace_options(churn.process, std::move(named));

@@ -17,29 +17,30 @@ void RowOrders::bring_stake_forward() {
     if (!group.rows.first_place || group.stake->length() < group.rows.total) return;
     const auto stakes = group.stake->make();
     KeyedRandom unused{config_.seed, Purpose::stake};
-    const std::span<std::uint32_t> rest = order(group.rows.total).subspan(*group.rows.first_place + group.first_member);
+    const std::span<std::uint32_t> rest = order(group.rows).subspan(*group.rows.first_place + group.first_member);
     std::size_t place = 0;
     while (place < rest.size() && !counts(stakes->sample(rest[place], unused))) ++place;
     if (place < count) return;
-    if (place < rest.size() && up_to_stake.empty()) up_to_stake = rest.first(place + 1);
+    if (place < rest.size() && up_to_stake.empty() && are_drawn(group.rows)) up_to_stake = rest.first(place + 1);
   }
   if (!up_to_stake.empty()) std::rotate(up_to_stake.begin(), up_to_stake.end() - 1, up_to_stake.end());
 }
 
 std::span<const std::uint32_t> RowOrders::rows(const TakenRows& taken, std::uint64_t first, std::uint64_t count) {
   if (!taken.first_place) return {};
-  if (by_total_.empty()) bring_stake_forward();
-  return order(taken.total).subspan(*taken.first_place + first, count);
+  if (orders_.empty()) bring_stake_forward();
+  return order(taken).subspan(*taken.first_place + first, count);
 }
 
-std::span<std::uint32_t> RowOrders::order(std::uint64_t total) {
+std::span<std::uint32_t> RowOrders::order(const TakenRows& taken) {
   constexpr std::uint64_t kRowOrderNode = std::uint64_t{1} << 40;  // no owner's own draws use such keys
-  std::vector<std::uint32_t>& drawn = by_total_[total];
+  const std::uint64_t total = taken.total;
+  std::vector<std::uint32_t>& drawn = orders_[{total, taken.ordered_rows}];
   if (drawn.empty() && total > 0) {
     drawn.resize(total);
     std::iota(drawn.begin(), drawn.end(), 0U);
     KeyedRandom random{config_.seed, Purpose::stake, kRowOrderNode + total};
-    shuffle(std::span{drawn}, random);
+    shuffle(std::span{drawn}.subspan(taken.ordered_rows), random);
   }
   return drawn;
 }

@@ -8,13 +8,19 @@
 #include <cstdint>
 #include <map>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace stakemine::experiment {
 
-/// Random orders of the rows of CSV files, by their number of rows. They depend only on it and the seed. A group that
-/// takes more rows therefore keeps those that it had, and so do the groups before it. There is one exception: if no
-/// miner would have stake, the next row with stake comes first.
+/// Whether the seed decides which rows the group gets.
+[[nodiscard]] inline bool are_drawn(const TakenRows& taken) {
+  return taken.first_place >= taken.ordered_rows;
+}
+
+/// Random orders of the rows of CSV files. They depend only on the seed, and on the numbers of all rows and of those
+/// that stay at the top. A group that draws more rows therefore keeps those that it had, and so do the groups before
+/// it. There is one exception: if no miner would have stake, the next row with stake comes first.
 class RowOrders {
  public:
   /// \param config must outlive this.
@@ -24,10 +30,10 @@ class RowOrders {
 
  private:
   void bring_stake_forward();
-  std::span<std::uint32_t> order(std::uint64_t total);
+  std::span<std::uint32_t> order(const TakenRows& taken);
 
   const ExperimentConfig& config_;
-  std::map<std::uint64_t, std::vector<std::uint32_t>> by_total_;
+  std::map<std::pair<std::uint64_t, std::uint64_t>, std::vector<std::uint32_t>> orders_;
 };
 
 }  // namespace stakemine::experiment
