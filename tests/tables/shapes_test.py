@@ -154,6 +154,50 @@ class Stakes(Shapes):
         ):
             self.assert_stakes(content)
 
+    def test_metadata_is_not_taken_for_the_table(self):
+        meta, stakes = {"epoch": 512, "height": 90210}, [500, 120, 80, 40]
+        for content in (
+            {"meta": meta, "stakes": stakes},
+            {"epoch": 512, "stakes": stakes},
+            {"meta": meta, "data": {"stakes": stakes}},
+            {"meta": meta, "balances": dict(zip("abcd", stakes, strict=True))},
+            {"epoch": 512, "result": {"name": list("abcd"), "age": [1, 2, 3, 4], "stake": stakes}},
+        ):
+            with self.subTest(content):
+                self.run_file(content)
+                self.assertEqual(self.miners("stake"), stakes)
+        self.run_file({"parameters": meta, "seconds": [5, 20, 30]}, "--as=tasks")
+        self.assertEqual(sum(self.miners("compute_s")), 55)
+
+    def test_a_result_names_a_table_that_was_passed_over(self):
+        for first in ({"a": 5, "b": 3}, [{"value": 5}, {"value": 3}], {"a": {"value": 5}, "b": {"value": 3}}):
+            Path("a.json").write_text(json.dumps({"first": first, "value": [7, 8, 9]}))
+            for chosen, stakes in (({}, [5, 3]), ({"list": "first"}, [5, 3]), ({"list": "value"}, [7, 8, 9])):
+                self.read_column("a.json", column="value", format=chosen)
+                self.assertEqual(self.miners("stake"), stakes)
+                self.assertEqual('not "value" with 3' in " ".join(self.summary().get("warnings", [])), not chosen)
+
+    def test_lists_of_numbers_with_different_lengths_need_a_choice(self):
+        Path("a.json").write_text(json.dumps({"blocks": [1, 2], "stakes": [7, 8, 9]}))
+        self.assertIn("--format list=stakes", self.command("inspect", "a.json", status=2).stderr)
+
+    def test_groups_that_share_a_file_may_keep_its_order(self):
+        stakes = [50, 30, 6, 5, 4, 3, 2, 1]
+        Path("a.csv").write_text(lines([("id", "stake"), *zip("abcdefgh", stakes, strict=True)]))
+        drawn = {"stake": {"type": "csv", "path": "a.csv", "column": "stake"}}
+        ordered = drawn | {"shuffle": False}
+
+        def stakes_of(*groups):
+            self.run_config({"seed": 1, "rounds": 1, "task": "synthetic", "miners": groups})
+            return self.miners("stake")
+
+        self.assertEqual(stakes_of(ordered | {"count": 2}, ordered), stakes)
+        self.assertEqual(stakes_of(ordered | {"share": 0.25}), [50, 30])
+        *rest, first, second = stakes_of(drawn, ordered | {"count": 2})
+        self.assertEqual((first, second, self.miners("name", str)[-2:]), (50, 30, ["a", "b"]))
+        self.assertCountEqual(rest, stakes[2:])
+        self.assertNotEqual(rest, stakes[2:])
+
     def test_hexadecimal_balances(self):
         accounts = {name: {"balance": hex(stake)} for name, stake in STAKES.items()}
         self.assert_stakes({"config": {"chainId": 5}, "gasLimit": "0x47b760", "alloc": accounts})

@@ -17,10 +17,6 @@ bool is_single_value(const Value& value) {
   return !value.is_array() && !value.is_object();
 }
 
-bool is_list_of_size(const Value& value, std::size_t size) {
-  return value.is_array() && value.array().size() == size && std::ranges::all_of(value.array(), is_single_value);
-}
-
 bool has_numbers_as_keys(const Value::Object& entries) {
   return std::ranges::all_of(
       entries, [](const Entry& entry) { return entry.key.find_first_not_of("0123456789") == std::string::npos; });
@@ -77,6 +73,10 @@ Value::Array rows_of_keyed_columns(const Value::Object& columns) {
 }
 
 }  // namespace
+
+bool is_list_of_size(const Value& value, std::size_t size) {
+  return value.is_array() && value.array().size() == size && std::ranges::all_of(value.array(), is_single_value);
+}
 
 Value::Array rows_of_columns(const Value& document) {
   if (!document.is_object() || document.object().empty()) return {};

@@ -6,6 +6,9 @@
 
 namespace stakemine::config {
 
+/// Whether the value is a list of so many numbers, texts or other single values.
+[[nodiscard]] bool is_list_of_size(const Value& value, std::size_t size);
+
 /// Returns an object for each row of {"stake": [5, 3]}, of {"stake": {"0": 5, "1": 3}}, and of
 /// {"columns": ["stake"], "data": [[5], [3]]}. Names of rows get the key "key". Empty for any other shape.
 [[nodiscard]] Value::Array rows_of_columns(const Value& document);

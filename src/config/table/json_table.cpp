@@ -7,6 +7,7 @@
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/table/genesis_file.hpp"
 #include "config/table/json_columns.hpp"
 #include "config/table/quantity_cells.hpp"
 
@@ -28,11 +29,13 @@
 namespace stakemine::config {
 namespace {
 
-// Parts of a document, by the keys that lead to them.
-using JsonParts = std::map<std::string, const Value*>;
-
 bool is_list_of_objects(const Value& value) {
   return value.is_array() && !value.array().empty() && value.array().front().is_object();
+}
+
+bool has_keyed_rows(const Value& value) {
+  return value.is_object() && value.object().size() > 1 &&
+         std::ranges::all_of(value.object(), &Value::is_object, &Entry::value);
 }
 
 // Ethereum writes balances as hexadecimal numbers. In other columns, such texts are addresses or hashes.
@@ -60,9 +63,7 @@ class JsonRows {
   static void find_keyed_rows(const Value& value, const Value*& largest) {
     if (!value.is_object()) return;
     const Value::Object& entries = value.object();
-    if (entries.size() > (largest != nullptr ? largest->object().size() : 1) &&
-        std::ranges::all_of(entries, [](const Entry& entry) { return entry.value.is_object(); }))
-      largest = &value;
+    if (has_keyed_rows(value) && (largest == nullptr || entries.size() > largest->object().size())) largest = &value;
     for (const Entry& entry : entries) find_keyed_rows(entry.value, largest);
   }
 
@@ -188,38 +189,6 @@ Value::Array rows_of_lists(const Value::Array& lists) {
   return rows;
 }
 
-// The first object at any depth that has this key.
-const Value* object_with_key(const Value& value, std::string_view key) {
-  if (value.find(key) != nullptr) return &value;
-  if (value.is_object())
-    for (const Entry& entry : value.object())
-      if (const Value* const found = object_with_key(entry.value, key)) return found;
-  if (value.is_array())
-    for (const Value& item : value.array())
-      if (const Value* const found = object_with_key(item, key)) return found;
-  return nullptr;
-}
-
-std::string text_at_any_depth(const Value& value, std::string_view key) {
-  const Value* const object = object_with_key(value, key);
-  const Value* const found = object != nullptr ? object->find(key) : nullptr;
-  return found != nullptr ? text_of_value(*found) : "";
-}
-
-// The coins that a transaction delegates to the validator that it creates; null for any other row.
-const Value* own_delegation(const Value& row) {
-  const Value* const message = object_with_key(row, "validator_address");
-  if (message == nullptr || message == &row) return nullptr;
-  return message->find("value") != nullptr ? message->find("value") : message->find("delegation");
-}
-
-std::string amount_of_coin(const Value& coins, const std::string& denomination) {
-  if (coins.is_array())
-    for (const Value& coin : coins.array())
-      if (text_at_any_depth(coin, "denom") == denomination) return text_at_any_depth(coin, "amount");
-  return "0";
-}
-
 // Whether the value is {"a": 5, "b": 3}, ["a", 5, "b", 3], or a list of lists.
 bool has_plain_rows(const Value& value) {
   if (value.is_object()) {
@@ -265,82 +234,171 @@ Value::Array joined_amounts(const JsonParts& parts) {
   return rows;
 }
 
-// The list that best tells the stakes, if these are the lists of a genesis file of Cosmos.
-// An exported chain has validators, a new one has the transactions that create them, and a draft has only accounts.
-std::optional<std::string> stake_list_of_genesis(const JsonParts& lists) {
-  for (const auto& [name, list] : lists) {
-    const std::size_t root = name.find("app_state.");
-    if (root == std::string::npos) continue;
-    for (const char* const usual :
-         {"app_state.staking.validators", "app_state.stake.validators", "app_state.genutil.gen_txs",
-          "app_state.genutil.gentxs", "app_state.gentxs", "validators", "consensus.validators",
-          "app_state.bank.balances", "app_state.accounts", "app_state.auth.accounts"})
-      if (std::string whole = name.substr(0, root) + usual; lists.contains(whole)) return whole;
-  }
-  return std::nullopt;
+bool is_list_of_amounts(const Value& value) {
+  const auto is_cell = [](const Value& cell) { return cell.is_null() || is_json_amount(cell); };
+  return value.is_array() && std::ranges::all_of(value.array(), is_cell) &&
+         std::ranges::count_if(value.array(), is_json_amount) > 1;
 }
 
-// Gives a "stake" to each transaction that creates a validator, and to each account with coins.
-Value::Array genesis_rows(const std::string& path, const Value& document, const Value::Array& list) {
-  std::string denomination = text_at_any_depth(document, "bond_denom");
-  bool has_coins = false;
-  Value::Array rows = list;
-  for (Value& row : rows) {
-    if (!row.is_object() || row.find("stake") != nullptr) continue;
-    const Value* const account = object_with_key(row, "coins");
-    if (const Value* const delegation = own_delegation(row)) {
-      row = Value::make_object({{"moniker", text_at_any_depth(row, "moniker")},
-                                {"validator_address", text_at_any_depth(row, "validator_address")},
-                                {"stake", text_at_any_depth(*delegation, "amount")}});
-    } else if (const Value* const coins = account != nullptr ? account->find("coins") : nullptr) {
-      if (denomination.empty()) denomination = text_at_any_depth(*coins, "denom");
-      row.set("stake", amount_of_coin(*coins, denomination));
-      has_coins = true;
-    }
-  }
-  if (has_coins)
-    note_input(path, fmt::format(R"(the column "stake" has each account's coins of "{}")", shown_text(denomination)));
-  return rows;
+bool has_rows(const Value& value) {
+  return is_list_of_objects(value) || has_keyed_rows(value) || has_plain_rows(value) || is_list_of_amounts(value);
 }
 
-const Value& chosen_part(const std::string& path, const JsonParts& parts, const std::optional<std::string>& name) {
-  if (parts.empty())
-    throw UserError(fmt::format(
-        R"({}: is JSON without a list of objects; write an object for each row, as in [{{"stake": 5}}, {{"stake": 3}}])",
-        path));
-  const auto chosen = name ? parts.find(*name) : parts.begin();
-  if (chosen != parts.end() && (name || parts.size() == 1)) return *chosen->second;
-  std::vector<std::string_view> names;
-  for (const auto& entry : parts) names.push_back(entry.first);
-  throw UserError(
-      fmt::format(R"({0}: has the lists {1}; choose one with "format": {{"list": "{2}"}}, or with --format list={2})",
-                  path, quoted_list(names), shown_text(names.front())));
+std::size_t entries_of(const Value& part) {
+  return part.is_array() ? part.array().size() : part.object().size();
+}
+
+// Rows have a key in common. The sections of a document, such as "meta" and "data", have none.
+bool has_sections(const Value& value) {
+  if (!has_keyed_rows(value)) return false;
+  std::set<std::string_view> keys;
+  for (const Entry& row : value.object())
+    for (const Entry& cell : row.value.object())
+      if (!keys.insert(cell.key).second) return false;
+  return true;
+}
+
+// The list and its neighbours of the same length, as an object of columns. It is empty unless `value` has the list.
+Value::Object columns_beside(const Value& list, const Value& value) {
+  Value::Object columns;
+  if (!value.is_object()) return columns;
+  const bool is_here = std::ranges::any_of(value.object(), [&](const Entry& entry) { return &entry.value == &list; });
+  for (const Entry& entry : value.object()) {
+    if (!is_here && columns.empty()) columns = columns_beside(list, entry.value);
+    if (is_here && is_list_of_size(entry.value, list.array().size())) columns.push_back(entry);
+  }
+  return columns;
 }
 
 TextFile csv_of_entries(const std::string& path, const Value::Array& rows) {
-  note_input(path, fmt::format("its {} entries are read as rows; messages call the first one line 2", rows.size()));
+  if (rows.size() > 1)
+    note_input(path, fmt::format("its {} entries are read as rows; messages call the first one line 2", rows.size()));
   return csv_of_objects(path, rows);
 }
 
-TextFile csv_without_lists(const std::string& path, const Value& document, const JsonParts& plain,
-                           const std::optional<std::string>& list) {
-  if (const Value::Array joined = list ? Value::Array{} : joined_amounts(plain); !joined.empty() && !plain.contains(""))
-    return csv_of_entries(path, joined);
-  // {"stakes": ["a", 5, "b", 3]} has pairs of a name and an amount, and is not a column.
-  const bool is_one_part = plain.size() == 1 && document.is_object() && document.object().size() == 1;
-  if (const Value::Array rows = list || is_one_part ? Value::Array{} : rows_of_columns(document); !rows.empty()) {
-    note_input(path,
-               fmt::format("it is read as columns with {} rows; messages call the first one line 2", rows.size()));
-    return csv_of_objects(path, rows);
+// All parts of a document that can be read as a table, whatever their shape, and the choice among them.
+class JsonTables {
+ public:
+  explicit JsonTables(const ByteSource& bytes)
+      : path_(bytes.path()),
+        document_(parse_json(list_of_json_lines(without_leading_comments(document_text(bytes))), path_)) {
+    JsonRows{path_}.find_parts(document_, "", has_rows, parts_);
+    if (is_list_of_amounts(document_)) parts_.clear();  // A column needs a name.
+    lists_ = parts_with(is_list_of_objects);
+    of_genesis_ = stake_list_of_genesis(lists_);
   }
-  const Value* keyed = nullptr;
-  JsonRows::find_keyed_rows(document, keyed);
-  if (keyed == nullptr) return csv_of_entries(path, plain_rows(chosen_part(path, plain, list)));
-  note_input(path, fmt::format(R"(its {} objects are read as rows, with their keys in the column "key"; messages )"
-                               "call the first one line 2",
-                               keyed->object().size()));
-  return text_file_of(path, JsonRows{path}.csv_of_keyed_rows(*keyed));
-}
+
+  [[nodiscard]] TextFile csv(const std::optional<std::string>& list) const {
+    if (list && parts_.contains(*list)) return csv_of_part(*parts_.at(*list));
+    if (const Value::Array rows = list ? Value::Array{} : rows_of_whole(); !rows.empty())
+      return csv_of_entries(path_, rows);
+    const std::string name = usual_part();
+    if (list && !has_keyed_rows(*parts_.at(name))) refuse(parts_);
+    const std::string read = name.empty() ? "the whole file" : fmt::format(R"("{}")", shown_text(name));
+    if (of_genesis_) {
+      note_input(path_, fmt::format(R"(it is a genesis file, so its list {} is read; "list" in "format" names another)",
+                                    read));
+    } else if (list) {
+      warn_of_input(
+          path_, fmt::format(R"("{}" is no table, so {} is read; check "list" in "format")", shown_text(*list), read));
+    } else if (const auto other = rival_of(name)) {
+      warn_of_input(path_, fmt::format(R"({0} is read as the table, and not "{1}" with {2} entries; to choose, write )"
+                                       R"("format": {{"list": "{1}"}}, or --format list={1})",
+                                       read, shown_text(*other), entries_of(*parts_.at(*other))));
+    }
+    return csv_of_part(*parts_.at(name));
+  }
+
+  [[nodiscard]] std::optional<std::string> larger_table() const {
+    if (!lists_.empty() || !rows_of_whole().empty()) return std::nullopt;
+    const std::string name = usual_part();
+    const Value& usual = *parts_.at(name);
+    if (!usual.is_object() || (has_keyed_rows(usual) && !has_sections(usual))) return std::nullopt;
+    const std::optional<std::string> other = rival_of(name);
+    return other && entries_of(*parts_.at(*other)) > entries_of(usual) ? other : std::nullopt;
+  }
+
+ private:
+  [[nodiscard]] JsonParts parts_with(bool (*shape)(const Value&)) const {
+    JsonParts found;
+    for (const auto& part : parts_)
+      if (shape(*part.second)) found.insert(found.end(), part);
+    return found;
+  }
+
+  // Empty unless the parts of the document make one table together.
+  [[nodiscard]] Value::Array rows_of_whole() const {
+    // A benchmark of Snakemake in JSON lines has a single object, unless the task was repeated.
+    if (document_.find("s") != nullptr && document_.find("h:m:s") != nullptr) return {document_};
+    if (!lists_.empty()) return {};
+    const JsonParts plain = parts_with(has_plain_rows);
+    if (Value::Array joined = joined_amounts(plain); !joined.empty() && !plain.contains("")) return joined;
+    // {"stakes": ["a", 5, "b", 3]} has pairs of a name and an amount, and is not a column.
+    const bool is_one_part = plain.size() == 1 && document_.is_object() && document_.object().size() == 1;
+    return is_one_part ? Value::Array{} : rows_of_columns(document_);
+  }
+
+  // Configs rely on this order of the shapes: lists of objects, objects of objects, plain rows, lists of numbers.
+  [[nodiscard]] std::string usual_part() const {
+    if (of_genesis_) return *of_genesis_;
+    const Value* keyed = nullptr;
+    if (lists_.empty()) JsonRows::find_keyed_rows(document_, keyed);
+    if (const auto found = std::ranges::find(parts_, keyed, &JsonParts::value_type::second); found != parts_.end())
+      return found->first;
+    const JsonParts best = lists_.empty() ? parts_with(has_plain_rows) : lists_;
+    if (best.size() == 1) return best.begin()->first;
+    if (!best.empty() || parts_.empty()) refuse(lists_.empty() ? parts_ : lists_);
+    const Value::Object columns = columns_beside(*parts_.begin()->second, document_);
+    if (std::ranges::count_if(columns, is_list_of_amounts, &Entry::value) != std::ssize(parts_)) refuse(parts_);
+    return parts_.begin()->first;
+  }
+
+  // The largest other part that may have been meant: one with more entries, or a list beside an object.
+  [[nodiscard]] std::optional<std::string> rival_of(const std::string& name) const {
+    const Value& chosen = *parts_.at(name);
+    const bool covers_inner_parts = !has_sections(chosen);
+    std::optional<std::string> rival;
+    std::size_t most = 0;
+    for (const auto& [other, part] : parts_) {
+      const bool is_inside = name.empty() || other.starts_with(name + '.');
+      const bool is_around = other.empty() || name.starts_with(other + '.');
+      if (is_around || (is_inside && covers_inner_parts) || entries_of(*part) <= most) continue;
+      if (entries_of(*part) <= entries_of(chosen) && (chosen.is_array() || part->is_object())) continue;
+      rival = other;
+      most = entries_of(*part);
+    }
+    return rival;
+  }
+
+  [[noreturn]] void refuse(const JsonParts& parts) const {
+    if (parts.empty())
+      throw UserError(fmt::format(R"({}: is JSON without a list of objects; write an object for each row, as in )"
+                                  R"([{{"stake": 5}}, {{"stake": 3}}])",
+                                  path_));
+    std::vector<std::string_view> names;
+    for (const auto& entry : parts) names.push_back(entry.first);
+    const auto largest = std::ranges::max_element(parts, {}, [](const auto& part) { return entries_of(*part.second); });
+    throw UserError(
+        fmt::format(R"({0}: has the lists {1}; choose one with "format": {{"list": "{2}"}}, or with --format list={2})",
+                    path_, quoted_list(names), shown_text(largest->first)));
+  }
+
+  [[nodiscard]] TextFile csv_of_part(const Value& part) const {
+    if (has_plain_rows(part)) return csv_of_entries(path_, plain_rows(part));
+    if (is_list_of_amounts(part)) return csv_of_entries(path_, rows_of_columns(Value{columns_beside(part, document_)}));
+    note_input(path_,
+               fmt::format("its {} objects are read as rows{}; messages call the first one line 2", entries_of(part),
+                           part.is_object() ? R"(, with their keys in the column "key")" : ""));
+    if (part.is_object()) return text_file_of(path_, JsonRows{path_}.csv_of_keyed_rows(part));
+    if (of_genesis_) return csv_of_objects(path_, genesis_rows(path_, document_, part.array()));
+    return csv_of_objects(path_, part.array());
+  }
+
+  std::string path_;
+  Value document_;
+  JsonParts parts_, lists_;  // all, and the lists of objects among them
+  std::optional<std::string> of_genesis_;
+};
 
 }  // namespace
 
@@ -384,24 +442,15 @@ bool begins_like_json_table(const ByteSource& bytes) {
 }
 
 TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list) {
-  const std::string& path = bytes.path();
-  const Value document = parse_json(list_of_json_lines(without_leading_comments(document_text(bytes))), path);
-  // A benchmark of Snakemake in JSON lines has a single object, unless the task was repeated.
-  if (!list && document.find("s") != nullptr && document.find("h:m:s") != nullptr)
-    return csv_of_objects(path, {document});
-  const JsonRows finder{path};
-  JsonParts lists, plain;
-  finder.find_parts(document, "", is_list_of_objects, lists);
-  finder.find_parts(document, "", has_plain_rows, plain);
-  if (list && plain.contains(*list)) return csv_of_entries(path, plain_rows(*plain[*list]));
-  if (lists.empty()) return csv_without_lists(path, document, plain, list);
-  const std::optional<std::string> of_genesis = stake_list_of_genesis(lists);
-  const Value::Array& objects = chosen_part(path, lists, list ? list : of_genesis).array();
-  if (of_genesis && !list)
-    note_input(path, fmt::format(R"(it is a genesis file, so its list "{}" is read; "list" in "format" names another)",
-                                 shown_text(*of_genesis)));
-  note_input(path, fmt::format("its {} objects are read as rows; messages call the first one line 2", objects.size()));
-  return of_genesis ? csv_of_objects(path, genesis_rows(path, document, objects)) : csv_of_objects(path, objects);
+  return JsonTables{bytes}.csv(list);
+}
+
+std::optional<std::string> larger_json_table(const std::string& path, const TableFormat& format) try {
+  if (!begins_like_json_table(*open_text_file(path, {.format = format, .extent = TextRequest::Extent::head}).bytes))
+    return std::nullopt;
+  return JsonTables{*open_text_file(path, {.format = format}).bytes}.larger_table();
+} catch (const UserError&) {
+  return std::nullopt;  // The reader of the table will say why.
 }
 
 TextFile csv_of_objects(const std::string& path, const Value::Array& objects) {

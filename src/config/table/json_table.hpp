@@ -6,6 +6,7 @@
 #include "stakemine/config/value.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -13,6 +14,9 @@ namespace stakemine::config {
 
 /// The most bytes of a JSON table or a topology. They are held in memory, where they take up to 30 times as much.
 inline constexpr std::uint64_t kMostDocumentBytes = std::uint64_t{64} << 20;
+
+/// Parts of a document, by the keys that lead to them.
+using JsonParts = std::map<std::string, const Value*>;
 
 /// The whole text in UTF-8, without a byte order mark. \throws UserError beyond kMostDocumentBytes.
 [[nodiscard]] std::string document_text(const ByteSource& bytes);
@@ -25,9 +29,12 @@ inline constexpr std::uint64_t kMostDocumentBytes = std::uint64_t{64} << 20;
 [[nodiscard]] bool begins_like_json_table(const ByteSource& bytes);
 
 /// Makes CSV of a list of objects at any depth, of an object of objects, or of a file with one object in each line.
-/// Also reads amounts by name, lists of lists and genesis files. Nested keys are joined by full stops.
-/// \param list as in TableFormat. \throws UserError unless exactly one list fits.
+/// Also reads amounts by name, lists of numbers or of lists, and genesis files. Nested keys are joined by full stops.
+/// \param list as in TableFormat. Without it, warns if another part may be the table that was meant.
+/// \throws UserError if no part fits, or several of one shape do.
 [[nodiscard]] TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list);
+/// The largest table of a JSON file, if csv_of_json() would by default read a smaller object, such as its metadata.
+[[nodiscard]] std::optional<std::string> larger_json_table(const std::string& path, const TableFormat& format);
 [[nodiscard]] TextFile csv_of_objects(const std::string& path, const Value::Array& objects);
 
 }  // namespace stakemine::config

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/inspection.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/learning/csv_files_source.hpp"
 #include "stakemine/learning/local_descent.hpp"
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/table/json_table.hpp"
 #include "core/input_warnings.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
@@ -360,12 +363,20 @@ Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try 
 Inspection inspect(const InspectOptions& options) {
   if (options.file == "-" && !std::filesystem::exists(options.file))
     throw UserError("-: the proposed config must name its file, so save standard input as one, and inspect that");
+  const bool can_be_read_again = config::FileStamp::of(options.file).is_regular;
+  if (InspectOptions chosen = options; can_be_read_again && !options.format.list) {
+    chosen.format.list = config::larger_json_table(options.file, options.format);
+    if (chosen.format.list) {
+      note_input(options.file, fmt::format(R"("{}" is read, as its largest table; --format list=NAME chooses another)",
+                                           config::shown_text(*chosen.format.list)));
+      return inspect(chosen);
+    }
+  }
   const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data || stated_target(options);
   if (!options.label.empty() || !options.miners.empty()) {
     if (!may_be_data) throw UserError("--as: --label and --miners are only for data; remove them, or write --as data");
     return inspect_as(FileKind::data, options);
   }
-  const bool can_be_read_again = config::FileStamp::of(options.file).is_regular;
   if (!may_be_data) {
     if (!can_be_read_again && std::filesystem::exists(options.file))
       throw UserError(fmt::format("{}: is no regular file, so a config cannot name it; save it as one", options.file));
