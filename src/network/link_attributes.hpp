@@ -29,6 +29,8 @@ class LinkAttributes {
   [[nodiscard]] std::optional<double> length_km(const config::GraphItem& link) const;
   /// Clauses about assumed units, and about attributes that have no effect.
   [[nodiscard]] const std::vector<std::string>& remarks() const { return remarks_; }
+  /// Whether a remark is about an attribute that is not used.
+  [[nodiscard]] bool leaves_some_out() const { return leaves_some_out_; }
 
  private:
   struct Attribute {
@@ -49,6 +51,7 @@ class LinkAttributes {
       length_{"length"};
   bool is_round_trip_ = false;
   std::vector<std::string> remarks_;
+  bool leaves_some_out_ = false;
 };
 
 }  // namespace stakemine::network

@@ -92,11 +92,11 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
                     add_name(table.text(to), &NameUse::is_destination)};
     if (!add_cell(table, cells, ends) && ends.first != ends.second) gaps.add(table.line());
   }
-  if (unnamed.size() > 0) note_input(path_, fmt::format("rows that lack a place are left out: {}", unnamed.text()));
+  if (unnamed.size() > 0) warn_of_input(path_, fmt::format("rows that lack a place are left out: {}", unnamed.text()));
   if (gaps.size() > 0)
-    note_input(path_, fmt::format(R"(column "{}" has no value in {}; other rows of the same pair stand in, or else )"
-                                  R"("missing" does)",
-                                  config::shown_text(table.header()[column]), gaps.text()));
+    warn_of_input(path_, fmt::format(R"(column "{}" has no value in {}; other rows of the same pair stand in, or else )"
+                                     R"("missing" does)",
+                                     config::shown_text(table.header()[column]), gaps.text()));
 }
 
 PairTable::Name PairTable::add_name(std::string_view text, bool NameUse::*role) {
@@ -210,7 +210,7 @@ std::optional<double> PairTable::value(const Region& from, const Region& to) con
   const Direction there = direction(from, to), back = direction(to, from);
   const std::optional<Ends> zero = &from == &to ? std::nullopt : there.zero ? there.zero : back.zero;
   if (there.mean || back.mean) {
-    if (zero) note_input(path_, "a 0 counts as not measured where its pair of regions has another value");
+    if (zero) warn_of_input(path_, "a 0 counts as not measured where its pair of regions has another value");
     const double known = there.mean ? *there.mean : back.mean.value_or(0);
     return is_round_trip_ ? (known + back.mean.value_or(known)) / 4 : known;
   }

@@ -227,6 +227,10 @@ class TopologyBuilder {
     if (bad_coordinates_ > 0)
       made_.remarks.push_back(fmt::format("coordinates that are no degrees are left out ({})", bad_coordinates_));
     made_.remarks.insert(made_.remarks.end(), attributes_.remarks().begin(), attributes_.remarks().end());
+    const TopologyConfig unset;
+    made_.departs_from_file = unequal_ + loops_ + bad_coordinates_ > 0 || attributes_.leaves_some_out() ||
+                              (!without_bandwidth_.empty() && options_.bandwidth_bps == unset.bandwidth_bps) ||
+                              (!without_latency_.empty() && options_.latency_s == unset.latency_s);
   }
 
   config::GraphFile& file_;

@@ -23,6 +23,7 @@ struct Topology {
   std::vector<TopologyNode> nodes{};     ///< in the order of the file; at least one
   std::vector<GraphLinkConfig> links{};  ///< by their ends, so that the file's order of links decides no route
   std::vector<std::string> remarks{};    ///< clauses about defaults, and about what was left out
+  bool departs_from_file = false;        ///< a remark is about values that were replaced, left out or made up
   /// [links] whether the file gives no value, so that the link has that of the options.
   std::vector<bool> lacks_bandwidth{}, lacks_latency{};
   std::string host_bandwidth_key{};  ///< an attribute of the nodes with their own bandwidth; empty: none

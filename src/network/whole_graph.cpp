@@ -94,7 +94,8 @@ void check_topology(const Graph::Options& typed, const Graph::Options& whole, co
   if (!apart.empty())
     remarks.push_back(
         fmt::format("the hub cannot reach {} of {} nodes: {}", apart.size(), routes.size(), quoted_list(apart)));
-  if (!remarks.empty()) note_input(topology.source, fmt::format("{}", fmt::join(remarks, "; ")));
+  const auto tell = topology.departs_from_file || !apart.empty() ? warn_of_input : note_input;
+  if (!remarks.empty()) tell(topology.source, fmt::format("{}", fmt::join(remarks, "; ")));
 }
 
 WholeGraph::WholeGraph(const Graph::Options& typed)

@@ -102,6 +102,22 @@ class Results(InFolder):
             self.assertEqual(len(config["warnings"]), 1, config)
             self.assert_shown_once(phrases, "run", config, "--threads=1")
 
+    def test_replaced_values_of_a_topology_reach_the_result(self):
+        def network(edges, **options):
+            Path("a.gml").write_text(f"graph [ directed 1 node [ id 0 ] node [ id 1 ] {edges} ]")
+            return SMALL | {"network": {"type": "graph", "topology": {"path": "a.gml", **options}}}
+
+        bare = 'edge [ source 0 target 1 latency "10 ms" ]'
+        whole = bare.replace("]", 'bandwidth "100 Mbit" ]')
+        for edges, phrase in (
+            (whole + ' edge [ source 1 target 0 bandwidth "10 Mbit" ]', "two unequal directions"),
+            (whole + ' edge [ source 0 target 0 latency "50 ms" ]', "to itself are left out"),
+            (whole.replace("]", "packet_loss 0.1 ]"), "is not used"),
+            (bare, "links took the default bandwidth"),
+        ):
+            self.assert_shown_once([phrase], "run", network(edges), "--threads=1")
+        self.assertNotIn("a.gml", " ".join(self.warnings_of("run", network(bare, bandwidth="3 Mbit/s"))))
+
     def test_listed_warnings_stay_until_they_are_removed(self):
         config = SMALL | {"warnings": ["the stakes are old"]}
         self.assert_shown_once(["stakes are old"], "scale", config, "--nodes=1,2", "--repetitions=1", "--no-advice")

@@ -12,7 +12,8 @@ namespace stakemine {
 
 /// Says what a reader assumed, as `note: FILE: what`.
 void note_input(std::string_view file, std::string_view what);
-/// Says that the file may not be read as it was meant, as `warning: FILE: what`.
+/// Says that the file may not be read as it was meant, or that values were replaced, as `warning: FILE: what`.
+/// Unlike a note, a warning is stored with the result.
 void warn_of_input(std::string_view file, std::string_view what);
 
 /// While it lives, it receives each different line once. Lines arrive on any thread, but one at a time.

@@ -54,8 +54,8 @@ void read_names_and_places(NodeTable& nodes) {
   }
   if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
   if (unplaced.size() > 0)
-    note_input(table.path(), fmt::format("{} of {} rows have no place, so the network places them: {}", unplaced.size(),
-                                         nodes.rows, unplaced.text()));
+    warn_of_input(table.path(), fmt::format("{} of {} rows have no place, so the network places them: {}",
+                                            unplaced.size(), nodes.rows, unplaced.text()));
 }
 
 // The distribution that reads a column of the table.
