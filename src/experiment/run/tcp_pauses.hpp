@@ -14,12 +14,13 @@ namespace stakemine::experiment {
 /// The size of an assignment for a miner that has the model of the round before.
 [[nodiscard]] std::uint64_t usual_assignment_bytes(const protocol::Workload& workload, protocol::ShardRange shards);
 /// The sizes of the messages of a miner with an average amount of work.
-[[nodiscard]] network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload);
+[[nodiscard]] network::UsualBytes usual_bytes_of(const Network& network, const protocol::Workload& workload,
+                                                 std::uint64_t present);
 
 /// The number of miners that work at the same time: `clients_per_round`, or all. At least 1.
-[[nodiscard]] std::uint64_t usual_clients(const Network& network, const protocol::Workload& workload);
+[[nodiscard]] std::uint64_t usual_clients(std::uint64_t miners, const protocol::Workload& workload);
 /// How long a miner waits on average until it is drawn again, if the clients change after `turn_s`.
-[[nodiscard]] double usual_rest_s(const Network& network, const protocol::Workload& workload, double turn_s);
+[[nodiscard]] double usual_rest_s(std::uint64_t miners, const protocol::Workload& workload, double turn_s);
 
 /// A miner's connection pauses while the miner computes its usual work: the shards that it holds, or that its first
 /// weight gives it, without random slowdowns. If work follows speed, the nominal speed counts. A validator's connection
@@ -40,6 +41,7 @@ class TcpPauses {
   void add_rests(const Network& network, const protocol::Workload& workload);
 
   const network::TcpConfig* config_;
+  std::vector<MinerIndex> miners_;  // those that are present at some time; empty without TCP
   std::uint64_t clients_;
   std::uint32_t servers_;
   network::UsualBytes bytes_;

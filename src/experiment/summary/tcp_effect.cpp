@@ -44,7 +44,7 @@ class TypicalRound {
         miners_(sample),
         participants_(participants),
         update_bytes_(workload.update_message_bytes()),
-        usual_bytes_(usual_bytes_of(network, workload)) {
+        usual_bytes_(usual_bytes_of(network, workload, network.population.size())) {
     if (network.config.exchange.is_tree())
       tree_round_ = {.model_bytes = usual_assignment_bytes(workload, {}),
                      .result_bytes = workload.uncompressed_update_bytes()};
@@ -207,7 +207,7 @@ std::string missing_tcp_warning(const Network& network, const NetworkRun& run, c
   if (workers.empty() || run.totals.rounds() == 0) return {};
   const bool is_asynchronous = config.protocol.is_asynchronous();
   std::uint64_t participants = workers.size();
-  if (is_asynchronous) participants = std::min(participants, usual_clients(network, workload));
+  if (is_asynchronous) participants = std::min(participants, usual_clients(network.population.size(), workload));
   if (const auto mean = run.totals["participants"].mean(); mean && !is_asynchronous)
     participants = std::clamp<std::uint64_t>(static_cast<std::uint64_t>(std::llround(*mean)), 1, participants);
   std::vector<MinerIndex> sample =
@@ -219,7 +219,7 @@ std::string missing_tcp_warning(const Network& network, const NetworkRun& run, c
   const network::TcpConfig usual_tcp;
   const double plain_s = round.time_s(nullptr, 0);
   const double base_s = std::max(plain_s, is_asynchronous ? 0 : run.totals["duration_s"].mean().value_or(0));
-  const double tcp_s = round.time_s(&usual_tcp, usual_rest_s(network, workload, base_s));
+  const double tcp_s = round.time_s(&usual_tcp, usual_rest_s(network.population.size(), workload, base_s));
   const double change = (tcp_s - plain_s) / base_s;
   if (plain_s == 0 || tcp_s == 0 || !std::isfinite(change) || std::abs(change) <= kNotableChange) return {};
   if (change < 0 && is_asynchronous && config.consensus) return {};  // The estimate omits the validators' messages.
