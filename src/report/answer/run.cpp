@@ -25,16 +25,24 @@ const char* name_of_guess(experiment::Measure measure) {
   return path_of(measure) == std::string_view{"test_accuracy"} ? "majority-class baseline" : "mean-predictor baseline";
 }
 
+// Where the epsilon of a group is not known, the note says that it is larger.
+Clause note_of_epsilon(const JudgedRun& run) {
+  const experiment::PrivacyReport& privacy = *run.summary.privacy;
+  Clause note = say("for a {}, delta {}", privacy.unit, run.at("privacy/delta"));
+  if (privacy.unit != "record" || privacy.group_epsilon) return note;
+  if (privacy.group_rows) return say("{}; more for a group of up to {} rows", note, run.at("privacy/group_rows"));
+  const auto& tested = run.summary.test_rows;
+  const bool has_groups = tested && tested->groups && *tested->groups < static_cast<double>(tested->count);
+  return has_groups ? say("{}; more for a group of rows", note) : note;
+}
+
 // Says what a key figure must be read with.
 Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
   if (path == "attack/reward_share") return say("for {} of the stake", run.at("attack/stake_share"));
   if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));
   if (path == "privacy/group_epsilon") return say("for up to {} rows", run.at("privacy/group_rows"));
-  if (path == "privacy/epsilon" && run.summary.privacy->group_rows && !run.summary.privacy->group_epsilon)
-    return say("for a record, delta {}; more for a group of up to {} rows", run.at("privacy/delta"),
-               run.at("privacy/group_rows"));
-  if (path == "privacy/epsilon") return say("for a {}, delta {}", run.summary.privacy->unit, run.at("privacy/delta"));
+  if (path == "privacy/epsilon") return note_of_epsilon(run);
   if (path == "round_s") {
     if (run.is_asynchronous()) return "asynchronous, " + plural(static_cast<std::uint64_t>(run.result.totals["results"].maximum), "update");
     const Clause longest = run.at("longest_round_s");
