@@ -64,6 +64,7 @@ stakemine_module(NAME experiment
     summary/default_notes.cpp
     run/tcp_pauses.cpp
     summary/tcp_effect.cpp
+    summary/training_warnings.cpp
     config/stop_condition.cpp
     run/joining_rows.cpp
     run/joining_run.cpp

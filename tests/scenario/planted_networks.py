@@ -115,13 +115,15 @@ FEW_PLANTED = {
 
 PLANTED = FEW_PLANTED | {
     # These warnings are about the config.
-    ("protects nothing", "whatever its stake", "compared with itself"): LEARNING
+    ("protects nothing", "of one buffer", "compared with itself"): LEARNING
+    | {"rounds": 12}
     | miners(stake=5)
     | asynchronous(1)
     | aggregation(type="coordinate_median", weighting="stake")
     | incentives(reward="work_times_quality"),
-    "whatever its reputation": SHARED_DATA
-    | asynchronous(1, verification="audit", reputation={"applies_to": ["aggregation"]}),
+    "cannot move this model": learning(data=DATA | {"centers": 2}) | miners(behavior="small_deviation"),
+    "each chunk computes": learning(placement="coordinator", training={"type": "distributed_gradient", "batch_size": 2})
+    | protocol(dispatch={"chunk": 1}),
     ("nobody is paid for", "no validator votes"): PLAIN
     | incentives(rounds_per_epoch=9, slashing={"missed_votes": 0.1}),
     ("has rated only about", "a validator rates only 1"): PLAIN | {"rounds": 1} | yuma() | validators(sample=1),

@@ -21,15 +21,6 @@
 namespace stakemine::experiment {
 namespace {
 
-bool stakes_differ(const ExperimentConfig& config) {
-  const auto stake_of = [](const MinerGroup& group) {
-    return group.stake.value_or(1).constant() / static_cast<double>(group.identities);
-  };
-  return !config.incentives.delegation.empty() || std::ranges::any_of(config.miners, [&](const MinerGroup& group) {
-    return !group.stake.value_or(1).is_constant() || stake_of(group) != stake_of(config.miners.front());
-  });
-}
-
 bool pays_by_similarity(const ExperimentConfig& config) {
   const auto reward = config.incentives.reward.make();
   const incentive::ContributionOptions* const measure = reward->measure();
@@ -53,13 +44,8 @@ void warn_of_small_buffer(const ExperimentConfig& config, Warnings& warnings) {
     if (rule.empty() && !step.make()->works_on_one_update()) rule = step.name();
   if (buffer <= 2 && !rule.empty())
     warn(fmt::format("\"{}\" has no majority of updates to compare with, and protects nothing", rule));
-  if (buffer > 1) return;
-  if (config.aggregation.weight_source() == aggregation::WeightSource::stake && stakes_differ(config))
-    warn("each update changes the model alone, and counts in full whatever its stake");
-  if (const auto& reputation = config.protocol.reputation;
-      reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::aggregation) > 0)
-    warn("each update changes the model alone, and counts in full whatever its reputation");
-  if (pays_by_similarity(config)) warn("each update is compared with itself, and is paid as if it were perfect");
+  if (buffer == 1 && pays_by_similarity(config))
+    warn("each update is compared with itself, and is paid as if it were perfect");
 }
 
 void warn_of_unpaid_rounds(const ExperimentConfig& config, std::uint64_t rounds,

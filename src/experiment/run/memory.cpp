@@ -96,7 +96,7 @@ double delegators_of(const ExperimentConfig& config) {
 // Appends what only some runs of a config need.
 std::vector<tasks::MemoryNeed> with_reserve(std::vector<tasks::MemoryNeed> needs, const ExperimentConfig& config,
                                             const tasks::TaskNeeds& task) {
-  constexpr double kPoolReserveBytes = 700, kDelegatorReserveBytes = 40;
+  constexpr double kPoolReserveBytes = 700, kDelegatorReserveBytes = 40, kMeasuredWeightBytes = 80;
   const auto add = [&](const char* pointer, double bytes) {
     if (bytes > 0) needs.push_back({pointer, bytes});
   };
@@ -114,6 +114,8 @@ std::vector<tasks::MemoryNeed> with_reserve(std::vector<tasks::MemoryNeed> needs
     add("/aggregation", config.aggregation.pair_bytes(aggregation::PairDistances::kMaximumRows));
   add("/protocol/dispatch", further_chunk_bytes(config, task));
   add("/protocol/deadline", further_timer_bytes(config));
+  if (task.clients || task.drawn_share < 1)
+    add("/task/training", kMeasuredWeightBytes * static_cast<double>(config.miner_count()));
   return needs;
 }
 

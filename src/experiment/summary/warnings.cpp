@@ -15,6 +15,7 @@
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/tcp_effect.hpp"
+#include "experiment/summary/training_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/as_model_workload.hpp"
 
@@ -237,6 +238,9 @@ Warnings find_warnings(const Network& network, const NetworkRun& run, const prot
   add_warning(warnings, "long_shard", shard_beyond_deadline(network, run, workload.lengths()));
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);
+  add_warning(warnings, "shifted_weights", shifted_weights(network, run, workload));
+  add_warning(warnings, "batches_in_chunks", batches_in_chunks(network, run, workload));
+  add_warning(warnings, "cancelled_attack", cancelled_attack(network));
   add_warning(warnings, "control_variates", drifting_control_variates(network, run, workload));
   add_offence_warnings(network, run, warnings);
   add_warning(warnings, "test_rows_steer", steering_by_test_rows(network, run, workload));

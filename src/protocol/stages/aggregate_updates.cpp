@@ -30,6 +30,7 @@ std::optional<Request> AggregateUpdates::begin(RoundState& round, engine::Contex
     return std::nullopt;
   }
   aggregate(round, is_attack, runner_of(context));
+  if (parts_.setup.protocol.is_asynchronous() || parts_.workload.clients()) count_weights(round.plan);
   return std::nullopt;
 }
 
@@ -79,10 +80,22 @@ void AggregateUpdates::aggregate(RoundState& round, const std::vector<bool>& is_
   if (round.aggregate.refused()) round.last_refusal = round.aggregate.refusal;  // The model does not change.
 }
 
+void AggregateUpdates::count_weights(const WorkPlan& plan) {
+  const double total = tree_sum(plan.weight);
+  if (total == 0) return;
+  weights_.given.resize(parts_.population.size());
+  weights_.shares.resize(parts_.population.size());
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    weights_.given[plan.miner[update]] += plan.weight[update];
+    weights_.shares[plan.miner[update]] += plan.weight[update] / total;
+  }
+}
+
 void AggregateUpdates::report(const RoundState& round, RunOutcome& outcome) const {
   outcome.last_refusal = round.last_refusal;
   outcome.streamed_compute_s = streamed_s_;
   outcome.selected = parts_.aggregator.selected();
+  outcome.weights = weights_;
 }
 
 }  // namespace stakemine::protocol

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/run_parts.hpp"
 
@@ -27,7 +28,7 @@ class AggregateUpdates final : public RoundStage {
 
   [[nodiscard]] std::string_view name() const override { return "aggregate_updates"; }
   std::optional<Request> begin(RoundState& round, engine::Context& context) override;
-  void serialize(Archive& archive) override { parts_.aggregator.serialize(archive); }
+  void serialize(Archive& archive) override { archive(parts_.aggregator, weights_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;
 
  private:
@@ -36,9 +37,11 @@ class AggregateUpdates final : public RoundStage {
   /// Returns for each update whether it is an attack; empty if none is. Also records the attackers' share of the
   /// weight.
   [[nodiscard]] std::vector<bool> find_attacks(RoundState& round) const;
+  void count_weights(const WorkPlan& plan);
   void aggregate(RoundState& round, const std::vector<bool>& is_attack, const BlockRunner& runner);
 
   RunParts& parts_;
+  WeightTotals weights_;
   double streamed_s_ = 0;  // real time to compute and sum streamed updates
 };
 

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/training_warnings.hpp"
+
+#include "stakemine/adversary/behaviors.hpp"
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/learning/client_sampling.hpp"
+#include "stakemine/learning/distributed_gradient.hpp"
+#include "stakemine/learning/softmax_regression.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// The shares that the largest miners have together.
+struct WeightGap {
+  std::size_t miners = 0;
+  double measured = 0, promised = 0;
+
+  [[nodiscard]] double width() const { return std::abs(measured - promised); }
+  [[nodiscard]] bool is_wide(double by_chance) const {
+    constexpr double kWide = 0.1;
+    const auto [low, high] = std::minmax(measured, promised);
+    const bool doubles_a_share = high > 2 * low || 1 - low > 2 * (1 - high);
+    return width() - by_chance > (doubles_a_share ? kWide / 2 : kWide);
+  }
+  [[nodiscard]] std::string text() const {
+    return fmt::format("the {} {:.1f} % of the aggregation weight instead of {:.1f} %",
+                       miners == 1 ? "largest miner has" : fmt::format("{} largest miners have", miners),
+                       100 * measured, 100 * promised);
+  }
+};
+
+// The Kolmogorov–Smirnov distance over the miners' sizes, in which the luck of single miners cancels.
+WeightGap widest_gap(std::span<const double> measured, std::span<const double> promised,
+                     std::span<const double> sizes) {
+  std::vector<MinerIndex> order;
+  for (MinerIndex miner = 0; miner < sizes.size(); ++miner)
+    if (sizes[miner] > 0) order.push_back(miner);
+  std::ranges::stable_sort(order, std::ranges::greater{}, [&](MinerIndex miner) { return sizes[miner]; });
+  const double all_measured = tree_sum(measured), all_promised = tree_sum(promised);
+  WeightGap gap, widest;
+  for (const MinerIndex miner : order) {
+    gap = {gap.miners + 1, gap.measured + measured[miner] / all_measured,
+           gap.promised + promised[miner] / all_promised};
+    if (gap.miners < order.size() && sizes[order[gap.miners]] < sizes[miner] && gap.width() > widest.width())
+      widest = gap;
+  }
+  return widest;
+}
+
+bool favours_large_stakes(const learning::ClientsPerRound& clients, const protocol::Population& population) {
+  const std::uint64_t count = clients.among(population.size());
+  if (count >= population.size()) return false;
+  if (dynamic_cast<const learning::StakeSampling*>(clients.by.get()) != nullptr) return true;
+  std::vector<MinerIndex> able;
+  for (MinerIndex miner = 0; miner < population.size(); ++miner)
+    if (population.stake.units[miner] > 0) able.push_back(miner);
+  const auto rates =
+      clients.by->independent_rates({.round = 1, .able = able, .stakes = population.stake.units, .count = count});
+  return rates && std::ranges::adjacent_find(*rates, std::ranges::not_equal_to{}) != rates->end();
+}
+
+std::string weights_against_stakes(const Network& network, const NetworkRun& run, std::span<const double> measured) {
+  constexpr double kOnceInTwenty = 1.36;  // the critical value of that distance, times the root of the draws
+  const auto gap_to = [&](std::span<const std::uint64_t> units) {
+    std::vector<double> stakes(measured.size());
+    for (MinerIndex miner = 0; miner < stakes.size(); ++miner)
+      if (network.population.refused.empty() || network.population.refused[miner] == 0)
+        stakes[miner] = static_cast<double>(units[miner]);
+    return widest_gap(measured, stakes, stakes);
+  };
+  const double by_chance = kOnceInTwenty / std::sqrt(static_cast<double>(run.totals["results"].count()));
+  const WeightGap gap = gap_to(network.population.stake.units);
+  if (!gap.is_wide(by_chance) || (!run.stakes_at_end.empty() && !gap_to(run.stakes_at_end).is_wide(by_chance)))
+    return {};
+  return fmt::format("{} by stake, because `client_sampling` draws by stake, {}", gap.text(),
+                     run.weighting == aggregation::WeightSource::equal
+                         ? "but a miner counts at most once a round; lower `clients_per_round`"
+                         : R"(and the drawn updates are weighted again; try "equal" for /aggregation/weighting)");
+}
+
+}  // namespace
+
+std::string shifted_weights(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  const protocol::WeightTotals& weights = run.weights;
+  if (weights.given.empty() || !network.task->sends_model_updates()) return {};
+  const protocol::ProtocolConfig& rules = network.config.protocol;
+  const auto clients = workload.clients();
+  // A private sum of independently drawn miners is divided by its expected weight, and not by its own.
+  const bool has_one_divisor = run.privacy && clients && !rules.is_asynchronous() &&
+                               dynamic_cast<const learning::PoissonSampling*>(clients->by.get()) != nullptr;
+  const std::vector<double>& measured = has_one_divisor ? weights.given : weights.shares;
+  if (clients && favours_large_stakes(*clients, network.population))
+    return weights_against_stakes(network, run, measured);
+  std::vector<double> of_an_update = weights.given;
+  for (MinerIndex miner = 0; miner < of_an_update.size(); ++miner)
+    of_an_update[miner] /= std::max(1.0, static_cast<double>(run.results[miner]));
+  const WeightGap gap = widest_gap(measured, weights.given, of_an_update);
+  if (!gap.is_wide(0)) return {};
+  return fmt::format("{}, because weights count only among the updates {}", gap.text(),
+                     rules.is_asynchronous() ? "of one buffer; raise /protocol/asynchronous/buffer"
+                                             : "that `client_sampling` draws for one round; raise `clients_per_round`");
+}
+
+std::string batches_in_chunks(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
+  constexpr double kNotablyMore = 1.05;
+  const auto* const task = network.config.task.options_as<learning::LearningTaskConfig>();
+  const std::uint64_t assignments = run.totals["participants"].count() * network.config.protocol.replication.copies;
+  if (task == nullptr || run.totals.rounds() == 0 || run.dispatch.chunks <= assignments) return {};
+  const std::uint64_t shards = std::min(workload.shards(), std::ranges::max(run.shards) / run.totals.rounds());
+  const std::uint64_t half = shards / 2;
+  if (half == 0 || workload.flops(0, {0, half}) + workload.flops(0, {half, shards - half}) <=
+                       kNotablyMore * workload.flops(0, {0, shards}))
+    return {};
+  const bool is_one_step = task->training.is<learning::DistributedGradient>();
+  return fmt::format(
+      "each chunk computes {}, so /protocol/dispatch multiplies the work; to divide it, use `{}` instead",
+      is_one_step ? "a whole batch of `batch_size` rows" : "all `local_steps`",
+      is_one_step ? "batch_share" : "local_epochs");
+}
+
+// The gradients of two classes are opposite, so their standard deviations are equal.
+std::string cancelled_attack(const Network& network) {
+  const auto* const task = network.config.task.options_as<learning::LearningTaskConfig>();
+  if (task == nullptr || !task->model.is<learning::SoftmaxRegression>() ||
+      dynamic_cast<const tasks::LearningTask&>(*network.task).data()->class_names.size() != 2)
+    return {};
+  for (const MinerGroup& group : network.config.miners) {
+    const auto* const pausing = group.behavior.options_as<adversary::Intermittent::Options>();
+    const auto& attack = pausing != nullptr ? pausing->behavior : group.behavior;
+    if (group.nodes() > 0 && (attack.is<adversary::SmallDeviation>() || attack.is<adversary::OptimalSmallDeviation>()))
+      return fmt::format(
+          "`{}` cannot move this model, because it adds the same number to both classes, which softmax ignores; to "
+          "test the rule, try `inner_product`",
+          attack.name());
+  }
+  return {};
+}
+
+}  // namespace stakemine::experiment
