@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Laws between the runs of random configs (CONTRIBUTING.md).
-add_executable(random_laws random_laws.cpp law_runner.cpp laws.cpp)
+add_executable(random_laws random_laws.cpp law_runner.cpp laws.cpp laws_of_parts.cpp)
 target_link_libraries(random_laws PRIVATE random_configs)
 stakemine_use_test_headers(random_laws stakemine_test_headers)
 

@@ -74,10 +74,12 @@ Outcome LawRunner::try_run(const std::string& name, Json config) const {
 }
 
 LawRun LawRunner::result(const std::string& name) const {
+  const std::filesystem::path model = folder_ / name / "model.json";
   return {.resolved = Json::parse(read_file(folder_ / name / "config.json")),
           .miners = read_columns(folder_ / name / "miners.csv"),
           .rounds = read_columns(folder_ / name / "rounds.csv"),
-          .history = read_columns(folder_ / name / "history.csv")};
+          .history = read_columns(folder_ / name / "history.csv"),
+          .model = std::filesystem::exists(model) ? Json::parse(read_file(model)) : Json{}};
 }
 
 LawRun LawRunner::run(const std::string& name, const Json& config) const {
@@ -101,11 +103,10 @@ void expect_alike(const LawRun& expected, const LawRun& found, double time_facto
     if (std::abs(std::stod(found_times[round]) - time_s) > kRoundingS + relative * time_s)
       throw LawIsBroken{fmt::format("round {} ends at {} s, not {} s", round + 1, found_times[round], time_s)};
   }
-  for (const char* column : {"shards", "reward"}) expect_equal_start(expected.miners, found.miners, column);
-  // Exception: an asynchronous run also counts assignments that arrive within the smallest latency after its end.
-  if (expected.resolved.at("protocol").at("mode") != "asynchronous")
-    expect_equal_start(expected.miners, found.miners, "results");
-  expect_equal_start(expected.rounds, found.rounds, "train_loss");
+  for (const char* column : {"shards", "reward", "results", "epsilon"})
+    expect_equal_start(expected.miners, found.miners, column);
+  for (const char* column : {"train_loss", "rejected", "attack_rejected"})
+    expect_equal_start(expected.rounds, found.rounds, column);
 }
 
 }  // namespace stakemine::test

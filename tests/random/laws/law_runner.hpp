@@ -21,6 +21,7 @@ using Columns = std::map<std::string, std::vector<std::string>>;
 struct LawRun {
   Json resolved;  ///< the config with all defaults
   Columns miners, rounds, history;
+  Json model;  ///< model.json; null without a model
 
   /// The sum of a column of miners.csv over the miners of a group.
   [[nodiscard]] double sum_of(const std::string& group, const std::string& column) const;

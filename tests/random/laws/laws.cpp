@@ -78,24 +78,16 @@ bool pays_without_work(const Json& config) {
 
 // Exceptions: its stake stays locked. It earns the rewards "stake" and "weight", it is part of the total or the largest
 // stake by which weightings and penalties are scaled, and the noise of differential privacy must be able to hide its
-// update. The control variate of "scaffold" is a weighted mean over all miners. With dispatch, checkers are drawn among
-// all miners until one is present, which gives the same chances but uses other random numbers.
+// update. The control variate of "scaffold" is a weighted mean over all miners.
 bool stake_of_absent_counts(const Json& config) {
   const Json weighting = at(config, "/allocation/weighting/type");
   return pays_without_work(config) || weighting == "capped" || weighting == "power" || weighting == "collateral" ||
          at(config, "/task/training/type") == "scaffold" || config.contains("privacy") ||
-         at(config, "/incentives/slashing/correlated/correlation") > 0 ||
-         (config["protocol"].contains("dispatch") && mentions(at(config, "/protocol/verification"), "checkers"));
-}
-
-// Exception: the usual work of the miners, which decides about TCP's slow start, includes that of absent ones.
-bool speed_of_absent_counts(const Json& config) {
-  return has_tcp(config);
+         at(config, "/incentives/slashing/correlated/correlation") > 0;
 }
 
 void absent_miner_may_be_anybody(const LawCase& law_case) {
   const Json config = ready_for_absence(law_case.base.resolved);
-  require(!speed_of_absent_counts(config));
   const LawRun usual = law_case.runner.run("usual", with_absent(config, {{"stake", 3}}));
   expect_nothing(usual, "absent", "shards");
   expect_nothing(usual, "absent", "results");
@@ -110,13 +102,13 @@ void absent_miner_may_be_anybody(const LawCase& law_case) {
 
 // Exceptions: one more miner changes how data and shards are divided, the random order of an allocation, the places in
 // regions, grids and trees, and the numbers of the validators, by which their random values are drawn.
-// Asynchronous miners divide a global batch once, and not in each round.
+// Asynchronous miners share no round in which they could divide a global batch anew.
 void absent_miner_changes_nothing(const LawCase& law_case) {
   Json config = ready_for_absence(law_case.base.resolved);
   const Json network = at(config, "/network/type");
   require(!stake_of_absent_counts(config) && config["validators"].empty() && network != "regions" &&
-          network != "graph" && at(config, "/exchange/formation") != "grid" && !speed_of_absent_counts(config) &&
-          !has_tree(config) && (at(config, "/task/scaling") != "strong" || !is_asynchronous(config)));
+          network != "graph" && at(config, "/exchange/formation") != "grid" && !has_tree(config) &&
+          (at(config, "/task/scaling") != "strong" || !is_asynchronous(config)));
   if (at(config, "/task/type") != "timing") {
     Json& task = config["task"];
     require(task["type"] == "synthetic" || at(config, "/task/placement/type") == "coordinator");
@@ -170,12 +162,12 @@ std::vector<Json> other_neutral_configs(const LawRun& base) {
   // Exception: in a tree, each region has its own aggregators.
   if (at(config, "/network/type") == "star" && !has_tree(config))
     configs.emplace_back(config)["network"].merge_patch(regions_without_distance(base));
-  // Exceptions: with "reassign", validators evaluate updates in another way by default, and work that has missed the
-  // "wait" of a tree is repeated.
-  if (!config["protocol"].contains("deadline") && config["validators"].empty() && !config["exchange"].contains("wait"))
+  // Exception: with "reassign", work that has missed the "wait" of a tree is repeated.
+  if (!config["protocol"].contains("deadline") && !config["exchange"].contains("wait"))
     configs.emplace_back(config)["protocol"].merge_patch({{"deadline", "1e7 s"}, {"reassign", 2}});
-  // Exception: the outages of partitions and of the hub are drawn by their places in one list.
-  if (config["faults"]["partitions"].empty() && config["protocol"].contains("deadline"))
+  // Exception: random partitions then get other random numbers, with the same distribution.
+  const auto is_fixed = [](const Json& partition) { return partition.at("type") == "window"; };
+  if (std::ranges::all_of(config["faults"]["partitions"], is_fixed) && config["protocol"].contains("deadline"))
     configs.emplace_back(config)["faults"]["hub_outage"].push_back({{"from", "1e8 s"}});
   const bool all_are_honest =
       std::ranges::all_of(config["miners"], [](const Json& group) { return at(group, "/behavior/type") == "honest"; });
@@ -333,6 +325,8 @@ std::span<const Law> laws() {
       Law{"a miner below the minimum stake gets nothing", miner_below_the_minimum_gets_nothing},
       Law{"a miner that is out gets no more", miner_that_is_out_gets_no_more},
       Law{"a partition is like a window that loses all messages", all_cuts_are_alike},
+      Law{"chunks without stealing change only times and messages", chunks_change_only_times},
+      Law{"splitting a stake changes neither its pay nor its weight", splitting_a_stake_changes_nothing},
   };
   return kLaws;
 }

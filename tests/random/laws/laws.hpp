@@ -22,6 +22,10 @@ struct Law {
   void (*check)(const LawCase& law_case);
 };
 
+/// Cutting work or stake into parts must not change the answer (laws_of_parts.cpp).
+void chunks_change_only_times(const LawCase& law_case);
+void splitting_a_stake_changes_nothing(const LawCase& law_case);
+
 [[nodiscard]] std::span<const Law> laws();
 
 }  // namespace stakemine::test
