@@ -208,6 +208,12 @@ void merge_updates_of_miners(WorkPlan& plan, UpdateStore& updates, bool weighted
           for (std::size_t j = 0; j < sum.size(); ++j) sum[j] += weight * updates.row(update)[j];
         }
         for (double& number : sum) number /= total;
+        // An attacker sends one update for all its chunks. If that is a copy, rounding must not break its tie.
+        const auto repeats_first = [&](std::size_t update) {
+          return plan.shards[update].first != plan.shards[own.front()].first &&
+                 std::ranges::equal(updates.row(update), first);
+        };
+        if (std::ranges::all_of(own.subspan(1), repeats_first)) std::ranges::copy(first, sum.begin());
         sums.data.insert(sums.data.end(), sum.begin(), sum.end());
         merged.shards.back().count = shards;
         if (weighted_by_samples) merged.weight.back() = total;
