@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/logical_process.hpp"
+#include "engine/misuse.hpp"
 
 #include <utility>
 
 namespace stakemine::engine {
 
 void ActorGroup::answered(const Responses&, Context&) {
-  STAKEMINE_ASSERT(false, "a group that sends scatter requests must override on_gathered()");
+  refuse_misuse("a group that sends scatter requests must override on_gathered()");
 }
 
 LogicalProcess::LogicalProcess(const LpSlice& slice, std::uint64_t seed, const MailboxOptions& mailbox)
@@ -43,10 +44,11 @@ void LogicalProcess::deliver_other_event(const Message& event) {
 }
 
 void LogicalProcess::scatter(const ScatterRequest& request) {
-  STAKEMINE_ASSERT(!request.targets.empty() && request.targets.size() == request.bytes.size());
-  STAKEMINE_ASSERT(request.quorum <= request.targets.size());
+  check_use(!request.targets.empty() && request.targets.size() == request.bytes.size(),
+            "a request needs at least one target, and one size for each");
+  check_use(request.quorum <= request.targets.size(), "the quorum of a request exceeds its targets");
   for (const auto& open : requests_)
-    STAKEMINE_ASSERT(open->requester != self_, "an actor may have only one open request");
+    check_use(open->requester != self_, "an actor may have only one open request");
   auto open = std::make_unique<OpenRequest>();
   open->request = request;
   open->requester = self_;
@@ -56,7 +58,7 @@ void LogicalProcess::scatter(const ScatterRequest& request) {
   sequence += request.targets.size();
   tally_.sent += request.targets.size();
   if (request.deadline) {
-    STAKEMINE_ASSERT(request.deadline->count() > 0);
+    check_use(request.deadline->count() > 0, "the deadline of a request must be positive");
     open->deadline = set_deadline(*request.deadline, request.response_kind,
                                   Body::of(ScatterItem{request.tag, request.targets.size()}));
   }

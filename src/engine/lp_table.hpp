@@ -5,6 +5,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/engine/program.hpp"
 
+#include "engine/misuse.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -24,14 +26,14 @@ class LpTable {
   LpTable(const Program& program, std::uint32_t lp_size);
 
   [[nodiscard]] const std::vector<LpSlice>& slices() const noexcept { return slices_; }
-  /// Returns the LP of an actor, and asserts that the actor exists. O(number of groups).
+  /// Returns the LP of an actor. O(number of groups). \throws UserError if it does not exist.
   [[nodiscard]] std::size_t lp_of(ActorId actor) const {
     for (const Part& part : parts_) {
       if (!part.actors.contains(actor)) continue;
       const std::uint32_t offset = actor - part.actors.first;
       return part.first_lp + (part.shift >= 0 ? offset >> part.shift : offset / part.lp_size);
     }
-    STAKEMINE_ASSERT(false, "a message was sent to an actor that does not exist");
+    refuse_misuse("a message was sent to an actor that does not exist; expected one that Program::add has returned");
   }
 
  private:

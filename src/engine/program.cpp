@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/engine/program.hpp"
 
-#include "stakemine/core/assert.hpp"
+#include "engine/misuse.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -10,7 +10,8 @@
 namespace stakemine::engine {
 
 ActorRange Program::add(std::uint32_t count, ActorGroup& group, Placement placement) {
-  STAKEMINE_ASSERT(count >= 1 && count <= std::numeric_limits<std::uint32_t>::max() - actor_count_);
+  check_use(count >= 1 && count <= std::numeric_limits<std::uint32_t>::max() - actor_count_,
+            "Program::add: expected at least 1 actor, and fewer than 2^32 in all groups together");
   const ActorRange actors{actor_count_, count};
   parts_.push_back({actors, &group, placement});
   actor_count_ += count;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/engine/transport.hpp"
 
-#include "stakemine/core/assert.hpp"
+#include "engine/misuse.hpp"
 
 namespace stakemine::engine {
 
@@ -12,7 +12,7 @@ bool Transport::carry(const Batch&, VirtualTime, std::span<VirtualTime>) {
 void Transport::cancel_late(Batch::Way, VirtualTime, std::uint64_t) {}
 
 ConstantDelay::ConstantDelay(Duration delay) : delay_(delay) {
-  STAKEMINE_ASSERT(delay.count() >= 1);
+  check_use(delay.count() >= 1, "ConstantDelay: the delay is not positive; expected at least 1 ns");
 }
 
 }  // namespace stakemine::engine

@@ -14,7 +14,7 @@ void VirtualRun::depart(Message message, Outbox& outbox) const {
   Chunk& chunk = outbox.open(lane);
   if (delay != nullptr) {
     const VirtualTime arrival = delay->arrival(message);
-    STAKEMINE_ASSERT(arrival >= later(message.time, delay->lookahead()), "a delay must not be below the lookahead");
+    check_use(arrival >= later(message.time, delay->lookahead()), "a delay must not be below the lookahead");
     message.time = arrival;
     chunk.earliest = std::min(chunk.earliest, arrival);
   }
@@ -166,10 +166,10 @@ void VirtualLp::receive_one_by_one(std::uint64_t first, std::uint64_t last) {
 void VirtualLp::respond(std::uint32_t kind, const Body& body, std::uint64_t bytes, Duration after) {
   const OpenRequest& open = *round_->open;
   const auto item = body.as<ScatterItem>();
-  STAKEMINE_ASSERT(kind == open.request.response_kind && item.tag == open.request.tag &&
-                       item.index < open.request.targets.size() && open.request.targets[item.index] == self() &&
-                       round_->departures[item.index] == kNever,
-                   "a responds_only group sent something other than a response");
+  check_use(kind == open.request.response_kind && item.tag == open.request.tag &&
+                item.index < open.request.targets.size() && open.request.targets[item.index] == self() &&
+                round_->departures[item.index] == kNever,
+            "a responds_only group sent something other than a response");
   const VirtualTime departure = later(now(), after);
   round_->departures[item.index] = departure;
   round_->bytes[item.index] = bytes;
@@ -207,11 +207,10 @@ void VirtualLp::take_events(std::vector<Message>& events) {
 }
 
 Sent VirtualLp::send(ActorId target, std::uint32_t kind, const Body& body, std::uint64_t bytes, Duration after) {
-  STAKEMINE_ASSERT(after.count() >= 0);
+  check_use(after.count() >= 0, "a message was sent with a negative delay; expected 0 or more");
   ++tally_.sent;
   if (round_ != nullptr) {
-    STAKEMINE_ASSERT(target == round_->open->requester,
-                     "a responds_only group sent to an actor other than the requester");
+    check_use(target == round_->open->requester, "a responds_only group sent to an actor other than the requester");
     respond(kind, body, bytes, after);
     return Sent::accepted;
   }
@@ -228,14 +227,14 @@ void VirtualLp::dispatch(OpenRequest& open) {
   if (unsent_request_ == nullptr && stays_open && slice().placement == Placement::coordinator_thread) {
     unsent_request_ = &open;
   } else {
-    STAKEMINE_ASSERT(open.request.late == LateResponses::delivered,
-                     "late responses can be cancelled only on the batched path");
+    check_use(open.request.late == LateResponses::delivered,
+              "late responses can be cancelled only on the batched path");
     run_.depart(open, *outbox_);
   }
 }
 
 TimerId VirtualLp::push_timer(Duration after, Origin origin, std::uint32_t kind, const Body& body) {
-  STAKEMINE_ASSERT(after.count() >= 0);
+  check_use(after.count() >= 0, "a timer was set with a negative delay; expected 0 or more");
   Message timer;
   compose(timer, later(now(), after), origin, self(), kind, body);
   queue_.push(timer);
@@ -264,12 +263,12 @@ void VirtualLp::note(std::uint64_t value) {
 }
 
 void VirtualLp::stop() {
-  STAKEMINE_ASSERT(round_ == nullptr, "a responds_only group must not stop the run");
+  check_use(round_ == nullptr, "a responds_only group must not stop the run");
   stop_requested_ = std::min(stop_requested_, now());
 }
 
 void VirtualLp::after_window(const std::function<void(const RunState&)>& save) {
-  STAKEMINE_ASSERT(slice().placement == Placement::coordinator_thread, "only the coordinator's thread saves a state");
+  check_use(slice().placement == Placement::coordinator_thread, "only the coordinator's thread saves a state");
   run_.services->after_window(save);
 }
 

@@ -90,7 +90,7 @@ WindowLoop::WindowLoop(const RuntimeOptions& options, Transport* transport, cons
       table_(program, options.lp_size),
       crew_(thread_count(options.threads), options.sequential_below),
       threads_(thread_count(options.threads)) {
-  STAKEMINE_ASSERT(lookahead_.count() >= 1);
+  check_use(lookahead_.count() >= 1, "the lookahead of the transport is not positive; expected at least 1 ns");
   const std::size_t lp_count = table_.slices().size();
   std::vector<Outbox*> outboxes;
   for (std::size_t slot = 0; slot < crew_.slot_count(); ++slot) {
@@ -103,7 +103,7 @@ WindowLoop::WindowLoop(const RuntimeOptions& options, Transport* transport, cons
   run_.keeps_events = options.observer != nullptr;
   run_.services = this;
   if (options.begin != nullptr) {
-    STAKEMINE_ASSERT(options.begin->sequences.size() == program.actor_count(), "the state belongs to another program");
+    check_use(options.begin->sequences.size() == program.actor_count(), "the state belongs to another program");
     run_.begin = options.begin;
     run_.totals = options.begin->totals;
     end_time_ = options.begin->time;
@@ -288,8 +288,8 @@ void WindowLoop::send_requests() {
       heads_[requester] = lps_[requester]->head();  // The request may have got a deadline.
     } else {
       scatter_runner_->require_time(*open, limit);
-      STAKEMINE_ASSERT(open->request.late == LateResponses::delivered,
-                       "late responses can be cancelled only on the batched path");
+      check_use(open->request.late == LateResponses::delivered,
+                "late responses can be cancelled only on the batched path");
       run_.depart(*open, *outboxes_.back());
     }
     flush(outboxes_.size() - 1);

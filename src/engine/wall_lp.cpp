@@ -170,11 +170,12 @@ VirtualTime WallLp::now() const {
 }
 
 Sent WallLp::send(ActorId target, std::uint32_t kind, const Body& body, std::uint64_t bytes, Duration after) {
-  STAKEMINE_ASSERT(after.count() >= 0);
+  check_use(after.count() >= 0, "a message was sent with a negative delay; expected 0 or more");
   if (open_ != nullptr && respond_in_place(target, kind, body, bytes)) return Sent::accepted;
   Chunk* chunk = thread_->outbox.recent(target);
   if (chunk == nullptr) [[unlikely]] {
     if (run_.delay != nullptr) {
+      (void)run_.table->lp_of(target);  // The thread of the timers could not report an unknown actor.
       send_delayed(target, kind, body, bytes);
       return Sent::accepted;
     }
@@ -290,7 +291,7 @@ void WallLp::dispatch(OpenRequest& open) {
 }
 
 TimerId WallLp::push_timer(Duration after, Origin origin, std::uint32_t kind, const Body& body) {
-  STAKEMINE_ASSERT(after.count() >= 0);
+  check_use(after.count() >= 0, "a timer was set with a negative delay; expected 0 or more");
   Message timer;
   compose(timer, later(now(), after), origin, self(), kind, body);
   run_.activity.begin();

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "stakemine/core/assert.hpp"
 #include "stakemine/engine/chaos.hpp"
 #include "stakemine/engine/runtime.hpp"
 
@@ -100,8 +99,8 @@ WallScheduler<Chaos>::WallScheduler(const RuntimeOptions& options, const Program
       stop_(options.stop),
       sequential_below_(options.sequential_below),
       tolerates_(options.tolerates) {
-  STAKEMINE_ASSERT(options.observer == nullptr, "the wall-clock runtime has no commit order to observe");
-  STAKEMINE_ASSERT(options.mailbox.capacity >= Chunk::kCapacity + 1, "a mailbox must have room for a full chunk");
+  check_use(options.observer == nullptr, "the wall-clock runtime has no commit order to observe");
+  check_use(options.mailbox.capacity >= Chunk::kCapacity + 1, "a mailbox must have room for a full chunk");
   run_.seed = options.seed;
   run_.table = &table_;
   run_.timers = &timers_;

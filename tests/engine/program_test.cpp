@@ -65,12 +65,12 @@ TEST(LpTable, SlicesEveryActorIntoExactlyOneLp) {
   }
 }
 
-TEST(LpTableDeathTest, AssertsThatTheActorExists) {
+TEST(LpTable, RefusesAnUnknownActor) {
   Silent group;
   Program program;
   program.add(4, group, Placement::arena);
   const LpTable table(program, 0);
-  EXPECT_DEATH((void)table.lp_of(4), "does not exist");
+  EXPECT_THROW((void)table.lp_of(4), UserError);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/engine/transport.hpp"
 
 #include <gtest/gtest.h>
@@ -16,8 +17,8 @@ TEST(ConstantDelay, IsTheSameForEveryMessage) {
   EXPECT_EQ(delay.arrival(message), kNever) << "beyond the end of virtual time";
 }
 
-TEST(ConstantDelayDeathTest, AssertsThatTheLookaheadIsPositive) {
-  EXPECT_DEATH(ConstantDelay(Duration{0}), "delay.count");
+TEST(ConstantDelay, RefusesADelayOfZero) {
+  EXPECT_THROW(ConstantDelay(Duration{0}), UserError);
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/core/random.hpp"
@@ -301,12 +302,26 @@ TEST(WallRuntime, AbandonedWorkOfActorsEndsTheRun) {
   }
 }
 
-TEST(WallRuntimeDeathTest, RefusesAnObserver) {
-  GTEST_FLAG_SET(death_test_style, "threadsafe");
+TEST(WallRuntime, RefusesAnObserver) {
   EventLog log;
   RuntimeOptions options;
   options.observer = &log;
-  EXPECT_DEATH(run_on_the_wall(Program{}, options), "no commit order");
+  EXPECT_THROW(run_on_the_wall(Program{}, options), UserError);
+}
+
+TEST(BothRuntimes, ThrowAtTheMistakesOfAnActor) {
+  const std::vector<void (*)(Context&)> mistakes{
+      [](Context& context) { context.send(2, 1, Body{}, 0); },
+      [](Context& context) { context.send(0, 1, Body{}, 0, Duration{-1}); },
+      [](Context& context) { (void)context.set_timer(Duration{-1}, 1, Body{}); }};
+  const ConstantDelay link{Duration{10}};
+  for (const auto mistake : mistakes) {
+    ScriptedGroup actors([](const Message&, Context&) {}, mistake);
+    Program program;
+    program.add(2, actors, Placement::arena);
+    EXPECT_THROW((void)make_virtual_runtime({}, link)->run(program), UserError);
+    EXPECT_THROW(run_on_the_wall(program, {}), UserError);
+  }
 }
 
 }  // namespace
