@@ -96,6 +96,13 @@ void move_user_files(const fs::path& from, const fs::path& to) {
       rename_to_free_name(from / name, to / name);
 }
 
+// An empty folder may give way to a result, unless this process works in it.
+bool is_unused_folder(const fs::path& path) {
+  std::error_code ignored;
+  return fs::is_directory(fs::symlink_status(path, ignored)) && fs::is_empty(path, ignored) &&
+         !fs::equivalent(path, ".", ignored);
+}
+
 }  // namespace
 
 RunDirectory::RunDirectory(const fs::path& target) : target_(normal_path(target)) {
@@ -134,6 +141,7 @@ RunDirectory::~RunDirectory() {
 void RunDirectory::check_target(Overwrite overwrite) {
   overwrite_ = overwrite;
   if (!is_name_taken(target_)) return;
+  if (overwrite == Overwrite::refuse && is_unused_folder(target_)) return refuse_other_owner(target_);
   if (overwrite == Overwrite::refuse)
     throw UserError(fmt::format("{}: exists already{}", target_.string(),
                                 may_be_replaced(target_) ? "; name another --out, or replace it with --force"
@@ -146,6 +154,7 @@ fs::path RunDirectory::publish() {
   STAKEMINE_ASSERT(partial_.is_held());
   sync_directory(partial());
   fs::path place = target_;
+  if (overwrite_ == Overwrite::refuse && is_unused_folder(target_)) ::rmdir(target_.c_str());
   if (overwrite_ == Overwrite::refuse || !may_be_replaced(target_) || !replace_target()) {
     const auto take_first_free_name = [&] {
       place = target_;
