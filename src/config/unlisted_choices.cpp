@@ -15,8 +15,11 @@ namespace stakemine::config {
 namespace {
 
 // Writes nothing, but follows the place in the document.
-class UnlistedFinder final : public JsonWriter {
+class ChoiceFinder final : public JsonWriter {
  public:
+  using Filter = bool (*)(const ChosenMember&);
+  explicit ChoiceFinder(Filter is_wanted) : is_wanted_(is_wanted) {}
+
   [[nodiscard]] UnlistedChoices take() { return std::move(found_); }
 
  private:
@@ -26,7 +29,7 @@ class UnlistedFinder final : public JsonWriter {
   };
 
   void choice(const ChosenMember& chosen) override {
-    if (chosen.family == nullptr || chosen.family->lists(*chosen.member)) return;
+    if (chosen.family == nullptr || !is_wanted_(chosen)) return;
     std::string pointer;
     for (const Level& level : std::span{levels_}.first(levels_.size() - 1))
       pointer += "/" + (level.key.empty() ? std::to_string(level.items - 1) : shown_token(level.key));
@@ -50,6 +53,7 @@ class UnlistedFinder final : public JsonWriter {
   void number(double /*value*/) override { count_item(); }
   void string(std::string_view /*value*/) override { count_item(); }
 
+  Filter is_wanted_;
   std::vector<Level> levels_;
   UnlistedChoices found_;
 };
@@ -57,7 +61,13 @@ class UnlistedFinder final : public JsonWriter {
 }  // namespace
 
 UnlistedChoices unlisted_choices(const ObjectDescription& description, const void* object) {
-  UnlistedFinder finder;
+  ChoiceFinder finder{[](const ChosenMember& chosen) { return !chosen.family->lists(*chosen.member); }};
+  description.write(object, finder);
+  return finder.take();
+}
+
+UnlistedChoices users_choices(const ObjectDescription& description, const void* object) {
+  ChoiceFinder finder{[](const ChosenMember& chosen) { return !chosen.member->is_built_in; }};
   description.write(object, finder);
   return finder.take();
 }

@@ -14,6 +14,9 @@ namespace stakemine::config {
 /// Finds all such choices in a described struct, at any depth.
 [[nodiscard]] UnlistedChoices unlisted_choices(const ObjectDescription& description, const void* object);
 
+/// The same for the choices of all members that are not built in, whether a table lists them or not.
+[[nodiscard]] UnlistedChoices users_choices(const ObjectDescription& description, const void* object);
+
 /// The choice that a name means at a place: the one that was there, or else, if the family's table lacks the name, the
 /// first one that has it. Null if there is none.
 [[nodiscard]] const UnlistedChoice* find_unlisted(const UnlistedChoices& choices, const std::string& pointer,

@@ -7,7 +7,7 @@ stakemine_module(NAME stress
           checker/outage_table.cpp checker/outages.cpp checker/paths.cpp checker/round_checker.cpp checker/shards.cpp checker/waits.cpp
           checked_history.cpp network_trials.cpp recording_text.cpp
           own/division_check.cpp own/first_calls.cpp own/network_of_work.cpp own/race_check.cpp own/round_checks.cpp
-          own/policy_check.cpp own/tolerance.cpp own/work_checks.cpp own/work_guard.cpp
+          own/member_check.cpp own/tolerance.cpp own/work_checks.cpp own/work_guard.cpp
           checker/chunks.cpp checker/cuts.cpp checker/leaders.cpp checker/links.cpp checker/message_time.cpp checker/shard_costs.cpp
           checker/turns.cpp
           delivery_check.cpp early_ends.cpp node_watch.cpp

@@ -7,7 +7,7 @@
 #include "stress/delivery_record.hpp"
 #include "stress/early_ends.hpp"
 #include "stress/network_trials.hpp"
-#include "stress/own/policy_check.hpp"
+#include "stress/own/member_check.hpp"
 #include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"
 #include "stress/random_faults.hpp"
@@ -173,8 +173,15 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   RoundClock first_rounds;
   if (simulates_queue)
     check_first_rounds(whole, {.stop = limited.stop, .observers = {&first_rounds}, .data = &trials.data()}, of_simulations);
-  const std::string loss_in_policy =
-      network.replay.empty() ? find_loss_in_policy(whole, {.stop = limited.stop, .data = &trials.data()}) : "";
+  const auto fault = network.replay.empty()
+                         ? find_fault_of_members(whole, {.stop = limited.stop, .data = &trials.data()})
+                         : std::nullopt;
+  if (fault && fault->invariant == Invariant::work_repeats) {  // Every comparison of two runs would fail.
+    cell.outcomes = verdicts.outcomes();
+    cell.unchecked = {"the network on threads, since your code does not repeat"};
+    blame_work(cell, fault->invariant, fault->sentence);
+    return cell;
+  }
   preparing.reset();
 
   const auto messages = [&] { return measured.messages() + disturbed.messages() + others.messages(); };
@@ -228,7 +235,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   add_violations(of_simulations, verdicts);
   cell.outcomes = verdicts.outcomes();
   // Any other violation may also explain why two runs differ.
-  if (verdicts.clean() && !loss_in_policy.empty()) blame_work(cell, Invariant::policy_resumes, loss_in_policy);
+  if (verdicts.clean() && fault) blame_work(cell, fault->invariant, fault->sentence);
   return cell;
 }
 

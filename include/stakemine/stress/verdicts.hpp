@@ -36,7 +36,7 @@ enum class Invariant : std::uint8_t {
   work_divides,        ///< merged results equal one `compute` of all shards
   work_returns,        ///< no function throws an exception
   work_ends,           ///< no function crashes or hangs; it has a row only if it is broken
-  policy_resumes,      ///< a policy's `serialize` keeps its state; it has a row only if it is broken
+  policy_resumes,      ///< checkpoints keep the memory of a user's members; it has a row only if it is broken
 };
 inline constexpr std::size_t kInvariants = 15;
 
