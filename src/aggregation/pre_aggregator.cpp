@@ -66,6 +66,7 @@ class WithSteps final : public Aggregator {
                                                .hostile = {.amount = prepared.hostile_weight},
                                                .senders = prepared.senders,
                                                .round = updates.round,
+                                               .random = prepared.random,
                                                .runner = updates.runner,
                                                .diagnostics = updates.diagnostics,
                                                .parameters = updates.parameters},

@@ -99,6 +99,8 @@ void ProtocolRun::serialize(Archive& archive) {
   if (run.asynchronous) archive(*run.asynchronous);
   run.parts.setup.payroll.rule->serialize_memory(archive);
   for (const PopulationGroup& group : run.parts.population.groups) group.behavior->serialize_memory(archive);
+  for (const ValidatorGroup& group : run.parts.population.validators.groups)
+    if (group.as_leader && group.as_leader->forges != nullptr) group.as_leader->forges->serialize_memory(archive);
 }
 
 RunOutcome ProtocolRun::outcome() const {

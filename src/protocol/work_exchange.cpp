@@ -181,6 +181,7 @@ void WorkExchange::count_accepted(const RoundState& round) {
     const UsefulTally::Work done{share * static_cast<double>(round.plan.shards[update].count),
                                  share * setup_.workload->flops(miner, round.plan.shards[update])};
     work_flops_[miner] += done.flop;
+    setup_.book->useful().add_open(done.flop);
     // A miner that only saves work sends what it has computed. All other dishonest miners forge their updates.
     if (!is_honest && share == 1 && !round.is_paused_attacker(miner)) continue;
     has_numbers ? setup_.book->useful().add_unless_rejected(miner, done) : setup_.book->useful().add(done);
@@ -388,7 +389,8 @@ void WorkExchange::record_waiting_time(MetricRow& metrics, const engine::Respons
 void WorkExchange::report(RunOutcome& outcome) const {
   outcome.shards = shards_assigned_;
   outcome.shortfalls = shortfalls_;
-  outcome.work_flops = tree_sum(work_flops_);
+  // A run's time leaves out a round in which it has failed.
+  outcome.work_flops = std::max(0.0, tree_sum(work_flops_) - setup_.book->useful().open_flop());
 }
 
 }  // namespace stakemine::protocol

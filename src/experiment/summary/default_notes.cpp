@@ -96,6 +96,22 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
   return 0;
 }
 
+// The user's members that no round calls.
+void add_idle_members(const ExperimentConfig& config, std::string& list) {
+  const auto add = [&]<class Base>(const config::Choice<Base>& choice, const char* reason) {
+    if (!choice || choice.info().is_built_in) return;
+    const std::string item =
+        fmt::format(R"(the code of your {} "{}" ({}))", Base::family().name(), choice.name(), reason);
+    if (list.find(item) == std::string::npos) append_input(list, item);
+  };
+  if (config.rounds < config.incentives.rounds_per_epoch.value_or(1)) add(config.incentives.reward, "no epoch ends");
+  if (!config.task.is<tasks::SyntheticTask>() && !config.task.is<tasks::TimingTask>()) return;
+  constexpr const char* kNoUpdates = "this task's updates have no numbers";
+  add(config.aggregation.rule, kNoUpdates);
+  for (const auto& step : config.aggregation.pre) add(step, kNoUpdates);
+  for (const MinerGroup& group : config.miners) add(group.behavior, kNoUpdates);
+}
+
 }  // namespace
 
 std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
@@ -110,6 +126,7 @@ std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
   const protocol::ProtocolConfig& rules = config.protocol;
   if (rules.pieces && !rules.verification && (rules.dispatch || rules.reassign == 0))
     append_input(list, "pieces (it needs verification, or reassign without dispatch)");
+  add_idle_members(config, list);
   return list;
 }
 

@@ -8,6 +8,7 @@
 #include "protocol/nobody_can_work.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <string>
 
 namespace stakemine::protocol {
@@ -120,7 +121,10 @@ void SettlePayments::record_fairness(RoundRecord& record) const {
 
 void SettlePayments::report(const RoundState& round, RunOutcome& outcome) const {
   parts_.presence.count_quotas();
-  if (!is_settling_) parts_.payroll.close_window(payroll_round(round.finished));
+  if (!std::exchange(is_settling_, true)) {
+    parts_.payroll.close_window(payroll_round(round.finished));
+    is_settling_ = false;
+  }
   outcome.rounds_in_jail = rounds_in_jail_;
   const incentive::Payroll& payroll = parts_.payroll;
   const auto earned = payroll.earned();

@@ -55,7 +55,7 @@ class SettlePayments final : public RoundStage {
   MinerIndex miners_;
   OffenceBook offences_;
   std::uint64_t rounds_in_jail_ = 0;
-  bool is_settling_ = false;  // It stays set if a user's rule has ended the run, which then does not call it again.
+  mutable bool is_settling_ = false;  // It stays set if a user's rule has ended the run, which then does not call it again.
   std::vector<std::uint64_t> work_;  // [holders] accepted work; used if updates were rejected or there are validators
 };
 

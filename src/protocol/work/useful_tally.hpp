@@ -27,6 +27,9 @@ class UsefulTally {
   void add(const Work& work) { of_round_.add(work); }
   /// Adds an update that counts unless reject() names its miner.
   void add_unless_rejected(MinerIndex miner, const Work& work) { examined_.push_back({miner, work}); }
+  /// Counts accepted work, whether it is useful or not, until its round is closed or discarded.
+  void add_open(double flop) { open_flop_ += flop; }
+  [[nodiscard]] double open_flop() const { return open_flop_; }
   /// \param miners ascending.
   void reject(std::span<const MinerIndex> miners) {
     std::erase_if(examined_, [&](const Update& update) { return std::ranges::binary_search(miners, update.miner); });
@@ -34,6 +37,7 @@ class UsefulTally {
   /// Nothing of the current round reaches the model.
   void discard_round() {
     of_round_ = {};
+    open_flop_ = 0;
     examined_.clear();
   }
   void close_round() {
@@ -44,7 +48,7 @@ class UsefulTally {
 
   /// The sum over the closed rounds.
   [[nodiscard]] const Work& total() const { return of_run_; }
-  void serialize(Archive& archive) { archive(of_run_); }
+  void serialize(Archive& archive) { archive(of_run_, open_flop_); }
 
  private:
   struct Update {
@@ -53,6 +57,7 @@ class UsefulTally {
   };
 
   Work of_run_, of_round_;
+  double open_flop_ = 0;
   std::vector<Update> examined_;  // of the current round
 };
 
