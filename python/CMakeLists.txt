@@ -24,7 +24,7 @@ endif()
 pybind11_add_module(stakemine_python MODULE NO_EXTRAS
   src/array_source.cpp src/arrays.cpp src/calls.cpp src/module.cpp src/own_task.cpp src/strategies.cpp src/torch_model.cpp
   src/own_workload.cpp src/commands.cpp src/studies.cpp src/study_call.cpp src/task_session.cpp src/torch_jobs.cpp
-  src/python_policy.cpp src/python_work.cpp)
+  src/python_policy.cpp src/python_work.cpp src/members.cpp src/rule_session.cpp)
 set(package ${CMAKE_CURRENT_BINARY_DIR}/stakemine)
 set_target_properties(stakemine_python PROPERTIES OUTPUT_NAME _core LIBRARY_OUTPUT_DIRECTORY ${package})
 # A wheel has its libraries there.
@@ -38,6 +38,10 @@ target_compile_definitions(stakemine_python PRIVATE STAKEMINE_VERSION="${PROJECT
 target_compile_options(stakemine_python PRIVATE $<$<CONFIG:Release>:-O1>)
 target_include_directories(stakemine_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine_figures stakemine::report fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)
+if(TARGET stakemine_commands)
+  target_link_libraries(stakemine_python PRIVATE stakemine_commands)
+  target_compile_definitions(stakemine_python PRIVATE STAKEMINE_HAS_COMMANDS)
+endif()
 stakemine_link_fastest_first(stakemine_python)
 # Only the module's entry point is visible, so that other modules may contain other versions of the same libraries.
 target_link_options(stakemine_python PRIVATE -Wl,--exclude-libs,ALL $<$<CONFIG:Release>:-s>)

@@ -8,10 +8,10 @@ import stakemine as sm
 config = sm.load("quickstart")
 
 # %% A reward rule returns one weight per holder. The emission is split in these proportions, exactly, in integer units.
-by_work = sm.run(config, set={"/incentives/reward": lambda e: e.work})
+by_work = sm.run(config, set={"/incentives/reward": lambda e: e.shards.astype(int)})
 assert by_work.digest == sm.run(config, set={"/incentives/reward": "work"}).digest
 
-flat = sm.run(config, set={"/incentives/reward": lambda e: np.sqrt(e.work)})
+flat = sm.run(config, set={"/incentives/reward": lambda e: np.sqrt(e.shards)})
 emission = 60 * 1_000_000_000
 assert flat.miners["reward"].sum() == by_work.miners["reward"].sum() == emission
 assert flat.summary["rewards"]["gini"] < by_work.summary["rewards"]["gini"]

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <exception>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <fmt/core.h>
@@ -24,6 +25,8 @@ namespace {
 constexpr std::chrono::milliseconds kLongestWait{50};  // until signals are checked
 
 thread_local const Calls* running_here = nullptr;  // whose work this thread is doing, if that is not their server
+thread_local Calls* of_this_thread = nullptr;
+std::atomic<Calls*> of_study = nullptr;
 
 // Turns the binding's own errors, such as those for a wrong type, into Python exceptions.
 void raise_errors_of(const std::function<void()>& work) {
@@ -37,6 +40,26 @@ void raise_errors_of(const std::function<void()>& work) {
 
 }  // namespace
 
+Calls::Calls(py::object rules)
+    : rules_(rules.is_none() ? py::module_::import("stakemine._members").attr("Rules")() : std::move(rules)),
+      outer_(std::exchange(of_this_thread, this)) {
+  if (rules_.attr("is_in_study").cast<bool>() && (of_study == nullptr || !of_study.load()->rules_.is(rules_)))
+    outer_study_ = of_study.exchange(this);
+}
+
+Calls::~Calls() {
+  of_this_thread = outer_;
+  if (outer_study_) of_study = *outer_study_;
+}
+
+Calls* Calls::current() {
+  return of_this_thread != nullptr ? of_this_thread : of_study.load();
+}
+
+std::unique_lock<std::recursive_mutex> Calls::wait_for_other_runs() {
+  return is_concurrent_ ? std::unique_lock<std::recursive_mutex>{} : std::unique_lock{one_run_};
+}
+
 // pybind11 imports NumPy within the initialiser of a static variable. A second thread would wait for that variable
 // while it holds the interpreter's lock, which the import needs. So the first array is made before threads start.
 void Calls::allow_concurrent_calls() {
@@ -48,6 +71,7 @@ void Calls::serve(const std::function<void()>& simulation, const std::function<v
   server_ = std::this_thread::get_id();
   std::exception_ptr failure;
   std::thread thread{[&] {
+    of_this_thread = this;
     try {
       simulation();
     } catch (...) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <thread>
@@ -21,6 +22,18 @@ namespace stakemine::python {
 /// that they have its context variables and its debugger, and Ctrl-C interrupts them too.
 class Calls {
  public:
+  /// \param rules a Rules of `_members.py`; None: one with only the named members. Needs the interpreter's lock.
+  explicit Calls(pybind11::object rules = pybind11::none{});
+  Calls(const Calls&) = delete;
+  Calls& operator=(const Calls&) = delete;
+  ~Calls();
+
+  /// Those that this thread has made or simulates for, or else those of the study with rules; null if there are none.
+  [[nodiscard]] static Calls* current();
+  [[nodiscard]] pybind11::handle rules() const { return rules_; }
+  /// Functions may share a state. So a run holds this lock, which is empty after allow_concurrent_calls().
+  [[nodiscard]] std::unique_lock<std::recursive_mutex> wait_for_other_runs();
+
   /// Runs `simulation` and returns when it has ended. \param watch is called many times per second on this thread, with
   /// the interpreter's lock. \throws what `simulation` throws
   void serve(const std::function<void()>& simulation, const std::function<void()>& watch);
@@ -56,6 +69,10 @@ class Calls {
   void fail(const pybind11::error_already_set& error);
   void perform_with_note(const std::string& place, Round round, const std::function<void()>& work);
 
+  pybind11::object rules_;
+  Calls* outer_;                       // what current() was on this thread
+  std::optional<Calls*> outer_study_;  // the same for all other threads, if this has replaced it
+  std::recursive_mutex one_run_;
   std::stop_source stop_;
   std::unique_ptr<pybind11::error_already_set> error_;  // set and read with the interpreter's lock
   std::thread::id server_;                              // the thread of serve()

@@ -167,7 +167,7 @@ report::StressJobOptions stress_options_of(const py::dict& given) {
 
 py::dict stress_engine(const py::object& request, const py::dict& given, const py::object& show) {
   report::ConfigInput input = input_of(request);
-  LibraryCall call;
+  LibraryCall call{request.attr("rules")};
   if (const py::dict functions = request.attr("functions"); !functions.empty()) {
     const auto network = std::make_shared<experiment::ExperimentConfig>(input.read_network());
     put_functions(*network, functions, call.calls());
@@ -201,7 +201,7 @@ py::dict stress_engine(const py::object& request, const py::dict& given, const p
 
 // All calls of the work run on the caller's thread, without a switch between them.
 py::dict profile_work(const py::object& request, const std::string& out) {
-  LibraryCall call;
+  LibraryCall call{request.attr("rules")};
   experiment::ExperimentConfig network = input_of(request).read_network();
   put_functions(network, request.attr("functions"), call.calls());
   report::Profile done;

@@ -13,6 +13,7 @@
 #include <mutex>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <pybind11/stl.h>
@@ -22,6 +23,9 @@ namespace stakemine::python {
 /// One call of the library. It runs on another thread, so that Ctrl-C is noticed, and its notes become warnings.
 class LibraryCall {
  public:
+  /// \param rules as for Calls.
+  explicit LibraryCall(pybind11::object rules = pybind11::none{}) : calls_(std::move(rules)) {}
+
   /// Runs work that has a use for `stop()`. \return whether Ctrl-C has stopped it.
   bool run_until_stopped(const std::function<void()>& work, const std::function<void()>& watch) {
     {

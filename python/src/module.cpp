@@ -19,6 +19,7 @@
 #include "calls.hpp"
 #include "commands.hpp"
 #include "core/printable.hpp"
+#include "members.hpp"
 #include "python_work.hpp"
 #include "strategies.hpp"
 #include "study_call.hpp"
@@ -169,7 +170,7 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
              const py::dict& functions, const py::object& on_round, const py::object& show,
              const std::optional<std::string>& out, const std::string& start, const std::vector<std::string>& code,
              bool writes_history) {
-  Calls calls;
+  Calls calls{functions.attr("rules")};
   std::vector<std::string> input_notes;  // The listener fills it on any thread, so it is read after the listener ends.
   std::optional<InputListener> listener{std::in_place, [&](const std::string& line) { input_notes.push_back(line); }};
   experiment::ExperimentConfig config = read_request(text, file, changes, section_check_for(functions));
@@ -202,14 +203,16 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
 // Checks a config without running it, and returns its seed.
 std::uint64_t check(const std::string& text, const std::string& file, const std::vector<std::string>& changes,
                     const py::dict& functions) {
-  Calls calls;
+  Calls calls{functions.attr("rules")};
   experiment::ExperimentConfig config = read_request(text, file, changes, section_check_for(functions));
   if (section_check_for(functions) == experiment::SectionCheck::by_caller) put_functions(config, functions, calls);
   return config.seed;
 }
 
 // For the config of a task object, whose sections are checked later.
-std::uint64_t count_miners(const std::string& text, const std::string& file, const std::vector<std::string>& changes) {
+std::uint64_t count_miners(const std::string& text, const std::string& file, const std::vector<std::string>& changes,
+                           const py::object& rules) {
+  const Calls calls{rules};
   return read_request(text, file, changes, experiment::SectionCheck::by_caller).miner_count();
 }
 
@@ -285,22 +288,11 @@ PYBIND11_MODULE(_core, module) {
   module.attr("version") = STAKEMINE_VERSION;
   module.def("run", &run, py::kw_only(), "text"_a, "file"_a, "changes"_a, "functions"_a, "on_round"_a, "show"_a,
              "out"_a, "start"_a, "code"_a = py::list(), "history"_a = false);
-  module.def("check", &check, "text"_a, "file"_a, "changes"_a, "functions"_a = py::dict());
+  module.def("check", &check, "text"_a, "file"_a, "changes"_a, "functions"_a);
   module.def("describe_changes", [](const std::string& folder) { return report::describe_changes(folder); });
   module.attr("most_runs") = study::kMostTrials;
   module.def("count_miners", &count_miners);
   module.def("files_of", &files_of);
-  module.def("group_names", [](const std::string& file) {
-    const config::Value document = config::parse_json_file(file);
-    const config::Value* const groups = document.find("miners");
-    std::vector<std::string> names;
-    if (groups == nullptr || !groups->is_array()) return names;
-    for (const config::Value& group : groups->array()) {
-      const config::Value* const name = group.find("name");
-      names.push_back(name != nullptr && name->is_string() ? name->string() : "group" + std::to_string(names.size()));
-    }
-    return names;
-  });
   module.def("find_config", [](const std::string& name, const std::string& installed) {
     return config::find_config(name, config::shipped_folder(installed));
   });
@@ -308,6 +300,7 @@ PYBIND11_MODULE(_core, module) {
   module.def("tree_sum", &sum_terms);
   module.def("statistics_of", &statistics_of);
   bind_commands(module);
+  bind_members(module);
   bind_studies(module);
   bind_torch_jobs(module);
 }

@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "python_policy.hpp"
 
-#include "stakemine/config/description.hpp"
-#include "stakemine/core/interruption.hpp"
-
 #include "arrays.hpp"
+#include "rule_session.hpp"
 #include "strategies.hpp"
-
-#include <string>
 
 namespace stakemine::python {
 namespace {
@@ -27,25 +23,11 @@ py::array_t<double> ended_rows(std::span<const stake::PastAssignment> ended) {
   return rows;
 }
 
-// stakemine._policy.Session has the state of one run, and calls the user's code.
 template <class Base>
 class PythonPolicy : public Base {
  public:
-  struct Options : Function {
-    static const config::ObjectDescription& description() {
-      static const auto described = config::Description<Options>("python_policy", "A Python function or object.");
-      return described;
-    }
-  };
-  explicit PythonPolicy(const Options& options) : function_(options) {}
-  PythonPolicy(const PythonPolicy&) = delete;
-  PythonPolicy& operator=(const PythonPolicy&) = delete;
-  ~PythonPolicy() override {
-    if (session_ == nullptr) return;
-    const PyGILState_STATE lock = PyGILState_Ensure();
-    Py_DECREF(session_);
-    PyGILState_Release(lock);
-  }
+  using Options = RuleOptions;
+  explicit PythonPolicy(const Options& options) : session_(options) {}
 
   void weigh(const stake::AllocationRound& round, std::span<double> weights) override {
     call(round.round, [&](const py::handle session) {
@@ -58,40 +40,13 @@ class PythonPolicy : public Base {
     });
   }
 
-  void serialize(Archive& archive) override {
-    std::string saved;
-    if (!archive.reads()) keep([&](const py::handle session) { saved = session.attr("save")().cast<py::bytes>(); });
-    archive(saved);
-    if (archive.reads()) keep([&](const py::handle session) { session.attr("load")(py::bytes(saved)); });
-  }
+  void serialize(Archive& archive) override { session_.serialize(archive); }
 
  protected:
-  void call(Round round, const std::function<void(py::handle)>& work) {
-    function_.call(round, [&] {
-      if (session_ == nullptr)
-        session_ = py::module_::import("stakemine._policy").attr("Session")(function_.callable).release().ptr();
-      work(session_);
-    });
-  }
+  void call(Round round, const RuleSession::Work& work) { session_.call(round, work); }
 
  private:
-  // After Ctrl-C or an exception, no call is served. The finished rounds still need the policy's state.
-  void keep(const std::function<void(py::handle)>& work) {
-    try {
-      return call(0, work);
-    } catch (const Interrupted&) {
-      if (session_ == nullptr) throw;
-    }
-    const py::gil_scoped_acquire locked;
-    try {
-      work(session_);
-    } catch (const py::error_already_set&) {  // The first error is reported.
-      throw Interrupted{};
-    }
-  }
-
-  Function function_;
-  PyObject* session_ = nullptr;
+  RuleSession session_;
 };
 
 class PythonChunkPolicy final : public PythonPolicy<stake::ChunkPolicy> {
@@ -110,16 +65,12 @@ class PythonChunkPolicy final : public PythonPolicy<stake::ChunkPolicy> {
   }
 };
 
-template <class Policy>
-config::Choice<stake::AllocationPolicy> choose_as(const Function& function) {
-  return choose_outsider<Policy, stake::AllocationPolicy>(name_of(function.callable), {function});
-}
-
 }  // namespace
 
-config::Choice<stake::AllocationPolicy> choose_policy(const Function& function) {
-  return py::hasattr(function.callable, "chunk") ? choose_as<PythonChunkPolicy>(function)
-                                                 : choose_as<PythonPolicy<stake::AllocationPolicy>>(function);
+config::Member<stake::AllocationPolicy> policy_row(py::handle code) {
+  using stake::AllocationPolicy;
+  return py::hasattr(code, "chunk") ? config::member<PythonChunkPolicy, AllocationPolicy>("", "", "")
+                                    : config::member<PythonPolicy<AllocationPolicy>, AllocationPolicy>("", "", "");
 }
 
 }  // namespace stakemine::python

@@ -8,7 +8,7 @@
 
 namespace stakemine::python {
 
-/// Needs the interpreter's lock. It sizes chunks if the object has a method `chunk`.
-[[nodiscard]] config::Choice<stake::AllocationPolicy> choose_policy(const Function& function);
+/// The row for this function, object or class, as yet without its texts and options.
+[[nodiscard]] config::Member<stake::AllocationPolicy> policy_row(pybind11::handle code);
 
 }  // namespace stakemine::python

@@ -11,13 +11,16 @@
 
 #include "array_source.hpp"
 #include "arrays.hpp"
+#include "config/interpreter.hpp"
+#include "members.hpp"
 #include "own_task.hpp"
-#include "python_policy.hpp"
 #include "python_work.hpp"
+#include "rule_session.hpp"
 #include "torch_model.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <cstring>
 #include <map>
 
 #include <fmt/core.h>
@@ -33,7 +36,7 @@ namespace {
 // The state of a function: two rows of numbers.
 py::array_t<double> state_array(std::span<const double> numbers, std::size_t columns) {
   py::array_t<double> state = zeros(2, columns);
-  std::ranges::copy(numbers, state.mutable_data());
+  std::copy_n(numbers.begin(), std::min(numbers.size(), 2 * columns), state.mutable_data());
   return state;
 }
 
@@ -54,15 +57,23 @@ std::vector<double> state_unless_zero(const py::object& call, std::size_t column
   return numbers;
 }
 
+// The Memory of an aggregation has its state, which may be followed by a number of bytes and by these bytes.
+void append_bytes(const std::string& bytes, std::size_t state_size, std::vector<double>& numbers) {
+  if (bytes.empty()) return;
+  numbers.resize(state_size + 2 + bytes.size() / sizeof(double));
+  numbers[state_size] = static_cast<double>(bytes.size());
+  std::memcpy(&numbers[state_size + 1], bytes.data(), bytes.size());
+}
+
+py::bytes appended_bytes(std::size_t state_size, const std::vector<double>& numbers) {
+  if (numbers.size() <= state_size) return {};
+  return {reinterpret_cast<const char*>(&numbers[state_size + 1]), static_cast<std::size_t>(numbers[state_size])};
+}
+
 class PythonAggregator final : public aggregation::Aggregator {
  public:
-  struct Options : Function {
-    static const config::ObjectDescription& description() {
-      static const auto described = config::Description<Options>("python_rule", "A Python function.");
-      return described;
-    }
-  };
-  explicit PythonAggregator(const Options& function) : function_(function) {}
+  using Options = RuleOptions;
+  explicit PythonAggregator(const Options& options) : session_(options) {}
 
   /// Below 1, because the function may use the hostile weight.
   [[nodiscard]] double hostile_limit() const override { return std::nextafter(1.0, 0.0); }
@@ -70,7 +81,7 @@ class PythonAggregator final : public aggregation::Aggregator {
  private:
   void do_aggregate(const Checked& updates, aggregation::Memory& memory, aggregation::Aggregate& out) const override {
     const std::size_t columns = out.result.size();
-    function_.call(updates.round, [&] {
+    session_.call(updates.round, [&](const py::handle session) {
       py::array_t<double> rows = zeros(updates.live.size(), columns);
       std::vector<double> weights;
       std::vector<MinerIndex> miners;
@@ -87,47 +98,45 @@ class PythonAggregator final : public aggregation::Aggregator {
           py::dict("updates"_a = rows, "weights"_a = copy(weights), "parameters"_a = copy(updates.parameters),
                    "miners"_a = copy_integers(std::span<const MinerIndex>{miners}),
                    "byzantine_weight"_a = updates.hostile_weight, "state"_a = state_array(memory.numbers, columns)));
-      const py::object answer = function_.callable(call);
+      const py::tuple both = session.attr("aggregate")(call, appended_bytes(2 * columns, memory.numbers));
+      const py::object answer = both[0];
       if (answer.is_none()) {
         out.refusal = "the function returned None";
       } else {
         read_answer(answer, out.result);
       }
-      memory.numbers.resize(2 * columns);
-      read_state(call, memory.numbers);
+      memory.numbers = state_unless_zero(call, columns);
+      append_bytes(both[1].cast<std::string>(), 2 * columns, memory.numbers);
     });
   }
 
-  Function function_;
+  mutable RuleSession session_;
 };
 
 class PythonReward final : public incentive::RewardRule {
  public:
-  struct Options : Function {
-    static const config::ObjectDescription& description() {
-      static const auto described = config::Description<Options>("python_reward", "A Python function.");
-      return described;
-    }
-  };
-  explicit PythonReward(const Options& function) : function_(function) {}
+  using Options = RuleOptions;
+  explicit PythonReward(const Options& options) : session_(options) {}
 
   [[nodiscard]] incentive::Evidence reads() const override { return incentive::Evidence::work; }
-  void serialize_memory(Archive& archive) const override { archive(state_); }
+  void serialize_memory(Archive& archive) const override { archive(state_, session_); }
 
  private:
   std::uint64_t do_reward(std::uint64_t emission, const incentive::Contributions& from,
                           std::span<std::uint64_t> pay) const override {
     std::uint64_t unpaid = emission;
-    function_.call(from.round, [&] {
+    session_.call(from.round, [&](const py::handle session) {
       constexpr double kMoneyPerToken = 1e9;
+      constexpr MinerIndex kNoMiner = ~MinerIndex{0};
       std::vector<double> tokens(from.stake.begin(), from.stake.end());
       for (double& one : tokens) one = one * static_cast<double>(from.stake_unit) / kMoneyPerToken;
       const py::object call = make_call(
-          from.round, std::nullopt,
-          py::dict("work"_a = copy_integers(from.work), "stake"_a = copy_integers(from.stake),
+          from.round, KeyedRandom{from.seed, Purpose::behavior, kNoMiner, from.round},
+          py::dict("work"_a = copy_integers(from.work), "shards"_a = copy(from.shards),
+                   "stake"_a = copy_integers(from.stake),
                    "tokens"_a = copy(tokens), "emission"_a = emission, "state"_a = state_array(state_, pay.size())));
-      const py::object answer = function_.callable(call);
-      if (!from.is_preview) state_ = state_unless_zero(call, pay.size());
+      const py::object answer = session(call);
+      state_ = state_unless_zero(call, pay.size());
       std::vector<double> weights(pay.size());
       read_answer(answer, weights);
       const auto wrong = std::ranges::find_if(weights, [](double weight) { return weight < 0; });
@@ -143,33 +152,25 @@ class PythonReward final : public incentive::RewardRule {
     return unpaid;
   }
 
-  Function function_;
+  mutable RuleSession session_;
   mutable std::vector<double> state_;
 };
 
 class PythonBehavior final : public adversary::Behavior {
  public:
-  struct Options {
-    Function function;
-    adversary::VisibleUpdates knowledge = adversary::VisibleUpdates::honest_updates;
-    static const config::ObjectDescription& description() {
-      static const auto described = config::Description<Options>("python_behavior", "A Python function.")
-                                        .field("knowledge", &Options::knowledge, "Updates that the function sees.");
-      return described;
-    }
-  };
-  explicit PythonBehavior(const Options& options) : options_(options) {}
+  using Options = RuleOptions;
+  explicit PythonBehavior(const Options& options) : knowledge_(options.knowledge), session_(options) {}
 
-  [[nodiscard]] adversary::Knowledge knowledge() const override { return adversary::known(options_.knowledge); }
+  [[nodiscard]] adversary::Knowledge knowledge() const override { return adversary::known(knowledge_); }
   [[nodiscard]] bool all_send_the_same() const override { return false; }
-  void serialize_memory(Archive& archive) const override { archive(states_); }
+  void serialize_memory(Archive& archive) const override { archive(states_, session_); }
 
  private:
   void do_forge(const adversary::HonestView& honest, adversary::Sender& sender,
                 std::span<double> update) const override {
     const std::vector<double> nothing(update.size());
     const auto or_zeros = [&](std::span<const double> numbers) { return copy(numbers.empty() ? nothing : numbers); };
-    options_.function.call(sender.round, [&] {
+    session_.call(sender.round, [&](const py::handle session) {
       const ConstMatrix seen = honest.updates();
       py::array_t<double> visible = zeros(seen.rows, update.size());
       std::copy_n(seen.data, seen.rows * seen.columns, visible.mutable_data());
@@ -179,12 +180,13 @@ class PythonBehavior final : public adversary::Behavior {
           py::dict("update"_a = copy(update), "visible"_a = visible, "visible_weights"_a = copy(honest.weights()),
                    "visible_mean"_a = or_zeros(honest.mean()), "last_aggregate"_a = or_zeros(honest.last_aggregate()),
                    "miner"_a = sender.miner, "state"_a = state_array(state, update.size())));
-      read_answer(options_.function.callable(call), update);
+      read_answer(session(call), update);
       state = state_unless_zero(call, update.size());
     });
   }
 
-  Options options_;
+  adversary::VisibleUpdates knowledge_;
+  mutable RuleSession session_;
   mutable std::map<MinerIndex, std::vector<double>> states_;
 };
 
@@ -332,21 +334,6 @@ void PythonTraining::do_compute_update(const learning::LocalTask& task, learning
   });
 }
 
-template <class M, class Base>
-void put(config::Choice<Base>& choice, const Function& function) {
-  typename M::Options options;
-  static_cast<Function&>(options) = function;
-  choice = choose_outsider<M, Base>(name_of(function.callable), options);
-}
-
-void put_behavior(experiment::MinerGroup& group, const Function& function) {
-  const auto* const given = group.behavior.options_as<adversary::SignFlip::Options>();
-  if (given->scale != adversary::SignFlip::Options{}.scale)
-    throw UserError(fmt::format("{}/scale: unknown key; legal here: \"knowledge\"", function.place));
-  group.behavior =
-      choose_outsider<PythonBehavior, adversary::Behavior>(name_of(function.callable), {function, given->knowledge});
-}
-
 void replace_options(config::Choice<tasks::Task>& task, learning::LearningTaskConfig options) {
   task = task.with_options(std::make_shared<learning::LearningTaskConfig>(std::move(options)));
 }
@@ -369,6 +356,7 @@ void put_training(config::Choice<tasks::Task>& task, const Function& step, const
   if (averaging == nullptr)
     throw UserError(
         fmt::format("{}: needs the task \"learning\" with the training \"federated_averaging\"", server.place));
+  give_each_run_fresh_memory();
   PythonTraining::Options options;
   static_cast<learning::FederatedAveraging::Options&>(options) = *averaging;
   options.step = step;
@@ -380,25 +368,52 @@ void put_training(config::Choice<tasks::Task>& task, const Function& step, const
   replace_options(task, std::move(changed));
 }
 
-// \param memory a Memory of `_state/memory.py`. Its functions return warnings.
-void tell_memory(py::handle memory, const char* event, Calls& calls) {
+// Calls a method of the Memory of `_state/memory.py`, which returns warnings.
+void tell_memory(const char* event, const std::vector<Function>& functions) {
   const py::gil_scoped_acquire locked;
+  Calls& calls = *functions.front().calls;
   calls.perform([&] {
-    for (const auto& [place, warning] : memory.attr(event)().cast<std::vector<std::pair<std::string, std::string>>>())
+    const py::dict by_place;
+    for (const Function& function : functions) by_place[function.place.c_str()] = function.callable;
+    const py::object warnings = calls.rules().attr("memory").attr(event)(by_place);
+    for (const auto& [place, warning] : warnings.cast<std::vector<std::pair<std::string, std::string>>>())
       warn_of_input(place, warning);
   });
 }
 
-void give_each_run_fresh_memory(experiment::ExperimentConfig& config, const py::dict& functions, Calls& calls) {
-  const py::object owned = py::getattr(functions, "memory", py::none{});
-  if (owned.is_none()) return;
-  config.begin_run = [memory = py::handle{owned}, &calls] {
-    tell_memory(memory, "begin_run", calls);
-    return std::shared_ptr<void>{nullptr, [memory, &calls](void*) { tell_memory(memory, "end_run", calls); }};
-  };
+std::shared_ptr<void> begin_run(const config::UnlistedChoices& choices) {
+  std::vector<Function> functions;
+  for (const auto& [pointer, choice] : choices) {
+    if (*choice.member->options_type == typeid(RuleOptions))
+      functions.emplace_back(static_cast<const RuleOptions*>(choice.options.get())->rule).place = pointer;
+    if (*choice.member->options_type != typeid(PythonTraining::Options)) continue;
+    const auto& training = *static_cast<const PythonTraining::Options*>(choice.options.get());
+    for (const Function& part : {training.step, training.server})
+      if (part) functions.push_back(part);
+  }
+  if (functions.empty()) return nullptr;
+  auto alone = functions.front().calls->wait_for_other_runs();
+  tell_memory("begin_run", functions);
+  return {nullptr, [functions, held = std::move(alone)](void*) { tell_memory("end_run", functions); }};
 }
 
 }  // namespace
+
+config::Member<aggregation::Aggregator> aggregation_row() {
+  return config::member<PythonAggregator, aggregation::Aggregator>("", "", "");
+}
+
+config::Member<incentive::RewardRule> reward_row() {
+  return config::member<PythonReward, incentive::RewardRule>("", "", "");
+}
+
+config::Member<adversary::Behavior> behavior_row() {
+  return config::member<PythonBehavior, adversary::Behavior>("", "", "");
+}
+
+void give_each_run_fresh_memory() {
+  config::interpreter().begin_run = &begin_run;
+}
 
 py::object make_call(Round round, std::optional<KeyedRandom> random, const py::dict& fields) {
   if (random) {
@@ -425,19 +440,13 @@ experiment::SectionCheck section_check_for(const py::dict& functions) {
 
 void put_functions(experiment::ExperimentConfig& config, const py::dict& functions, Calls& calls) {
   if (functions.empty()) return;
-  give_each_run_fresh_memory(config, functions, calls);
   const auto at = [&](const std::string& place) {
     return functions.contains(place.c_str()) ? Function{functions[place.c_str()].ptr(), &calls, place} : Function{};
   };
   if (const Function rule = at("/aggregation")) {
-    put<PythonAggregator>(config.aggregation.rule, rule);
+    config.aggregation.rule = choose_aggregation(rule);  // A FlowerTask has brought it.
     config.aggregation.assume_hostile_share(config.miner_count());
   }
-  if (const Function reward = at("/incentives/reward")) put<PythonReward>(config.incentives.reward, reward);
-  for (std::size_t group = 0; group < config.miners.size(); ++group)
-    if (const Function behavior = at(fmt::format("/miners/{}/behavior", group)))
-      put_behavior(config.miners[group], behavior);
-  if (const Function policy = at("/allocation/policy")) config.allocation->policy = choose_policy(policy);
   const Function model = at("/task/model"), data = at("/task/data");
   if (model) {
     model.callable.attr("is_private") = config.privacy.has_value();

@@ -21,6 +21,14 @@ namespace stakemine::python {
 /// fit to the rest of the config
 void put_functions(experiment::ExperimentConfig& config, const pybind11::dict& functions, Calls& calls);
 
+/// The rows for rules in Python, as yet without their texts and options.
+[[nodiscard]] config::Member<aggregation::Aggregator> aggregation_row();
+[[nodiscard]] config::Member<incentive::RewardRule> reward_row();
+[[nodiscard]] config::Member<adversary::Behavior> behavior_row();
+
+/// From now on, each run looks for Python functions in its config, and sets back what they remember.
+void give_each_run_fresh_memory();
+
 /// An object that a function receives. \param random for its random numbers; absent: it has none
 [[nodiscard]] pybind11::object make_call(Round round, std::optional<KeyedRandom> random, const pybind11::dict& fields);
 

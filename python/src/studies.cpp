@@ -141,8 +141,8 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
   if (definition.base.path.empty()) how.base = config::parse_json(sweep["text"].cast<std::string>(), "");
   how.own_columns = own_columns;
   if (!call.options().out) how.failures = study::StudyOptions::Failures::rethrow;
-  if (!request_of.is_none()) {
-    how.make_cell = maker_of_cells(call, request_of);
+  if (!request_of.is_none()) how.make_cell = maker_of_cells(call, request_of);
+  if (sweep["has_objects"].cast<bool>()) {
     if (sweep["threads"].is_none()) how.threads = 1;  // The functions may share a model or other state.
     if (how.threads != 1) call.calls().allow_concurrent_calls();
   }
@@ -186,6 +186,8 @@ py::dict plan_network(const py::dict& given, const py::object& request, const py
     question.make_config = [make = maker_of_cells(call, request_of)](const config::Value& value) {
       return make(config::to_json(value));
     };
+  }
+  if (py::len(request.attr("objects")) > 0) {
     if (!question.threads) question.threads = 1;  // The functions may share a model or other state.
     if (question.threads != 1U) call.calls().allow_concurrent_calls();
   }

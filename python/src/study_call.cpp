@@ -12,7 +12,7 @@ namespace stakemine::python {
 
 namespace py = pybind11;
 
-StudyCall::StudyCall(const py::dict& given) : line_(given["line"]) {
+StudyCall::StudyCall(const py::dict& given) : call_(given["rules"]), line_(given["line"]) {
   const auto start = given["start"].cast<std::string>();
   options_.out = given["out"].cast<std::optional<std::string>>();
   if (start == "resume") options_.start = report::StudyStart::resume;

@@ -16,7 +16,7 @@ namespace stakemine::python {
 
 class StudyCall {
  public:
-  /// \param given has "out", "start", and "line", which shows the progress and may be None.
+  /// \param given has "out", "start", "rules", and "line", which shows the progress and may be None.
   explicit StudyCall(const pybind11::dict& given);
 
   [[nodiscard]] const report::StudyJobOptions& options() const { return options_; }

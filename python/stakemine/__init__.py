@@ -15,6 +15,7 @@ from . import _core
 from ._arrays import Arrays
 from ._errors import ConfigError, Interrupted, RunError
 from ._flower_task import FlowerTask
+from ._members import add_member, main
 from ._numbers import aggregate, tree_sum
 from ._run import Run, load, open, run
 from ._torch_model import TorchModel
@@ -22,7 +23,7 @@ from ._torch_model import TorchModel
 __version__: str = _core.version
 __all__ = ["run", "sweep", "load", "open", "aggregate", "tree_sum", "Run", "Sweep", "TorchModel", "Arrays", "FlowerTask", "ConfigError", "RunError", "Interrupted",
            "inspect", "predict", "diff", "report", "validate", "explain", "schema", "members", "configs", "calc", "stress", "profile", "Diff", "Stress",
-           "scale", "plan", "incentives", "whatif", "Study", "Scale", "Plan", "Incentives", "WhatIf"]
+           "scale", "plan", "incentives", "whatif", "Study", "Scale", "Plan", "Incentives", "WhatIf", "add_member", "main"]
 
 if _typing.TYPE_CHECKING:
     from ._folders import Diff, diff, report

@@ -52,10 +52,9 @@ def real_number(name: str, value: Any) -> float:
 def plain_request(config: Config, changes: Mapping[str, Any] | None) -> _config.Request:
     """A config that must not contain functions, models or arrays."""
     request = _config.Request(config, changes or {})
-    if request.functions:
-        raise ConfigError(
-            [f"{pointer}: this call takes no Python object; expected a name or a dict" for pointer in request.functions]
-        )
+    if pointers := [*request.functions, *request.rules.unnamed]:
+        legal = "expected a name or a dict; add_member gives a rule a name"
+        raise ConfigError([f"{pointer}: this call takes no Python object; {legal}" for pointer in pointers])
     return request
 
 

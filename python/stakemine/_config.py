@@ -6,35 +6,32 @@ import math
 import os
 import re
 
-from . import _core, _graphs, _learning, _policy, _shard_work, _spellings, _task_object, _tree_rule
+from . import _core, _graphs, _learning, _members, _shard_work, _spellings, _task_object
 from ._errors import ConfigError
 
-# Where functions are legal, and the built-in strategy that takes their place while the config is read.
+# Where functions replace steps of the training, and the built-in strategy that takes their place while the config is read.
 _PLACES = {
-    r"/aggregation(/type)?": "mean",
-    r"/incentives/reward(/type)?": "work",
-    r"/miners/\d+/behavior(/type)?": "sign_flip",
     r"/task/training(/type)?": "federated_averaging",
     r"/task/training/server_optimizer": "average",
 }
 
 
-# These are copied for each run, or set back by code of their own.
-_ISOLATED = {"/task", _shard_work.PLACE, *_learning.PLACES}
-
-
 class Functions(dict):
-    """The Python objects of a config, by JSON pointer."""
+    """The Python objects of a config's task, by JSON pointer."""
 
-    memory = None  # Sets back what they remember, before each run.
+    rules = None  # The config has these by their names.
 
 
 class Request:
     """A config as the compiled half of this module reads it."""
 
-    def __init__(self, config, changes):
+    def __init__(self, config, changes, rules=None):
         """`config` is a dict, a file or the name of a shipped config; `changes` are values by JSON pointer."""
         self.functions = Functions()
+        self.rules = self.functions.rules = rules or _members.Rules()
+        parts = {"": config, **changes}
+        config = self.rules.with_names(config)
+        changes = {pointer: self.rules.with_names(value, pointer) for pointer, value in changes.items()}
         self.text, self.file = "", ""
         if isinstance(config, collections.abc.Mapping):
             self.text = to_json(config, "", self.functions)
@@ -47,22 +44,14 @@ class Request:
                     self.functions["/task"] = _task_object.parts(value)
                     continue
                 value = _task_object.option(pointer, value)
-            # Functions are filed under the index of their group.
-            has_functions = self.functions or callable(value) or isinstance(value, collections.abc.Mapping)
-            filed = _spellings.place_of(pointer, self.file or config, changes) if has_functions else pointer
+            filed = "/".join(map(_spellings.usual_key, pointer.split("/")))
             for place in list(self.functions):
                 if place in _learning.PLACES and pointer.startswith(f"{place}/"):
                     raise ConfigError([f"{pointer}: {self.functions[place]!r} has no such option; remove it, or replace {place}"])
                 if f"{place}/".startswith(f"{filed}/") or filed == f"{place}/type":
                     del self.functions[place]
-            self.changes.append(f"{pointer}={to_json(value, filed if filed.startswith('/miners/') else pointer, self.functions)}")
-        if strategies := {place: one for place, one in self.functions.items() if place not in _ISOLATED}:
-            from ._state.memory import Memory
-
-            self.functions.memory = Memory(strategies)
-        if "/aggregation" in self.functions and _learning.section_of(self.file or config, changes, "exchange").get("type") in ("tree", "gossip"):
-            self.functions["/aggregation"] = _tree_rule.without_state(self.functions["/aggregation"])
-        self.objects = {"": config, **changes} if self.functions else {}
+            self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+        self.objects = self.rules.objects_of(parts, self.text, *self.changes, file=self.file) | (parts if self.functions else {})
         if "/task" in self.functions:
             seed = self.functions["/task"]["code"].default_seed
             if seed is not None and self.text and "seed" not in config and "/seed" not in changes:
@@ -119,12 +108,6 @@ def _plain(value, pointer, functions):
     if functions is not None and pointer in ("/task", "/task/type") and _shard_work.is_work(value):
         functions[_shard_work.PLACE] = _shard_work.WorkCode(value)
         return "own"
-    if functions is not None and pointer.removesuffix("/type") == _policy.PLACE and _policy.is_policy(value):
-        functions[_policy.PLACE] = value
-        return "none"
-    if pointer == _policy.PLACE and kind is dict and len(value) > 1 and _policy.is_policy(value.get("type")):
-        remedy = "bind its arguments with functools.partial, and compare their values on an axis of sweep()"
-        raise ConfigError([f"{pointer}: a policy in Python has no keys in the config; {remedy}"])
     if _graphs.is_graph(value):
         return _graphs.section_of(value, pointer)
     if isinstance(value, collections.abc.Mapping):
@@ -150,8 +133,6 @@ def _plain(value, pointer, functions):
             [f"{pointer}: a function is not legal here; expected one at /allocation/policy, /aggregation, /incentives/reward, /miners/N/behavior, "
              "/task/training or /task/training/server_optimizer, or an object with a function `train` at /task"]
         )
-    if functions is not None and pointer.removesuffix("/type") == _policy.PLACE and kind is not float:
-        raise ConfigError([f"{pointer}: {kind.__name__} has no method `weigh` or `chunk`; expected one, or a function"])
     shown = value if isinstance(value, float) else f"a value of the type {kind.__name__}"
     raise ConfigError([f"{pointer}: {shown} is not legal; expected a text, a finite number, a list or a dict"])
 

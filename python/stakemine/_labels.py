@@ -84,7 +84,9 @@ def _leaves(value: Any, path: tuple[Any, ...]) -> Iterator[tuple[tuple[Any, ...]
         named = getattr(value, "module", value)  # A TorchModel has the name of its module.
         yield path, getattr(named, "__name__", type(named).__name__)
         if callable(value) or hasattr(value, "weigh") or hasattr(value, "chunk"):
-            attributes = {} if hasattr(named, "__name__") else getattr(value, "__dict__", {})
+            from ._state.memory import given_attributes
+
+            attributes = {} if hasattr(named, "__name__") else given_attributes(value)
             yield from _leaves({key: one for key, one in attributes.items() if key[0] != "_" and _is_plain(one)}, path)
 
 

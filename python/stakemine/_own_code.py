@@ -13,6 +13,7 @@ from ._learning import MODEL
 
 if TYPE_CHECKING:
     from ._arguments import Config
+    from ._members import Rules
 
 _LEADING_METRICS = ("test_accuracy", "test_auc", "test_rmse", "test_loss", "train_loss")
 _ONE_ROUND = {"/rounds": 1, "/report/attack_baselines": False, "/report/privacy_costs": False}
@@ -71,9 +72,9 @@ def notes_of(functions: Mapping[str, Any]) -> list[str]:
     return notes
 
 
-def leading_metric(config: Config, changes: Mapping[str, Any]) -> str | None:
+def leading_metric(config: Config, changes: Mapping[str, Any], rules: Rules) -> str | None:
     """The figure by which a sweep judges a user's code, if the config cannot tell it. One round shows it."""
-    request = _config.Request(config, {**changes, **_ONE_ROUND})
+    request = _config.Request(config, {**changes, **_ONE_ROUND}, rules)
     working: Any = request.functions.get(MODEL)
     if "/task" not in request.functions and (working is None or working.has_classes):
         return None

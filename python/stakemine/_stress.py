@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _config, _core, _long_calls, _page, _policy, _shard_work
+from . import _config, _core, _long_calls, _page, _shard_work
 from ._arguments import Config, Path, path_text, real_number, warn_of, whole_number
 from ._errors import ConfigError, Interrupted
 from ._progress import Line
@@ -22,6 +22,7 @@ class Stress:
     """The result of a stress test.
 
     passed     whether all invariants and limits held, as far as they were checked
+    answer     the verdict with which the page begins
     unchecked  what the test has not checked, for example because it was interrupted or its time ran out
     summary    the content of summary.json
     table      a DataFrame with the columns of stress.csv
@@ -34,6 +35,10 @@ class Stress:
     @property
     def passed(self) -> bool:
         return bool(self.summary["clean"]) and not self.summary.get("failed_limits")
+
+    @property
+    def answer(self) -> str | None:
+        return _page.data_of(self._page).get("answer")
 
     @property
     def unchecked(self) -> list[str]:
@@ -80,8 +85,8 @@ def stress(
     """
     changes = {**(set or {}), **({} if seed is None else {"/seed": seed})}
     request = _config.Request(config, changes)
-    if others := sorted(request.functions.keys() - {_shard_work.PLACE, _policy.PLACE}):
-        legal = "a stress test takes a Python object only as a policy or a custom workload"
+    if others := sorted(request.functions.keys() - {_shard_work.PLACE}):
+        legal = "a stress test takes a Python object only as a rule or a custom workload"
         raise ConfigError([f"{pointer}: {legal}; name a built-in member here" for pointer in others])
     options = {
         "duration": None if duration is None else real_number("duration", duration),
@@ -94,7 +99,7 @@ def stress(
         "out": None if out is None else path_text("out", out),
         "force": bool(force),
     }
-    with Line(progress) as line, _long_calls.reported():
+    with Line(progress) as line, _long_calls.reported(), request.rules.in_study():
         made = _core.stress(request, options, line and line.show)
     warn_of(made["notes"])
     result = Stress(summary=made["summary"], table=made["table"], page=made["page"])

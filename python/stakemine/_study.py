@@ -16,6 +16,7 @@ from . import _config, _core, _resuming, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, whole_number
 from ._errors import ConfigError, Interrupted
 from ._figures import Metric, metrics_of
+from ._members import Rules
 from ._own_code import notes_of
 from ._progress import Line
 from ._results import AnyStudy, Incentives, Plan, Scale, WhatIf
@@ -30,6 +31,7 @@ _MOST_THREADS = 1024
 def run_job(
     kind: type[AnyStudy],
     job: Job,
+    rules: Rules,
     *,
     out: Path | None,
     force: bool = False,
@@ -49,8 +51,8 @@ def run_job(
         raise ConfigError(["out: None is not legal with resume; expected the folder of the study"])
     start = "force" if force else "resume" if resume else "fresh"
     path = None if out is None else path_text("out", out)
-    with Line(progress) as line, _resuming.checked(objects or {}, path, start) as code:
-        made = job({"out": path, "start": start, "line": line, "code": code})
+    with Line(progress) as line, _resuming.checked(objects or {}, path, start) as code, rules.in_study():
+        made = job({"out": path, "start": start, "line": line, "code": code, "rules": rules})
     folder, notes = pathlib.Path(made["directory"]), made["notes"]
     if not made["directory"]:
         result = kind(made["files"])
@@ -113,19 +115,29 @@ def goal_changes(goal: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def job_of_sweep_file(
-    function: Callable[..., Any], config: Config, changes: Mapping[str, Any], how: dict[str, Any]
-) -> Job:
-    """Gives a function of the compiled half a sweep file and its changes. A dict becomes a temporary file."""
+    function: Callable[..., Any], config: Config, changes: Mapping[str, Any], how: dict[str, Any], rules: Rules
+) -> tuple[Job, dict[str, Any]]:
+    """Gives a function of the compiled half a sweep file and its changes. A dict becomes a temporary file.
+
+    Also returns the `objects` of run_job().
+    """
+    parts = {"": config, **changes}
+    config = rules.with_names(config)
+    changes = {pointer: rules.with_names(value, pointer) for pointer, value in changes.items()}
     if isinstance(config, Mapping) and isinstance(config["base"], str):
         config = {**config, "base": pathlib.Path(_config.find(config["base"]))}
     try:
         content = _config.to_json(config) if isinstance(config, Mapping) else ""
         texts = [f"{pointer}={_config.to_json(value, pointer)}" for pointer, value in changes.items()]
     except ConfigError as error:
-        remedy = "a sweep file has only JSON; for Python objects, use sm.sweep(network, axes, set=, require=, least=)"
+        remedy = "a sweep file has only JSON and rules; for other objects, use sm.sweep(network, axes, set=, require=, least=)"
         raise ConfigError([*error.errors, remedy]) from None
-    if not isinstance(config, Mapping):
-        return lambda given: function(given, {**how, "file": _config.find(config), "changes": texts})
+    path = "" if isinstance(config, Mapping) else _config.find(config)
+    objects = rules.objects_of(parts, content, *texts, file=path)
+    if objects:
+        how = {**how, "threads": 1}
+    if path:
+        return lambda given: function(given, {**how, "file": path, "changes": texts}), objects
 
     def job(given: dict[str, Any]) -> Any:
         with tempfile.TemporaryDirectory() as folder:
@@ -136,7 +148,7 @@ def job_of_sweep_file(
             except ConfigError as error:
                 raise ConfigError([re.sub(re.escape(str(file)) + r"(:1)?: ", "", one) for one in error.errors]) from None
 
-    return job
+    return job, objects
 
 
 def network_request(config: Config, changes: Mapping[str, Any] | None, **fields: int | None) -> _config.Request:
@@ -196,6 +208,7 @@ def scale(
         return run_job(
             Scale,
             lambda given: _core.scale(given, request, sizes, counts, seeds, accuracy, bool(advice), *columns),
+            request.rules,
             objects={**request.objects, **chosen.objects()},
             out=out,
             force=force,
@@ -241,8 +254,10 @@ def plan(
         keys = {"/repetitions": seeds, "/seed": seed, "/set/~1rounds": rounds, "/metrics": chosen.names or None}
         edits = {**(set or {}), **goal_changes(goal_of(require, least, most))}
         edits |= {key: value for key, value in keys.items() if value is not None}
-        job = job_of_sweep_file(_core.plan_file, config, edits, {"threads": count, "figures": chosen.of_parts()})
-        return run_job(Plan, job, objects=chosen.objects(), out=out, force=force, resume=resume, progress=progress)
+        rules, how = Rules(), {"threads": count, "figures": chosen.of_parts()}
+        job, objects = job_of_sweep_file(_core.plan_file, config, edits, how, rules)
+        objects |= chosen.objects()
+        return run_job(Plan, job, rules, objects=objects, out=out, force=force, resume=resume, progress=progress)
     conditions = [] if require is None else [str(condition) for condition in _as_list(require)]
     if not conditions:
         raise ConfigError(['require: is missing; expected a condition such as "round_s <= 20 s"'])
@@ -275,13 +290,14 @@ def plan(
     notes = []
 
     def request_of(value: str) -> _config.Request:
-        changed = _config.Request(config, {**changes, pointer: json.loads(value)})
+        changed = _config.Request(config, {**changes, pointer: json.loads(value)}, request.rules)
         notes.append(notes_of(changed.functions))
         return changed
 
     return run_job(
         Plan,
         lambda given: _core.plan(given, request, question, request_of if request.functions else None),
+        request.rules,
         objects={**request.objects, **chosen.objects()},
         out=out,
         force=force,
@@ -309,10 +325,11 @@ def incentives(
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has what was found.
     """
     request = network_request(config, set, seed=seed)
-    count = thread_count(threads) if threads is not None else 1 if request.functions else None
+    count = thread_count(threads) if threads is not None else 1 if request.objects else None
     return run_job(
         Incentives,
         lambda given: _core.incentives(given, request, count),
+        request.rules,
         objects=request.objects,
         out=out,
         force=force,
@@ -348,7 +365,11 @@ def whatif(
         raise ConfigError(["vary: is empty; expected the values of at least one field"])
     accuracy, count = real_number("target", target), whole_number("seeds", seeds)
     return run_job(
-        WhatIf, lambda given: _core.whatif(given, request, controls, accuracy, count), out=out, progress=progress
+        WhatIf,
+        lambda given: _core.whatif(given, request, controls, accuracy, count),
+        request.rules,
+        out=out,
+        progress=progress,
     )
 
 

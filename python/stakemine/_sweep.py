@@ -12,6 +12,7 @@ from ._arguments import Config, Path, real_number, whole_number
 from ._errors import ConfigError
 from ._figures import Metric, metrics_of
 from ._labels import labels_of
+from ._members import Rules
 from ._results import Sweep
 from ._study import Job, goal_changes, goal_of, job_of_sweep_file, run_job, thread_count, values_by_pointer
 
@@ -82,34 +83,38 @@ def sweep(
         raise ConfigError(['labels: need `axes`; in a sweep file, give each axis its "labels"'])
     goal = goal_of(require, least, most)
     notes: list[list[str]] = []  # Each run of a user's code fills one of these lists.
-    objects: dict[str, Any] = {}
+    rules = Rules()
     if axes is None:
         names = None if metrics is None else chosen.names
         fields = {"/repetitions": seeds, "/metrics": names, "/target": target, "/new_seeds": new_seeds}
         if isinstance(config, Mapping) and "base" not in config:
             raise ConfigError(["axes: are missing; expected lists of values by JSON pointer, or a sweep file for the dict"])
         given = {pointer: value for pointer, value in fields.items() if value is not None}
-        job = job_of_sweep_file(_core.sweep_file, config, {**(set or {}), **goal_changes(goal), **given}, how)
+        job, objects = job_of_sweep_file(_core.sweep_file, config, {**(set or {}), **goal_changes(goal), **given}, how, rules)
     else:
         if require is not None and least is None and most is None:
             raise ConfigError(['require: needs least or most, such as least="cost/per_round"'])
         how.update(goal, seeds=seeds or 5, metrics=chosen.names, target=target, new_seeds=new_seeds)
         values = values_by_pointer("axes", axes)
         how["labels"] = labels_of(values, labels, is_stored=out is not None)
-        job = _job_of_axes(config, set or {}, values, how, notes)
-        objects = {"": config, **(set or {}), **values} if how["has_objects"] else {}
-    if workers is not None and not objects:
+        job, objects = _job_of_axes(config, set or {}, values, how, notes, rules)
+    if workers is not None and not how.get("has_task_objects"):
         raise _shard_work.without_work()
     objects |= chosen.objects()
     with _shard_work.session(workers) as how["session"]:
-        return run_job(Sweep, job, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
+        return run_job(Sweep, job, rules, out=out, force=force, resume=resume, progress=progress, own_notes=notes, objects=objects)
 
 
 def _job_of_axes(
-    config: Config, changes: Mapping[str, Any], axes: dict[str, list[Any]], how: dict[str, Any], notes: list[list[str]]
-) -> Job:
+    config: Config, changes: Mapping[str, Any], axes: dict[str, list[Any]], how: dict[str, Any], notes: list[list[str]],
+    rules: Rules,
+) -> tuple[Job, dict[str, Any]]:
     if math.prod(map(len, axes.values())) * how["seeds"] > _core.most_runs:
         raise ConfigError([f"axes: the grid has more than {_core.most_runs} runs; expected fewer values or seeds"])
+    parts = {"": config, **changes, **axes}
+    config = rules.with_names(config)
+    changes = {pointer: rules.with_names(value, pointer) for pointer, value in changes.items()}
+    axes = {pointer: [rules.with_names(value, pointer) for value in values] for pointer, values in axes.items()}
     cells = list(itertools.product(*axes.values()))
     describe = _config.Describer()
     how.update(
@@ -117,11 +122,14 @@ def _job_of_axes(
         file="" if isinstance(config, Mapping) else _config.find(config),
         changes=[f"{pointer}={describe(value)}" for pointer, value in changes.items()],
         axes=[(name, key, [*map(describe, axes[key])], how["labels"][key]) for name, key in zip(_names(axes), axes)],
-        has_objects=describe.has_objects,
+        has_task_objects=describe.has_objects,
     )
+    objects = rules.objects_of(parts, how["text"], *how["changes"], str(how["axes"]), file=how["file"])
+    objects |= parts if describe.has_objects else {}
+    how["has_objects"] = bool(objects)
 
     def request_of(cell: int) -> _config.Request:
-        request = _config.Request(config, {**changes, **dict(zip(axes, cells[cell]))})
+        request = _config.Request(config, {**changes, **dict(zip(axes, cells[cell]))}, rules)
         how["session"].add(request.functions)
         notes.append(_own_code.notes_of(request.functions))
         return request
@@ -143,7 +151,7 @@ def _job_of_axes(
         if describe.has_objects:
             columns = check_cells()
             if not how["metrics"] and not how["least"] and not how["most"]:
-                leading = _own_code.leading_metric(config, {**changes, **dict(zip(axes, cells[0]))})
+                leading = _own_code.leading_metric(config, {**changes, **dict(zip(axes, cells[0]))}, rules)
                 usual = dict.fromkeys([leading, *_core.usual_metrics()]) if leading else ()
                 how["metrics"] = [name for name in usual if name not in (*_names(axes), *columns)]
             return _core.sweep_axes(given, how, request_of, columns)
@@ -154,4 +162,4 @@ def _job_of_axes(
         check_cells()
         raise mistake
 
-    return job
+    return job, objects

@@ -87,9 +87,12 @@ def add_strategy(functions: dict[str, Any], aggregation: Mapping[str, Any]) -> N
     rule = functions[PLACE]["code"].rule()
     if rule is None:
         return
-    if "/aggregation" in functions or aggregation.get("type", "mean") != "mean":
+    if aggregation.get("type", "mean") != "mean":
         raise ConfigError(["/aggregation: names a rule, but the FlowerTask has a strategy; remove one of the two"])
-    functions["/aggregation"] = rule
+    from ._rule import Rule
+
+    functions["/aggregation"] = Rule("aggregation", f"{rule.__name__} (Python)", rule)
+    functions["/aggregation"].is_isolated = True
 
 
 def add_sampling(request: Any, section: Mapping[str, Any]) -> None:
@@ -99,7 +102,7 @@ def add_sampling(request: Any, section: Mapping[str, Any]) -> None:
         return
     # The run reports a mistake of the config. If a feature needs all miners, it warns that the strategy wanted fewer.
     with contextlib.suppress(ConfigError):
-        count = code.clients_among(_core.count_miners(request.text, request.file, request.changes))
+        count = code.clients_among(_core.count_miners(request.text, request.file, request.changes, request.rules))
         changes = [*request.changes, f"{PLACE}/training/clients_per_round={count}"]
         _core.check(request.text, request.file, changes, request.functions)
         request.changes, code.clients_per_round = changes, count

@@ -2,10 +2,12 @@
 #include "stakemine/config/family.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/core/platform.hpp"
 
+#include "config/interpreter.hpp"
 #include "config/quoted.hpp"
 #include "config/required_text.hpp"
 #include "config/spellings.hpp"
@@ -41,9 +43,22 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
 
 // A user's class is a part of the program. That is then an input, so that nothing is resumed with other code.
 void note_program(Reader& reader) {
-  constexpr const char* kName = "your program";
-  if (std::ranges::none_of(reader.files, [](const NamedFile& named) { return named.file.written == kName; }))
-    reader.files.push_back({{kName, platform::program_file()}, FileStamp::of(platform::program_file())});
+  const auto note = [&](const InputFile& code) {
+    if (std::ranges::none_of(reader.files, [&](const NamedFile& named) { return named.file.written == code.written; }))
+      reader.files.push_back({code, FileStamp::of(code.path)});
+  };
+  if (interpreter().find == nullptr) note({"your program", platform::program_file()});
+  std::ranges::for_each(interpreter().scripts, note);
+}
+
+std::optional<UnlistedChoice> named_in_interpreter(const FamilyBase& family, const Value& value, const Reader& reader) {
+  if (interpreter().find == nullptr) return std::nullopt;
+  const Value* const name = value.is_string() ? &value : value.find("type");
+  if (name == nullptr || !name->is_string()) return std::nullopt;
+  if (name->string().ends_with(kPythonMark)) return interpreter().find(family, name->string(), reader.pointer());
+  const auto index = find_spelling(family.names(), name->string());
+  if (!index || family.info(*index).is_built_in) return std::nullopt;
+  return interpreter().find(family, family.info(*index).name, reader.pointer());
 }
 
 const UnlistedChoice* named_unlisted(const FamilyBase& family, const Value& value, const Reader& reader) {
@@ -110,7 +125,9 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
     reader.error(value, fmt::format("{} is not legal; expected {}", value.kind(), choice_text(family, reader)));
     return std::nullopt;
   }
-  const UnlistedChoice* const unlisted = named_unlisted(family, value, reader);
+  const UnlistedChoice* const earlier = named_unlisted(family, value, reader);
+  const auto interpreted = earlier == nullptr ? named_in_interpreter(family, value, reader) : std::nullopt;
+  const UnlistedChoice* const unlisted = interpreted ? &*interpreted : earlier;
   if (unlisted != nullptr) {
     index = family.size();
   } else if (bare) {
@@ -129,10 +146,11 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
   const Value& source = bare ? nothing : value;
   const std::size_t errors_before = reader.error_count();
   std::shared_ptr<const void> options;
-  if (unlisted != nullptr) {
-    options = read_changed_options(*unlisted, source, reader);
+  if (earlier != nullptr) {
+    options = read_changed_options(*earlier, source, reader);
   } else {
-    const std::shared_ptr<void> fresh = member.new_options();
+    const std::shared_ptr<void> fresh =
+        interpreted ? member.copy_options(interpreted->options.get()) : member.new_options();
     member.options->read_own(fresh.get(), source, reader);
     options = fresh;
     if (!member.is_built_in) note_program(reader);

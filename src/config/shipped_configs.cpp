@@ -3,6 +3,7 @@
 
 #include "stakemine/config/json.hpp"
 
+#include "config/interpreter.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
@@ -20,6 +21,7 @@ namespace stakemine::config {
 namespace fs = std::filesystem;
 
 std::string shipped_folder(const std::string& program) {
+  if (!interpreter().shipped_configs.empty()) return interpreter().shipped_configs;
   std::error_code ignored;
   fs::path above = fs::weakly_canonical(program, ignored);
   while (above.has_relative_path()) {

@@ -9,6 +9,7 @@
 
 #include "config/stress_file.hpp"
 #include "config/value_like.hpp"
+#include "experiment/config/identity_text.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>
@@ -150,7 +151,7 @@ std::vector<NamedHash> Sweep::identity() const {
   // The complete configs of made cells have the checksums of what JSON only names.
   std::string base = config::to_json(base_);
   for (std::uint64_t cell = 0; make_cell_ && cell < cell_count_; ++cell)
-    base += hash(experiment::resolved_text(make_cell_(cell)));
+    base += hash(experiment::text_without_bound_arguments(make_cell_(cell)));
   return {{"axes, repetitions and metrics", hash(grid)},
           {"base config", hash(base)},
           {"seed", hash(fmt::format("{}{}", first_seed_, first_seeds_.empty() ? "" : " by axis"))}};

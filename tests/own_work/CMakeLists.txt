@@ -4,7 +4,7 @@ if(STAKEMINE_SANITIZE)  # These builds have no command line. tests/experiment ha
   return()
 endif()
 foreach(source ${PROJECT_SOURCE_DIR}/docs/examples/word_count.cpp ${PROJECT_SOURCE_DIR}/docs/examples/k_means.cpp trial_works.cpp
-    option_work.cpp threaded_works.cpp failing_works.cpp own_members.cpp own_policies.cpp
+    option_work.cpp threaded_works.cpp failing_works.cpp own_members.cpp own_policies.cpp twin_rules.cpp
     ${PROJECT_SOURCE_DIR}/docs/examples/by_rate.cpp)
   get_filename_component(name ${source} NAME_WE)
   add_executable(${name} ${source})
@@ -27,6 +27,13 @@ set_tests_properties(OwnMembers PROPERTIES TIMEOUT 300)
 set(policies python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/policies_test.py ${PROJECT_BINARY_DIR})
 add_test(NAME OwnPolicies COMMAND ${policies} Tutorial Results Mistakes Figures)
 set_tests_properties(OwnPolicies PROPERTIES TIMEOUT 300)
+if(TARGET stakemine_python)
+  add_test(NAME OwnTwins COMMAND ${Python_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/twins_test.py ${PROJECT_BINARY_DIR} Twins)
+  set_tests_properties(OwnTwins PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(numpy|pandas)'"
+    ENVIRONMENT "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..;PYTHONDONTWRITEBYTECODE=1")
+else()
+  stakemine_add_skipped_test(OwnTwins "needs Python's headers and pybind11")
+endif()
 if(TARGET stakemine_mpi)
   stakemine_add_test_with_tools(NAME OwnPolicies.Ranks TOOLS open-mpi COMMAND ${policies} Ranks)
   stakemine_add_test_with_tools(NAME OwnMembers.Ranks TOOLS open-mpi COMMAND ${members} Ranks)

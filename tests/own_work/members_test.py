@@ -174,7 +174,7 @@ class Aliases(WithMembers):
         self.call(PROGRAM, "stress", "network.json", "--nodes", 4, "--threads", 1, "--messages", 1000, "--out", "out")
 
     def test_resume(self) -> None:
-        for network in NETWORKS:
+        for network in (LEARNING, SHARDS, RATED, {**ASYNCHRONOUS, "rounds": 150}):  # It pays after about 100 rounds.
             self.write(network)
             self.simulate(program=PLAIN)
             expected = self.stored("summary")["digest"]
@@ -225,7 +225,6 @@ class Mistakes(WithMembers):
             (SHARDS, [moody], "throws", 3, thrown),
             (SHARDS, [moody, wall], "throws", 3, thrown),
             (RATED, [moody], "throws", 3, thrown),
-            (ASYNCHRONOUS, [moody], "throws", 3, thrown),
             (LEARNING, [moody], "invents", 3, "paid 1000000000 and left 1 unpaid; expected a sum of 1000000000"),
             (LEARNING, ["/aggregation=short"], "", 2, 'your aggregation "short" gave a result of 1 numbers'),
             (LEARNING, ["/miners/1/behavior=tired"], "", 1, 'your behavior "tired" threw an exception: too tired'),
@@ -237,6 +236,12 @@ class Mistakes(WithMembers):
                 self.assertIn(sentence, printed)
                 self.assertIn(f"in round {finished + 1}, your", printed)
                 self.assertEqual(len(self.results("rounds.csv")["rounds.csv"]), finished)
+
+    def test_all_rounds_are_saved_if_the_last_payment_fails(self) -> None:
+        self.write(ASYNCHRONOUS)
+        printed = self.fail_with("/incentives/reward=moody", mistake="throws")
+        self.assertIn('in the last payment, your reward "moody" threw an exception', printed)
+        self.assertEqual(len(self.results("rounds.csv")["rounds.csv"]), 5)
 
     def test_a_mistake_before_the_first_result_is_named(self) -> None:
         self.write(SHARDS)

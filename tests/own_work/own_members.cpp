@@ -56,7 +56,7 @@ struct Root final : stake::Weighting {
   Options options;
 };
 
-// Pays by work. In round 4, it does what the environment asks for.
+// Pays by work. From round 4 on, it does what the environment asks for.
 struct Moody final : incentive::RewardRule {
   [[nodiscard]] incentive::Evidence reads() const override { return incentive::Evidence::work; }
   [[nodiscard]] std::uint64_t do_reward(std::uint64_t emission, const incentive::Contributions& from,
@@ -64,7 +64,7 @@ struct Moody final : incentive::RewardRule {
     const char* const asked = std::getenv("MISTAKE");  // NOLINT(concurrency-mt-unsafe): nothing sets a variable.
     const std::string mistake = asked != nullptr && from.round >= 4 ? asked : "";
     if (mistake == "throws") throw std::out_of_range("no such miner");
-    if (mistake == "kills" && from.round == 4) (void)std::raise(SIGKILL);
+    if (mistake == "kills") (void)std::raise(SIGKILL);
     return incentive::split(emission, from.work, pay) + (mistake == "invents" ? 1 : 0);
   }
 };

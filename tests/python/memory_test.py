@@ -2,6 +2,7 @@
 """Each run gives a user's functions a fresh state, wherever they keep it."""
 
 import collections
+import functools
 import itertools
 import os
 import tempfile
@@ -132,12 +133,30 @@ class State(Quiet):
 
 
 class OtherMemory(Quiet):
-    def test_is_set_back_in_a_study_and_between_calls(self):
+    def test_is_set_back_in_a_study(self):
         expected = [sm.run(SHARDS, seed=seed, set={REWARD: with_state}).digest for seed in (1, 2, 3)]
         for reward in (with_state, InAttribute(), in_global, in_array(), in_list()):
             with self.subTest(reward):
                 self.assertEqual(digests_of(reward), expected)
-                self.assertEqual(sm.run(SHARDS, set={REWARD: reward}).digest, expected[0])
+
+    def test_stays_between_calls(self):
+        reward = InAttribute()
+        sm.run(SHARDS, set={REWARD: reward})
+        with self.assertWarnsRegex(RuntimeWarning, "an earlier call left in `score`"):
+            digests_of(reward)  # Each of its runs begins there.
+        self.assertAlmostEqual(reward.score.sum(), 50 * (1 - 0.9**12) / 0.1)
+
+    def test_arrays_keep_the_entries_of_all_calls(self):
+        def logging(r):
+            table[seed, r.round - 1] = 1
+            return r.tokens
+
+        warnings.simplefilter("ignore")
+        for place in (REWARD, "/allocation/policy"):
+            table = np.zeros((3, 6))
+            for seed in range(3):
+                sm.run(SHARDS, seed=seed, set={place: logging})
+            self.assertTrue(table.all())
 
     def test_is_set_back_for_baselines(self):
         strength = collections.Counter()
@@ -156,7 +175,6 @@ class OtherMemory(Quiet):
         reward.score = np.array([1000.0, 0, 0, 0, 0, 0])
         changed = sm.run(SHARDS, set={REWARD: reward})
         self.assertGreater(changed.miners.reward[0], 2 * first.miners.reward[0])
-        self.assertEqual(sm.run(SHARDS, set={REWARD: reward}).digest, changed.digest)
 
     def test_logs_keep_the_calls_of_all_runs(self):
         calls, by_label, labels = [], {}, ["a"]
@@ -198,10 +216,10 @@ class OtherMemory(Quiet):
                 return str(sm.sweep(SHARDS, {place: [function]}, seeds=2, metrics=["round_s"]).findings)
 
         self.assertRegex(notes_of("/allocation/policy", lambda r: own.random(6)), "repeat the same draws.*`r.rng`")
-        self.assertRegex(notes_of(REWARD, lambda r: own.random(6)), "repeat the same draws.*several generators")
+        self.assertRegex(notes_of(REWARD, lambda r: own.random(6)), "repeat the same draws.*`r.rng`")
         self.assertNotIn("same draws", notes_of("/allocation/policy", lambda r: (r.rng or own).random(6)))
         with self.assertRaisesRegex(AttributeError, "get no `rng`"):
-            sm.run(SHARDS, set={REWARD: lambda r: r.rng.random(6)})
+            sm.run(SHARDS, on_round=lambda r: r.rng)
 
     def test_gets_a_warning_in_runs_at_the_same_time(self):
         if len(os.sched_getaffinity(0)) < 2:
@@ -219,10 +237,15 @@ class OtherMemory(Quiet):
         def stop(r):
             raise StopIteration
 
-        with tempfile.TemporaryDirectory() as folder:
-            sm.run(SHARDS, set={REWARD: InAttribute()}, out=f"{folder}/run", on_round=stop)
-            with self.assertWarnsRegex(RuntimeWarning, "no checkpoint has"):
-                sm.run(SHARDS, set={REWARD: InAttribute()}, out=f"{folder}/run", resume=True)
+        def enclosing():
+            seen = np.zeros(6)
+            return functools.partial(lambda r, step: np.add(seen, step, out=seen), step=1)
+
+        for place in (REWARD, "/allocation/policy"):
+            with tempfile.TemporaryDirectory() as folder:
+                sm.run(SHARDS, set={place: enclosing()}, out=f"{folder}/run", on_round=stop)
+                with self.assertWarnsRegex(RuntimeWarning, "no checkpoint has"):
+                    sm.run(SHARDS, set={place: enclosing()}, out=f"{folder}/run", resume=True)
 
 
 class Rewards(unittest.TestCase):

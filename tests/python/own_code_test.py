@@ -53,14 +53,13 @@ class Runs(unittest.TestCase):
 
         self.assertEqual(sm.run(network(aggregation=every_second_round)).parameters[0], 5)
 
-    def test_refuse_a_rule_with_state_under_a_tree(self):
-        def momentum(r):
-            r.state[0] = 0.9 * r.state[0] + r.updates.mean(0)
-            return r.state[0]
+    def test_give_each_node_of_a_tree_its_own_state(self):
+        def counting(r):
+            r.state[0] += 1
+            return r.updates.mean(0) * r.state[0] / r.round
 
         tree = {"type": "tree", "aggregators": 4}
-        with self.assertRaisesRegex(sm.ConfigError, "writes its `state`"):
-            sm.run(network(aggregation=momentum, exchange=tree))
+        self.assertEqual(sm.run(network(aggregation=counting, exchange=tree)).parameters[0], 10)
         self.assertEqual(sm.run(network(aggregation=lambda r: r.updates.mean(0), exchange=tree)).parameters[0], 10)
 
     def test_leave_an_invalid_update_out_of_gossip(self):

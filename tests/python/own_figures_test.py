@@ -77,7 +77,7 @@ class OwnFigures(unittest.TestCase):
         with self.assertRaisesRegex(sm.ConfigError, "^/repetitions"):
             sm.plan(sweep | {"repetitions": 0})
         with self.assertRaisesRegex(sm.ConfigError, r"use sm.sweep\(network, axes"):
-            sm.plan(sweep, set={"/allocation/policy": lambda r: r.weights})
+            sm.plan(sweep, set={"/set/~1task": object()})
 
     def test_scale_has_it_in_its_tables_and_resumes(self):
         options = {"repetitions": 2, "metrics": [richest, "rewards/gini"], "out": self.out}

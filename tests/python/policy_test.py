@@ -7,6 +7,9 @@ import io
 import os
 import pathlib
 import re
+import shlex
+import subprocess
+import sys
 import tempfile
 import unittest
 import warnings
@@ -147,17 +150,11 @@ class Policies(unittest.TestCase):
             (Fixed(0), SHARED, "120 shards wait"),
             (Fixed(1), None, "chooses the sizes of chunks"),
             (object(), None, "no method `weigh` or `chunk`"),
-            ({"type": by_last_rate, "cap": 2}, None, "functools.partial"),
+            ({"type": by_last_rate, "cap": 2}, None, "cap: unknown key"),
             (Growing, SHARED, r"such as Growing\(\)"),
         ):
             with self.subTest(words), self.assertRaisesRegex(Exception, words):
                 run(policy, protocol)
-
-
-class Stress(unittest.TestCase):
-    def test_says_which_functions_it_takes(self):
-        with self.assertRaisesRegex(sm.ConfigError, "/incentives/reward: .* only as a policy or a custom workload"):
-            sm.stress(THREE, set={"/incentives/reward": lambda r: r.work})
 
 
 class Advice(unittest.TestCase):
@@ -188,9 +185,16 @@ class Tutorial(unittest.TestCase):
         self.addCleanup(os.chdir, os.getcwd())
         os.chdir(self.enterContext(tempfile.TemporaryDirectory()))
         for code, shown in blocks:
+            if "sm.main()" in code:
+                pathlib.Path("rules.py").write_text(code)
+                continue
             with contextlib.redirect_stdout(io.StringIO()) as printed:
                 exec(code, names)
             self.assertEqual(printed.getvalue(), shown)
+        command, shown = re.search(r"```sh\npython3 (.*?)```\n\n```output\n(.*?)```", page, re.DOTALL).groups()
+        printed = subprocess.check_output([sys.executable, *shlex.split(command.replace("\\\n", ""))], text=True)
+        for passage in shown.split("…"):
+            self.assertIn(" ".join(passage.split()), " ".join(printed.split()))
 
 
 if __name__ == "__main__":

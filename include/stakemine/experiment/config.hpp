@@ -148,8 +148,8 @@ struct ExperimentConfig {
   /// Not a field: the doubts about the config's values and files that arose while it was read. Each run repeats them
   /// in Summary::warnings.
   std::vector<std::string> input_warnings{};
-  /// Not a field: each run of this config and of its variants calls it first, and holds the result until it ends. The
-  /// Python module sets back the memory of a user's functions here. May be empty.
+  /// Not a field: each run of this config and of its variants calls it first, and holds the result until it ends. May
+  /// be empty.
   std::function<std::shared_ptr<void>()> begin_run{};
 
   static const config::ObjectDescription& description();

@@ -15,6 +15,7 @@ import numpy
 
 from .._arrays import Arrays
 from . import source
+from .memory import given_attributes
 from .reach import Reach
 
 _DEEPEST, _MOST_ITEMS, _MOST_NUMBERS = 4, 1000, 100_000  # What exceeds these is compared by its beginning.
@@ -59,7 +60,7 @@ def _attributes_of(value: Any) -> dict[str, Any]:
         return {"arguments": value.args, **value.keywords}
     value = value.__self__ if isinstance(value, types.MethodType) else value
     holders = [*filter(source.is_own, reversed(type(value).__mro__)), value]
-    named = (item for holder in holders for item in getattr(holder, "__dict__", {}).items())
+    named = (item for holder in holders for item in given_attributes(holder).items())
     return {name: part for name, part in named if not name.startswith("__")}
 
 

@@ -1,42 +1,87 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Gives each run a user's functions as they were before any run.
+"""Gives each run of a call a user's functions as they were when the call began, and policies as before any run.
 
-What a run changes in the objects that a function can reach is taken back when the next run begins, unless the user has
-changed it since. When a run ends, lists and dicts get the entries of the earlier runs again, so that no log is lost.
+What a run changes in the objects that a function can reach is taken back when the next such run begins, unless the user
+has changed it since. When a run ends, lists, dicts and arrays get the entries of the earlier runs again, so that no log
+is lost.
 """
 
 from __future__ import annotations
 
 import collections
+import copy
+import functools
 import io
 import operator
+import re
 import sys
 import threading
+import types
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .. import _call, _policy
+import numpy
+
+from .. import _call
 from . import source
 from .places import Generator, Globals, Missing, Place, Values
 from .reach import Reach
 
 _MOST_NUMBERS = 2_000_000  # A larger array counts as data.
+_POLICY = "/allocation/policy"
 _REMEDY = "keep its memory in `state`"
 
 Warnings = list[tuple[str, str]]  # Each has a JSON pointer and a text.
 
 
-class _Trace(NamedTuple):
-    """What finished runs have changed in one object."""
+class _Change(NamedTuple):
+    """What finished runs have made of one value."""
 
+    given: Any  # before any run
+    before: Any  # before the runs of `call`
+    after: Any
+    call: object
+    by_policy: bool
+
+
+class _Trace(NamedTuple):
     place: Place
-    before: Values
-    after: Values
+    changes: dict[Any, _Change]
+
+    def untouched(self) -> dict[Any, _Change]:
+        """The changes that the user has not overwritten."""
+        touched = self.place.changes_since({key: change.after for key, change in self.changes.items()})
+        return {key: change for key, change in self.changes.items() if key not in touched}
 
 
 _traces: dict[int, _Trace] = {}  # by the id of the object
 _iterators: dict[int, Any] = {}  # those that earlier runs could reach, by their ids
 _lock = threading.RLock()
+
+
+def given_attributes(value: Any) -> dict[str, Any]:
+    """The attributes of an object, without the changes that runs have made."""
+    held = getattr(value, "__dict__", {})
+    with _lock:
+        changes = _traces[id(held)].untouched() if id(held) in _traces else {}
+    given = {**held, **{name: change.given for name, change in changes.items()}}
+    return {name: one for name, one in given.items() if one is not Missing.VALUE}
+
+
+def owner_of(code: Any) -> Any:
+    """The object whose attributes a checkpoint keeps for a rule; None for a function."""
+    if isinstance(code, functools.partial):
+        return owner_of(code.func)
+    owner = getattr(code, "__self__", code)
+    return None if isinstance(owner, (types.FunctionType, types.ModuleType, type)) else owner
+
+
+def _joined_entries(array: Any, *contents: bytes) -> bytes:
+    """As _joined(), for the bytes of an array."""
+    if len({*map(len, contents)}) > 1:
+        return contents[-1]
+    earlier, first, last = (numpy.frombuffer(one, f"V{array.itemsize}") for one in contents)
+    return numpy.where(last == first, earlier, last).tobytes()
 
 
 def _joined(earlier: Any, first: Any, last: Any) -> Any:
@@ -61,40 +106,58 @@ class _Period:
         self.earlier: dict[int, _Trace] = {}  # what has been taken back
         self.first: dict[int, tuple[Place, Values]] = {}  # each watched object, and its content at the beginning
         self.users: collections.Counter[int] = collections.Counter()  # the runs that have reached each object
+        self.of_policies: dict[int, Place] = {}  # the objects that a policy has reached
 
-    def take_back(self, target: Any) -> None:
+    def take_back(self, call: object, pointer: str, target: Any) -> None:
+        """`call` is None if the run continues an earlier one."""
         if trace := _traces.pop(id(target), None):
-            changed = trace.place.changes_since(trace.after)
-            after = {key: value for key, value in trace.after.items() if key not in changed}
-            for key in after:
-                trace.place.write(key, trace.before[key])
-            self.earlier[id(target)] = trace._replace(after=after)
+            self.earlier[id(target)] = trace = trace._replace(changes=trace.untouched())
+            for key, change in trace.changes.items() if call else ():
+                if change.by_policy and pointer == _POLICY:
+                    trace.changes[key] = change = change._replace(before=change.given, call=call)
+                if change.call is call:
+                    trace.place.write(key, change.before)
+
+    def left_by_others(self, call: object, place: Place) -> list[Any]:
+        """The keys of the values that earlier calls have left."""
+        changes = self.earlier[id(place.target)].changes if id(place.target) in self.earlier else {}
+        return [key for key, change in changes.items() if change.call is not call and _has_key(place, key)]
 
     def watch(self, place: Place) -> None:
-        known, first = self.first.get(id(place.target), (place, {}))
+        known, first = self.first.get(id(place.target)) or (copy.copy(place), {})
         if isinstance(known, Globals) and isinstance(place, Globals):
-            known.names |= place.names
-        if known is place or isinstance(known, Globals):
+            known.names = known.names | place.names
+        if id(place.target) not in self.first or isinstance(known, Globals):
             self.first[id(place.target)] = known, {**known.read(), **first}
 
     def changes(self, key: int) -> Values:
         place, first = self.first[key]
         return place.changes_since(first)
 
-    def end(self) -> None:
+    def end(self, call: object) -> None:
         for key in {**self.earlier, **self.first}:
             place, first = self.first.get(key) or (self.earlier[key].place, {})
             last = self.changes(key) if key in self.first else {}
-            _, before, after = self.earlier.get(key) or (place, {}, {})
-            for name, value in last.items():
-                before[name] = first.get(name, Missing.VALUE)
-                after[name] = _joined(after[name], before[name], value) if name in after else value
-            for name, value in after.items():
-                if name not in last or value is not last[name]:
-                    place.write(name, value)
-            if after:
+            changes = self.earlier[key].changes if key in self.earlier else {}
+            join = functools.partial(_joined_entries, place.target) if type(place.target) is numpy.ndarray else _joined
+            for name, after in last.items():
+                given = before = first.get(name, Missing.VALUE)
+                if earlier := changes.get(name):
+                    given, after = earlier.given, join(earlier.after, before, after)
+                by_policy = key in self.of_policies and _has_key(self.of_policies[key], name)
+                changes[name] = _Change(given, before, after, call, by_policy)
+            for name, change in changes.items():
+                if name not in last or change.after is not last[name]:
+                    place.write(name, change.after)
+            if changes:
                 whole = Place(place.target) if isinstance(place, Globals) else place
-                _traces[key] = _Trace(whole, before, {name: whole.read().get(name, Missing.VALUE) for name in after})
+                now = whole.read()
+                seen = {name: one._replace(after=now.get(name, Missing.VALUE)) for name, one in changes.items()}
+                _traces[key] = _Trace(whole, seen)
+
+
+def _has_key(place: Place, key: Any) -> bool:
+    return not isinstance(place, Globals) or key in place.names
 
 
 _period = _Period()
@@ -108,9 +171,19 @@ def _forget_unused_objects() -> None:
         del _iterators[key]
 
 
-def _roots_of(value: Any) -> list[Any]:
-    is_wrapper = source.package_of(type(value)) == "stakemine"
-    return list(vars(value).values()) if is_wrapper else [value]
+def _code_of(function: Any) -> Any:
+    """Takes a Rule, or a step of the training."""
+    return function.code if source.package_of(type(function)) == "stakemine" else function
+
+
+def _may_draw(reach: Reach) -> bool:
+    """Whether the code may use a global generator. Seeding them takes longer than most rules do."""
+    names = [name for one in reach.functions for kind in source.names_in(one.__code__) for name in kind]
+    values = [*reach.attributes, *(value for _, value in reach.variables)]
+    methods = (one for one in values if callable(one) and not isinstance(one, type))
+    names += [type(getattr(one, "__self__", None)).__module__ for one in methods]
+    names += [one.__name__ for one in reach.modules]
+    return bool(re.search(r"rand|rvs|sample|torch|sklearn", " ".join([*names, *reach.packages])))
 
 
 def _named_values(reach: Reach) -> Iterator[tuple[str, Any]]:
@@ -121,47 +194,65 @@ def _named_values(reach: Reach) -> Iterator[tuple[str, Any]]:
 
 
 class Memory:
-    """The compiled half calls begin_run() and end_run() around each run, on that run's thread."""
+    """That of one call. The compiled half calls begin_run() and end_run() around each run, on that run's thread."""
 
-    def __init__(self, functions: Mapping[str, Any]) -> None:
+    def __init__(self) -> None:
         self.is_resumed = False  # whether the next run continues from a checkpoint
-        self._functions = functions
+        self.drawing: set[int] = set()  # the ids of the rules that may use global generators
+        self.repeated: set[str] = set()  # the pointers of aggregations that were called twice in a round
+        self._call = object()
+        self._notes: dict[tuple[str, str], None] = {}
+        self._saved: set[int] = set()  # the objects that the checkpoint has
         self._watched: dict[int, dict[int, str]] = {}  # by thread: the objects with memory, and who reaches each
 
-    def begin_run(self) -> Warnings:
+    def note(self, pointer: str, problem: str) -> None:
+        """Adds a warning to those of end_run()."""
+        self._notes[pointer, f"{problem}; {_REMEDY}"] = None
+
+    def begin_run(self, functions: Mapping[str, Any]) -> Warnings:
+        """`functions` are by JSON pointer."""
         with _lock:
             _period.runs += 1
             watched = self._watched[threading.get_ident()] = {}
-            warnings = [(place, text) for place in self._functions for text in self._watch(place, watched)]
+            places = [place for place, one in functions.items() if getattr(one, "is_isolated", False) is not True]
+            places.sort(key=lambda place: place != _POLICY)  # It begins fresh, even with objects that it shares.
+            warnings = [(place, text) for place in places for text in self._watch(place, functions[place], watched)]
             _period.users.update(watched.keys())
             return warnings
 
-    def end_run(self) -> Warnings:
+    def end_run(self, functions: Mapping[str, Any]) -> Warnings:
         global _period
         with _lock:
             try:
-                return self._doubts(self._watched.pop(threading.get_ident(), {}))
+                return [*self._doubts(self._watched.pop(threading.get_ident(), {})), *self._notes]
             finally:
-                self.is_resumed = False
+                self.is_resumed, self._notes = False, {}
+                self.repeated.difference_update(functions)
                 _period.runs -= 1
                 if _period.runs == 0:
                     ended, _period = _period, _Period()
-                    ended.end()
+                    ended.end(self._call)
                     del ended
                     _forget_unused_objects()
 
-    def _watch(self, pointer: str, watched: dict[int, str]) -> Iterator[str]:
+    def _watch(self, pointer: str, rule: Any, watched: dict[int, str]) -> Iterator[str]:
         """Yields the warnings about memory that is not set back."""
-        take_back = (lambda target: _traces.pop(id(target), None)) if self.is_resumed else _period.take_back
-        reach = Reach(_roots_of(self._functions[pointer]), _MOST_NUMBERS, take_back)
+        take_back = functools.partial(_period.take_back, None if self.is_resumed else self._call, pointer)
+        reach = Reach([_code_of(rule)], _MOST_NUMBERS, take_back)
+        if _may_draw(reach):
+            self.drawing.add(id(rule))
+        if self.is_resumed and not pointer.startswith(("/aggregation", "/task")):
+            self._saved.update(map(id, Reach([owner_of(_code_of(rule))]).attributes))
         uses = collections.defaultdict(set)
         for function in reach.functions:
             for name, use in source.uses_in(function.__code__):
                 uses[name].add(use)
-        logs, counted, iterators = set(), set(), {}
+        logs: set[int] = set()
+        counted, iterators, names = set(), {}, {}
         for name, value in _named_values(reach):
-            if isinstance(value, list) and uses[name] == {"append"}:
-                logs.add(id(value))
+            names[id(value)] = name
+            if isinstance(value, (list, dict, set, collections.deque)) and uses[name] == {"append"}:
+                logs.update(map(id, [value, *(value.values() if isinstance(value, dict) else value)]))
             elif isinstance(value, list) and uses[name] == {"append", "len"}:  # It may count the calls of all runs.
                 counted.add(id(value))
                 if value:
@@ -171,26 +262,36 @@ class Memory:
                 if id(value) in _iterators:
                     yield f"the iterator `{name}` cannot be set back, so this run continues an earlier one; {_REMEDY}"
         _iterators.update(iterators)
+        left = []
         for place in reach.places:
             if id(place.target) not in counted and not hasattr(place.target, "cache_info"):
                 _period.watch(place)
+                if pointer == _POLICY:
+                    _period.of_policies[id(place.target)] = place
                 if id(place.target) not in logs:
                     watched.setdefault(id(place.target), pointer)
+                    left += [names.get(id(place.target), key) for key in _period.left_by_others(self._call, place)]
+        if left and not self.is_resumed:
+            where = next((f"`{name}`" for name in left if isinstance(name, str)), "its variables")
+            yield f"the function begins with what an earlier call left in {where}; to begin afresh, {_REMEDY}"
 
     def _doubts(self, watched: dict[int, str]) -> Warnings:
         warnings = []
         for key, pointer in watched.items():
             if key in _period.first and isinstance(_period.first[key][0], Generator) and _period.changes(key):
                 problem = (
-                    "the function draws from a generator of its own, which is set back before each run, so all seeds "
-                    "repeat the same draws and intervals are too narrow"
+                    "the function draws from a generator of its own, which is set back before each run of a study, so "
+                    "all seeds repeat the same draws and intervals are too narrow"
                 )
                 remedy = "use `r.rng` instead" if _call.has_rng(pointer) else "judge it by runs with several generators"
                 warnings.append((pointer, f"{problem}; {remedy}"))
             if _period.users[key] > 1 and _period.changes(key):
                 problem = f"runs at the same time share what the function changes; use threads=1, or {_REMEDY}"
                 warnings.append((pointer, problem))
-            elif self.is_resumed and _period.changes(key) and not _policy.is_saved_whole(pointer, self._functions[pointer]):
+            elif self.is_resumed and _period.changes(key) and key not in self._saved:
                 problem = f"the function changes objects that no checkpoint has, so a resumed run may differ; {_REMEDY}"
                 warnings.append((pointer, problem))
+            elif pointer in self.repeated and _period.changes(key):
+                problem = "several nodes or trials of an attack call the function in a round, and share what it changes"
+                warnings.append((pointer, f"{problem}; {_REMEDY}, or give its class to add_member"))
         return warnings

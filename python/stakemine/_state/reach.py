@@ -48,6 +48,10 @@ class Reach:
             else:
                 self._visit_function(code, is_entry=is_entry)
 
+    @property
+    def modules(self) -> list[types.ModuleType]:
+        return [value for value in self._seen.values() if isinstance(value, types.ModuleType)]
+
     def _is_own(self, value: Any) -> bool:
         return source.package_of(value) in self._apps or source.is_own(value)
 

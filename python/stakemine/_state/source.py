@@ -98,8 +98,20 @@ def uses_in(code: types.CodeType) -> frozenset[tuple[str, str]]:
         if step.opname not in ("LOAD_GLOBAL", "LOAD_DEREF", "LOAD_ATTR"):
             continue
         caller = steps[index - (2 if step.opname == "LOAD_ATTR" else 1)]
-        if following.opname in ("LOAD_ATTR", "LOAD_METHOD") and following.argval in _LOGGING_METHODS:
+        if _appends(steps[index + 1 :]):
             uses.add((step.argval, "append"))
         else:
             uses.add((step.argval, "len" if caller.argval == "len" and "CALL" in following.opname else "read"))
     return frozenset(uses)
+
+
+def _appends(steps: list[dis.Instruction]) -> bool:
+    """Whether the steps append to the value on top of the stack, or to one of its items."""
+    above = 0
+    for step in steps:
+        if above == 0 and step.opname in ("LOAD_ATTR", "LOAD_METHOD") and step.argval != "setdefault":
+            return step.argval in _LOGGING_METHODS
+        above += dis.stack_effect(step.opcode, step.arg)
+        if above < 0 or step.opname.startswith(("STORE", "POP", "RETURN")):
+            break
+    return False

@@ -4,17 +4,26 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/experiment/config.hpp"
 
+#include "config/interpreter.hpp"
+
 #include <filesystem>
 #include <map>
+#include <memory>
 
 namespace stakemine::experiment {
+
+std::string text_without_bound_arguments(const ExperimentConfig& config) {
+  config::Interpreter::omits_bound_arguments = true;
+  const std::shared_ptr<void> ending{nullptr, [](void*) { config::Interpreter::omits_bound_arguments = false; }};
+  return resolved_text(config);
+}
 
 std::string identity_text(const ExperimentConfig& config) {
   std::map<std::string, std::string> names;  // as JSON strings, by their absolute paths
   for (const config::NamedFile& named : config.files)
     names.emplace(config::to_json(std::filesystem::absolute(named.file.path).lexically_normal().string()),
                   config::to_json(named.file.written));
-  std::string text = resolved_text(config);
+  std::string text = text_without_bound_arguments(config);
   for (const auto& [path, name] : names)
     for (std::size_t at = text.find(path); at != std::string::npos; at = text.find(path, at + name.size()))
       text.replace(at, path.size(), name);

@@ -4,6 +4,7 @@
 
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/protocol/protocol_run.hpp"
 
 #include "core/printable.hpp"
 #include "experiment/run/network_run.hpp"
@@ -42,6 +43,16 @@ class MemberMistakes {
     if (finished == 0) throw MemberError(run.failure);
   }
 
+  /// An asynchronous run makes its last payment here. If the reward fails, the outcome lacks that payment.
+  [[nodiscard]] protocol::RunOutcome outcome_of(const protocol::ProtocolRun& protocol) try {
+    return protocol.outcome();
+  } catch (const MemberError& error) {
+    in_last_payment_ = fmt::format("in the last payment, {}", error.what());
+    return protocol.outcome();
+  }
+  /// The failure of that payment; empty if there was none.
+  [[nodiscard]] const std::string& in_last_payment() const { return in_last_payment_; }
+
  private:
   template <class Base>
   static std::string if_users(const config::Choice<Base>& choice) {
@@ -70,7 +81,7 @@ class MemberMistakes {
     return {};
   }
 
-  std::string mistake_;
+  std::string mistake_, in_last_payment_;
 };
 
 }  // namespace stakemine::experiment

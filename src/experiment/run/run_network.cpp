@@ -10,6 +10,8 @@
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
 
+#include "config/interpreter.hpp"
+#include "config/unlisted_choices.hpp"
 #include "experiment/config/check_workload.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/config/leaders.hpp"
@@ -238,6 +240,12 @@ void evaluate_last_round(const protocol::Workload& workload, protocol::MetricRow
   metrics.set(protocol::MetricId{"parameter_norm"}, evaluation.parameter_norm);
 }
 
+std::shared_ptr<void> begin_run(const ExperimentConfig& config) {
+  if (const auto in_interpreter = config::interpreter().begin_run.load())
+    return in_interpreter(config::unlisted_choices(ExperimentConfig::description(), &config));
+  return config.begin_run ? config.begin_run() : nullptr;
+}
+
 void warn_of_cut_times(NetworkRun& run) {
   const Duration longest = duration_from_seconds(std::numeric_limits<double>::infinity());
   if (!run.failure.empty() || run.report.end_time - VirtualTime{} < longest) return;
@@ -308,7 +316,7 @@ void check_run(const Network& network) {
 NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name) {
   const ExperimentConfig& config = network.config;
   const protocol::Population& population = network.population;
-  const std::shared_ptr<void> scope = config.begin_run ? config.begin_run() : nullptr;
+  const std::shared_ptr<void> scope = begin_run(config);
   // The wall clock cannot be set back, so it has no checkpoints.
   Checkpoints* const checkpoints = config.runtime.clock == Clock::simulated ? options.checkpoints : nullptr;
   RunStop stop{options.stop, checkpoints != nullptr ? kPatience : Duration{0}};
@@ -381,10 +389,11 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   }
   const Interruptible to_the_end{nullptr};
   compare_ranks(*options.ranks, run.report);
-  static_cast<protocol::RunOutcome&>(run) = protocol.outcome();
+  static_cast<protocol::RunOutcome&>(run) = mistakes.outcome_of(protocol);
   note_fault_of_work(*parts.workload, run);
   mistakes.note(config, run);
   check_end(run, config.rounds);
+  if (run.failure.empty()) run.failure = mistakes.in_last_payment();
   if (parts.tree != nullptr) {
     run.tree = report_tree(*parts.tree, run.rounds.empty() ? 0 : run.rounds.back()["virtual_time_s"].value_or(0));
     run.late_in_tree = explain_late_updates(config, *parts.tree, run.totals["participants"].sum.value());

@@ -63,9 +63,12 @@ bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& conf
   const config::Value before =
       config::parse_json(current_config_text(stored), (stored.directory / "config.json").string());
   const config::Value now = config::parse_json(experiment::resolved_text(config), config.file);
+  const config::Value unbound = config::parse_json(experiment::text_without_bound_arguments(config), config.file);
+  const std::vector<ConfigDifference> bound = config_differences({&unbound, &now});
   return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
     const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };
     return field.pointer == "/runtime/threads" || field.pointer == "/runtime/memory_limit" ||
+           std::ranges::count(bound, field.pointer, &ConfigDifference::pointer) > 0 ||
            (changed_input.empty() && std::ranges::any_of(config.files, is_moved));
   });
 }

@@ -80,7 +80,8 @@ void write_manifest(std::ostream& out, const Manifest& manifest) {
 }
 
 std::string shell_command(const std::vector<std::string>& arguments) {
-  return shell_words(arguments);
+  const bool is_script = !arguments.empty() && arguments.front().ends_with(".py");
+  return (is_script ? "python3 " : "") + shell_words(arguments);
 }
 
 }  // namespace stakemine::report

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "rule_session.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/interruption.hpp"
+
+#include "config/interpreter.hpp"
+#include "core/printable.hpp"
+
+#include <string>
+
+namespace stakemine::python {
+
+namespace py = pybind11;
+
+RuleSession::~RuleSession() {
+  if (session_ == nullptr) return;
+  const PyGILState_STATE lock = PyGILState_Ensure();
+  Py_DECREF(session_);
+  PyGILState_Release(lock);
+}
+
+void RuleSession::call(Round round, const Work& work) {
+  const Function& rule = options_.rule;
+  STAKEMINE_ASSERT(rule.calls != nullptr, "the config was read outside a call of the module");
+  const auto with_session = [&] {
+    if (session_ == nullptr)
+      session_ =
+          rule.callable.attr("begin")(config::to_json(options_.given), rule.place, rule.calls->rules()).release().ptr();
+    work(session_);
+  };
+  if (config::interpreter().scripts.empty()) return rule.call(round, with_session);
+  const py::gil_scoped_acquire locked;
+  const py::object mistake = rule.callable.attr("mistake_in")(py::cpp_function{with_session});
+  if (!mistake.is_none()) throw MemberError(printable(mistake.cast<std::string>()));
+}
+
+void RuleSession::serialize(Archive& archive) {
+  std::string saved;
+  if (!archive.reads() && session_ != nullptr)
+    call_even_after_failure([&](const py::handle session) { saved = session.attr("save")().cast<py::bytes>(); });
+  archive(saved);
+  if (archive.reads() && !saved.empty())
+    call_even_after_failure([&](const py::handle session) { session.attr("load")(py::bytes(saved)); });
+}
+
+// After Ctrl-C or an exception, no call is served. The finished rounds still need the rule's state.
+void RuleSession::call_even_after_failure(const Work& work) {
+  try {
+    return call(0, work);
+  } catch (const Interrupted&) {
+    if (session_ == nullptr) throw;
+  }
+  const py::gil_scoped_acquire locked;
+  try {
+    work(session_);
+  } catch (const py::error_already_set&) {  // The first error is reported.
+    throw Interrupted{};
+  }
+}
+
+}  // namespace stakemine::python

@@ -1,0 +1,160 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Gives rules in Python the names by which configs choose them. `src/members.hpp` is the other half."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import functools
+import os
+import pathlib
+import re
+import signal
+import sys
+import threading
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar
+
+from . import _core
+from ._errors import ConfigError, RunError
+from ._spellings import usual_key
+
+if TYPE_CHECKING:
+    from ._rule import Rule
+    from ._state.memory import Memory
+
+Code = TypeVar("Code")
+
+# How the pointers of each family end. They may begin in a sweep file or in a deviation.
+_PLACES = {
+    "policy": r"/allocation/policy",
+    "reward": r"/incentives/reward",
+    "aggregation": r"/aggregation",
+    "behavior": r"(/(miners|deviations)/.*/behavior|/as_leader/forges(/behavior)?)",
+}
+_added: dict[tuple[str, str], Rule] = {}  # by family and name
+_one_study = threading.RLock()
+
+
+def add_member(
+    family: Literal["policy", "reward", "aggregation", "behavior"], name: str | None = None
+) -> Callable[[Code], Code]:
+    """A decorator that lets configs choose a function or a class by its name, or by `name`.
+
+    The function's parameters after the first, or those of the constructor, become options. A class is constructed for
+    each run. The first line of the docstring is the summary in `list`. A later rule of the same name replaces this one.
+    """
+    if not isinstance(family, str) or usual_key(family) not in _PLACES:
+        raise ConfigError([f"add_member: {family!r} is not legal; expected {', '.join(map(repr, _PLACES))}"])
+    usual = usual_key(family)
+
+    def add(code: Code) -> Code:
+        from ._rule import Rule
+
+        methods = ["__call__", "weigh", "chunk"] if usual == "policy" else ["__call__"]
+        if not {*methods} & {*dir(code)}:
+            raise ConfigError([f"add_member: {code!r} is no function, and has no method {' or '.join(methods)}"])
+        rule = Rule(usual, _name_of(code) if name is None else name, code)
+        with _one_study:
+            _core.add_member(rule)
+            _added[usual, rule.name] = rule
+        return code
+
+    return add
+
+
+def main(arguments: Sequence[str] | None = None) -> NoReturn:
+    """Gives a script all commands of `stakemine`, with the members that it has added, and exits with their status.
+
+    arguments  such as ["run", "network.json"]; default: those of the script
+    """
+    from ._state.reach import Reach
+
+    if not hasattr(_core, "main"):
+        raise RunError("this module was built without the command line; install CLI11, and build it again")
+    words = [sys.argv[0], *(sys.argv[1:] if arguments is None else arguments)]
+    script = os.path.abspath(sys.argv[0])
+    functions = Reach(rule.code for rule in _added.values()).functions
+    files = {one.__globals__.get("__name__"): os.path.abspath(one.__code__.co_filename) for one in functions}
+    scripts = {"your script": script} | {f"your module {key}": file for key, file in files.items() if file != script}
+    prefixes = list(pathlib.Path(_core.__file__).parents)[:5]  # One is that of the wheel, the build or the installation.
+    folders = [prefix / below / "stakemine" for prefix in prefixes for below in ("lib", "lib64", "tools")]
+    plug_in = next(filter(os.path.exists, (f"{folder}/stakemine_mpi.so" for folder in folders)), "")
+    rules = Rules()
+    rules.memory.is_resumed = words[1:2] == ["run"] and "--resume" in words
+    sys.stdout.flush()
+    handler = signal.signal(signal.SIGINT, signal.SIG_DFL)  # Python could not act on it before the command ends.
+    try:
+        with rules.in_study():
+            sys.exit(_core.main(list(map(os.fsencode, words)), rules, scripts, __file__, plug_in))
+    finally:
+        signal.signal(signal.SIGINT, handler)
+
+
+class Rules:
+    """The rules that one call of this module can choose: the added members, and the functions in its arguments."""
+
+    def __init__(self) -> None:
+        self.by_name = dict(_added)
+        self.unnamed: list[str] = []  # the pointers of functions that add_member() has not named
+        self.is_in_study = False
+        self._names = {(rule.family, id(rule.code)): rule.name for rule in _added.values()}
+        self._namesakes: collections.Counter[tuple[str, str]] = collections.Counter()
+
+    @functools.cached_property
+    def memory(self) -> Memory:
+        from ._state.memory import Memory
+
+        return Memory()
+
+    @contextlib.contextmanager
+    def in_study(self) -> Iterator[None]:
+        """A study reads configs on many threads, which all look up these rules. So such studies take turns."""
+        self.is_in_study = bool(self.by_name)
+        with _one_study if self.is_in_study else contextlib.nullcontext():
+            yield
+
+    def with_names(self, value: Any, pointer: str = "") -> Any:
+        """A part of a config or of a sweep file, in which names replace the rules."""
+        if isinstance(value, (str, int, float)) or value is None or pointer.startswith("/task"):
+            return value
+        if isinstance(value, Mapping):
+            named = {key: self.with_names(item, f"{pointer}/{key}") for key, item in value.items()}
+            if "pointer" in value and isinstance(named.get("values"), list):  # It is an axis.
+                named["values"] = [self.with_names(one, f"{pointer}{value['pointer']}") for one in named["values"]]
+            return named
+        if isinstance(value, (list, tuple)):
+            return [self.with_names(item, f"{pointer}/{index}") for index, item in enumerate(value)]
+        usual = "/".join(map(usual_key, f"/{pointer}".replace("~1", "/").split("/"))).removesuffix("/type")
+        family = next((family for family, end in _PLACES.items() if re.search(f"{end}$", usual)), None)
+        if family == "policy" and not any(hasattr(value, method) for method in ("__call__", "weigh", "chunk")):
+            problem = f"{type(value).__name__} has no method `weigh` or `chunk`"
+            raise ConfigError([f"{pointer}: {problem}; expected one, or a function"])
+        return self._name(family, value, pointer) if family == "policy" or family and callable(value) else value
+
+    def objects_of(self, parts: Mapping[str, Any], *texts: str, file: str = "") -> dict[str, Any]:
+        """The code that a call uses, for its hashes: `parts` of its config, and the members that these texts name."""
+        if _added and os.path.isfile(file):
+            texts = (*texts, pathlib.Path(file).read_text(errors="replace"))
+        named = (rule for rule in _added.values() if any(f'"{rule.name}"' in text for text in texts))
+        return {**(parts if self.unnamed else {}), **{f"the {one.family} {one.name}": one.code for one in named}}
+
+    def _name(self, family: str, code: Any, pointer: str) -> str:
+        from ._rule import Rule
+
+        if (family, id(code)) not in self._names:
+            name = _name_of(code)
+            if isinstance(code, type):
+                raise ConfigError([f"{pointer}: {name} is a class; expected an object, such as {name}(), or add_member"])
+            number = self._namesakes[family, name] = self._namesakes[family, name] + 1
+            rule = Rule(family, f"{name} (Python)" if number == 1 else f"{name} {number} (Python)", code)
+            self.by_name[family, rule.name], self._names[family, id(code)] = rule, rule.name
+            if isinstance(code, functools.partial):  # Runs of 0.9.0 have stored this name.
+                self.by_name.setdefault((family, "partial (Python)"), rule)
+            self.unnamed.append(pointer)
+        return self._names[family, id(code)]
+
+
+def _name_of(code: Any) -> str:
+    unnamed = _name_of(code.func) if isinstance(code, functools.partial) else type(code).__name__
+    return str(getattr(code, "__name__", unnamed))

@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A function, an object or a class as a member of a family, whose parameters are its options."""
+
+from __future__ import annotations
+
+import copy
+import functools
+import inspect
+import json
+import numbers
+import re
+import traceback
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from . import _core, _policy, _session
+from ._errors import ConfigError
+from ._state import source
+from ._state.memory import given_attributes
+
+_KEYS_OF_SECTION = {"aggregation": _core.aggregation_keys, "behavior": ["type", "knowledge"]}
+_NO_DEFAULT = inspect.Parameter.empty
+
+
+class Option(NamedTuple):
+    name: str
+    kind: str  # "bool", "int", "float", "str" or "any"
+    default: Any
+
+    @property
+    def is_required(self) -> bool:
+        return self.default is _NO_DEFAULT
+
+    @property
+    def default_text(self) -> str:
+        """As JSON; null for a value that JSON cannot hold exactly, such as infinity."""
+        value = self.default
+        if self.kind in ("int", "float") and value is not None and not self.is_required:
+            is_exact = abs(value) < (2**52 if isinstance(value, numbers.Integral) else float("inf"))
+            value = (int if self.kind == "int" else float)(value) if is_exact else None
+        return json.dumps(None if self.is_required else value)
+
+    def argument(self, value: Any) -> Any:
+        """A whole value of a parameter such as `k=3` stays an int."""
+        if self.kind != "float":
+            return value
+        return int(value) if isinstance(self.default, numbers.Integral) and value == int(value) else float(value)
+
+
+class Rule:
+    """`src/members.cpp` makes a row of a family's table from it."""
+
+    row: object = None
+    is_isolated = False  # whether other code sets back its memory and seeds its random numbers
+
+    def __init__(self, family: str, name: str, code: Any) -> None:
+        self.family, self.name, self.code = family, name, code
+        documented = code.func if isinstance(code, functools.partial) else code
+        self.summary = (str(documented.__doc__ or "").strip() or "Your rule in Python.").splitlines()[0]
+        self._is_object = not hasattr(code, "__name__") and not isinstance(code, functools.partial)
+        self._parameters = _parameters_of(type(code) if self._is_object else code)
+        self._defaults = {one.name: one.default for one in self._parameters}
+        if self._is_object:
+            held = given_attributes(code)
+            self._defaults = {key: held[one] for key in self._defaults for one in (f"_{key}", key) if one in held}
+        self.options = list(self._find_options())
+
+    def begin(self, given: str, place: str, rules: Any) -> _session.Session:
+        """Starts a run. `given` has the options of the config, as JSON."""
+        values = json.loads(given)
+        changed = {
+            option.name: option.argument(values[option.name])
+            for option in self.options
+            if values.get(option.name) not in (None, option.default)
+        }
+        kind = _policy.Session if self.family == "policy" else _session.Session
+        return kind(self, self._with_options(changed, place), place, rules.memory)
+
+    def mistake_in(self, work: Callable[[], None]) -> str | None:
+        """Calls `work`, and returns its exception as one line."""
+        try:
+            work()
+        except (Exception, SystemExit) as error:
+            frames = reversed(list(traceback.walk_tb(error.__traceback__)))
+            files = ((one.f_code.co_filename, at) for one, at in frames if one.f_globals.get("__package__") != __package__)
+            line = next((f" ({file}:{at})" for file, at in files if source.is_own_file(file)), "")
+            return f'your {self.family} "{self.name}" failed: {type(error).__name__}: {error}{line}'
+        return None
+
+    def _find_options(self) -> Iterator[Option]:
+        taken = _KEYS_OF_SECTION.get(self.family, ["type"])
+        for one in self._parameters:
+            if one.name in self._defaults and one.name not in taken and not one.name.startswith("_"):
+                if kind := _kind_of(one.annotation, self._defaults[one.name]):
+                    yield Option(one.name, kind, self._defaults[one.name])
+
+    def _with_options(self, changed: Mapping[str, Any], place: str) -> Any:
+        if isinstance(self.code, type):
+            return self.code(**changed)
+        if not changed:
+            return self.code
+        if not self._is_object:
+            return functools.partial(self.code, **changed)
+        if lacking := [one.name for one in self._parameters if one.name not in self._defaults]:
+            problem = f"cannot be constructed with other options, because it has no attribute `{lacking[0]}`"
+            raise ConfigError([f"{place}: the object {problem}; register its class with stakemine.add_member"])
+        other = copy.copy(self.code)
+        other.__init__(**{**self._defaults, **changed})
+        return other
+
+
+def _parameters_of(code: Any) -> list[inspect.Parameter]:
+    """Those that can be given by name, without the first one of a function."""
+    try:
+        found = list(inspect.signature(code, follow_wrapped=False).parameters.values())
+        if any(one.kind is one.VAR_KEYWORD for one in found):  # A decorator passes them on, or fills in some.
+            inner = list(inspect.signature(code).parameters.values())
+            found = inner[:1] + [one for one in inner[1:] if one.default is not _NO_DEFAULT or one in found]
+    except (TypeError, ValueError):  # Some compiled functions have no signature.
+        return []
+    named = (inspect.Parameter.POSITIONAL_OR_KEYWORD, inspect.Parameter.KEYWORD_ONLY)
+    return [one for one in found[0 if isinstance(code, type) else 1 :] if one.kind in named]
+
+
+def _kind_of(annotation: Any, default: Any) -> str | None:
+    """None for a value that is no option, such as an array."""
+    text = annotation.__name__ if type(annotation) is type else str(annotation)
+    stated = re.sub(r"(typing\.)?Optional\[|\]| \| None", "", text)
+    if default is None or default is _NO_DEFAULT:
+        return stated if stated in ("bool", "int", "float", "str") else "any"
+    if type(default) in (bool, str):
+        return type(default).__name__
+    if isinstance(default, numbers.Real):
+        return "int" if stated == "int" and isinstance(default, numbers.Integral) else "float"
+    return None

@@ -1,0 +1,119 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Calls a user's rule during one run, and saves its attributes. `src/rule_session.hpp` is the other half."""
+
+from __future__ import annotations
+
+import io
+import marshal
+import pickle
+import sys
+import types
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from . import _generators
+from ._state.memory import Memory, owner_of
+from ._state.snapshot import loads_with
+
+if TYPE_CHECKING:
+    from ._rule import Rule
+
+_CODE = (types.ModuleType, types.FunctionType, types.MethodType, types.BuiltinMethodType)
+_ODD_STEP = 0x9E3779B97F4A7C15
+
+
+class Session:
+    def __init__(self, rule: Rule, code: Any, place: str, memory: Memory) -> None:
+        """`code` is the rule's function or object, with the options of this run."""
+        self.code, self._place, self._memory = code, place, memory
+        self.state: Any = None  # of a policy; the compiled half has that of other rules
+        self._owner = owner_of(code)
+        self._is_ours = isinstance(rule.code, type)  # No user holds the object.
+        self._may_draw = id(rule) in memory.drawing
+        self._first, self._round = b"", 0
+
+    def __call__(self, given: Any) -> Any:
+        return self.call(self.code, given)
+
+    def call(self, function: Callable[[Any], Any], given: Any, number: int = 0) -> Any:
+        """Lets the global generators follow the seed. `number` counts the calls that share `given`."""
+        if not self._may_draw:
+            return function(given)
+        with _generators.restored():
+            _generators.seed((given._key[0] + number * _ODD_STEP) % 2**64)
+            return function(given)
+
+    def aggregate(self, given: Any, saved: bytes) -> tuple[Any, bytes]:
+        """Each node of a tree and each trial of an attack has its own memory, which `saved` and the result carry."""
+        if not self._is_ours:
+            if given.round == self._round:
+                self._memory.repeated.add(self._place)
+            self._round = given.round
+            return self(given), b""
+        self._first = self._first or self.save()
+        self.load(saved or self._first)
+        return self(given), self.save()
+
+    def save(self) -> bytes:
+        """`state`, the attributes of an object, and the names of those that pickle cannot store."""
+        attributes = self._attributes()
+        if saved := self._pickled((self.state, attributes, [])):
+            return saved
+        kept = {name: value for name, value in attributes.items() if self._pickled(value)}
+        if saved := self._pickled((self.state, kept, sorted(attributes.keys() - kept))):
+            return saved
+        raise ValueError("a checkpoint cannot keep the policy's `state`; keep only what pickle can store")
+
+    def load(self, saved: bytes) -> None:
+        """Sets what save() has returned."""
+        self.state, kept, lost = loads_with(saved, [self._owner])
+        for name in lost:
+            self._memory.note(self._place, f"pickle cannot store the attribute `{name}`, so its changes are not saved")
+        now = self._attributes()
+        for name in now.keys() - {*kept, *lost} if self._is_ours else ():
+            del vars(self._owner)[name]
+        for name, value in kept.items():
+            if self._is_ours or name not in now:
+                vars(self._owner)[name] = value
+            elif type(value) is type(now[name]) is list:  # The user may hold the same list, as a log.
+                now[name][:] = value
+            elif self._pickled(value) != self._pickled(now[name]):
+                vars(self._owner)[name] = value
+
+    def _attributes(self) -> dict[str, Any]:
+        held = getattr(self._owner, "__dict__", {})
+        return {name: value for name, value in held.items() if not isinstance(value, _CODE)}
+
+    def _pickled(self, value: Any) -> bytes:
+        """Empty if that is impossible."""
+        out = io.BytesIO()
+        try:
+            _Pickler(out, self._owner).dump(value)
+        except Exception:  # An object may refuse with any exception.
+            return b""
+        return out.getvalue()
+
+
+class _Pickler(pickle.Pickler):
+    """Also stores a local function, such as that of `defaultdict(lambda: 1)`."""
+
+    def __init__(self, out: io.BytesIO, owner: Any) -> None:
+        super().__init__(out)
+        self._owner = owner
+
+    def persistent_id(self, value: Any) -> int | None:
+        return 0 if value is self._owner else None
+
+    def reducer_override(self, value: Any) -> Any:
+        if not isinstance(value, types.FunctionType) or "<" not in value.__qualname__:
+            return NotImplemented
+        cells = [cell.cell_contents for cell in value.__closure__ or ()]
+        code = marshal.dumps(value.__code__, 2)  # The bytes of later versions depend on reference counts.
+        return _local_function, (code, value.__module__, value.__defaults__, value.__kwdefaults__, cells)
+
+
+def _local_function(code: bytes, module: str, defaults: Any, keywords: Any, cells: list[Any]) -> types.FunctionType:
+    closure = tuple(map(types.CellType, cells))
+    function = types.FunctionType(marshal.loads(code), vars(sys.modules[module]), None, defaults, closure)
+    function.__kwdefaults__, function.__qualname__ = keywords, "<restored>"
+    return function

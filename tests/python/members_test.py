@@ -1,0 +1,203 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Rules in Python are members with options, and get what their contracts say."""
+
+import collections
+import concurrent.futures
+import dataclasses
+import functools
+import os
+import tempfile
+import threading
+import unittest
+import warnings
+
+import numpy as np
+import stakemine as sm
+
+POLICY, REWARD, BEHAVIOR = "/allocation/policy", "/incentives/reward", "/miners/1/behavior"
+THREE = {
+    "seed": 1,
+    "rounds": 6,
+    "task": {"type": "synthetic", "shards": 900, "shard_time": 1, "shard_size": 0, "result_size": 0},
+    "miners": [{"stake": 1}, {"stake": 3}, {"stake": 5}],
+    "runtime": {"threads": 1},
+}
+LEARNING = {**THREE, "task": {"type": "learning", "data": {"type": "make_classification", "n_samples": 200}}}
+ASYNCHRONOUS = {"/protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 3}}}
+
+
+def power(r, exponent=1):
+    return r.tokens**exponent
+
+
+@dataclasses.dataclass
+class Power:
+    exponent: float
+    calls: int = 0
+
+    def __call__(self, r):
+        self.calls += 1
+        return r.tokens**self.exponent
+
+
+def stop(done):
+    if done.round == 3:
+        raise StopIteration
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.enterContext(warnings.catch_warnings())
+        warnings.filterwarnings("error", ".*`state`")
+
+
+class Options(InFolder):
+    def test_plan_tunes_every_form_of_a_rule(self):
+        sm.add_member("policy", "added")(functools.partial(power))
+        for rule in (power, functools.partial(power, exponent=2), Power(2), "added"):
+            with self.subTest(rule):
+                ends = {f"{POLICY}/exponent": (0, 1)}
+                plan = sm.plan(THREE, set={POLICY: rule}, most=ends, require="round_s <= 406 s", seeds=1)
+                self.assertAlmostEqual(plan.value, 0.5, delta=0.02)  # 900 · √5 / (1 + √3 + √5) = 405
+
+    def test_have_the_types_of_their_parameters(self):
+        seen = []
+
+        def rule(r, needed, count: int = 1, whole=2, cap=np.inf, name="a", flag=False, data=(1,)):
+            seen.append((needed, count, whole, cap, name, flag))
+            return r.shards
+
+        given = {"type": rule, "needed": [1], "count": -2, "whole": 3, "flag": True}
+        stored = sm.run(THREE, set={REWARD: given}).config["incentives"]["reward"]
+        self.assertEqual(stored, {**given, "type": "rule (Python)", "name": "a"})
+        self.assertEqual(repr(seen[0]), "([1], -2, 3, inf, 'a', True)")
+        for key, value, words in (("needed", None, "required"), ("count", 0.5, "whole"), ("data", 1, "unknown key")):
+            with self.assertRaisesRegex(sm.ConfigError, f"{REWARD}/{key}: .*{words}"):
+                sm.run(THREE, set={REWARD: given, f"{REWARD}/{key}": value})
+
+    def test_tell_runs_apart(self):
+        folders = [f"{self.folder}/{exponent}" for exponent in (0, 1)]
+        for exponent, folder in enumerate(folders):
+            sm.run(THREE, set={POLICY: functools.partial(power, exponent=exponent)}, out=folder)
+        self.assertIn(f"{POLICY}/exponent", str(sm.diff(*folders)))
+        self.assertIn("exponent 0", sm.report(folders, out=f"{self.folder}/both.html").read_text())
+
+    def test_stop_a_resume_only_if_the_config_changes_them(self):
+        for number, on_round in enumerate((stop, None)):
+            folder = f"{self.folder}/{number}"
+            sm.run(THREE, set={POLICY: functools.partial(power, exponent=1)}, out=folder, on_round=on_round)
+            with self.assertRaises(sm.ConfigError), self.assertWarns(RuntimeWarning):
+                sm.run(THREE, set={POLICY: {"type": power, "exponent": 2}}, out=folder, resume=True)
+            with self.assertWarnsRegex(RuntimeWarning, "a change of `exponent`"):
+                sm.run(THREE, set={POLICY: functools.partial(power, exponent=2)}, out=folder, resume=True)
+
+    def test_and_labels_are_not_changed_by_runs(self):
+        rules = [Power(1), Power(2)]
+        first = sm.sweep(THREE, {REWARD: rules}, seeds=1, out=self.folder)
+        with self.assertWarnsRegex(RuntimeWarning, "an earlier call left in `calls`"):
+            self.assertEqual(sm.run(THREE, set={REWARD: rules[0]}).config["incentives"]["reward"]["calls"], 0)
+        self.assertEqual([rule.calls for rule in rules], [12, 6])
+        warnings.simplefilter("error")
+        again = sm.sweep(THREE, {REWARD: rules}, seeds=1, out=self.folder, resume=True)
+        for sweep in (first, again):
+            self.assertEqual(sweep.runs["reward"].tolist(), ["Power, exponent 1", "Power, exponent 2"])
+
+
+class Names(InFolder):
+    def test_a_later_rule_replaces_an_earlier_one(self):
+        for weight in range(120):
+            sm.add_member("policy", "cell")(lambda r, weight=weight: [weight, 1, 0])
+        self.assertEqual(sm.run(THREE, set={POLICY: "cell"}).config["allocation"]["policy"]["weight"], 119)
+        self.assertEqual(sm.members("policy")["name"].tolist().count("cell"), 1)
+        with self.assertRaisesRegex(sm.ConfigError, "is taken"):
+            sm.add_member("reward", "work")(power)
+        with self.assertRaisesRegex(sm.ConfigError, "expected 'policy'"):
+            sm.add_member(power)
+
+    def test_a_sweep_file_takes_functions(self):
+        axis = {"pointer": POLICY, "values": [lambda r: r.tokens, lambda r: r.tokens**0]}
+        file = {"base": "stake-mine", "set": {f"/{key}": THREE[key] for key in THREE} | {REWARD: power}, "axes": [axis]}
+        times = sm.sweep(file, seeds=1, metrics=["round_s"]).runs["round_s"]
+        self.assertEqual(times.round(-1).tolist(), [500, 300])
+        self.assertIn("<lambda> 2", sm.plan(file, least="round_s", seeds=2).answer)
+
+    def test_a_deviation_takes_a_function(self):
+        senders = set()
+        deviation = {"name": "mine", "group": "group0", "set": {"/behavior": lambda r: senders.add(r.miner) or r.update}}
+        sm.incentives(LEARNING, set={"/game": {"deviations": [deviation], "coalitions": False, "dynamics": False}})
+        self.assertEqual(senders, {0})
+
+    def test_a_sweep_with_a_goal_skips_an_illegal_cell(self):
+        grid = {"/protocol/dispatch": [None, {"queue": "guided"}], "/protocol/mode": ["synchronous", "asynchronous"]}
+        plain, own = (sm.sweep(THREE, grid, least="round_s", seeds=1, set={REWARD: one}) for one in ("stake", power))
+        self.assertEqual(own.answer, plain.answer)
+
+    def test_calls_on_two_threads_keep_their_namesakes_apart(self):
+        def round_s(exponent):
+            sweep = sm.sweep(THREE, {POLICY: [lambda r: r.tokens**exponent]}, seeds=3, metrics=["round_s"])
+            return round(sweep.runs["round_s"].mean(), -1)
+
+        with concurrent.futures.ThreadPoolExecutor(2) as pool:
+            self.assertEqual(list(pool.map(round_s, [0, 1, 0, 1])), [300, 500, 300, 500])
+
+
+class Contracts(InFolder):
+    def test_shards_are_mean_shards(self):
+        unequal = {"/task/shard_time": {"type": "uniform", "minimum": 0.99, "maximum": 1.01}}
+        falling = {**ASYNCHRONOUS, "/incentives/emission_schedule": {"type": "inverse", "decay": 0.1}}
+        for changes in ({}, unequal, falling, {**unequal, "/incentives/rounds_per_epoch": 2}):
+            seen = []
+            run = sm.run(THREE, set={**changes, REWARD: lambda r, seen=seen: seen.append(r.shards) or r.work})
+            np.testing.assert_allclose(np.sum(seen), run.summary["useful_shards"], 1e-9)
+
+    def test_colluders_see_the_last_aggregate(self):
+        attacks = ({"type": lambda r: -r.last_aggregate, "knowledge": one} for one in ("honest_updates", "own_data"))
+        np.testing.assert_array_equal(*(sm.run(LEARNING, set={BEHAVIOR: attack}).parameters for attack in attacks))
+
+    def test_global_generators_follow_the_seed(self):
+        changes, before = {POLICY: lambda r: np.random.random(3)}, np.random.get_state()[1].tolist()
+        times = [sm.run(THREE, seed=seed, set=changes).summary["virtual_time_s"] for seed in (1, 1, 2)]
+        self.assertTrue(times[0] == times[1] != times[2])
+        self.assertEqual(np.random.get_state()[1].tolist(), before)
+        self.assertTrue(sm.stress(THREE, set=changes | {REWARD: changes[POLICY]}, messages=100).passed)
+
+    def test_stress_names_a_rule_that_does_not_repeat(self):
+        stress = sm.stress(THREE, set={POLICY: lambda r: [1 + byte for byte in os.urandom(3)]}, messages=100)
+        self.assertRegex(stress.answer, "The fault is in your code. Your policy .* two results")
+
+    def test_checkpoints_keep_attributes(self):
+        class Counting:
+            def __init__(self):
+                self.counts, self.lock = collections.defaultdict(lambda: 1), threading.Lock()
+
+            def __call__(self, r):
+                self.counts[0] += self.counts[r.round]
+                return [self.counts[0], 1, 1]
+
+        for place in (POLICY, REWARD):
+            folder = self.enterContext(tempfile.TemporaryDirectory())  # It is empty, so a run may have it.
+            with self.assertWarnsRegex(RuntimeWarning, "pickle cannot store the attribute `lock`"):
+                sm.run(THREE, set={place: Counting()}, out=folder, on_round=stop)
+                resumed = sm.run(THREE, set={place: Counting()}, out=folder, resume=True)
+            self.assertEqual(resumed.digest, sm.run(THREE, set={place: Counting()}).digest)
+        with self.assertRaisesRegex(sm.ConfigError, "with force=True"):
+            sm.run(THREE, out=folder)
+
+    def test_an_exception_in_the_last_payment_arrives(self):
+        with self.assertRaises(ZeroDivisionError):
+            sm.run(THREE, set={**ASYNCHRONOUS, REWARD: lambda r: 1 / 0})
+
+    def test_nodes_that_share_memory_get_a_warning(self):
+        last = {}
+
+        def momentum(r):
+            last["step"] = 0.5 * last.get("step", 0) + r.updates.mean(0)
+            return last["step"]
+
+        with self.assertWarnsRegex(RuntimeWarning, "several nodes"):
+            sm.run(LEARNING, set={"/aggregation": momentum, "/exchange": {"type": "tree", "aggregators": 2}})
+
+
+if __name__ == "__main__":
+    unittest.main()
