@@ -142,11 +142,13 @@ class SweepFindings {
     const std::string ratio = ranking_ ? "ratio to best" : "ratio to lowest";
     if (!is_averaged) add_key_columns(table, runs, shown, judged_.currency());
     for (const std::string& path : key_paths(runs))
-      if (const ResultFigure figure = figure_of(path); figure.better == Better::lower && path != "round_s" && figure.label != measure_)
+      if (const ResultFigure figure = figure_of(path); figure.better == Better::lower && path != "round_s")
         table.spare.push_back(figure.label);
     for (std::size_t column = axes.size() + 1; column < table.heads.size(); ++column)
       if (table.heads[column] != "to baseline") table.spare.push_back(table.heads[column]);
     table.spare.insert(table.spare.end(), {ratio, "to baseline"});
+    std::erase(table.spare, measure_);
+    for (const std::string& axis : result.axes) std::erase(table.spare, axis);  // It may have the name of a figure.
     table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
     table.add_column("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
