@@ -49,7 +49,6 @@ stakemine_module(NAME report
     inspect/trace_proposal.cpp
     inspect/weight_proposal.cpp
     job/catalog.cpp
-    job/comparison_text.cpp
     job/conclusions.cpp
     job/config_files.cpp
     job/folder_diff.cpp

@@ -6,7 +6,7 @@
 #include "stakemine/terminal.hpp"
 
 #include "core/printable.hpp"
-#include "report/job/comparison_text.hpp"
+#include "report/job/conclusions.hpp"
 
 #include <iostream>
 #include <optional>
@@ -21,7 +21,7 @@ int report_command(const ReportArguments& arguments) {
                                                                 .command_line = arguments.command_line,
                                                                 .notify = print_note,
                                                                 .runs_scripts = figures.has_value()});
-  if (arguments.directories.size() > 1) print_result(report::comparison_text(page), stderr);
+  if (arguments.directories.size() > 1) print_result(report::result_of_page(page), stderr);
   print_page(page);
   if (!figures) return kDone;
   std::stop_source interrupt;

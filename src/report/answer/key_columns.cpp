@@ -2,7 +2,6 @@
 #include "report/answer/key_columns.hpp"
 
 #include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"

@@ -4,7 +4,6 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "report/answer/choice.hpp"
 #include "report/answer/rules.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/text/judgement_words.hpp"

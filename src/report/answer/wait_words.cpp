@@ -2,7 +2,6 @@
 #include "report/answer/wait_words.hpp"
 
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/run/wait_totals.hpp"
 #include "report/answer/finding.hpp"

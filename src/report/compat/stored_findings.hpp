@@ -16,4 +16,8 @@ struct DesignStudy;
 [[nodiscard]] Findings stored_findings(const SweepReport& report);
 [[nodiscard]] Findings stored_findings(const StressReport& report);
 
+/// Several kinds of study have these topics if one of their runs shows the problem.
+void keep_untimed_messages(std::span<const experiment::RunNote> notes, Findings& findings);
+void keep_forgery(std::span<const experiment::KeyFigure> figures, Findings& findings);
+
 }  // namespace stakemine::report

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Lists the released topics of a run, each with the paths of its figures in summary.json.
-#include "stakemine/report/result_figures.hpp"
 
 #include "experiment/summary/key_figures.hpp"
 #include "report/answer/run_topics.hpp"

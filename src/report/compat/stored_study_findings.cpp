@@ -12,7 +12,6 @@
 #include "report/answer/verdicts.hpp"
 #include "report/compat/figure_topics.hpp"
 #include "report/compat/stored_findings.hpp"
-#include "report/compat/stored_flags.hpp"
 #include "report/text/stress_words.hpp"
 
 #include <algorithm>
@@ -113,6 +112,17 @@ Clause stored_figure_of_cell(const StressReport& report, const stress::StressCel
 }
 
 }  // namespace
+
+void keep_untimed_messages(std::span<const experiment::RunNote> notes, Findings& findings) {
+  for (const experiment::RunNote& note : notes)
+    if (note.kind == "untimed_messages") findings.keep("coordinator", FindingRank::warning, note.text, note.kind);
+}
+
+void keep_forgery(std::span<const experiment::KeyFigure> figures, Findings& findings) {
+  for (const experiment::KeyFigure& figure : figures)
+    if (figure.path.starts_with("quorum/forge") && figure.value > 0)
+      findings.keep("forgery", FindingRank::warning, "the chosen design commits forged rounds", "forged_commit");
+}
 
 Findings stored_findings(const PlanReport& report) {
   Findings findings = findings_of(report);

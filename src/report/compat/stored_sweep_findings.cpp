@@ -9,7 +9,6 @@
 #include "report/answer/verdicts.hpp"
 #include "report/compat/figure_topics.hpp"
 #include "report/compat/stored_findings.hpp"
-#include "report/compat/stored_flags.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/job/conclusions.hpp"
 
+#include "stakemine/config/json.hpp"
 #include "stakemine/core/versions.hpp"
 
 #include "core/text_stream.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
+#include "report/text/result_text.hpp"
 
 #include <algorithm>
 
@@ -51,6 +53,13 @@ std::string data_of_page(const std::string& page) {
   if (tag == std::string::npos) return {};
   const std::size_t begin = tag + kTag.size(), end = page.find('<', begin);
   return end == std::string::npos ? "" : page.substr(begin, end - begin);
+}
+
+std::string result_of_page(const std::filesystem::path& page) {
+  const config::Value data = config::parse_json(data_of_page(report::text_of(page)), page.string());
+  const config::Value& result = *data.find("result");
+  const std::vector<ResultPart> parts = read_result_parts(*result.find("parts"));
+  return result_text(result.find("title")->string(), parts, Verbosity::brief, terminal_width()) + '\n';
 }
 
 std::optional<std::string> read_conclusions(const std::filesystem::path& folder, const Manifest& manifest,

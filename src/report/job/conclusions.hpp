@@ -18,6 +18,8 @@ void conclude_study(const StudyDirectory& directory, Manifest manifest,
 
 /// The JSON text within a page; empty if it has none.
 [[nodiscard]] std::string data_of_page(const std::string& page);
+/// The result of a page that was just written, for a terminal.
+[[nodiscard]] std::string result_of_page(const std::filesystem::path& page);
 
 /// The data in conclusions.json. Absent if that is missing or damaged. Also absent if the journals or the definition
 /// have changed since, and this release can follow them.

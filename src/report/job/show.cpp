@@ -15,7 +15,6 @@
 #include "report/job/stored_history.hpp"
 #include "report/store/waits_file.hpp"
 #include "report/text/result_text.hpp"
-#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -6,7 +6,6 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
-#include "stakemine/report/answer.hpp"
 #include "stakemine/report/difference.hpp"
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/scale_report.hpp"

@@ -3,7 +3,6 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/report/result_figures.hpp"
-#include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/result_warnings.hpp"
 #include "report/answer/choice.hpp"
@@ -11,8 +10,6 @@
 #include <algorithm>
 #include <cctype>
 #include <cmath>
-
-#include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {

@@ -4,7 +4,6 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
-#include "report/answer/finding.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/text/result_text.hpp"
 
