@@ -271,6 +271,16 @@ class Results(unittest.TestCase):
             results = [one for one in lines if one.startswith(("  ", "warning:"))]
             self.assertEqual([one for one in results if len(one) > 80], [], line)
 
+    def test_the_widest_shipped_tables_stay_in_one_piece(self):
+        for line in (
+            "run one-digit-each --rounds 2",
+            "run weight-copier --rounds 2",
+            "scale stake-mine-skewed --nodes 10,100 --no-advice",
+            "scale quickstart --nodes 12,24 --rounds 2 --repetitions 2 --no-advice",
+        ):
+            narrow, wide = (self.call(line, columns) for columns in ("80", "300"))
+            self.assertEqual(narrow.count("\n\n"), wide.count("\n\n"), narrow)
+
     def test_the_width_is_that_of_columns_or_of_the_terminal(self):
         def widest(text):
             return max(map(len, text.splitlines()))

@@ -94,7 +94,7 @@ class Curve(Case):
 
     def test_a_fixed_job_names_its_fastest_size(self):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
-        self.assertIn("Fastest: 100 nodes, 203 ms.", text)
+        self.assertIn("Fastest: 100 nodes, 0.203 s.", text)
         self.assertEqual(self.curve("round time"), ["1.01 s", "0.203 s", "2 s"])
         self.assertEqual(len(self.journal()), 3)
         self.assertEqual(self.read("out/advice.json"), [])
@@ -382,7 +382,7 @@ class Folders(Case):
         (self.folder / "both").mkdir()
         self.call("report", "busy", "idle", "--out", "both/report.html")
         data = self.page_data("both")
-        self.assertEqual(data["answer"], "Round time at 100 nodes: 203 ms in `busy` and 102 ms in `idle` (0.50×).")
+        self.assertEqual(data["answer"], "Round time at 100 nodes: 0.203 s in `busy` and 0.102 s in `idle` (0.50×).")
         self.assertEqual([row["ratio to first"] for row in self.table("curve", "both")][2:4], ["1.00×", "0.50×"])
         self.assertNotIn("lost work", self.table("curve", "both")[0])
         self.assertEqual([row["setting"] for row in self.table("settings", "both")], ["/protocol/message_time"])

@@ -25,7 +25,7 @@ void add_rules_table(const JudgedRun& run, const std::vector<experiment::Baselin
   const auto quality = [&](const Baseline& one) { return at(one, column_of(run.judgement.measure)); };
   const auto success = [&](const Baseline& one) { return at(one, "targeted_success_rate"); };
   const std::string success_label = figure_of("attack/targeted_success_rate").label;
-  ResultTable table{.topic = "compare"};
+  ResultTable table{.topic = "compare", .spare = {"byzantine_share"}};
   table.add_column("aggregation", baselines, [&](const Baseline& one) {
     // The summary names the run's rule and the steps before it, up to a semicolon.
     const std::string& own = run.summary.aggregation;

@@ -112,14 +112,16 @@ ResultTable shares_table(const JudgedRun& run) {
 
 void add_pay_tables(const JudgedRun& run, Findings& findings) {
   findings.add(shares_table(run));
-  findings.add(run.list("pay", "consensus/groups",
-                        {{"validators", "name"},
-                         {"count", "count"},
-                         {"behaviour", "behavior"},
-                         {"evaluation", "evaluation"},
-                         {"stake", "stake_share"},
-                         {"pay", "pay_share"},
-                         {"pay per stake, honest = 1", "pay_against_honest"}}));
+  ResultTable validators = run.list("pay", "consensus/groups",
+                                    {{"validators", "name"},
+                                     {"count", "count"},
+                                     {"behaviour", "behavior"},
+                                     {"evaluation", "evaluation"},
+                                     {"stake", "stake_share"},
+                                     {"pay", "pay_share"},
+                                     {"pay per stake, honest = 1", "pay_against_honest"}});
+  validators.spare = {"evaluation"};
+  findings.add(std::move(validators));
   findings.add(run.list("delegators", "delegation/groups",
                         {{"delegators", "name"},
                          {"to", "to"},

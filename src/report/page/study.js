@@ -30,8 +30,9 @@ function showBelowAnswer(part = byId('parts').firstElementChild) {
   const result = byId('cards').parentNode, main = [...part.querySelectorAll('.pair > figure')].slice(0, 2);
   result.after(part);
   if (!main.length) return;
-  const top = element('section', {}, element('h2', {class: 'aside'}, 'Main charts'), element('div', {class: 'pair'}, ...main));
-  result.before(top);
+  const title = part.querySelector('h2');
+  result.before(element('section', {class: 'result'}, element('h2', {}, title.textContent), element('div', {class: 'pair'}, ...main)));
+  title.append(', continued');
   if (part.querySelector('figure, table')) return;
   result.append(...part.querySelectorAll('p'));
   part.hidden = true;

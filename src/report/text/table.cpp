@@ -13,7 +13,7 @@
 namespace stakemine::report {
 namespace {
 
-constexpr std::size_t kColumnGap = 2, kAfterLabel = 15;
+constexpr std::size_t kColumnGap = 2, kAfterLabel = 15, kShortText = 20;
 
 std::string padded_label(const std::string& label) {
   return ("  " + label).append(kAfterLabel - 2 - label.size(), ' ');
@@ -122,7 +122,6 @@ struct TextColumn {
 
 // A text in the last column needs only the room of a short one, because a longer one moves below its row.
 std::size_t width_of_columns(const std::vector<TextColumn>& columns) {
-  constexpr std::size_t kShortText = 20;
   std::size_t width = 0;
   for (const TextColumn& column : columns) {
     const bool can_move = &column == &columns.back() && !column.is_number;
@@ -235,6 +234,9 @@ std::string aligned_table(const std::vector<std::string>& heads, const TextRows&
     shown.push_back(column);
     if (heads.empty() || shown.size() <= names.size() + 1 || width_of_columns(shown) <= width) continue;
     shown.pop_back();
+    // Remarks in the last column stand below their rows, rather than in a table of their own.
+    if (&column == &columns.back() && !column.is_number && text.empty() && column.width() > kShortText)
+      return lines_of_columns(columns, width);
     text += lines_of_columns(shown, width) + '\n';
     shown = names;
     shown.push_back(column);
