@@ -181,12 +181,12 @@ class RealStakes(Case):
         config = network(0, self.group | {"shuffle": False}, result_size="10 MB", shards_per_miner=20)
         del config["task"]["shards"]
         config["network"]["hub"] = {"bandwidth": "100 Mbit/s"}
-        said = self.scale(config, "8,96", "--no-advice", "--metric=useful_rate")
+        said = self.scale(config, "8,96", "--no-advice", "--verbose", "--metric=useful_rate")
         rates = {row["nodes"]: float(row["useful_rate"]) for row in self.rows("scale/scale.csv")}
         speed_ups = {row["nodes"]: float(row["speed_up"]) for row in self.rows("scale/scale.csv")}
         self.assertEqual((max(rates, key=rates.get), max(speed_ups, key=speed_ups.get)), ("8", "96"))
         self.assertRegex(said, r"Highest throughput: 8 nodes, [\d. ±]+ Gflop/s")
-        self.assertIn("no speed-up is shown", said)
+        self.assertIn("speed-up not shown", said)
 
     def test_aggregators_can_share_the_working_miners_evenly(self):
         config = network(100, self.group, result_size="100 MB") | {"allocation": "dhondt"}

@@ -27,15 +27,12 @@ function addPart(id, title, note = '') {
 // Puts the first row of a part's charts between the verdict and the tables. The rest of the part follows the tables.
 function showBelowAnswer(part = byId('parts').firstElementChild) {
   if (!part) return;
-  const result = byId('cards').parentNode, main = [...part.querySelectorAll('.pair > figure')].slice(0, 2);
+  const result = byId('cards').parentNode, drawn = [...part.querySelectorAll('.pair > figure')], title = part.querySelector('h2');
+  if (drawn.length && drawn.length <= 2 && !part.querySelector('table')) return result.before(part);
   result.after(part);
-  if (!main.length) return;
-  const title = part.querySelector('h2');
-  result.before(element('section', {class: 'result'}, element('h2', {}, title.textContent), element('div', {class: 'pair'}, ...main)));
+  if (!drawn.length) return;
+  result.before(element('section', {}, element('h2', {}, title.textContent), element('div', {class: 'pair'}, ...drawn.slice(0, 2))));
   title.append(', continued');
-  if (part.querySelector('figure, table')) return;
-  result.append(...part.querySelectorAll('p'));
-  part.hidden = true;
 }
 
 // A sentence replaces a chart that would show nothing, or only noise.
