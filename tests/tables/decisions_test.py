@@ -87,7 +87,7 @@ class Decisions(InFolder):
 
     def test_a_sentence_of_the_user_is_no_caveat_of_an_advice(self):
         base = TIMING | {"miners": [{"count": 2}], "warnings": ["our firewall shuts out port 80"]}
-        self.assertIn("port 80", self.sweep(base, "/exchange/type", ["star", "all_reduce"], "round_s"))
+        self.assertIn("port 80", self.sweep(base, "/exchange/type", ["hub", "all_reduce"], "round_s"))
         self.assertNotIn("port 80", advice_in("out")[0].get("caveat", ""))
 
     def test_shutting_miners_out_does_not_count_as_paying_them(self):

@@ -129,9 +129,11 @@ ResultTable curve_table(const ScaleReport& report) {
   const std::ptrdiff_t of_time = std::ssize(table.heads);
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
-  for (const std::string& column : report.metrics)
-    if (const std::string path = path_of_scale_column(column); std::ranges::count(shown, path) == 0)
-      add(column, with_currency(label_of_scale_column(column), path, report.currency));
+  for (const std::string& column : report.metrics) {
+    const std::string path = path_of_scale_column(column);
+    table.spare.push_back(with_currency(label_of_scale_column(column), path, report.currency));
+    if (std::ranges::count(shown, path) == 0) add(column, table.spare.back());
+  }
   const std::vector<RowRuns> runs = runs_of_sizes(rows);
   for (const std::string& path : key_paths(runs))
     if (std::ranges::count(shown, path) == 0) add(path);
@@ -140,7 +142,7 @@ ResultTable curve_table(const ScaleReport& report) {
     const auto path = critical_path([&](const std::string& column) { return size.mean("wait_" + column).value_or(0); });
     return path.empty() ? "" : path.front().name;
   });
-  table.spare.assign(table.heads.begin() + of_time, table.heads.end());
+  table.spare.insert(table.spare.end(), table.heads.begin() + of_time, table.heads.end());
   table.spare.insert(table.spare.end(), {figure_of("parallel_efficiency").label, "throughput", "speed-up"});
   return table;
 }

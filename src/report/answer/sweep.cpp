@@ -137,18 +137,17 @@ class SweepFindings {
         return std::min(own.count, base.count) < one.rows.size() ? "" : difference_to_baseline(shown.back(), own);
       });
     }
-    // Harms matter most, then the further metrics, and last the other key figures and the comparisons.
+    // The user's metrics matter most, then the harms, and last the other key figures and the ratio.
+    table.spare = table.heads;
+    std::erase(table.spare, "to baseline");
     const std::vector<RowRuns> runs = runs_of(report_, rows);
-    const std::string ratio = ranking_ ? "ratio to best" : "ratio to lowest";
     if (!is_averaged) add_key_columns(table, runs, shown, judged_.currency());
     for (const std::string& path : key_paths(runs))
-      if (const ResultFigure figure = figure_of(path); figure.better == Better::lower && path != "round_s")
-        table.spare.push_back(figure.label);
-    for (std::size_t column = axes.size() + 1; column < table.heads.size(); ++column)
-      if (table.heads[column] != "to baseline") table.spare.push_back(table.heads[column]);
-    table.spare.insert(table.spare.end(), {ratio, "to baseline"});
+      if (figure_of(path).better == Better::lower && path != "round_s") table.spare.push_back(figure_of(path).label);
+    table.spare.insert(table.spare.end(), table.heads.begin(), table.heads.end());
+    const std::string ratio = table.spare.emplace_back(ranking_ ? "ratio to best" : "ratio to lowest");
     std::erase(table.spare, measure_);
-    for (const std::string& axis : result.axes) std::erase(table.spare, axis);  // It may have the name of a figure.
+    for (const std::string& axis : result.axes) std::erase(table.spare, axis);
     table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
     table.add_column("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
