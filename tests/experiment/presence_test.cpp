@@ -160,7 +160,7 @@ TEST(Warnings, NameABufferThatTurnsFeaturesOff) {
   EXPECT_THAT(warnings_with(asynchronous(1) + Changes{"/aggregation=centered_clipping"}), IsEmpty());
   for (const char* feature :
        {"/aggregation=coordinate_median", R"(/aggregation={"type": "mean", "pre": ["nearest_neighbor_mixing"]})",
-        "/incentives/reward=work_times_quality", R"(/miners=[{"count": 10, "stake": 1000}, {"stake": 0.001}])"}) {
+        "/incentives/reward=work_times_quality"}) {
     EXPECT_THAT(warnings_with(asynchronous(1) + Changes{feature}),
                 ElementsAre(HasSubstr("/protocol/asynchronous/buffer")))
         << feature;

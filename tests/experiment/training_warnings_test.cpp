@@ -27,6 +27,12 @@ TEST(ShiftedWeights, ASmallBufferCountsHeads) {
   EXPECT_THAT(warnings_with(asynchronous(1)), Not(HasSubstr("aggregation weight")));
 }
 
+TEST(ShiftedWeights, OneMinerWithoutWeightCountsInFull) {
+  const Changes dust{R"(/miners=[{"count": 10, "stake": 1000}, {"stake": 0.001}])", "/rounds=44"};
+  EXPECT_THAT(warnings_with(dust + asynchronous(1)), HasSubstr("/protocol/asynchronous/buffer"));
+  EXPECT_THAT(warnings_with(dust + asynchronous(5)), Not(HasSubstr("aggregation weight")));
+}
+
 TEST(ShiftedWeights, ASmallBufferIgnoresReputations) {
   const Changes audited{R"(/miners=[{"count": 6}, {"count": 4, "behavior": "free_rider"}])", "/rounds=300",
                         R"(/protocol/verification={"type": "audit", "probability": 0.5})",
