@@ -46,6 +46,7 @@ stakemine_module(NAME experiment
     summary/key_figures.cpp
     summary/result_warnings.cpp
     summary/unpaid_miners.cpp
+    summary/chance_faults.cpp
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/equal_miners.cpp

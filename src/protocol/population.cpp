@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/population.hpp"
 
+#include "network/slowdown_draw.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -16,9 +18,7 @@ double Population::host_compute_s(const Computing& work) const {
 double Population::slowdown(const Computing& work) const {
   const HostTraits& host = groups[group[work.miner]].host;
   if (host.slowdown == nullptr) return 1;
-  // The draw of round 0 determined the miner's speed; rounds count from 1.
-  KeyedRandom random{seed, Purpose::speed, work.miner, work.round};
-  return host.slowdown->factor(random);
+  return network::slowdown_in_round(*host.slowdown, seed, work.miner, work.round);
 }
 
 }  // namespace stakemine::protocol

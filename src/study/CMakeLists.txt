@@ -9,6 +9,6 @@ stakemine_module(NAME study
           graph_candidates.cpp
           useful_work.cpp
           balance_designs.cpp dispatch_designs.cpp scaled_values.cpp
-          sweep_check.cpp advice_check.cpp confirmation.cpp search_runs.cpp random_draws.cpp
+          sweep_check.cpp advice_check.cpp design_check.cpp judge.cpp search_runs.cpp random_draws.cpp
           batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

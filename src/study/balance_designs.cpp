@@ -85,7 +85,15 @@ Candidates guided_queue(const ExperimentConfig& config, std::string_view limit) 
   std::vector<config::Override> set{{{"protocol", "dispatch", "queue"}, "guided"}};
   if (rules.chunk > 1) set.push_back({{"protocol", "dispatch", "chunk"}, 1});
   if (!rules.steal) set.push_back({{"protocol", "dispatch", "steal"}, true});
+  if (config.protocol.dispatch && !rules.probe) set.push_back({{"protocol", "dispatch", "probe"}, true});
   return whole_design(limit == kMismatchLimit ? kForMismatch : kForRounding, std::move(set));
+}
+
+Candidates with_backups(Candidates change, const ExperimentConfig& config) {
+  static const config::FieldOptions kDesign{.relief = config::becomes("8", "the last chunks")};
+  if (!config.protocol.dispatch || config.protocol.dispatch->backups == 0)
+    change.push_back({.path = {"protocol", "dispatch", "backups"}, .field = &kDesign});
+  return change;
 }
 
 bool may_be_rounded_better(const ExperimentConfig& config, const Probe& base) {
@@ -129,7 +137,27 @@ DesignOption guided_design(const ExperimentConfig& config, ChangeJudge& judge) {
   const bool is_rounding =
       config.protocol.dispatch || gain_of(limits.rounding) > std::max(kLeastGain, gain_of(limits.mismatch));
   const Candidates guided = guided_queue(config, is_rounding ? kRoundingLimit : kMismatchLimit);
-  return guided.empty() ? DesignOption{} : DesignOption{.variants = {guided}, .relieves = guided};
+  if (guided.empty()) return {};
+  return {.variants = {guided, with_backups(guided, config)}, .relieves = guided};
+}
+
+Candidates guided_with_backups(const ExperimentConfig& config) {
+  if (config.task.make()->miners_hold_data()) return {};
+  return with_backups(guided_queue(config, kMismatchLimit), config);
+}
+
+bool checks_by_copies(const ExperimentConfig& config) {
+  return config.protocol.verification && config.protocol.verification.make()->maximum_copies() > 1;
+}
+
+Candidates in_pieces(const ExperimentConfig& config) {
+  static const config::FieldOptions kDesign{.relief =
+                                                config::becomes("", "extra work that is too large for its miner")};
+  std::vector<config::Override> set;
+  if (!config.protocol.pieces) set.push_back({{"protocol", "pieces"}, true});
+  if (checks_by_copies(config) && config.protocol.verification.make()->checkers() != protocol::Checkers::stake)
+    set.push_back({{"protocol", "verification", "checkers"}, "stake"});
+  return set.empty() ? Candidates{} : whole_design(kDesign, std::move(set));
 }
 
 }  // namespace stakemine::study

@@ -33,5 +33,11 @@ struct ImbalanceLimits {
 
 /// The queue "guided", as a remedy of the part that costs more.
 [[nodiscard]] DesignOption guided_design(const experiment::ExperimentConfig& config, ChangeJudge& judge);
+/// The recommended queue, with backups. Empty if the config has both, or if the miners hold the data.
+[[nodiscard]] Candidates guided_with_backups(const experiment::ExperimentConfig& config);
+
+[[nodiscard]] bool checks_by_copies(const experiment::ExperimentConfig& config);
+/// Retries and checks in pieces, with checkers by stake. Empty if the config has them.
+[[nodiscard]] Candidates in_pieces(const experiment::ExperimentConfig& config);
 
 }  // namespace stakemine::study

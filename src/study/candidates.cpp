@@ -268,27 +268,17 @@ config::Override without_elements(const Candidate& first, std::span<const Candid
   return {first.path, std::move(rest)};
 }
 
-// Whether a fault names those whom it hits.
-bool hits_only_some(const config::Value& fault) {
-  const auto has_names = [&](std::string_view key) {
-    const config::Value* const names = fault.find(key);
-    return names != nullptr && names->is_array() && !names->array().empty();
-  };
-  return has_names("groups") || has_names("regions");
-}
-
 AdviceKind kind_of_field(const Candidate& candidate) {
   using enum AdviceKind;
   const std::string& section = candidate.path.front();
   switch (candidate.kind()) {
-    case ReliefKind::loses_element:
-      return hits_only_some(candidate.list->array()[candidate.element]) ? level : purchase;
     case ReliefKind::becomes:
       return section == "miners" || section == "faults" ? purchase : design;
     case ReliefKind::falls:
       return section == "protocol" && candidate.limit() != name_of(Limit::messages) ? design : purchase;
     case ReliefKind::rises:  // A size, such as that of a window, is only a setting.
       return candidate.field->dimension == config::Dimension::size ? design : purchase;
+    case ReliefKind::loses_element:
     case ReliefKind::catches_up:
       return purchase;
     default:

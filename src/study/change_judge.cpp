@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 
+#include "study/plan_check.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -55,6 +56,19 @@ bool gives_up_sooner(std::span<const ProbePair> pairs) {
   return after < (1 - experiment::kToleratedLoss) * before;
 }
 
+constexpr double kLossOnSlowerHardware = 0.01;
+
+// The share of its useful work and of its decisions that a changed network keeps on other hardware.
+double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other) {
+  const auto totals = [](std::span<const ProbePair> pairs) {
+    std::pair sums{1e-12, 1e-12};
+    for (const auto& [before, after] : pairs)
+      sums = {sums.first + after.useful_share, sums.second + after.decisions / after.rounds.value_or(1)};
+    return sums;
+  };
+  return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
+}
+
 bool is_time_limit(const Candidate& one) {
   return one.kind() == config::Relief::Kind::shortens || one.path.back() == "deadline";
 }
@@ -78,8 +92,8 @@ std::optional<ChangeJudge> ChangeJudge::screening(const experiment::ExperimentCo
   return quick;
 }
 
-ProbeRequest ChangeJudge::request(const Candidates& change, std::uint64_t seed) const {
-  ProbeRequest wanted{nodes_, seed, overrides_of(change)};
+ProbeRequest ChangeJudge::request(const Candidates& change, std::uint64_t seed, Hardware hardware) const {
+  ProbeRequest wanted{nodes_, seed, overrides_of(change), hardware};
   if (screens()) wanted.set.push_back({{"rounds"}, rounds_});
   return wanted;
 }
@@ -94,10 +108,10 @@ void ChangeJudge::prepare(std::span<const Candidates> changes) {
   probes_.prepare(batch);
 }
 
-std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange seeds) {
+std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange seeds, Hardware hardware) {
   std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
-    batch.insert(batch.end(), {request({}, seed), request(change, seed)});
+    batch.insert(batch.end(), {request({}, seed), request(change, seed, hardware)});
   probes_.prepare(batch);
   Probe failed;  // A run without a result has lost all its work.
   failed.lost_share = 1;
@@ -105,7 +119,7 @@ std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange se
   std::vector<ProbePair> found;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
     if (const std::optional<Probe> before = run({}, seed))
-      found.emplace_back(*before, run(change, seed).value_or(failed));
+      found.emplace_back(*before, probes_.run(request(change, seed, hardware)).value_or(failed));
   return found;
 }
 
@@ -120,8 +134,8 @@ double ChangeJudge::gain(const Candidates& change) {
 
 std::optional<AdviceAim> ChangeJudge::aim(const Candidates& change) {
   if (gain(change) <= 0) return std::nullopt;
-  const auto [best, evidence] = best_aim(pairs(change, {}));
-  return evidence == Evidence::held ? std::optional{best} : std::nullopt;
+  const auto [best, claim] = best_aim(pairs(change, {}));
+  return claim.holds ? std::optional{best} : std::nullopt;
 }
 
 std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
@@ -178,43 +192,69 @@ std::optional<Candidate> ChangeJudge::lengthened(Candidate time_limit) {
   return time_limit;
 }
 
-std::optional<Remedy> ChangeJudge::confirmed(Candidates& change) {
-  constexpr double kAffordableRun = 1e6;  // miners times rounds
-  const bool has_time_limit = std::ranges::any_of(change, is_time_limit);
-  const bool is_dear = static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
-  const std::uint64_t most_seeds = is_dear ? seeds_ : kMostNewSeeds;
-  std::vector<ProbePair> tested = pairs(change, {});
-  constexpr int kMostDoublings = 3;
-  int doublings = 0;
-  bool is_tight = false;
-  const auto test = [&](SeedRange seeds) {
-    const std::uint64_t missing = probes_.missing();
-    tested = pairs(change, seeds);
-    if (probes_.missing() > missing || tested.empty()) return Evidence::missing;
+// Claims that the change achieves an aim, does no harm, and keeps its work on other hardware.
+class ChangeJudge::ChangeCandidacy final : public Candidacy {
+ public:
+  ChangeCandidacy(ChangeJudge& judge, Candidates& change, const JudgeRules& rules)
+      : judge_(judge), change_(change), rules_(rules) {}
+
+  std::vector<ProbePair> tested;  // on the hardware of the config
+  Ruling last_ruling = Ruling::untested;
+
+ private:
+  JudgeRules rules() override { return rules_; }
+  void record(Ruling ruling) override { last_ruling = ruling; }
+
+  std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
+    const std::uint64_t missing = judge_.probes_.missing();
+    const std::vector<ProbePair> made = judge_.pairs(change_, judge_.seeds_ == 1 ? SeedRange{} : seeds, hardware);
+    if (hardware == Hardware::as_described) tested = made;
+    if (judge_.probes_.missing() > missing || made.empty()) return std::nullopt;
     // A time limit or a quorum may cut off much work only under a rare seed.
     const auto added_loss = [](const ProbePair& pair) { return pair.second.lost_share - pair.first.lost_share; };
     const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
-    // A tuned limit has no room to spare, so a smaller loss is enough to double it once.
-    is_tight = loses_work(tested) || (has_time_limit && doublings == 0 && added_loss(most) > kNotableLoss);
-    if (changes_design(change) ? is_tight || learns_less(tested) : gives_up_sooner(tested)) return Evidence::refuted;
-    const bool loss_varies = added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2;
-    const bool needs_more = (has_time_limit || loss_varies) && seeds.count < kMostNewSeeds;
-    return std::min(best_aim(tested).second, needs_more ? Evidence::undecided : Evidence::held);
-  };
-  const auto loosen = [&] {
-    if (!has_time_limit || !is_tight || ++doublings > kMostDoublings) return false;
-    for (Candidate& one : change)
-      if (is_time_limit(one)) one.target = round_number(step_at_most(2 * one.target));
-    return aim(change).has_value();
-  };
-  // Time limits were tuned under all seeds of the study, and other changes under the first.
-  const Evidence evidence =
-      seeds_ == 1 ? Evidence::undecided : confirm({has_time_limit ? seeds_ : 1, seeds_}, most_seeds, test, loosen);
-  if (evidence < (seeds_ == 1 || is_dear ? Evidence::undecided : Evidence::held)) return std::nullopt;
+    // A tuned limit has no room to spare, so a smaller loss is enough to lengthen it once.
+    is_tight_ = loses_work(tested) || (rules_.tests_margin && steps_ == 0 && added_loss(most) > kNotableLoss);
+    const bool does_harm = changes_design(change_) ? is_tight_ || learns_less(tested) : gives_up_sooner(tested);
+    const double room = kept_share(tested, made) - (1 - kLossOnSlowerHardware);
+    Sample sample{{best_aim(tested).second, {!does_harm}, {room >= 0, room}}};
+    for (const ProbePair& pair : tested) sample.runs.push_back(pair.second.facts);
+    if (added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2) sample.fewest_seeds = kMostNewSeeds;
+    return sample;
+  }
 
-  Remedy remedy = remedy_of_means(tested, nodes_);
-  remedy.check->new_seeds = seeds_ == 1 ? 0 : tested.size();
-  remedy.check->is_confirmed = evidence == Evidence::held;
+  bool retreat() override {
+    constexpr int kMostSteps = 4;
+    if (std::ranges::none_of(change_, is_time_limit) || ++steps_ > kMostSteps) return false;
+    if (!is_tight_ && last_ruling != Ruling::no_margin) return false;
+    for (Candidate& one : change_)
+      if (is_time_limit(one))
+        one.target = is_tight_ ? round_number(step_at_most(2 * one.target)) : with_margin(PlanGoal::least, one.target);
+    return judge_.aim(change_).has_value();
+  }
+
+  ChangeJudge& judge_;
+  Candidates& change_;
+  JudgeRules rules_;
+  int steps_ = 0;
+  bool is_tight_ = false;
+};
+
+std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experiment::ExperimentConfig& config) {
+  constexpr double kAffordableRun = 1e6;  // miners times rounds
+  const bool is_dear = seeds_ == 1 || static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
+  const JudgeRules rules{.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(config),
+                         .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
+                         .is_at_boundary = false};
+  ChangeCandidacy candidacy{*this, change, rules};
+  // Time limits were tuned under all seeds of the study, and other changes under the first.
+  if (!Judge{}.decide(candidacy, {std::ranges::any_of(change, is_time_limit) ? seeds_ : 1, seeds_}) ||
+      candidacy.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
+    return std::nullopt;
+
+  Remedy remedy = remedy_of_means(candidacy.tested, nodes_);
+  remedy.check->new_seeds = seeds_ == 1 ? 0 : candidacy.tested.size();
+  remedy.check->is_confirmed = seeds_ > 1 && candidacy.last_ruling == Ruling::confirmed;
   remedy.set = overrides_of(change);
   const Probe after = run(change, 0).value_or(base_);
   remedy.lost_share = after.lost_share;

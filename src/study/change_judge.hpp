@@ -45,14 +45,18 @@ class ChangeJudge {
   /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
   /// one loses everything; absent if it does not matter.
   [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
-  /// Tests a change that has an aim under new seeds, and loosens its time limits if they lose work there. Returns its
-  /// figures; absent if it does not hold.
-  [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change);
+  /// Brings a change that has an aim before the judge, and lengthens its time limits if they are too tight. Returns its
+  /// figures; absent if it does not hold. \param config of the unchanged network.
+  [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change, const experiment::ExperimentConfig& config);
 
  private:
+  class ChangeCandidacy;
+
   /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
-  [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds);
-  [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed) const;
+  [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds,
+                                             Hardware hardware = Hardware::as_described);
+  [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed,
+                                     Hardware hardware = Hardware::as_described) const;
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
   [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);

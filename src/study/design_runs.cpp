@@ -10,16 +10,13 @@ namespace stakemine::study {
 namespace {
 
 std::uint64_t number_of_design_run(const WantedRuns& wanted, std::uint64_t repetition) {
-  const char* const hardware = wanted.hardware == Hardware::slower ? "slower" : "";
-  return search_trial_number(hardware + std::to_string(repetition) + text_of_changes(wanted.design->changes));
+  return search_trial_number(mark_of(wanted.hardware) + std::to_string(repetition) +
+                             text_of_changes(wanted.design->changes));
 }
 
 // The last value of a record is the outcome.
 DesignRun design_run_of(const TrialRecord& record, std::uint64_t seed) {
-  DesignRun run{.seed = seed, .failure = record.failure, .values = record.values};
-  run.key_figures = record.key_figures;
-  run.notes = record.notes;
-  run.figures = record.figures;
+  DesignRun run = DesignRun::of(record, seed);
   if (run.values.empty()) return run;
   run.outcome = stored_outcome(run.values.back());
   run.values.pop_back();
@@ -37,17 +34,14 @@ Meter with_outcome(DesignRuns::Measure measure) {
 }  // namespace
 
 DesignRuns::DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options)
-    : sweep_(&sweep),
-      runs_({&journal, std::move(options), with_outcome(std::move(measure)), sweep.wanted_rounds()}),
-      simulates_(true) {}
+    : sweep_(&sweep), runs_({&journal, std::move(options), with_outcome(std::move(measure)), sweep.wanted_rounds()}) {}
 
 bool DesignRuns::fill(std::span<const WantedRuns> wanted) {
   std::vector<RunRequest> requests;
   for (const WantedRuns& one : wanted) {
     one.design->poolings = poolings_of(sweep_->sweep_config());
     requests.push_back({[this, &one] {
-      experiment::ExperimentConfig config = sweep_->config_with(one.design->changes);
-      return one.hardware == Hardware::slower ? on_slower_hardware(std::move(config)) : config;
+      return on_hardware(sweep_->config_with(one.design->changes), one.hardware, one.design->changes);
     }});
     for (std::uint64_t k = one.first; k < one.first + one.count; ++k)
       requests.back().runs.push_back({number_of_design_run(one, k), {.seed = sweep_->first_seed() + k}});

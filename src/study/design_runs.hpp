@@ -34,12 +34,10 @@ class DesignRuns {
 
   /// Appends the runs to their designs. Returns false if some are missing; the others are appended all the same.
   [[nodiscard]] bool fill(std::span<const WantedRuns> wanted);
-  [[nodiscard]] bool simulates() const { return simulates_; }
 
  private:
   const Sweep* sweep_;
   SearchRuns runs_;
-  bool simulates_ = false;
 };
 
 }  // namespace stakemine::study

@@ -409,37 +409,52 @@ std::vector<Change> search_designs(const experiment::ExperimentConfig& config, C
   return found;
 }
 
-std::vector<Change> search_lost_work(const experiment::ExperimentConfig& config, ChangeJudge& judge) {
-  static const config::FieldOptions kNumber{.relief = config::becomes("1", "lost work")};
-  const auto setting = [](const char* key, double number) {
-    return Candidate{.path = {"protocol", key}, .field = &kNumber, .target = number};
+std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                                    double most_chunks) {
+  static const config::FieldOptions kLostWork{.relief = config::becomes("{}", "lost work")};
+  const auto setting = [](std::vector<std::string> path, double number) {
+    return Candidates{{.path = std::move(path), .field = &kLostWork, .target = number}};
   };
-  const bool misses_target = judge.base().target_figure && !judge.base().time_to_target_s;
-  if (judge.is_stalled() || 1 - judge.base().useful_share <= (misses_target ? 0 : kNotableLoss)) return {};
   std::vector<Change> found;
-  // A later value wins only with a better aim, or with clearly more work.
-  const auto try_values = [&](const Candidates& values) {
-    const double most = judge.useful_share({values.back()});
-    if (most <= judge.base().useful_share) return;
-    Candidates best;
-    const auto worth = [&](const Candidates& one, double bonus) {
-      return std::pair{judge.aim(one), -judge.useful_share(one) - bonus};
+  // A later variant wins only with a better aim, with clearly more work, or with as much work in much less time.
+  const auto try_variants = [&](const std::vector<Candidates>& variants) {
+    constexpr double kMuchFaster = 1.25;
+    const auto is_better = [&](const Candidates& one, const Candidates& other) {
+      const double more = judge.useful_share(one) - judge.useful_share(other);
+      if (judge.aim(one) != judge.aim(other)) return judge.aim(one) < judge.aim(other);
+      return more > kNotableLoss || (more >= 0 && judge.gain(one) > kMuchFaster * judge.gain(other));
     };
-    for (const Candidate& value : values) {
-      if (judge.aim({value}) && (best.empty() || worth({value}, 0) < worth(best, kNotableLoss))) best = {value};
-      if (!best.empty() && judge.useful_share(best) >= most) break;
-    }
+    judge.prepare(variants);
+    Candidates best;
+    for (const Candidates& one : variants)
+      if (judge.aim(one) && (best.empty() || is_better(one, best))) best = one;
     if (!best.empty()) found.push_back({best, best, judge.gain(best), AdviceKind::design});
   };
+  const bool misses_target = judge.base().target_figure && !judge.base().time_to_target_s;
+  const bool loses = 1 - judge.base().useful_share > (misses_target ? 0 : kNotableLoss);
   const auto times = static_cast<double>(config.protocol.reassign);
-  try_values({setting("reassign", times + 1), setting("reassign", times + 3)});
-  if (config.protocol.quorum && misses_target) try_values({setting("quorum", 1)});
-  for (const Candidate& limit : of_limit(candidates_of(config), "time limits")) {
+  const Candidates pieces = in_pieces(config), retries = setting({"protocol", "reassign"}, times + 3);
+  const bool has_extra_work = times > 0 || checks_by_copies(config);
+  if (config.faults.can_lose_messages() && !config.faults.loss.retransmit)
+    try_variants({setting({"faults", "loss", "retransmit"}, 0)});
+  if (has_extra_work && !pieces.empty()) try_variants({pieces});
+  if (Candidates guided = guided_with_backups(config); (loses || has_extra_work || config.faults.any()) &&
+                                                       !guided.empty() &&
+                                                       affords_guided(config, judge.base(), most_chunks)) {
+    if (judge.lost_share(guided) > 0) guided = with_addition(guided, retries);
+    try_variants({guided, checks_by_copies(config) ? with_addition(guided, pieces) : guided});
+  }
+  if (judge.is_stalled() || !loses) return found;
+  try_variants({setting({"protocol", "reassign"}, times + 1), retries, with_addition(retries, pieces)});
+  if (config.protocol.quorum && misses_target) try_variants({setting({"protocol", "quorum"}, 1)});
+  for (Candidate limit : of_limit(candidates_of(config), "time limits")) {
     if (limit.current <= 0) continue;
-    Candidates longer;
-    for (const int steps : {1, 2, 3, 5, 7, 10})
-      longer.emplace_back(limit).target = round_number(step_at_most(limit.current) + steps);
-    try_values(longer);
+    std::vector<Candidates> longer;
+    for (const int steps : {1, 2, 3, 5, 7, 10}) {
+      limit.target = round_number(step_at_most(limit.current) + steps);
+      longer.push_back({limit});
+    }
+    if (judge.useful_share(longer.back()) > judge.base().useful_share) try_variants(longer);
   }
   return found;
 }

@@ -15,7 +15,9 @@ namespace stakemine::study {
 [[nodiscard]] std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
                                                  ReliefSearch& reliefs, double most_chunks, SizeLimits& size);
 
-/// The changes that halve the lost work, or reach a missed target with it, even if they are slower.
-[[nodiscard]] std::vector<Change> search_lost_work(const experiment::ExperimentConfig& config, ChangeJudge& judge);
+/// The protections against faults and slow checks: retries, retransmission, pieces, backups and longer time limits.
+/// One that halves the lost work, or reaches a missed target, may be slower.
+[[nodiscard]] std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                                                  double most_chunks);
 
 }  // namespace stakemine::study

@@ -17,6 +17,16 @@ Candidates dispatch_setting(const char* key, double number) {
   return {Candidate{.path = {"protocol", "dispatch", key}, .field = &kSetting, .target = number}};
 }
 
+// They replace the queue "guided", if the config has it.
+Candidates fixed_chunks(const experiment::ExperimentConfig& config, double chunk) {
+  Candidates change = dispatch_setting("chunk", chunk);
+  if (!config.protocol.dispatch || config.protocol.dispatch->queue != protocol::QueueOrder::guided) return change;
+  std::vector<config::Override>& set = change.front().set = overrides_of(change);
+  set.push_back({{"protocol", "dispatch", "queue"}, "by_stake"});
+  if (config.protocol.dispatch->factor) set.push_back({{"protocol", "dispatch", "factor"}, {}});
+  return change;
+}
+
 // On links that both directions share, the cost of simulating a message grows with the number of miners.
 double affordable_chunks(const experiment::ExperimentConfig& config, double most_of_run) {
   constexpr double kMostOfRound = 2e5, kOnSharedLinks = 1e8;
@@ -57,7 +67,7 @@ Candidates cause_of_imbalance(const experiment::ExperimentConfig& config, const 
   static const config::FieldOptions kLarge{.relief = config::becomes("true", "large chunks")};
   static const config::FieldOptions kFixed{.relief = config::becomes("true", "the fixed division of the work")};
   if (!ends_unevenly(judge.base())) return of_miners;
-  Candidates own = dispatch_setting("chunk", chunk);
+  Candidates own = fixed_chunks(config, chunk);
   own.front().field = config.protocol.dispatch ? &kLarge : &kFixed;
   const bool is_explained =
       !of_miners.empty() && judge.gain(of_miners) >= std::max(kLeastGain, std::sqrt(judge.gain(own)));
@@ -65,6 +75,12 @@ Candidates cause_of_imbalance(const experiment::ExperimentConfig& config, const 
 }
 
 }  // namespace
+
+bool affords_guided(const experiment::ExperimentConfig& config, const Probe& base, double most_chunks) {
+  constexpr double kTurnsOfGuided = 12;
+  const double chunks = std::min(base.shards, kTurnsOfGuided * static_cast<double>(config.miner_count()));
+  return chunks <= affordable_chunks(config, most_chunks);
+}
 
 Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs, ChangeJudge& judge) {
   Candidates strongest;
@@ -78,25 +94,25 @@ Candidates strongest_of(std::initializer_list<std::string_view> limits, const Ca
 std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& config, const Candidates& reliefs,
                                            ChangeJudge& judge, double most_chunks, SizeLimits& size) {
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
-  const double shards = judge.base().shards, present = rules ? static_cast<double>(rules->chunk) : shards;
+  const bool is_guided = rules && rules->queue == protocol::QueueOrder::guided;
+  const double shards = judge.base().shards, present = rules && !is_guided ? static_cast<double>(rules->chunk) : shards;
   std::vector<DesignOption> designs;
   size.skipped.clear();  // A search in whole runs may follow the screening.
   if (rules && !rules->probe && judge.base().lost_share > 0) designs.push_back(probing());
   if (judge.is_stalled() || config.task.make()->miners_hold_data()) return designs;
-  const bool is_guided = rules && rules->queue == protocol::QueueOrder::guided;
   const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
     numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
-    if (numbers.empty() || relieves.empty() || (is_guided && std::string_view{key} == "chunk")) return;
+    if (numbers.empty() || relieves.empty()) return;
     DesignOption& design = designs.emplace_back();
     design.relieves = relieves;
-    for (const double number : numbers) design.variants.push_back(dispatch_setting(key, number));
+    for (const double number : numbers)
+      design.variants.push_back(std::string_view{key} == "chunk" ? fixed_chunks(config, number)
+                                                                 : dispatch_setting(key, number));
   };
 
   if (DesignOption guided = guided_design(config, judge); !guided.variants.empty()) {
-    constexpr double kTurnsOfGuided = 12;
-    const double chunks = std::min(shards, kTurnsOfGuided * static_cast<double>(config.miner_count()));
-    chunks <= affordable_chunks(config, most_chunks) ? designs.push_back(std::move(guided))
-                                                     : size.skipped.push_back(overrides_of(guided.relieves));
+    affords_guided(config, judge.base(), most_chunks) ? designs.push_back(std::move(guided))
+                                                      : size.skipped.push_back(overrides_of(guided.relieves));
   }
   const Candidates imbalance = strongest_of({name_of(Limit::stake), kSlowMiners}, reliefs, judge);
   std::vector<double> smaller, larger;
@@ -106,21 +122,27 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
       smaller.push_back(chunk);
   if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
   if (const double chunk = chunk_for_turns(config, shards, 4);
-      smaller.empty() && chunk < present && ends_unevenly(judge.base()))
-    size.skipped.push_back(overrides_of(dispatch_setting("chunk", chunk)));
+      !is_guided && smaller.empty() && chunk < present && ends_unevenly(judge.base()))
+    size.skipped.push_back(overrides_of(fixed_chunks(config, chunk)));
   if (!rules) return designs;
 
   const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
   if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
   if (!rules->steal) add("steal", {0}, imbalance);
-  if (rules->backups == 0) add("backups", {1}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
+  if (rules->backups == 0)
+    add("backups", {is_guided ? 8.0 : 1.0}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
   if (rules->prefetch == 0)
     add("prefetch", {1, 4}, strongest_of({name_of(Limit::latency), name_of(Limit::links)}, reliefs, judge));
   for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})
     if (const double chunk = chunk_for_turns(config, shards, turns); chunk > present) larger.push_back(chunk);
-  add("chunk", larger,
-      strongest_of({name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)},
-                   reliefs, judge));
+  const Candidates overhead = strongest_of(
+      {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)}, reliefs, judge);
+  add("chunk", larger, overhead);
+  if (const double factor = rules->factor.value_or(3); is_guided) {
+    add("factor", {2 * factor, 4 * factor},
+        strongest_of({name_of(Limit::stake), kSlowMiners, "faults"}, reliefs, judge));
+    add("factor", {std::max(1.0, factor / 2), 1}, overhead);
+  }
   return designs;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/figure_estimate.hpp"
 
-#include "study/confirmation.hpp"
+#include "experiment/summary/chance_faults.hpp"
+#include "study/old_formats.hpp"
 #include "study/random_draws.hpp"
 #include "study/useful_work.hpp"
 
@@ -21,7 +22,7 @@ constexpr auto kLossFigures = std::to_array<std::string_view>({"lost_share", "de
 
 // Their slash keeps these names apart from those of users' figures.
 constexpr const char *kDrawsFact = "/random_draws", *kRiskFact = "/assignments_at_risk";
-constexpr const char* kChanceFact = "/chance_faults";
+constexpr const char* kSparedFact = "/spared_faults";
 
 std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
   const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
@@ -32,25 +33,6 @@ std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Obs
   std::map<std::uint64_t, std::vector<Observation>> settings;
   for (const Observation& one : runs) settings[one.setting].push_back(one);
   return settings;
-}
-
-ChanceFaults chance_faults_in(const network::FaultsConfig& faults, const experiment::Summary& summary) {
-  if (summary.lost_messages > 0 || (summary.faults && summary.faults->retransmissions > 0) ||
-      (summary.outcomes && (*summary.outcomes)[protocol::WorkOutcome::down] > 0))
-    return ChanceFaults::struck;
-  const bool crashes = std::ranges::count(faults.churn, network::WhenDown::crash, &network::ChurnConfig::effect) > 0;
-  return crashes || faults.can_lose_messages() ? ChanceFaults::escaped : ChanceFaults::possible;
-}
-
-// A fault that strikes every run is not rare. One seed is left to rests_on_one_seed(). \param runs of one setting.
-bool show_no_effect_of_faults(std::span<const Observation> runs) {
-  const auto all_have = [&](ChanceFaults faults) {
-    return std::ranges::all_of(runs, [&](const Observation& one) { return one.run.chance_faults == faults; });
-  };
-  if (runs.size() == 1 || runs.size() >= kSeedsWithoutLoss) return false;
-  if (all_have(ChanceFaults::none) || all_have(ChanceFaults::struck)) return false;
-  return all_have(ChanceFaults::escaped) ||
-         std::ranges::count(runs, runs.front().value, &Observation::value) == std::ssize(runs);
 }
 
 // Returns how much the jackknife adds to the linearised deviation of a run, as a multiple of that. The run's leverage
@@ -96,7 +78,24 @@ bool is_above_in_all_runs(const FigureEstimate& more, const FigureEstimate& less
   return 2 / orders <= 1 - statistics::kConfidence && least - rival > kLeastDifference * std::abs(least);
 }
 
+// Whether a single run lies beyond the other's 95 % prediction interval, on a logarithmic scale. Its own spread is
+// unknown, so it must do that by a factor of two. A fault can put a run anywhere.
+bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several) {
+  std::vector<double> logarithms;
+  for (const auto& [seed, value] : several.by_seed) logarithms.push_back(std::log(value / single.value));
+  const double mean = statistics::mean(logarithms);
+  if (logarithms.size() < 3 || single.has_chance_faults || !std::isfinite(mean)) return false;
+  const double error = statistics::student_interval(logarithms)->high - mean;
+  return std::abs(mean) > std::log(2) + error * std::sqrt(static_cast<double>(logarithms.size() + 1));
+}
+
 }  // namespace
+
+bool may_hide_rare_fault(std::span<const RunFacts> runs) {
+  unsigned spared_by_all = ~0U;
+  for (const RunFacts& run : runs) spared_by_all &= run.spared_faults.value_or(0);
+  return spared_by_all != 0 && runs.size() < kSeedsWithoutLoss;
+}
 
 Pooling pooling_of(std::string_view path) {
   // A column describes a single round or miner, and a user's own figure may have any name.
@@ -109,23 +108,23 @@ Pooling pooling_of(std::string_view path) {
 std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const experiment::ExperimentConfig& config,
                                                   const experiment::RunResult& result) {
   // The question is as slow as writing the config, so it is asked only where an estimate needs the answer.
-  const bool has_chance_faults = has_rare_faults(config);
+  const bool has_chance_faults = experiment::chance_faults_of(config) != 0;
   if ((trial.repetition > 0 && !config.faults.any() && !has_chance_faults) || !has_random_draws(config)) return {};
   std::vector<experiment::KeyFigure> facts{{kDrawsFact, 1}};
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
   if (has_chance_faults)
-    facts.push_back({kChanceFact, static_cast<double>(chance_faults_in(config.faults, result.summary))});
+    facts.push_back({kSparedFact, static_cast<double>(experiment::spared_faults_of(config, result))});
   return facts;
 }
 
 RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures, std::span<const std::optional<double>> values,
                   std::span<const experiment::KeyFigure> stored_facts) {
   const std::optional<double> round_s = named_value(key_figures, "round_s");
-  const double faults = named_value(stored_facts, kChanceFact).value_or(0);
+  const std::optional<double> spared = named_value(stored_facts, kSparedFact);
   return {.time_s = round_s ? *round_s * work_in(values).value_or(RunWork{.rounds = 1}).rounds : 1,
           .assignments_at_risk = named_value(stored_facts, kRiskFact).value_or(0),
           .has_random_draws = named_value(stored_facts, kDrawsFact).has_value(),
-          .chance_faults = static_cast<ChanceFaults>(std::lround(faults))};
+          .spared_faults = spared ? static_cast<unsigned>(std::lround(*spared)) : old_spared_faults(stored_facts)};
 }
 
 double pooled_value(Pooling pooling, std::span<const Observation> runs) {
@@ -179,18 +178,21 @@ FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Obser
   if (runs.empty()) return found;
   const std::vector<double> values = linearised(estimator.pooling, runs);
   std::map<std::uint64_t, std::vector<double>> of_seeds;
+  std::map<std::uint64_t, std::vector<RunFacts>> of_settings;
   double at_risk = 0;
   for (std::size_t i = 0; i < runs.size(); ++i) {
     of_seeds[runs[i].seed].push_back(values[i]);
     at_risk += runs[i].run.assignments_at_risk;
     found.has_random_draws = found.has_random_draws || runs[i].run.has_random_draws;
+    found.has_chance_faults = found.has_chance_faults || runs[i].run.spared_faults;
+    of_settings[runs[i].setting].push_back(runs[i].run);
   }
   std::vector<double> sample;  // Only the seeds are a sample, and the settings are not.
   for (const auto& [seed, own] : of_seeds) found.by_seed[seed] = sample.emplace_back(statistics::mean(own));
   found.value = statistics::mean(sample);
   found.interval = interval_of_sample(estimator, sample, at_risk);
-  found.may_hide_rare_fault = std::ranges::any_of(
-      by_setting(runs), [](const auto& setting) { return show_no_effect_of_faults(setting.second); });
+  for (const auto& [setting, own] : of_settings)  // One seed is left to rests_on_one_seed().
+    if (own.size() > 1 && may_hide_rare_fault(own)) found.may_hide_rare_fault = true;
   return found;
 }
 
@@ -208,7 +210,9 @@ bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less) {
   }
   if (is_above_in_all_runs(more, less)) return true;
   if (differences.empty() || statistics::mean(differences) <= least) return false;
-  if (differences.size() == 1) return !more.has_random_draws && !less.has_random_draws;
+  if (differences.size() == 1)
+    return (!more.has_random_draws && !less.has_random_draws) || is_far_outside(more, less) ||
+           is_far_outside(less, more);
   return is_clearly_positive(differences) ||
          (logarithms.size() == differences.size() && is_clearly_positive(logarithms));
 }

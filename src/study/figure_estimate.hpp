@@ -31,21 +31,17 @@ struct Estimator {
   statistics::Interval range{-std::numeric_limits<double>::infinity(), std::numeric_limits<double>::infinity()};
 };
 
-/// Says what became of the faults that strike a run by chance (has_rare_faults()). Journals store these numbers.
-enum class ChanceFaults : std::uint8_t {
-  none,      ///< the config has none
-  possible,  ///< they lose nothing, so the result does not tell whether one struck
-  escaped,
-  struck,
-};
-
 /// What an estimate must know of a run, apart from the figure.
 struct RunFacts {
-  double time_s = 1;               ///< all runs weigh the same if their journal lacks the time
-  double assignments_at_risk = 0;  ///< those that a random fault could have struck
-  bool has_random_draws = false;   ///< known only for the first seed of a config
-  ChanceFaults chance_faults = ChanceFaults::none;
+  double time_s = 1;                        ///< all runs weigh the same if their journal lacks the time
+  double assignments_at_risk = 0;           ///< those that a random fault could have struck
+  bool has_random_draws = false;            ///< known only for the first seed of a config
+  std::optional<unsigned> spared_faults{};  ///< experiment::spared_faults_of(); absent if none strikes by chance
 };
+/// So many seeds show a fault that strikes 2 % of the runs, with a probability of 96 %.
+inline constexpr std::uint64_t kSeedsWithoutLoss = 160;
+/// Whether a kind of fault has struck none of these runs of one config, and they are too few to call it negligible.
+[[nodiscard]] bool may_hide_rare_fault(std::span<const RunFacts> runs);
 /// The facts that TrialRecord::figures keeps of a run.
 [[nodiscard]] std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial,
                                                                 const experiment::ExperimentConfig& config,
@@ -82,10 +78,8 @@ struct FigureEstimate {
   double value = 0;
   std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
   std::map<std::uint64_t, double> by_seed{};       ///< linearised, and averaged over the settings
-  bool has_random_draws = false;
-  /// Whether faults strike by chance, but these seeds show no effect of them: none was struck, or all have the same
-  /// value although some were not struck. No comparison with such an estimate is confirmed.
-  bool may_hide_rare_fault = false;
+  bool has_random_draws = false, has_chance_faults = false;
+  bool may_hide_rare_fault = false;  ///< no comparison with such an estimate is confirmed
 
   [[nodiscard]] bool rests_on_one_seed() const { return has_random_draws && by_seed.size() == 1; }
 };
@@ -95,7 +89,7 @@ struct FigureEstimate {
 /// Two estimates that differ by at most this share are equal.
 inline constexpr double kLeastDifference = 0.01;
 /// Whether the first estimate is larger by over kLeastDifference, with 95 % confidence. Runs with the same seed are
-/// compared in pairs. A single pair decides only if neither config has random draws.
+/// compared in pairs. With random draws, a single run decides only if it lies far outside the other sample.
 [[nodiscard]] bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less);
 
 /// [cells · measures] each. They differ only for rates, whose `means` do not weigh the runs.

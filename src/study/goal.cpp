@@ -53,6 +53,14 @@ double Goal::gain(double value, double other) const {
   return (direction == PlanGoal::least ? other - value : value - other) / std::abs(other == 0 ? value : other);
 }
 
+DesignRun DesignRun::of(const TrialRecord& record, std::uint64_t seed) {
+  DesignRun run{.seed = seed, .failure = record.failure, .values = record.values};
+  run.key_figures = record.key_figures;
+  run.notes = record.notes;
+  run.figures = record.figures;
+  return run;
+}
+
 bool DesignRun::has_worked() const {
   using enum experiment::Outcome;
   return failure.empty() && outcome != no_updates && outcome != diverged && outcome != cut_short;
@@ -163,15 +171,6 @@ std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> de
       trade_offs[missed.front()].binds = true;
   }
   return trade_offs;
-}
-
-bool may_hold_by_chance(const Requirement& requirement, const Design& design) {
-  if (requirement.is_implied || !design.mean(requirement.figure.metric)) return false;
-  const FigureEstimate found = design.estimate(requirement.figure.metric);
-  const std::optional<statistics::Interval>& interval = found.interval;
-  if (found.rests_on_one_seed()) return requirement.holds(found.value);
-  return interval && requirement.holds(found.value) &&
-         !(requirement.holds(interval->low) && requirement.holds(interval->high));
 }
 
 }  // namespace stakemine::study

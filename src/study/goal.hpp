@@ -71,6 +71,7 @@ struct DesignRun {
   std::vector<experiment::RunNote> notes{};
   std::vector<experiment::KeyFigure> figures{};  ///< as in TrialRecord
 
+  [[nodiscard]] static DesignRun of(const TrialRecord& record, std::uint64_t seed);
   /// Whether it finished its rounds with updates, and did not diverge.
   [[nodiscard]] bool has_worked() const;
 };
@@ -121,10 +122,6 @@ struct Standing {
 [[nodiscard]] Standing standing_of(const Goal& goal, const Design& design);
 /// The indices of the requirements that these figures miss.
 [[nodiscard]] std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria);
-
-/// Whether the mean meets a condition of the user, but an end of its 95 % interval does not, or one seed gives
-/// no interval.
-[[nodiscard]] bool may_hold_by_chance(const Requirement& requirement, const Design& design);
 
 /// The best design with all seeds that meets the goal, or else the closest. Absent if none has a result.
 [[nodiscard]] std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs);

@@ -223,11 +223,12 @@ std::optional<std::vector<Change>> in_whole_runs(ChangeJudge& judge, std::vector
 }
 
 // Keeps the changes that hold under new seeds, and ranks them by their gains there.
-std::vector<Change> confirmed_advice(ChangeJudge& judge, std::vector<Change> changes, SizeRole role) {
+std::vector<Change> confirmed_advice(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                                     std::vector<Change> changes, SizeRole role) {
   rank_advice(judge, changes);
   std::vector<Change> advice;
   for (Change& change : changes) {
-    if (judge.aim(change.moderate)) change.remedy = judge.confirmed(change.moderate);
+    if (judge.aim(change.moderate)) change.remedy = judge.confirmed(change.moderate, config);
     if (!change.remedy) continue;
     if (change.remedy->factor) change.gain = change.remedy->factor->value;
     advice.push_back(std::move(change));
@@ -235,6 +236,14 @@ std::vector<Change> confirmed_advice(ChangeJudge& judge, std::vector<Change> cha
   }
   rank_advice(judge, advice);
   return advice;
+}
+
+// The key of the price that the config lacks for the machines which this field adds; else null.
+const char* missing_price(const Candidate& field, const experiment::ExperimentConfig& config) {
+  const std::string& key = field.path.back();
+  const bool adds_aggregators = field.field->relief.value == "tree" || key == "aggregators" || key == "fan_in";
+  if (config.prices && adds_aggregators && config.prices->aggregator_hour == 0) return "aggregator_hour";
+  return config.prices && key == "servers" && config.prices->server_hour == 0 ? "server_hour" : nullptr;
 }
 
 Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge, const Change& change) {
@@ -250,6 +259,11 @@ Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge,
   name_links(change, config, judge, remedy.limits);
   if (grows_job(change))
     add_caution(remedy, "More shards are a larger job, so the factor compares the work in a second.");
+  for (const Candidate& field : change.moderate)
+    if (const char* const price = missing_price(field, config)) {
+      remedy.check->lacks_price = true;
+      add_caution(remedy, std::string{"The cost leaves out these machines; set `/prices/"} + price + "`.");
+    }
   // A change of the design may also save time that belongs to other limits.
   if (remedy.metric == "virtual_time_s")
     remedy.time_share = judge.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
@@ -265,16 +279,18 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
   if (std::optional<ChangeJudge> quick = judge.screening(config))
     advice = in_whole_runs(judge, SizeSearch{config, *quick}.run(role, found), role);
   if (!advice) advice = SizeSearch{config, judge}.run(role, found);
-  for (Change& change : search_lost_work(config, judge)) {
+  for (Change& change :
+       search_remedies(config, judge, role == SizeRole::other ? kChunksOfOtherSizes : kChunksOfMainSize)) {
     // A time limit that is too short is a limit of the network too.
     const Candidate& field = change.moderate.front();
     if (role == SizeRole::largest && field.kind() == config::Relief::Kind::shortens)
       if (const auto factor = judge.factor(change.moderate);
           factor && std::ranges::count(found.gains, field.limit(), &LimitGain::limit) == 0)
         found.gains.push_back({std::string{field.limit()}, *factor, overrides_of(change.moderate)});
-    advice->push_back(std::move(change));
+    const auto text_of = [](const Change& one) { return text_of_changes(overrides_of(one.moderate)); };
+    if (std::ranges::count(*advice, text_of(change), text_of) == 0) advice->push_back(std::move(change));
   }
-  for (const Change& change : confirmed_advice(judge, std::move(*advice), role))
+  for (const Change& change : confirmed_advice(config, judge, std::move(*advice), role))
     found.remedies.push_back(remedy_of(config, judge, change));
   found.only_faster_miners_help = found.remedies.empty() && judge.gain(faster_miners(config)) >= kLeastGain;
 
@@ -387,10 +403,14 @@ const LimitGain* bottleneck_of(std::span<const LimitGain> limits) {
   };
   const auto best = std::ranges::max_element(limits, {}, merit);
   if (best == limits.end() || merit(*best) < kLeastGain) return nullptr;
+  const double alike = std::max(kLeastGain, part_of_gain(merit(*best), kAlikeGain));
+  const auto stragglers = std::ranges::find(limits, kStragglerLimit, &LimitGain::limit);
+  if (stragglers != limits.end() && is_source_of_mismatch(best->limit) && gain(*stragglers) >= alike)
+    return &*stragglers;
   const auto specific = std::ranges::find_if(limits, [&](const LimitGain& one) {
     const bool explains =
         best == mismatch ? is_source_of_mismatch(one.limit) : best == rounding && one.limit == "too few shards";
-    return explains && merit(one) >= std::max(kLeastGain, part_of_gain(merit(*best), kAlikeGain));
+    return explains && merit(one) >= alike;
   });
   return specific != limits.end() ? &*specific : &*best;
 }

@@ -2,18 +2,18 @@
 #include "stakemine/study/plan.hpp"
 
 #include "stakemine/config/axis.hpp"
+#include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 
 #include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
 #include "study/batch/batch.hpp"
-#include "study/confirmation.hpp"
 #include "study/goal.hpp"
+#include "study/old_formats.hpp"
 #include "study/plan_check.hpp"
 #include "study/plan_endings.hpp"
 #include "study/plan_figures.hpp"
 #include "study/search_runs.hpp"
-#include "study/time_limits.hpp"
 
 #include <algorithm>
 #include <array>
@@ -61,14 +61,11 @@ std::optional<config::Value> middle_of(const PlanConfig& plan, const config::Val
 
 RunRequest plan_request(const PlanConfig& plan, const PlanSubject& subject, const config::Value& value, SeedRange seeds,
                         Hardware hardware = Hardware::as_described) {
-  const bool is_slower = hardware == Hardware::slower;
-  RunRequest request{[&subject, value, is_slower] {
-    return is_slower ? on_slower_hardware(subject.config(value)) : subject.config(value);
-  }};
+  const config::Override change{config::pointer_tokens(plan.pointer), value};
+  RunRequest request{[=, &subject] { return on_hardware(subject.config(value), hardware, {&change, 1}); }};
   for (std::uint64_t k = seeds.first; k < seeds.end(); ++k)
-    request.runs.push_back(
-        {search_trial_number(fmt::format("{} {}{}", config::to_json(value), k, is_slower ? " slower" : "")),
-         {0, k, plan.first_seed + k}});
+    request.runs.push_back({search_trial_number(fmt::format("{} {}{}", config::to_json(value), k, mark_of(hardware))),
+                            {0, k, plan.first_seed + k}});
   return request;
 }
 
@@ -101,7 +98,8 @@ PlanRun plan_run_of(const TrialRecord& record) {
           .lost_share = values[kPlanLostShare].value_or(0),
           .further_figures = {values.begin() + kPlanValues, values.end()},
           .key_figures = record.key_figures,
-          .notes = record.notes};
+          .notes = record.notes,
+          .facts = record.figures};
 }
 
 bool rises_and_falls(std::span<const PlanAttempt> attempts) {
@@ -209,22 +207,21 @@ class PlanSearch {
     one.meets = misses_of(one) == 0;
   }
 
-  [[nodiscard]] std::vector<std::vector<double>> margins_of(const PlanAttempt& one) const {
-    std::vector<std::vector<double>> all(conditions_.size());
-    for (std::size_t i = 0; i < conditions_.size(); ++i) {
-      if (!mean_of(one, i)) continue;
-      const double side = config::is_upper_limit(conditions_[i]) ? -1 : 1;
-      std::vector<double> margins;
-      for (const double value : linearised(pooling_of(conditions_[i].figure), observations_of(one, i)))
-        margins.push_back(side * (value - conditions_[i].limit));
-      all[i] = std::move(margins);
-    }
-    return all;
+  // The last claim stands for the implied conditions.
+  [[nodiscard]] Sample sample_of(const PlanAttempt& one) const {
+    Sample sample;
+    for (std::size_t i = 0; i < conditions_.size(); ++i)
+      sample.claims.push_back(mean_of(one, i) ? Claim::of(conditions_[i], observations_of(one, i))
+                                              : kClaimWithoutResult);
+    sample.claims.push_back({!one.loses_too_much && !one.misses_stop, -one.lost_share()});
+    for (const PlanRun& run : one.runs)
+      sample.runs.push_back(facts_in(run.key_figures, run.further_figures, run.facts));
+    return sample;
   }
 
   // The values of the check. The first is the next of the nine values that fails, or else the end of the range. Each
   // further one is half as far from the answer. For a time limit, they approach the limit with its margin instead.
-  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const CheckRules& rules) const {
+  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const JudgeRules& rules) const {
     constexpr std::size_t kMostValues = 7, kMostWithSteps = 16;
     constexpr double kLargestStep = 3;
     const auto is_beyond = [&](double number, double other) {
@@ -234,9 +231,9 @@ class PlanSearch {
     for (const PlanAttempt& one : std::span{result_.attempts}.first(first_values(plan_).size())) {
       if (!is_beyond(one.number, answer.number)) continue;
       values = {one.value};
-      if (!one.meets) break;
+      if (!one.meets && !(rules.has_rare_faults && rules.is_current)) break;  // One fault may have caused the miss.
     }
-    if (!values.empty() && !rules.is_before_0_9 && is_time_limit_field(plan_.pointer)) {
+    if (!values.empty() && rules.tests_margin) {
       const double limit_s = with_margin(plan_.goal, answer.number);
       if (is_beyond(config::number_in_base_unit(values.front()), limit_s))
         nearest.insert(nearest.begin(), config::value_like(limit_s, answer.value));
@@ -248,7 +245,7 @@ class PlanSearch {
     }
     values.insert(values.end(), nearest.begin(), nearest.end());
     // In a wide range, the last steps would go much too far.
-    for (std::size_t i = values.size() - 1; !rules.is_before_0_9 && i > 0 && values.size() < kMostWithSteps; --i) {
+    for (std::size_t i = values.size() - 1; rules.is_at_boundary && i > 0 && values.size() < kMostWithSteps; --i) {
       const double one = config::number_in_base_unit(values[i - 1]), other = config::number_in_base_unit(values[i]);
       if (one * other <= 0 || std::max(one / other, other / one) <= kLargestStep) continue;
       if (const auto middle = middle_of(plan_, values[i - 1], values[i])) {
@@ -264,21 +261,22 @@ class PlanSearch {
     if (runs_.find(number) == nullptr && subject_.config) {
       TrialRecord record;
       record.trial = number;
-      record.values = CheckRules::of(subject_.config(answer.value), answer).for_journal();
+      const config::Override change{config::pointer_tokens(plan_.pointer), answer.value};
+      const double shards = work_in(answer.runs.front().further_figures).value_or(RunWork{}).assigned;
+      record.values = values_to_store(JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards));
       runs_.store(record, {});
     }
-    const TrialRecord* const stored = runs_.find(number);
-    const CheckRules rules =
-        stored != nullptr ? CheckRules::from_journal(stored->values) : CheckRules{.is_before_0_9 = !plan_.digits};
+    const JudgeRules rules = stored_rules(plan_, runs_.find(number));
     const auto measure_on = [this](const config::Value& value, SeedRange seeds, Hardware hardware) {
       return measure(value, seeds, {}, hardware);
     };
-    const auto margins = [this](const PlanAttempt& one) { return margins_of(one); };
+    const auto sample = std::bind_front(&PlanSearch::sample_of, this);
     const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) {
       return next_middles(plan_, nearer.value, further.value, (misses_of(further) & ~misses_of(nearer)) != 0 ? 1 : 0);
     };
-    if (check_answer(plan_, rules, {measure_on, margins, values_to_check(answer, rules), between}, result_)) return;
-    if (rules.is_before_0_9) {  // Such a plan may have ended without a check, or after the first one.
+    // A plan from before 0.9.0 may have ended without a check, or after the first one.
+    if (check_answer(plan_, rules, {measure_on, sample, values_to_check(answer, rules), between}, result_) ||
+        !rules.is_at_boundary) {
       result_.wanted.clear();
       result_.early_runs.clear();
     } else {
@@ -309,7 +307,7 @@ class PlanSearch {
         known.push_back({made.number, trial.repetition, plan_run_of(*record)});
     if (known.size() < seeds.count) {
       result_.wanted.push_back(value);
-      if (hardware == Hardware::slower) return std::nullopt;
+      if (hardware != Hardware::as_described) return std::nullopt;
       result_.early_runs.insert(result_.early_runs.end(), known.begin(), known.end());
       return std::nullopt;
     }

@@ -55,8 +55,9 @@ enum ProbeValue : std::size_t {
   kProbeEnd
 };
 
-std::uint64_t probe_number(std::uint64_t nodes, std::uint64_t repetition, const std::vector<config::Override>& set) {
-  return search_trial_number(fmt::format("{} {}{}", nodes, repetition, text_of_changes(set)));
+std::uint64_t probe_number(const ProbeRequest& one) {
+  return search_trial_number(
+      fmt::format("{} {}{}{}", one.nodes, one.repetition, text_of_changes(one.set), mark_of(one.hardware)));
 }
 
 void append_target_values(const experiment::RunResult& result, const ScaleStudy& study,
@@ -86,13 +87,11 @@ std::string text_of_changes(const std::vector<config::Override>& set) {
   return text;
 }
 
-// A `stop_when` on time, bytes or faults only ends the run.
 std::optional<config::Condition> target_of(const ScaleStudy& study) {
   if (const std::optional<double> accuracy = study.options().target_accuracy)
     return config::Condition{.figure = "test_accuracy", .limit = *accuracy};
-  std::optional<config::Condition> stop = experiment::stop_condition(study.base());
-  if (stop && (stop->figure.starts_with("test_") || stop->figure.starts_with("train_"))) return stop;
-  return std::nullopt;
+  return experiment::is_target(study.base().stop_when.value_or("")) ? experiment::stop_condition(study.base())
+                                                                    : std::nullopt;
 }
 
 std::optional<Probe> probe_of(const TrialRecord& record) {
@@ -127,7 +126,8 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .shares_a_link = values[kProbeSharedLink] == 1.0,
                .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
                .parallel_efficiency = values[kProbeEfficiency],
-               .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)]};
+               .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)],
+               .facts = facts_of(record)};
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {
@@ -223,7 +223,7 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
     if (!limit && trial.repetition == 0) curve_[nodes] = probe_of(record);
     if (study.options().target_accuracy || limit == Limit::speed) continue;  // No relief gives equal speeds.
     if (limit && !lifted.contains(limit)) lifted[limit] = changes_without(*limit, base_of_size(study, nodes));
-    if (!limit || !lifted[limit].empty()) runs_.alias(probe_number(nodes, trial.repetition, lifted[limit]), record);
+    if (!limit || !lifted[limit].empty()) runs_.alias(probe_number({nodes, trial.repetition, lifted[limit]}), record);
   }
 }
 
@@ -231,13 +231,15 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
   if (simulator_ == nullptr || simulator_->options.stop.stop_requested()) return;
   std::vector<RunRequest> requests;
   std::map<std::uint64_t, std::size_t> places;  // by the number under the first seed
-  for (const auto& [nodes, repetition, set] : batch) {
-    const std::uint64_t number = probe_number(nodes, repetition, set), key = probe_number(nodes, 0, set);
+  for (const auto& [nodes, repetition, set, hardware] : batch) {
+    const std::uint64_t number = probe_number({nodes, repetition, set, hardware}),
+                        key = probe_number({nodes, 0, set, hardware});
     if (runs_.find(number) != nullptr) continue;
     const Trial trial{nodes, repetition, study_.base().seed + repetition};
     try {
       if (!places.contains(key)) {
-        experiment::ExperimentConfig changed = with_overrides(base_of_size(study_, nodes), set);
+        experiment::ExperimentConfig changed =
+            on_hardware(with_overrides(base_of_size(study_, nodes), set), hardware, set);
         changed.runtime.threads = study_.threads().back();
         skip_work(changed, study_.work_outline());
         places[key] = requests.size();
@@ -254,8 +256,7 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
 
 std::optional<Probe> Probes::run(const ProbeRequest& request) {
   prepare({&request, 1});
-  if (const TrialRecord* const record = runs_.find(probe_number(request.nodes, request.repetition, request.set)))
-    return probe_of(*record);
+  if (const TrialRecord* const record = runs_.find(probe_number(request))) return probe_of(*record);
   ++missing_;
   return std::nullopt;
 }

@@ -4,6 +4,7 @@
 
 #include "stakemine/study/limit_search.hpp"
 
+#include "study/judge.hpp"
 #include "study/search_runs.hpp"
 
 #include <array>
@@ -46,6 +47,7 @@ struct Probe {
   bool shares_a_link = false;                                      ///< as experiment::shares_a_link()
   std::vector<std::optional<double>> waits_s{};                    ///< [kProbeWaitColumns] means of a round
   std::optional<double> parallel_efficiency{}, participants{};     ///< the latter are the miners with work in a round
+  RunFacts facts{};
 };
 
 /// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.
@@ -66,6 +68,7 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
 struct ProbeRequest {
   std::uint64_t nodes = 0, repetition = 0;
   std::vector<config::Override> set{};
+  Hardware hardware = Hardware::as_described;
 };
 
 /// Equal changes have equal texts.

@@ -27,7 +27,11 @@ class RandomMemberFinder final : public config::JsonWriter {
  public:
   explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
   [[nodiscard]] bool has_found() const { return has_found_; }
+  [[nodiscard]] bool has_own_rule() const { return has_own_rule_; }
 
+  void choice(const config::ChosenMember& chosen) override {
+    if (chosen.family != &tasks::Task::family() && !chosen.member->is_built_in) has_own_rule_ = true;
+  }
   void key(std::string_view name) override {
     is_at_type_ = name == "type";
     is_at_scatter_ = name == "sigma";
@@ -48,7 +52,7 @@ class RandomMemberFinder final : public config::JsonWriter {
 
  private:
   std::string_view allocation_rule_;
-  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false;
+  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false, has_own_rule_ = false;
 };
 
 bool draws_faults(const network::FaultsConfig& faults) {
@@ -99,6 +103,12 @@ bool has_whole_quotas(const experiment::ExperimentConfig& config, const tasks::S
 }
 
 }  // namespace
+
+bool has_own_rule(const experiment::ExperimentConfig& config) {
+  RandomMemberFinder members{""};
+  experiment::write_config(config, members);
+  return members.has_own_rule();
+}
 
 bool has_random_draws(const experiment::ExperimentConfig& config) {
   const stake::AllocationConfig allocation = config.allocation_or_default();

@@ -12,5 +12,7 @@ namespace stakemine::study {
 /// that this function does not know, such as a user's own member of a family, counts as random. Draws that only choose
 /// among identical miners do not count. It takes as long as writing the config.
 [[nodiscard]] bool has_random_draws(const experiment::ExperimentConfig& config);
+/// Whether it names a user's member of a family, other than a task. Such code may draw numbers that ignore the seed.
+[[nodiscard]] bool has_own_rule(const experiment::ExperimentConfig& config);
 
 }  // namespace stakemine::study

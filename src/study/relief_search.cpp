@@ -98,7 +98,10 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
   auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
   // Finer shards give more miners work, and their results may cost more than the better balance gains.
   if (rounding.size() > 1 && judge_.gain({rounding.front()}) > judge_.gain(rounding)) rounding.resize(1);
-  for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}})
+  Candidates slowdowns = joined_changes(limits_);
+  std::erase_if(slowdowns, [](const Candidate& one) { return one.path.back() != "slowdown"; });
+  for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding},
+                                    std::pair{kStragglerLimit, slowdowns}})
     if (const auto factor = limit.empty() ? std::nullopt : judge_.factor(limit))
       gains.push_back({std::string{name}, *factor, overrides_of(limit)});
   return gains;
@@ -117,9 +120,11 @@ Change ReliefSearch::best_part(const Candidates& change, int depth) {
 std::vector<Change> ReliefSearch::search(bool is_largest) {
   constexpr std::size_t kMostLimits = 3;
   const double least_share = is_largest ? kSecondaryGain : kAlikeGain;
+  std::vector<Candidates> advisable = limits_;  // Nobody can choose to have no faults.
+  std::erase_if(advisable, [](const Candidates& one) { return one.front().limit() == "faults"; });
   std::vector<Change> tried;
-  judge_.prepare(limits_);
-  for (const Candidates& limit : limits_) tried.push_back(best_part(limit, 2));
+  judge_.prepare(advisable);
+  for (const Candidates& limit : advisable) tried.push_back(best_part(limit, 2));
   std::ranges::stable_sort(tried, std::greater<>{}, &Change::gain);
   // More shards are another job, so their gain must not hide the limits of this one.
   double best_gain = 0;
@@ -132,11 +137,11 @@ std::vector<Change> ReliefSearch::search(bool is_largest) {
 
   // Limits that hide each other gain only together.
   constexpr double kLeastCombinedGain = 1.25;
-  if (best_gain >= kClearGain || limits_.size() < 2) return changes;
-  const double gain = judge_.gain(joined_changes(limits_));
+  if (best_gain >= kClearGain || advisable.size() < 2) return changes;
+  const double gain = judge_.gain(joined_changes(advisable));
   if (gain < (changes.empty() ? kLeastCombinedGain : kClearGain * best_gain)) return changes;
   changes.push_back(
-      smallest(Narrowing{judge_, limits_, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
+      smallest(Narrowing{judge_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
   return changes;
 }
 

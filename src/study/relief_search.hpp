@@ -12,6 +12,7 @@
 namespace stakemine::study {
 
 inline constexpr double kLargestPurchase = 10;  ///< times today's value
+inline constexpr std::string_view kStragglerLimit = "stragglers";
 inline constexpr double kClearGain = 2;
 /// Changes gain alike if the weaker one has this share of the gain of the other.
 inline constexpr double kAlikeGain = 0.75;

@@ -45,6 +45,8 @@ class SearchRuns {
   static void check(std::span<const RunRequest> requests, config::InputFiles& inputs);
   /// Simulates the missing runs together. \param estimates [requests] or empty. \return whether all have a record now.
   bool prepare(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates = {});
+  /// Whether a batch was interrupted.
+  [[nodiscard]] bool is_stopped() const { return is_stopped_; }
   /// Null if the run is missing.
   [[nodiscard]] const TrialRecord* find(std::uint64_t number) const;
   /// Lets a record that the journal has under another number stand for this run.

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/sizing_search.hpp"
 
-#include "config/value_like.hpp"
-#include "study/confirmation.hpp"
 #include "study/design_guide.hpp"
 #include "study/design_space.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <exception>
-#include <functional>
 #include <numbers>
-#include <numeric>
 #include <utility>
 
 namespace stakemine::study {
@@ -67,7 +63,7 @@ class SizingSearch {
         space_(sweep),
         guide_(goal, space_) {}
 
-  SearchResult run() && {
+  SearchResult run(const std::optional<JudgeRules>& old_rules) && {
     try {
       explore();
       polish(goal_);
@@ -77,16 +73,11 @@ class SizingSearch {
         polish(goal_);
       }
       result_.chosen = best(goal_);
-      if (is_met(goal_)) {
-        check();
-        check_margin();
-      }
+      if (is_met(goal_)) check(old_rules);
       conclude();
     } catch (const RunsAreMissing&) {
       result_.chosen = best(goal_);
       result_.checks.clear();
-      result_.safer_checks.clear();
-      result_.slower_checks.clear();
     }
     return std::move(result_);
   }
@@ -331,120 +322,46 @@ class SizingSearch {
     complete(goal_);
   }
 
-  // The goal whose limits leave room for the difference that a failed check has shown. Absent if a run of it failed.
-  [[nodiscard]] std::optional<Goal> stricter_goal(Goal goal, const DesignCheck& failed) const {
+  // Searches with limits that leave room for the difference that a failed check has shown, and for so many errors.
+  std::optional<std::size_t> with_more_room(Goal& stricter, const DesignCheck& failed, double errors) {
     const std::optional<Criteria> fresh = criteria_of(goal_, failed.design);
     const std::optional<Criteria> searched = criteria_of(goal_, result_.designs[failed.index]);
     if (!fresh || !searched) return std::nullopt;
-    for (const std::size_t i : missed_requirements(goal_, *fresh)) {
+    const Sample sample = sample_of(goal_, failed.design);
+    for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
+      if (sample.claims[i].ruling() > failed.ruling) continue;
       const Requirement& requirement = goal_.requirements[i];
       const double room = std::abs((*fresh)[i + 1] - (*searched)[i + 1]) +
-                          (requirement.work ? 0 : error_of_mean(failed.design, requirement.figure.metric));
-      goal = goal.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -room : room));
+                          (requirement.work ? 0 : errors * error_of_mean(failed.design, requirement.figure.metric));
+      stricter = stricter.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -room : room));
     }
-    return goal;
+    search_briefly({stricter});
+    if (is_met(stricter)) polish(stricter);
+    return best(stricter);  // If no design leaves that much room, the closest one may still hold.
   }
 
-  [[nodiscard]] bool is_worth_a_check(std::size_t index) const {
-    return std::ranges::count(result_.checks, index, &DesignCheck::index) == 0 &&
-           std::ranges::count(result_.safer_checks, index, &DesignCheck::index) == 0 &&
-           standing_of(goal_, result_.designs[index]).meets();
+  std::size_t with_longer_limits(DesignPoint point) {
+    for (std::size_t axis = 0; axis < point.size(); ++axis) point[axis] = space_.axes()[axis].with_margin(point[axis]);
+    try_points({point});
+    return static_cast<std::size_t>(std::ranges::find(points_, point) - points_.begin());
   }
 
-  // Returns the best design that meets the goal under all seeds of the search, and has had no check.
-  std::optional<std::size_t> next_best() {
-    std::vector<std::size_t> order(result_.designs.size());
-    std::iota(order.begin(), order.end(), std::size_t{0});
-    std::ranges::stable_sort(order, std::less{}, [&](std::size_t i) { return standing_of(goal_, result_.designs[i]); });
-    for (const std::size_t index : order) {
-      if (Design& design = result_.designs[index]; !design.has_all_seeds && is_worth_a_check(index)) {
-        fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
-        design.has_all_seeds = true;
-      }
-      if (is_worth_a_check(index)) return index;
-    }
-    return std::nullopt;
-  }
-
-  [[nodiscard]] SeedRange new_seeds() const {
+  void check(const std::optional<JudgeRules>& old_rules) {
     constexpr std::uint64_t kFewestSeeds = 3;
-    return {seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
-  }
-
-  void check() {
-    constexpr std::size_t kMostChecks = 5;
-    constexpr double kMostSacrificed = 0.03;
-    const auto objective_of = [&](std::size_t index) {
-      return result_.designs[index].mean(goal_.objective.metric).value_or(0);
+    constexpr double kErrorsOfRoom = 4;
+    Goal stricter = goal_;
+    const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
+    const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
+      return runs_->fill({{{&design, seeds.first, seeds.count, hardware}}});
     };
-    const std::size_t first = result_.chosen.value_or(0);
-    std::size_t index = first;
-    std::optional<Goal> stricter = goal_;
-    std::vector<DesignCheck>* checks = &result_.checks;
-    const auto test = [&](SeedRange seeds) {
-      if (-goal_.gain(objective_of(index), objective_of(first)) > kMostSacrificed) checks = &result_.safer_checks;
-      checks->push_back({index, space_.design_at(points_[index])});
-      fill({{&checks->back().design, seeds.first, seeds.count}});
-      return standing_of(goal_, checks->back().design).meets() ? Evidence::held : Evidence::refuted;
+    const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
+      const bool is_late =
+          !failed.slower.runs.empty() && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
+      if (is_late || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
+      return with_more_room(stricter, failed, old_rules ? 1 : kErrorsOfRoom);
     };
-    const auto retreat = [&] {
-      stricter = stricter_goal(*stricter, checks->back());
-      if (!stricter || result_.checks.size() + result_.safer_checks.size() == kMostChecks) return false;
-      search_briefly({*stricter});
-      // If no design leaves that much room, the closest one may still hold.
-      if (is_met(*stricter)) polish(*stricter);
-      index = best(*stricter).value_or(index);
-      // A design that has lost nothing in the search also meets every stricter limit on losses.
-      if (!is_worth_a_check(index)) index = next_best().value_or(index);
-      return is_worth_a_check(index);
-    };
-    const SeedRange seeds = new_seeds();
-    if (confirm(seeds, seeds.count, test, retreat) == Evidence::held && checks != &result_.checks)
-      result_.safer = index;
-    result_.chosen = result_.checks.back().index;
-  }
-
-  // Returns the requirements that a design misses on slower hardware. Absent if it has no result there.
-  std::optional<std::vector<std::size_t>> misses_if_slower(std::size_t index, Design design) {
-    const bool has_runs = runs_->fill({{{&design, seeds_, new_seeds().count, Hardware::slower}}});
-    if (!has_runs && runs_->simulates()) throw RunsAreMissing{};
-    if (!has_runs) return std::nullopt;  // A plan before 0.9.0 has no such runs.
-    const auto criteria = criteria_of(goal_, result_.slower_checks.emplace_back(index, std::move(design)).design);
-    return criteria ? std::optional{missed_requirements(goal_, *criteria)} : std::nullopt;
-  }
-
-  // A condition that slower hardware misses even with very long time limits says nothing about their margin.
-  void check_margin() {
-    constexpr double kVeryLong = 4;
-    constexpr std::size_t kMostSteps = 4;
-    const std::size_t first = result_.safer.value_or(result_.chosen.value_or(0));
-    Design patient = space_.design_at(points_[first]);
-    if (std::ranges::none_of(patient.changes, sets_time_limit)) return;
-    for (config::Override& change : patient.changes)
-      if (sets_time_limit(change)) change.value = kVeryLong * config::number_in_base_unit(change.value);
-    const auto missed_anyway = misses_if_slower(first, std::move(patient));
-    for (std::size_t index = first, step = 0; missed_anyway && step < kMostSteps; ++step) {
-      const auto missed = misses_if_slower(index, space_.design_at(points_[index]));
-      result_.has_margin = missed && std::ranges::includes(*missed_anyway, *missed);
-      if (result_.has_margin && index != first) check_as_safer(index);
-      DesignPoint point = points_[index];
-      for (std::size_t axis = 0; axis < point.size(); ++axis)
-        point[axis] = space_.axes()[axis].with_margin(point[axis]);
-      if (result_.has_margin || point == points_[index]) return;
-      try_points({point});
-      index = static_cast<std::size_t>(std::ranges::find(points_, point) - points_.begin());
-    }
-  }
-
-  void check_as_safer(std::size_t index) {
-    DesignCheck fresh{index, space_.design_at(points_[index])};
-    fill({{&fresh.design, seeds_, new_seeds().count}});
-    Design& design = result_.designs[index];
-    if (!std::exchange(design.has_all_seeds, true)) fill({{.design = &design, .first = 1, .count = seeds_ - 1}});
-    result_.has_margin = standing_of(goal_, fresh.design).meets();
-    if (!result_.has_margin) return;
-    result_.safer_checks.push_back(std::move(fresh));
-    result_.safer = index;
+    const SeedRange seeds{seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
+    if (!check_designs(goal_, seeds, {config, add_runs, propose, old_rules}, result_)) throw RunsAreMissing{};
   }
 
   // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.
@@ -476,14 +393,9 @@ class SizingSearch {
 
 }  // namespace
 
-const DesignCheck* SearchResult::slower_check_of(std::optional<std::size_t> index) const {
-  for (std::size_t i = 1; i < slower_checks.size(); ++i)
-    if (slower_checks[i].index == index) return &slower_checks[i];
-  return nullptr;
-}
-
-SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs) {
-  return SizingSearch{sweep, goal, runs}.run();
+SearchResult search_designs(const Sweep& sweep, const Goal& goal, DesignRuns& runs,
+                            const std::optional<JudgeRules>& old_rules) {
+  return SizingSearch{sweep, goal, runs}.run(old_rules);
 }
 
 }  // namespace stakemine::study

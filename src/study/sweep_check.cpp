@@ -1,54 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/sweep_check.hpp"
 
-#include "stakemine/study/limit_search.hpp"
-
-#include "study/search_runs.hpp"
-
 #include <algorithm>
-#include <utility>
 
 namespace stakemine::study {
 namespace {
 
-constexpr std::uint64_t kFirstCheckTrial = std::uint64_t{1} << 62U;
+// From here on, each pass over the grid has a block of numbers for each kind of hardware.
+constexpr std::uint64_t kFirstCheckTrial = std::uint64_t{1} << 62U, kKindsOfHardware = 3;
 static_assert(is_search_trial(kFirstCheckTrial));
 
-}  // namespace
-
+// Each pass adds this to the seeds.
 std::uint64_t seed_shift_of(const Sweep& sweep) {
   const std::uint64_t repetitions = sweep.sweep_config().repetitions;
   std::uint64_t least = sweep.first_seed(), most = least;
-  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell) {
-    const std::uint64_t first = sweep.trial(cell * repetitions).seed;
-    least = std::min(least, first);
-    most = std::max(most, first);
+  std::uint64_t stride = sweep.trial_count();
+  for (const config::Axis& axis : sweep.axes()) {
+    stride /= axis.points.size();
+    for (std::size_t point = 0; point < axis.points.size(); ++point) {
+      least = std::min(least, sweep.trial(point * stride).seed);
+      most = std::max(most, sweep.trial(point * stride).seed);
+    }
   }
   return most - least + repetitions;
 }
 
-std::vector<TrialRecord> take_check_records(const Sweep& sweep, std::vector<TrialRecord>& records) {
-  std::vector<TrialRecord> taken;
-  for (const TrialRecord& record : records)
-    if (is_search_trial(record.trial) && record.trial - kFirstCheckTrial < sweep.trial_count())
-      taken.emplace_back(record).trial -= kFirstCheckTrial;
-  std::erase_if(records, [](const TrialRecord& record) { return is_search_trial(record.trial); });
-  return taken;
+}  // namespace
+
+RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds, Hardware hardware) {
+  const std::uint64_t repetitions = sweep.sweep_config().repetitions, shift = seed_shift_of(sweep);
+  RunRequest request{[=, &sweep] { return on_hardware(sweep.config(cell), hardware, sweep.axis_changes(cell)); }};
+  for (std::uint64_t k = seeds.first; k < seeds.end(); ++k) {
+    const std::uint64_t index = cell * repetitions + k % repetitions, pass = k / repetitions;
+    const std::uint64_t block = (pass - 1) * kKindsOfHardware + static_cast<std::uint64_t>(hardware);
+    request.runs.push_back({kFirstCheckTrial + block * sweep.trial_count() + index, sweep.trial(index)});
+    request.runs.back().trial.seed += pass * shift;
+  }
+  return request;
 }
 
-bool run_check(const Sweep& sweep, const std::vector<std::uint64_t>& trials, const std::vector<CellEstimate>& estimates,
-               Journal& journal, StudyOptions options) {
+std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const TrialRecord> records,
+                                         std::vector<Trial>& trials) {
   const std::uint64_t shift = seed_shift_of(sweep);
-  std::vector<RunRequest> requests;
-  std::vector<CellEstimate> of_requests;
-  for (const std::uint64_t index : trials) {
-    Trial trial = sweep.trial(index);
-    trial.seed += shift;
-    requests.push_back({[&sweep, trial] { return sweep.config(trial.cell); }, {{kFirstCheckTrial + index, trial}}});
-    of_requests.push_back(estimates[trial.cell]);
+  for (Trial& trial : trials) trial.seed += shift;
+  std::vector<TrialRecord> repeated;
+  for (const TrialRecord& record : records) {
+    const std::uint64_t number = record.trial - kFirstCheckTrial, block = number / sweep.trial_count();
+    if (block % kKindsOfHardware != 0 || (block > 0 && !sweep.sweep_config().has_goal())) continue;
+    repeated.emplace_back(record).trial = block == 0 ? number : trials.size();
+    const Trial first = trials[number % sweep.trial_count()];
+    if (const std::uint64_t passes = block / kKindsOfHardware; passes > 0)
+      trials.push_back(
+          {first.cell, first.repetition + passes * sweep.sweep_config().repetitions, first.seed + passes * shift});
   }
-  SearchRuns runs{{&journal, std::move(options), std::bind_front(&Sweep::measure, &sweep), sweep.wanted_rounds()}};
-  return runs.prepare(requests, std::move(of_requests));
+  return repeated;
 }
 
 }  // namespace stakemine::study

@@ -2,24 +2,21 @@
 /// Repeats trials of a sweep under seeds that it has not used, because the best of many cells looks better than it is.
 #pragma once
 
-#include "stakemine/study/journal.hpp"
-#include "stakemine/study/sweep.hpp"
+#include "stakemine/study/limit_search.hpp"
 
-#include <cstdint>
-#include <vector>
+#include "study/judge.hpp"
+#include "study/search_runs.hpp"
 
 namespace stakemine::study {
 
-/// The number that a check adds to the seed of each trial. Trials that shared a seed share the new one too.
-[[nodiscard]] std::uint64_t seed_shift_of(const Sweep& sweep);
+/// The runs of a cell under these repetitions, which lie beyond the sweep's own. Trials that shared a seed share the
+/// new ones too.
+[[nodiscard]] RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds,
+                                       Hardware hardware = Hardware::as_described);
 
-/// Removes the records of a check from those of a journal. Returns them with the numbers of the trials that they
-/// repeat.
-std::vector<TrialRecord> take_check_records(const Sweep& sweep, std::vector<TrialRecord>& records);
-
-/// Repeats these trials, and appends their records to the sweep's journal. \param estimates [cells] \return false if it
-/// was interrupted.
-[[nodiscard]] bool run_check(const Sweep& sweep, const std::vector<std::uint64_t>& trials,
-                             const std::vector<CellEstimate>& estimates, Journal& journal, StudyOptions options);
+/// Returns the records of a check on the hardware of the config, numbered by their places in `trials`.
+/// \param trials those of the sweep. Each gets its first new seed, and a goal's further ones are appended.
+[[nodiscard]] std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const TrialRecord> records,
+                                                       std::vector<Trial>& trials);
 
 }  // namespace stakemine::study

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The tightest time limit lies at a cliff: if the real network is a little slower than the model, most updates are
-/// late. New seeds do not show this, so a plan also tests a time limit on slower hardware.
+/// late. New seeds do not show this, so the judge also tests a time limit on slower hardware.
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace stakemine::config {
@@ -15,7 +16,9 @@ struct ExperimentConfig;
 
 namespace stakemine::study {
 
-enum class Hardware : std::uint8_t { as_described, slower };
+enum class Hardware : std::uint8_t { as_described, slower, slower_with_long_limits };
+/// Tells the runs on this hardware apart in a journal.
+[[nodiscard]] const char* mark_of(Hardware hardware);
 
 /// The slower hardware has this share of every bandwidth and every computing speed.
 inline constexpr double kSlowerSpeed = 0.85;
@@ -26,7 +29,10 @@ inline constexpr const char* kOnSlowerHardware = "with links and computers that 
 /// Whether the change gives such a field a time.
 [[nodiscard]] bool sets_time_limit(const config::Override& change);
 
-/// Latencies and the times of faults stay as they are. \throws UserError for a user's own network model.
-[[nodiscard]] experiment::ExperimentConfig on_slower_hardware(experiment::ExperimentConfig config);
+/// False for a user's own network model.
+[[nodiscard]] bool can_be_slowed(experiment::ExperimentConfig config);
+/// Latencies and the times of faults stay as they are. \param changes have set the time limits in question.
+[[nodiscard]] experiment::ExperimentConfig on_hardware(experiment::ExperimentConfig config, Hardware hardware,
+                                                       std::span<const config::Override> changes);
 
 }  // namespace stakemine::study

@@ -89,6 +89,7 @@ double slowdown_by_first_half(const std::vector<experiment::RoundRecord>& rounds
 
 bool is_decided_by_start(const experiment::RunResult& result) {
   constexpr double kMuchMore = 1.25, kNotable = 1.05;
+  if (result.summary.stop_when && result.summary.stop_when->reached) return false;  // It would stop there again.
   const protocol::RoundTotals& totals = result.totals;
   if (const protocol::MetricTotal& staleness = totals["staleness_mean"]; staleness.rounds > 0) {
     // An assignment lasts as many rounds as its update is stale. Each miner ends the run with about half of one that

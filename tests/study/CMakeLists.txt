@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_test(NAME study_test
   SOURCES cell_summary_test.cpp journal_test.cpp limits_test.cpp scale_test.cpp sweep_test.cpp
-          limit_search_test.cpp relief_test.cpp tree_advice_test.cpp tree_runs_test.cpp confirmation_test.cpp
+          limit_search_test.cpp relief_test.cpp tree_advice_test.cpp tree_runs_test.cpp judge_test.cpp
           figure_estimate_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.

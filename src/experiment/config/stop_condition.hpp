@@ -23,4 +23,11 @@ void check_stop_when(const ExperimentConfig& config, config::Reader& reader);
 /// Whether the column counts faults of messages. In asynchronous mode, those of a round are known only later.
 [[nodiscard]] bool stops_on_faults(const ExperimentConfig& config);
 
+/// Whether this `stop_when` is a quality of the model, so that runs are ranked by their time to reach it. One on time,
+/// bytes or faults only ends the run.
+[[nodiscard]] inline bool is_target(std::string_view stop_when) {
+  const std::string_view figure = config::figure_of_condition(stop_when);
+  return figure.starts_with("test_") || figure.starts_with("train_");
+}
+
 }  // namespace stakemine::experiment

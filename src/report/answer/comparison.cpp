@@ -8,6 +8,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/config/stop_condition.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
@@ -83,15 +84,25 @@ Clause mean_in_group(const SeedGroup& group, std::string_view path, const ValueO
   return mean_text(path, values, group.size());
 }
 
+// Whether all runs stop at the same quality, and one has reached it.
+bool race_to_target(const std::vector<StoredRun>& runs) {
+  const auto stop = [](const StoredRun& run) { return run.result.summary.stop_when.value_or(experiment::StopReport{}); };
+  const std::string target = stop(runs.front()).condition;
+  return experiment::is_target(target) && std::ranges::any_of(runs, &experiment::StopReport::reached, stop) &&
+         std::ranges::all_of(runs, [&](const StoredRun& run) { return stop(run).condition == target; });
+}
+
 // Runs of different tasks have only their time in common.
 std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
   std::vector<Judgement> judgements;
   for (const StoredRun& run : runs) judgements.push_back(experiment::judge(run.result.summary));
   const experiment::Measure first = judgements.front().measure;
-  if (std::ranges::all_of(judgements, [&](const Judgement& one) { return one.measure == first; })) return judgements;
+  const bool is_race = race_to_target(runs);
+  if (!is_race && std::ranges::count(judgements, first, &Judgement::measure) == std::ssize(runs)) return judgements;
   for (std::size_t run = 0; run < runs.size(); ++run) {
     judgements[run].measure = experiment::Measure::time;
     judgements[run].value = runs[run].result.summary.virtual_time_s;
+    if (is_race && !runs[run].result.summary.stop_when->reached) judgements[run].value.reset();
   }
   return judgements;
 }
@@ -104,7 +115,7 @@ std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, cons
   const auto reaches_stop = [](const StoredRun& run) {
     return run.result.summary.stop_when && run.result.summary.stop_when->reached;
   };
-  if (std::ranges::all_of(runs, reaches_stop)) figures.push_back({"stop_when/reached"});
+  if (std::ranges::all_of(runs, reaches_stop) || race_to_target(runs)) figures.push_back({"stop_when/reached"});
   const bool all_have_flop =
       std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop.has_value(); });
   std::vector<bool> does_less(groups.size());
@@ -244,7 +255,7 @@ std::string best_of_runs(const std::vector<StoredRun>& runs, const std::vector<S
     return start + (names.size() > kMostNamed ? plural(names.size(), "other") : listed_words(names));
   };
   return fmt::format("{} {}{}: {}, {}{}{}{}{}{}{}.", figure.better == Better::higher ? "Highest" : "Lowest",
-                     label_among(runs, figure.path),
+                     race_to_target(runs) ? "time to the target" : label_among(runs, figure.path),
                      std::ranges::count(does_less, true) > 0 ? " of the runs with the most useful work" : "",
                      rows[best_row].name, number_cell(figure.path, best.value, best.interval).text,
                      harms_of(rows[best_row], rivals, by_time ? "round_s" : figure.path), others("; tied with ", tied),
@@ -300,7 +311,7 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
                          ? std::nullopt
                          : std::optional{statistics::mean(own_s) / statistics::mean(first_s)});
   }
-  table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
+  if (!race_to_target(runs)) table.add_ratios(figure_of("round_s").label, "ratio to first", ratios);
   add_differing_columns(runs, groups, table);
   table.add_column("folder", std::move(folders));
   Findings findings{plural(runs.size(), "run") +

@@ -9,7 +9,6 @@
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/time_limits.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -39,8 +38,6 @@ class DesignFindings {
     constexpr std::size_t kMostDetailed = 200;
     const Designs shown = worth_showing();
     findings_.add(table_of(shown));
-    if (std::ranges::any_of(shown, [&](const study::Design* one) { return study_->verdict_on(*one) == kTooClose; }))
-      basis("check", say("{}: meets the conditions, but with less room than new seeds call for.", kTooClose));
     if (has_ended_ && study_->is_met()) findings_.add(table_of_limits());
     findings_.add("choice", FindingRank::answer, verdict());
     if (study_->is_met()) add_check();
@@ -71,10 +68,9 @@ class DesignFindings {
       const study::Standing own = study::standing_of(*goal_, *one);
       const auto index = static_cast<std::size_t>(one - study_->result.designs.data());
       const bool is_telling = own.meets()
-                                  ? one->has_all_seeds
+                                  ? one->has_all_seeds && study_->verdict_on(*one) != kTooClose
                                   : own.tier == has_no_result || !best.meets() || own.objective < best.objective;
-      if ((is_telling && !one->runs.empty() && room[own.tier]-- > 0) || index == study_->result.chosen ||
-          index == study_->result.safer)
+      if ((is_telling && !one->runs.empty() && room[own.tier]-- > 0) || index == study_->result.chosen)
         shown.push_back(one);
     }
     return shown;
@@ -82,7 +78,8 @@ class DesignFindings {
 
   [[nodiscard]] SearchRows rows_of(const Designs& designs) const {
     SearchRows rows;
-    for (const study::Design* one : designs) rows.add("`" + study_->name_of(*one) + "`", one->runs);
+    for (const study::Design* one : designs)
+      rows.add("`" + study_->name_of(*one) + "`", one->runs).is_rejected = study_->is_met() && one != &chosen();
     return rows;
   }
 
@@ -165,79 +162,50 @@ class DesignFindings {
     if (!study_->is_met())
       return say("No design that was tried{} meets all conditions. Closest: `{}`, which {}.", so_far,
                  study_->name_of(chosen()), study_->fault_of(chosen()));
+    const auto& checks = study_->result.checks;
+    const bool is_safer = checks.size() > 1 && checks.back().ruling == study::Ruling::confirmed;
     Designs meeting{&chosen()};
     std::map<Place, std::vector<std::string>> names;
     for (const study::Design* one : ranked_)
       if (is_rival(*one)) names[place_of(*meeting.emplace_back(one))].push_back(study_->name_of(*one));
     return say("{} {}{}{}: `{}`{}, {}{}{}", goal_->direction == study::PlanGoal::least ? "Lowest" : "Highest",
-               head_of_figure(goal_->objective.path), goal_->requirements.empty() ? "" : " within the conditions",
+               head_of_figure(goal_->objective.path),
+               goal_->requirements.empty() ? ""
+               : is_safer                  ? " safely within the conditions"
+                                           : " within the conditions",
                so_far, study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
                mean(chosen(), goal_->objective.metric), rows_of(meeting).harms_of_first(asked_),
                close_rivals(names[Place::tie], names[Place::undecided], chosen().estimate(goal_->objective.metric)));
   }
 
-  // Seeds that agree prove little if faults strike by chance, because all of them may have escaped.
-  [[nodiscard]] bool may_hide_rare_loss(const study::Requirement& requirement, const study::Design& fresh) const try {
-    if (requirement.is_implied || !fresh.mean(requirement.figure.metric)) return false;
-    const auto value_of = [&](const study::DesignRun& run) { return run.values[requirement.figure.metric]; };
-    return std::ranges::count(fresh.runs, value_of(fresh.runs.front()), value_of) == std::ssize(fresh.runs) &&
-           study::has_rare_faults(study_->sweep->config_with(fresh.changes));
-  } catch (const UserError&) {  // A file of the config may be gone.
-    return false;
-  }
-
-  [[nodiscard]] Clause doubts_about(const study::Design& fresh) const {
-    std::vector<Clause> doubts;
-    for (const study::Requirement& one : goal_->requirements)
-      if (study::may_hold_by_chance(one, fresh) || may_hide_rare_loss(one, fresh))
-        doubts.push_back(say("`{}` may hold only by chance", one.text));
-    if (doubts.empty() && fresh.estimate(goal_->objective.metric).may_hide_rare_fault)
-      return "faults strike by chance, and these seeds may have missed a rare one";
-    return join_clauses(doubts, "; ");
+  [[nodiscard]] Clause text_of(const study::DesignCheck& check) const {
+    using enum study::Ruling;
+    std::vector<Clause> reasons;
+    if (check.ruling == refuted) reasons = {"it " + study_->fault_of(check.design)};
+    if (check.ruling == no_margin) reasons = {"it " + study_->fault_of(check.slower, &check.long_limits)};
+    const study::Sample sample = study::sample_of(*goal_, check.design);
+    for (std::size_t i = 0; check.ruling == by_chance && i < goal_->requirements.size(); ++i)
+      if (sample.claims[i].ruling() == by_chance)
+        reasons.push_back(say("`{}` may hold only by chance", goal_->requirements[i].text));
+    return ruling_text(check.ruling, check.design.runs.size(),
+                       check.slower.runs.empty() ? study::Hardware::as_described : study::Hardware::slower,
+                       join_clauses(reasons, "; "));
   }
 
   void add_check() {
-    using enum study::Evidence;
-    const study::SearchResult& result = study_->result;
-    if (result.checks.empty()) return add_evidence(findings_, missing, 0, "");
-    const study::Design& fresh = result.checks.back().design;
-    const Clause doubts = doubts_about(fresh);
-    const study::DesignCheck* const slower = result.slower_check_of(result.chosen);
-    if (const std::string fault = study_->fault_of(fresh); !fault.empty()) {
-      add_evidence(findings_, refuted, fresh.runs.size(), "it " + fault);
-    } else if (slower != nullptr && !result.holds_if_slower(result.chosen)) {
-      findings_.add("margin", FindingRank::answer,
-                    say("No margin: {}, it {}.", study::kOnSlowerHardware,
-                        study_->fault_of(slower->design, &result.slower_checks.front().design)));
-    } else {
-      const bool is_single = fresh.estimate(goal_->objective.metric).rests_on_one_seed();
-      add_evidence(findings_, doubts.text.empty() && !is_single ? held : undecided, fresh.runs.size(), doubts);
+    const study::DesignCheck none, *const own = study_->result.check_of(study_->result.chosen);
+    const study::DesignCheck& check = own != nullptr ? *own : none;
+    add_ruling(findings_, check.ruling, text_of(check));
+    if (std::ranges::any_of(chosen().changes, study::sets_time_limit)) {
+      if (check.slower.runs.empty())
+        basis("margin", say("Its time limit was not tested {}.", study::kOnSlowerHardware));
+      if (check.ruling == study::Ruling::no_margin) basis("margin", "Allow longer time limits.");
+      findings_.keep("margin", FindingRank::basis, text_of(check));
     }
-    add_margin(result.safer ? result.safer : result.chosen);
-    if (!result.safer) return;
-    const study::Design &safer = result.designs[*result.safer], &checked = result.safer_checks.back().design;
-    findings_.add(
-        "check", FindingRank::answer,
-        say("Safer: `{}`, {}, which held on {}.", study_->name_of(safer), mean(safer, goal_->objective.metric),
-            join_clauses({plural(checked.runs.size(), "new seed"), doubts_about(checked)}, ", but ")));
-  }
-
-  // Says whether the time limits of the recommended design leave room for errors of the model.
-  void add_margin(std::optional<std::size_t> index) {
-    const study::SearchResult& result = study_->result;
-    const std::vector<config::Override>& changes = result.designs[index.value_or(0)].changes;
-    const auto limit = std::ranges::find_if(changes, study::sets_time_limit);
-    if (limit == changes.end()) return;
-    const std::string pointer = config::pointer_of(limit->path);
-    const char* const whose = result.safer ? " of the safer design" : "";
-    if (result.slower_check_of(index) == nullptr)
-      basis("margin", say("`{}` was not tested {}; a plan of this one field finds its margin.", pointer,
-                          study::kOnSlowerHardware));
-    else if (result.holds_if_slower(index))
-      basis("margin", say("`{}`{} is also long enough {}.", pointer, whose, study::kOnSlowerHardware));
-    else
-      basis("margin", say("No tried value of `{}`{} held both on new seeds and {}; allow longer ones.", pointer, whose,
-                          study::kOnSlowerHardware));
+    for (const study::DesignCheck& other : study_->result.checks)
+      if (&other != own)
+        findings_.add("check", FindingRank::detail, say("`{}`. {}", study_->name_of(other.design), text_of(other)),
+                      "rejected");
   }
 
   void add_facts() {

@@ -8,6 +8,7 @@
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/sweep_check.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -17,6 +18,29 @@
 
 namespace stakemine::report {
 namespace {
+
+study::DesignRun run_of_sweep(const SweepReport& report, const study::TrialRecord& record, std::uint64_t seed) {
+  study::DesignRun run = study::DesignRun::of(record, seed);
+  if (!record.failure.empty()) return run;
+  const TrialJudgement judgement = judgement_in(record.values, report.result.measures.size());
+  run.outcome = judgement.outcome;
+  run.lost_share = judgement.lost_share.value_or(0);
+  return run;
+}
+
+// If runs are missing, as in the journals from before 0.10.0, the ruling on the others stands.
+void check_cells_of_goal(const SweepReport& report, study::SearchRuns& runs, DesignStudy& designs) {
+  const auto fill = [&](std::size_t cell, study::Design& design, study::SeedRange seeds, study::Hardware hardware) {
+    const study::RunRequest request = study::check_request(*report.sweep, cell, seeds, hardware);
+    if (!runs.prepare({&request, 1})) return false;
+    for (const auto& [number, trial] : request.runs)
+      design.runs.push_back(run_of_sweep(report, *runs.find(number), trial.seed));
+    return true;
+  };
+  const auto config = [&](std::size_t cell) { return report.sweep->config(cell); };
+  const std::uint64_t seeds = report.sweep->sweep_config().repetitions;
+  (void)study::check_designs(designs.goal, {seeds, seeds}, {config, fill}, designs.result);
+}
 
 std::vector<study::Design> designs_of_cells(const SweepReport& report) {
   const study::Sweep& sweep = *report.sweep;
@@ -31,18 +55,7 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
     if (!record.failure.empty() && sweep.skips(trial.cell)) {
       design.refusal = sweep.refusal_of(design.changes);
     } else {
-      design.runs.push_back({.seed = trial.seed,
-                             .failure = record.failure,
-                             .values = record.values,
-                             .row = row,
-                             .key_figures = record.key_figures,
-                             .notes = record.notes,
-                             .figures = record.figures});
-      if (record.failure.empty()) {
-        const TrialJudgement judgement = judgement_in(record.values, report.result.measures.size());
-        design.runs.back().outcome = judgement.outcome;
-        design.runs.back().lost_share = judgement.lost_share.value_or(0);
-      }
+      design.runs.emplace_back(run_of_sweep(report, record, trial.seed)).row = row;
       design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
     }
     ++row;
@@ -55,8 +68,8 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
 std::uint64_t DesignStudy::run_count() const {
   std::uint64_t count = 0;
   for (const study::Design& design : result.designs) count += design.runs.size();
-  for (const auto* checks : {&result.checks, &result.safer_checks, &result.slower_checks})
-    for (const study::DesignCheck& check : *checks) count += check.design.runs.size();
+  for (const study::DesignCheck& check : result.checks)
+    count += check.design.runs.size() + check.slower.runs.size() + check.long_limits.runs.size();
   return count;
 }
 
@@ -121,7 +134,8 @@ std::string DesignStudy::fault_of(const study::Design& design, const study::Desi
   }
   std::vector<std::size_t> misses = study::missed_requirements(goal, *criteria);
   if (const auto of_peer = peer != nullptr ? study::criteria_of(goal, *peer) : std::nullopt)
-    for (const std::size_t shared : study::missed_requirements(goal, *of_peer)) std::erase(misses, shared);
+    for (const std::size_t shared : study::missed_requirements(goal, *of_peer))
+      if (misses.size() > 1) std::erase(misses, shared);
   std::vector<std::string> texts;
   for (const std::size_t missed : misses)
     texts.push_back(goal.requirements[missed].text +
@@ -129,13 +143,14 @@ std::string DesignStudy::fault_of(const study::Design& design, const study::Desi
   return texts.empty() ? "" : "misses " + listed_words(texts);
 }
 
-// Only the check under new seeds makes a plan pass over a better design that has all seeds and meets the goal.
+// Only the check under new seeds makes a study pass over a better design that has all seeds and meets the goal.
 std::string_view DesignStudy::verdict_on(const study::Design& design) const {
   const study::Standing standing = study::standing_of(goal, design);
   if (!standing.meets()) return "misses";
   if (!design.has_all_seeds) return "meets, but lacks seeds";
   if (&design == &chosen_design()) return "chosen";
-  return standing < study::standing_of(goal, chosen) ? kTooClose : "meets";
+  const bool has_failed = result.check_of(static_cast<std::size_t>(&design - result.designs.data())) != nullptr;
+  return has_failed || standing < study::standing_of(goal, chosen) ? kTooClose : "meets";
 }
 
 std::vector<std::size_t> DesignStudy::telling_requirements() const {
@@ -167,15 +182,15 @@ void complete_study(DesignStudy& designs) {
     if (designs.caveat.empty()) designs.caveat = why_unfit(path, make_config, designs.sweep->axes());
 }
 
-DesignStudy designs_of_sweep(const SweepReport& report) {
+DesignStudy designs_of_sweep(const SweepReport& report, study::SearchRuns* runs) {
   DesignStudy designs{.sweep = report.sweep, .goal = read_goal(*report.sweep), .metrics = report.result.measures};
   designs.result.designs = designs_of_cells(report);
   study::find_most_work(designs.goal, designs.result.designs);
   designs.result.chosen = study::best_design(designs.goal, designs.result.designs);
+  if (study::SearchRuns stored{report.check_records};
+      report.is_complete && study::standing_of(designs.goal, designs.chosen_design()).meets())
+    check_cells_of_goal(report, runs != nullptr ? *runs : stored, designs);
   complete_study(designs);
-  if (const std::size_t cell = designs.result.chosen.value_or(0); report.check && designs.is_met())
-    if (study::Design fresh = designs_of_cells(*report.check)[cell]; fresh.has_all_seeds)
-      designs.result.checks.push_back({.index = cell, .design = std::move(fresh)});
   if (report.is_complete)
     designs.result.outcome = designs.is_met() ? study::PlanOutcome::found : study::PlanOutcome::out_of_reach;
   return designs;

@@ -21,7 +21,7 @@ struct DesignStudy {
   const study::Sweep* sweep = nullptr;  ///< must outlive this
   study::Goal goal{};
   std::vector<std::string> metrics{};  ///< the names of their columns
-  /// A sweep has a design for each cell, and at most one check.
+  /// A sweep has a design for each cell.
   study::SearchResult result{};
   bool is_plan = false;
 
@@ -60,8 +60,8 @@ struct DesignStudy {
 };
 
 void complete_study(DesignStudy& designs);
-/// Requires a sweep with a goal.
-[[nodiscard]] DesignStudy designs_of_sweep(const SweepReport& report);
+/// Requires a sweep with a goal. \param runs if given, it simulates what the check lacks.
+[[nodiscard]] DesignStudy designs_of_sweep(const SweepReport& report, study::SearchRuns* runs = nullptr);
 
 [[nodiscard]] Findings findings_of(const DesignStudy& designs);
 

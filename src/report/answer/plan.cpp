@@ -12,7 +12,6 @@
 #include "report/text/judgement_words.hpp"
 #include "study/plan_endings.hpp"
 #include "study/plan_figures.hpp"
-#include "study/time_limits.hpp"
 #include "study/useful_work.hpp"
 
 #include <algorithm>
@@ -69,26 +68,48 @@ class PlanFindings {
   explicit PlanFindings(const PlanReport& report) : report_(&report), plan_(&report.plan), result_(&report.result) {
     conditions_.insert(conditions_.begin(), report.condition);
     for (const config::Condition& condition : conditions_) paths_.push_back(condition.figure);
+    if (const auto& advised = result_->advised) {
+      std::erase_if(attempts_, [&](const PlanAttempt& one) { return one.number == advised->number; });
+      attempts_.push_back(*advised);
+    }
     std::ranges::sort(attempts_, {}, &PlanAttempt::number);
   }
 
   Findings find() && {
-    SearchRows rows;
-    for (const PlanAttempt& attempt : attempts_) rows.add(value_of_attempt(attempt.value), attempt.runs);
-    findings_.add(table(rows));
+    std::vector<PlanAttempt> shown = attempts_;
+    std::erase_if(shown, [this](const PlanAttempt& one) { return is_too_close(one); });
+    findings_.add(table(shown));
     findings_.add("plan", FindingRank::answer, verdict());
     if (result_->meets && result_->outcome != study::PlanOutcome::unfinished) add_check();
     if (result_->implies_stop) findings_.add("implied", FindingRank::line, kStopRule);
     if (result_->compares_work) findings_.add("loss", FindingRank::line, work_rule(), "implied");
-    add_notes(findings_, rows.rows());
+    add_notes(findings_, rows_of(attempts_).rows());
     add_warnings();
+    if (shown.size() < attempts_.size()) findings_.add(table(attempts_), FindingRank::detail);
     return std::move(findings_);
   }
 
  private:
+  [[nodiscard]] bool is_advised(const PlanAttempt& one) const {
+    return result_->advised && one.number == used_->number;
+  }
+
+  // Whether it met the conditions in the search, but lies before the value that the judge has accepted.
+  [[nodiscard]] bool is_too_close(const PlanAttempt& one) const {
+    return result_->advised && one.meets &&
+           (plan_->goal == study::PlanGoal::least ? one.number < used_->number : one.number > used_->number);
+  }
+
+  [[nodiscard]] SearchRows rows_of(const std::vector<PlanAttempt>& attempts) const {
+    SearchRows rows;
+    for (const PlanAttempt& one : attempts)
+      rows.add(value_of_attempt(one.value), one.runs).is_rejected = used_ && one.number != used_->number;
+    return rows;
+  }
+
   [[nodiscard]] Clause mean(const PlanAttempt& attempt, std::size_t index) const {
     const std::vector<study::Observation> values = study::observations_of(attempt, index);
-    const MeanColumn column{paths_[index], report_->currency, "plan.csv",
+    const MeanColumn column{paths_[index], report_->currency, is_advised(attempt) ? "" : "plan.csv",
                             index == 0 ? "figure" : fmt::format("figure_{}", index + 1), conditions_[index].limit};
     return column.cell(values, attempt.runs.size(), config::Value::make_object({{"value", attempt.number}}))
         .of(value_of_attempt(attempt.value));
@@ -115,15 +136,17 @@ class PlanFindings {
     return attempt.loses_too_much ? "too little useful work" : "";
   }
 
-  [[nodiscard]] ResultTable table(const SearchRows& rows) const {
+  [[nodiscard]] ResultTable table(const std::vector<PlanAttempt>& attempts) const {
+    const SearchRows rows = rows_of(attempts);
     ResultTable table{.topic = "values"};
     table.add_column(plan_->pointer, rows.rows(), [](const RowRuns& row) { return row.name; });
     for (std::size_t i = 0; i < paths_.size(); ++i)
       if (is_first_on_figure(i))
-        table.add_column(head_of_figure(paths_[i]), attempts_, [&](const PlanAttempt& one) { return mean(one, i); });
+        table.add_column(head_of_figure(paths_[i]), attempts, [&](const PlanAttempt& one) { return mean(one, i); });
     add_key_columns(table, rows.rows(), paths_, report_->currency);
-    table.add_column("result", attempts_, [&](const PlanAttempt& one) -> std::string {
+    table.add_column("result", attempts, [&](const PlanAttempt& one) -> std::string {
       if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
+      if (is_too_close(one)) return "too close";
       const auto misses = std::ranges::count_if(one.runs, [&](const study::PlanRun& run) {
         for (std::size_t i = 0; i < conditions_.size(); ++i)
           if (!conditions_[i].holds(value_of_plan_run(run, i).value_or(NAN))) return true;
@@ -135,7 +158,7 @@ class PlanFindings {
   }
 
   [[nodiscard]] Clause verdict() const {
-    const auto &meets = result_->meets, &fails = result_->fails;
+    const auto &meets = used_, &fails = result_->fails;
     std::string require = plan_->require;
     for (const std::string& text : plan_->also_require.value_or(std::vector<std::string>{}))
       require += "` and `" + text;
@@ -151,9 +174,10 @@ class PlanFindings {
     SearchRows meeting;
     meeting.add("", meets->runs);
     for (const PlanAttempt& one : attempts_)
-      if (one.meets) meeting.add("with " + value_of_attempt(one.value), one.runs);
-    return say("{} `{}` with `{}`: {}{}, {}{}.", plan_->goal == study::PlanGoal::least ? "Least" : "Largest",
-               plan_->pointer, require, value_of_attempt(meets->value), fails ? "" : " (the end of the range)",
+      if (one.meets && !is_too_close(one)) meeting.add("with " + value_of_attempt(one.value), one.runs);
+    return say("{}{} `{}` with `{}`: {}{}, {}{}.", plan_->goal == study::PlanGoal::least ? "Least" : "Largest",
+               result_->safer && !may_lack_margin() ? " safe" : "", plan_->pointer, require,
+               value_of_attempt(meets->value), fails || result_->advised ? "" : " (the end of the range)",
                figures_of(*meets), std::move(meeting).harms_of_first(paths_));
   }
 
@@ -168,44 +192,26 @@ class PlanFindings {
     return join_clauses(misses, "; ");
   }
 
-  // "on 20 new seeds with links and computers that are 15 % slower"
-  [[nodiscard]] Clause test_of(const PlanAttempt& attempt) const {
-    return join_clauses({result_->check ? "on " + plural(attempt.runs.size(), "new seed") : "",
-                         result_->slower ? study::kOnSlowerHardware : ""},
-                        " ");
-  }
+  [[nodiscard]] bool may_lack_margin() const { return result_->slower && warns_of_lost_packets(*used_); }
 
   void add_check() {
-    using enum study::Evidence;
-    const auto &check = result_->check, &slower = result_->slower, &unconfirmed = result_->unconfirmed;
-    const auto add = [&](FindingRank rank, Clause clause) { findings_.add("check", rank, std::move(clause)); };
-    if (result_->is_confirmed)
-      return add(FindingRank::basis, slower  ? say("Confirmed {}.", test_of(*slower))
-                                     : check ? "Confirmed on new seeds."
-                                             : "The config has no random draws, so other seeds give the same answer.");
-    if (!check && !slower) return add_evidence(findings_, missing, 0, "");
-    const char* const doubt =
-        result_->lacks_seeds ? "these seeds are too few to rule out a rare loss" : "it may hold only by chance";
-    const bool is_refuted = check && !check->meets, lacks_margin = !is_refuted && slower && !slower->meets;
-    const bool has_other = unconfirmed && unconfirmed->number != result_->meets->number;
-    if (is_refuted) add_evidence(findings_, refuted, check->runs.size(), misses_of(*check));
-    if (lacks_margin) add(FindingRank::answer, say("No margin: {}, {}.", study::kOnSlowerHardware, misses_of(*slower)));
-    if (!is_refuted && !lacks_margin)
-      add(FindingRank::basis, say("Not confirmed {}: {}.", test_of(slower ? *slower : *check),
-                                  has_other ? "it may hold only by chance" : doubt));
-    if (const auto& safer = result_->safer) {
-      const std::string value = value_of_attempt(safer->value);
-      const Clause passed = say("held {}: {}", test_of(*safer), figures_of(*safer).text);
-      add(FindingRank::answer,
-          slower && warns_of_lost_packets(*safer)
-              ? say("{} {}. That margin may be too small, because lost packets make real rounds longer.", value, passed)
-              : say("Safer: {}, which {}.", value, passed));
-    } else if (has_other) {
-      add(FindingRank::answer, say("{} meets the conditions {}, but is not confirmed: {}.",
-                                   value_of_attempt(unconfirmed->value), test_of(*unconfirmed), doubt));
-    } else if (is_refuted || lacks_margin) {
-      add(FindingRank::answer, "No safer value was found in the range.");
-    }
+    const auto &check = result_->check, &slower = result_->slower, &advised = result_->advised;
+    const auto text_of = [&](study::Ruling ruling, const std::optional<PlanAttempt>& tested) {
+      return ruling_text(ruling, check ? tested->runs.size() : 0,
+                         slower ? study::Hardware::slower : study::Hardware::as_described,
+                         tested ? misses_of(*tested) : "");
+    };
+    const study::Ruling first = result_->ruling, last = advised ? result_->advised_ruling : first;
+    const Clause on_boundary = text_of(first, first == study::Ruling::no_margin ? slower : check);
+    add_ruling(findings_, last, advised ? text_of(last, advised) : on_boundary);
+    if (last == study::Ruling::refuted || last == study::Ruling::no_margin)
+      add_ruling(findings_, last, "No safer value was found in the range.");
+    else if (may_lack_margin())
+      findings_.add("check", FindingRank::answer,
+                    "Its margin may be too small, because lost packets make real rounds longer.");
+    if (advised)
+      findings_.add("check", FindingRank::detail, say("{}. {}", value_of_attempt(result_->meets->value), on_boundary),
+                    "rejected");
   }
 
   void add_warnings() {
@@ -233,6 +239,7 @@ class PlanFindings {
   const PlanReport* report_;
   const study::PlanConfig* plan_;
   const study::PlanResult* result_;
+  std::optional<PlanAttempt> used_ = result_->advised ? result_->advised : result_->meets;
   std::vector<config::Condition> conditions_ = plan_->further_conditions;
   std::vector<std::string> paths_;  // [conditions]
   std::vector<PlanAttempt> attempts_ = result_->attempts;

@@ -103,6 +103,8 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
       if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
       return fmt::format("reached in {} of {}", check.reached, std::max<std::uint64_t>(1, check.new_seeds));
     });
+  if (!report.target)
+    add_checked("round time", [](const AdviceCheck& check) { return check.round_s ? number_cell("round_s", check.round_s->after) : ""; });
   add("lost work", lost_work_of_change);
   const auto moves_pay = [](const SizedRemedy& row) {
     const auto& check = row.remedy->check;
@@ -114,7 +116,7 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
     return check.idle_share && check.idle_share->after > 0 ? format_result("work/idle_share", check.idle_share->after) : "";
   });
   add(with_currency("cost", "cost/total", report.currency), [](const study::Remedy& one) {
-    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost);
+    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost) + (one.check && one.check->lacks_price ? " + machines" : "");
   });
   std::set<std::string> harmed;
   for (const SizedRemedy& row : rows)

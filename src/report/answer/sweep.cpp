@@ -235,8 +235,8 @@ class SweepFindings {
     if (!ranking.to_confirm().empty()) {
       const auto [evidence, what] = confirmation_of(report_, judged_, ranking);
       // A few more seeds do not remove the doubt that the verdict states.
-      if (evidence != study::Evidence::held || doubt_about(ranking.ranked).empty())
-        add_evidence(findings, evidence, ranking.seeds, what);
+      if (evidence != study::Ruling::confirmed || doubt_about(ranking.ranked).empty())
+        add_ruling(findings, evidence, ruling_text(evidence, ranking.seeds, study::Hardware::as_described, what));
     }
     if (std::ranges::any_of(ranking.ranked, [](const Candidate& one) { return one.failures.lossy > 0; }))
       findings.add("loss", FindingRank::basis,

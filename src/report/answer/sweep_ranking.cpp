@@ -380,24 +380,24 @@ std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep
   return ranking;
 }
 
-std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& report, const JudgedSweep& judged,
-                                                        const Ranking& ranking) {
-  using enum study::Evidence;
+std::pair<study::Ruling, std::string> confirmation_of(const SweepReport& report, const JudgedSweep& judged,
+                                                      const Ranking& ranking) {
+  using enum study::Ruling;
   const std::vector<const Candidate*> tested = ranking.to_confirm();
-  if (!report.check || tested.empty()) return {missing, ""};
+  if (!report.check || tested.empty()) return {untested, ""};
   const JudgedSweep fresh{*report.check};
   const Candidate best = candidate_in(fresh, tested.front()->cell, ranking.settings);
   const Candidate rival = candidate_in(fresh, tested.back()->cell, ranking.settings);
   if (std::min(best.rows.size(), rival.rows.size()) < ranking.best().rows.size() ||
       fresh.replacement() != judged.replacement())
-    return {missing, ""};
+    return {untested, ""};
   if (best.failures.failed > ranking.best().failures.failed)
     return {refuted, fmt::format("`{}` {}", ranking.best().name, best.failures.text())};
-  if (best.estimate.rests_on_one_seed()) return {undecided, "use more seeds (`repetitions`)"};
-  if (tested.size() == 1 && best.failures.failed > 0) return {undecided, "it " + best.failures.text()};
-  if (tested.size() == 1) return {held, "none of its runs failed"};
+  if (best.estimate.rests_on_one_seed()) return {by_chance, "use more seeds (`repetitions`)"};
+  if (tested.size() == 1 && best.failures.failed > 0) return {by_chance, "it " + best.failures.text()};
+  if (tested.size() == 1) return {confirmed, "none of its runs failed"};
   if (rival.failures.failed > best.failures.failed)
-    return {held, fmt::format("`{}` {}", tested.back()->name, rival.failures.text())};
+    return {confirmed, fmt::format("`{}` {}", tested.back()->name, rival.failures.text())};
   const double sign = judged.figure().better == Better::higher ? 1 : -1;
   std::vector<double> leads;
   for (const auto& [seed, value] : rival.estimate.by_seed) {
@@ -405,10 +405,10 @@ std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& repor
     leads.push_back(own == best.estimate.by_seed.end() ? NAN : sign * relative_lead(own->second, value));
   }
   // Equal values are no lead.
-  const study::Evidence evidence =
-      leads.empty() || best.estimate.value == rival.estimate.value ? refuted : study::evidence_of(leads);
+  const study::Ruling evidence =
+      leads.empty() || best.estimate.value == rival.estimate.value ? refuted : study::ruling_on(leads);
   return {evidence, fmt::format("its lead over `{}`{}", tested.back()->name,
-                                evidence == held ? "" : "; use more seeds (`repetitions`)")};
+                                evidence == confirmed ? "" : "; use more seeds (`repetitions`)")};
 }
 
 std::string shown_label(const study::Sweep& sweep, std::size_t axis, const std::string& label) {

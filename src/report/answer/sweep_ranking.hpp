@@ -7,7 +7,7 @@
 #include "stakemine/report/sweep_report.hpp"
 
 #include "report/answer/key_columns.hpp"
-#include "study/confirmation.hpp"
+#include "study/judge.hpp"
 #include "study/useful_work.hpp"
 
 #include <cstddef>
@@ -140,9 +140,8 @@ struct Ranking {
 /// Returns nothing if the figure has no better direction, or if fewer than two options can be compared.
 [[nodiscard]] std::optional<Ranking> rank_choices(const SweepReport& report, const JudgedSweep& judged);
 /// Judges the runs of Ranking::to_confirm() under new seeds, and says what they showed.
-[[nodiscard]] std::pair<study::Evidence, std::string> confirmation_of(const SweepReport& report,
-                                                                      const JudgedSweep& judged,
-                                                                      const Ranking& ranking);
+[[nodiscard]] std::pair<study::Ruling, std::string> confirmation_of(const SweepReport& report,
+                                                                    const JudgedSweep& judged, const Ranking& ranking);
 
 /// Whether the field of a config describes the circumstances of a network, which its designer does not choose.
 [[nodiscard]] bool is_circumstance(const std::vector<std::string>& path);

@@ -106,13 +106,24 @@ std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Ov
   }
 }
 
-void add_evidence(Findings& findings, study::Evidence evidence, std::size_t seeds, const Clause& what) {
-  using enum study::Evidence;
-  const Clause sample = join_clauses({plural(seeds, "new seed"), what}, ": ");
-  if (evidence == missing)
-    return findings.add("check", FindingRank::basis, "Not tested on new seeds, so its figures may be too good.");
-  if (evidence == refuted) return findings.add("check", FindingRank::answer, say("Refuted on {}.", sample));
-  findings.add("check", FindingRank::basis, say("{} on {}.", evidence == held ? "Confirmed" : "Not confirmed", sample));
+Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what) {
+  using enum study::Ruling;
+  if (ruling == untested) return "Not tested on new seeds, so its figures may be too good.";
+  if (ruling == no_margin) return say("No margin: {}, {}.", study::kOnSlowerHardware, what);
+  if (ruling == by_chance && what.empty()) what = "it may hold only by chance";
+  if (ruling == rare_fault) what = "these seeds are too few to rule out a rare loss";
+  if (ruling == same_draws) what = "all gave the same value; if your rule draws random numbers, they ignore the seed";
+  const char* const word = ruling == confirmed ? "Confirmed" : ruling == refuted ? "Refuted" : "Not confirmed";
+  Clause text = seeds == 0 ? "The config has no random draws, so other seeds give the same answer."
+                           : say("{} on {}.", word, join_clauses({plural(seeds, "new seed"), what}, ": "));
+  if (hardware == study::Hardware::slower && ruling >= same_draws)
+    text += say(" The time limit also suffices {}.", study::kOnSlowerHardware);
+  return text;
+}
+
+void add_ruling(Findings& findings, study::Ruling ruling, Clause text) {
+  const bool has_failed = ruling == study::Ruling::refuted || ruling == study::Ruling::no_margin;
+  findings.add("check", has_failed ? FindingRank::answer : FindingRank::basis, std::move(text));
 }
 
 std::string sample_of_seeds(std::uint64_t seeds) {

@@ -5,7 +5,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "report/answer/key_columns.hpp"
-#include "study/confirmation.hpp"
+#include "study/judge.hpp"
 
 #include <list>
 
@@ -22,7 +22,7 @@ inline constexpr const char* kEarlyEndWarning =
 class SearchRows {
  public:
   template <class Runs>
-  void add(std::string name, const Runs& runs) {
+  RowRuns& add(std::string name, const Runs& runs) {
     rows_.push_back({std::move(name)});
     for (const auto& run : runs) {
       study::TrialRecord& record = records_.emplace_back();
@@ -32,6 +32,7 @@ class SearchRows {
       if constexpr (requires { run.figures; }) record.figures = run.figures;
       rows_.back().runs.push_back(&record);
     }
+    return rows_.back();
   }
   [[nodiscard]] const std::vector<RowRuns>& rows() const { return rows_; }
   /// As harms_of() for the first row. The figures of the goal are no harms, because the user has weighed them.
@@ -65,8 +66,11 @@ struct MeanColumn {
                                        const study::FigureEstimate& best);
 /// " (as in the config)" if these changes leave the base config as it is; else empty.
 [[nodiscard]] std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes);
-/// Adds what new seeds say about the verdict: a footnote, or a warning if they refute it. \param what may be empty.
-void add_evidence(Findings& findings, study::Evidence evidence, std::size_t seeds, const Clause& what);
+/// Words the judge's ruling as a sentence. \param seeds 0 if the config needs no new ones. \param hardware slower if a
+/// time limit was tested on it. \param what the miss or the doubt; if empty, the ruling's usual words.
+[[nodiscard]] Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what);
+/// Adds it below the verdict: as a footnote, or as a part of the answer if that has failed.
+void add_ruling(Findings& findings, study::Ruling ruling, Clause text);
 
 /// "5 seeds (mean ± 95 % CI)"
 [[nodiscard]] std::string sample_of_seeds(std::uint64_t seeds);

@@ -15,13 +15,14 @@ namespace stakemine::report {
 class PlanProgress final : public study::TrialObserver {
  public:
   /// \param usual_runs is for a search that does not know its share. That then approaches 1 without reaching it.
-  PlanProgress(const StudyJobOptions& options, std::uint64_t before, double usual_runs = 0)
-      : options_(&options), runs_(before), usual_(usual_runs) {
+  PlanProgress(const StudyJobOptions& options, std::uint64_t before, double usual_runs = 0,
+               const char* words = "searching, run ")
+      : options_(&options), runs_(before), usual_(usual_runs), words_(words) {
     show_progress(options, {.what = "", .share = done(0), .begins_part = true});
   }
   void trial_finished(const study::TrialRecord& /*record*/, double share) override {
     ++runs_;
-    show_progress(*options_, {.what = "searching, run " + format_count(runs_), .share = done(share)});
+    show_progress(*options_, {.what = words_ + format_count(runs_), .share = done(share)});
   }
 
  private:
@@ -33,6 +34,7 @@ class PlanProgress final : public study::TrialObserver {
   const StudyJobOptions* options_;
   std::uint64_t runs_;
   double usual_;
+  const char* words_;
 };
 
 /// Repeats a run of the answer into a folder. Returns false if it was stopped.

@@ -14,6 +14,7 @@
 #include "report/job/stored_base.hpp"
 #include "report/page_data/design_page.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/old_formats.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -50,23 +51,20 @@ void write_designs_csv(std::ostream& out, const DesignStudy& designs) {
   for (const std::string& name : others) csv.cell(name);
   csv.end_row();
   for (const study::Design& design : designs.result.designs) write_design_rows(csv, designs, design, "search");
-  for (const study::DesignCheck& check : designs.result.checks) write_design_rows(csv, designs, check.design, "check");
-  for (const study::DesignCheck& check : designs.result.safer_checks)
+  for (const study::DesignCheck& check : designs.result.checks) {
     write_design_rows(csv, designs, check.design, "check");
-  for (const study::DesignCheck& check : designs.result.slower_checks)
-    write_design_rows(csv, designs, check.design,
-                      &check == designs.result.slower_checks.data() ? "slower, long limits" : "slower");
+    write_design_rows(csv, designs, check.slower, "slower");
+    write_design_rows(csv, designs, check.long_limits, "slower, long limits");
+  }
 }
 
 // Numbers the runs as write_designs_csv() lists them.
 void number_design_rows(study::SearchResult& result) {
   std::uint64_t row = 0;
-  const auto number = [&](study::Design& design) {
+  for (study::Design& design : result.designs) {
     row += design.refusal.empty() ? 0 : 1;
     for (study::DesignRun& run : design.runs) run.row = row++;
-  };
-  for (study::Design& design : result.designs) number(design);
-  for (study::DesignCheck& check : result.checks) number(check.design);
+  }
 }
 
 Value figures_as_json(const study::Goal& goal, const study::Design& design) {
@@ -108,15 +106,18 @@ Value conditions_as_json(const DesignStudy& designs, const study::Criteria& chos
 }
 
 Value check_as_json(const DesignStudy& designs) {
-  const study::Design& fresh = designs.result.checks.back().design;
+  const study::DesignCheck& own = *designs.result.check_of(designs.result.chosen);
+  const study::Design& fresh = own.design;
   Value::Array seeds;
   for (const study::DesignRun& run : fresh.runs) seeds.emplace_back(run.seed);
   Value check = Value::make_object({{"seeds", seeds},
                                     {"meets", study::standing_of(designs.goal, fresh).meets()},
                                     {"figures", figures_as_json(designs.goal, fresh)}});
-  if (const study::DesignCheck* slower = designs.result.slower_check_of(designs.result.chosen))
-    check.set("slower", figures_as_json(designs.goal, slower->design));
-  if (designs.result.safer) check.set("safer", design_as_json(designs, designs.result.designs[*designs.result.safer]));
+  check.set("confirmed", own.ruling == study::Ruling::confirmed);
+  if (!own.slower.runs.empty()) check.set("slower", figures_as_json(designs.goal, own.slower));
+  if (&own == designs.result.checks.data()) return check;
+  check.set("safer", design_as_json(designs, designs.chosen_design()));
+  check.set("rejected", design_as_json(designs, designs.result.designs[designs.result.checks.front().index]));
   return check;
 }
 
@@ -141,10 +142,11 @@ Value sizing_summary(const DesignStudy& designs, const Findings& findings) {
 
 }  // namespace
 
-DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs) {
+DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs,
+                          const std::optional<study::JudgeRules>& old_rules) {
   DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep), .is_plan = true};
   designs.metrics = Metrics{sweep.sweep_config()}.names();
-  designs.result = study::search_designs(sweep, designs.goal, runs);
+  designs.result = study::search_designs(sweep, designs.goal, runs, old_rules);
   number_design_rows(designs.result);
   complete_study(designs);
   return designs;
@@ -186,7 +188,7 @@ void write_stored_sizing(const std::filesystem::path& folder, const StudyDirecto
   const study::StoredTrials stored = study::Journal::read(folder / kJournalName);  // refuses a newer format
   const study::Sweep sweep = read_stored_sweep(folder / "plan.json");
   study::DesignRuns runs{sweep, stored.records};
-  write_sizing_files(directory, follow_sizing(sweep, runs), manifest);
+  write_sizing_files(directory, follow_sizing(sweep, runs, study::old_rules_of_designs(stored.format)), manifest);
 }
 
 }  // namespace stakemine::report

@@ -15,7 +15,8 @@
 namespace stakemine::report {
 
 /// Searches as far as `runs` allows. \param sweep has a goal, and must outlive the result.
-[[nodiscard]] DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs);
+[[nodiscard]] DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs,
+                                        const std::optional<study::JudgeRules>& old_rules = {});
 
 /// The means of the objective and of the conditions' figures, by their names in the file.
 [[nodiscard]] std::map<std::string, double> goal_figures_of(const study::Goal& goal, const study::Design& design);

@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 #include <tuple>
 
 namespace stakemine::report {
@@ -173,7 +172,7 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                                                       {"mean", chosen.estimate.value},
                                                       {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}})
                               .object();
-  const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Evidence::refuted;
+  const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Ruling::refuted;
   const bool is_guess =
       std::ranges::any_of(ranking->ranked, [&](const Candidate& one) { return is_guess_against(*ranking, one); });
   const Clause caveat =
@@ -183,22 +182,6 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                    "; ");
   if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat.text});
   return result;
-}
-
-std::vector<std::uint64_t> unchecked_trials(const SweepReport& report) {
-  std::set<std::uint64_t> trials;
-  if (report.sweep->sweep_config().has_goal()) {
-    if (const DesignStudy designs = designs_of_sweep(report); designs.is_met())
-      for (const study::DesignRun& run : designs.chosen_design().runs)
-        trials.insert(report.result.records[run.row].trial);
-  } else if (const std::optional<Ranking> ranking = rank_choices(report, JudgedSweep{report})) {
-    for (const Candidate* one : ranking->to_confirm())
-      for (const std::uint64_t row : one->rows) trials.insert(report.result.records[row].trial);
-  }
-  if (report.check)
-    for (const study::TrialRecord& record : report.check->result.records)
-      if (record.failure.empty()) trials.erase(record.trial);
-  return {trials.begin(), trials.end()};
 }
 
 }  // namespace stakemine::report

@@ -24,7 +24,4 @@ struct SweepAdvice {
 [[nodiscard]] SweepReport report_without_summaries(const study::Sweep& sweep, std::vector<std::string> metrics,
                                                    std::vector<study::TrialRecord> records);
 
-/// The trials behind the figures of the recommendation that have no result under a new seed yet, ascending.
-[[nodiscard]] std::vector<std::uint64_t> unchecked_trials(const SweepReport& report);
-
 }  // namespace stakemine::report

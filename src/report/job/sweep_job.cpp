@@ -9,8 +9,12 @@
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/stored_files.hpp"
 
+#include "experiment/config/stop_condition.hpp"
+#include "report/answer/designs.hpp"
 #include "report/answer/goal.hpp"
+#include "report/answer/sweep_ranking.hpp"
 #include "report/job/own_figures.hpp"
+#include "report/job/plan_steps.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/job/study_session.hpp"
 #include "report/job/sweep_advice.hpp"
@@ -43,7 +47,7 @@ SweepOptions completed_options(SweepOptions how, const study::SweepConfig& sweep
 // The answer of a sweep is about its first metric.
 std::string leading_metric(const experiment::ExperimentConfig& config) {
   const auto* const task = config.task.options_as<learning::LearningTaskConfig>();
-  if (task == nullptr) return "virtual_time_s";
+  if (task == nullptr || experiment::is_target(config.stop_when.value_or(""))) return "virtual_time_s";
   return task->model.make()->target() == learning::Target::classes ? "test_accuracy" : "test_rmse";
 }
 
@@ -180,7 +184,7 @@ std::uint64_t runs_of_part(const study::Sweep& sweep, const study::Part& part) {
 
 std::vector<study::TrialRecord> records_of_grid(const study::Sweep& sweep, const study::Journal& journal) {
   std::vector<study::TrialRecord> records = journal.records();
-  study::take_check_records(sweep, records);
+  std::erase_if(records, [&](const study::TrialRecord& record) { return record.trial >= sweep.trial_count(); });
   return records;
 }
 
@@ -281,14 +285,29 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   if (records.size() < sweep_.trial_count()) return true;
   const SweepReport report = report_without_summaries(sweep_, metrics_.names(), std::move(records));
   if (!report.is_complete) return true;
-  const std::vector<std::uint64_t> wanted = unchecked_trials(report);
-  if (wanted.empty()) return true;
-  if (how_.part && !how_.make_cell) estimates_ = study::estimate_cells(sweep_);
-  sweep_.measure_by(
-      with_own_figures(meter_of(metrics_, study::KeepRuns::none, {}, {}), sweep_.sweep_config(), how_.figures));
-  RunCounter counter{options_, wanted.size(), 0, "new seeds, run"};
-  trials.observer = &counter;
-  return study::run_check(sweep_, wanted, estimates_, journal, std::move(trials));
+  constexpr double kUsualRuns = 20;
+  PlanProgress progress{options_, 0, kUsualRuns, "new seeds, run "};
+  trials.observer = &progress;
+  const study::Meter meter =
+      with_own_figures(meter_of(metrics_, study::KeepRuns::none, {}, {}), sweep_.sweep_config(), how_.figures);
+  study::SearchRuns runs{{&journal, std::move(trials), meter, sweep_.wanted_rounds()}};
+  for (const study::TrialRecord& record : report.check_records)  // Another part may have made them.
+    if (record.failure.empty()) runs.alias(record.trial, record);
+  if (sweep_.sweep_config().has_goal()) {
+    (void)designs_of_sweep(report, &runs);
+  } else if (const std::optional<Ranking> ranking = rank_choices(report, JudgedSweep{report})) {
+    std::vector<study::RunRequest> requests;
+    std::vector<study::CellEstimate> estimates;
+    for (const Candidate* one : ranking->to_confirm())
+      for (const std::uint64_t row : one->rows) {
+        const study::Trial trial = sweep_.trial(report.result.records[row].trial);
+        requests.push_back(
+            study::check_request(sweep_, trial.cell, {sweep_.sweep_config().repetitions + trial.repetition}));
+        if (!how_.part || how_.make_cell) estimates.push_back(estimates_[trial.cell]);
+      }
+    runs.prepare(requests, std::move(estimates));
+  }
+  return !runs.is_stopped();
 }
 
 SweepJobResult SweepJob::run(std::stop_token stop) try {

@@ -36,10 +36,8 @@ std::string change_argument(const config::Override& change) {
 }
 
 // \param grid has no records yet.
-std::shared_ptr<const SweepReport> report_of_check(SweepReport grid, std::vector<study::TrialRecord> records) {
-  const std::uint64_t shift = study::seed_shift_of(*grid.sweep);
-  for (Trial& trial : grid.result.trials) trial.seed += shift;
-  grid.result.records = std::move(records);
+std::shared_ptr<const SweepReport> report_of_check(SweepReport grid) {
+  grid.result.records = study::repeated_trials(*grid.sweep, grid.check_records, grid.result.trials);
   grid.is_check = true;
   return std::make_shared<const SweepReport>(std::move(grid));
 }
@@ -60,8 +58,11 @@ SweepReport report_without_summaries(const Sweep& sweep, std::vector<std::string
   result.measures = std::move(metrics);
   result.trials.reserve(sweep.trial_count());
   for (std::uint64_t index = 0; index < sweep.trial_count(); ++index) result.trials.push_back(sweep.trial(index));
-  if (auto repeated = study::take_check_records(sweep, records); !repeated.empty())
-    report.check = report_of_check(report, std::move(repeated));
+  const auto of_check =
+      std::ranges::stable_partition(records, std::not_fn(study::is_search_trial), &study::TrialRecord::trial);
+  report.check_records.assign(of_check.begin(), of_check.end());
+  records.erase(of_check.begin(), of_check.end());
+  if (!report.check_records.empty()) report.check = report_of_check(report);
   result.records = std::move(records);
   for (study::TrialRecord& record : result.records) report.curves.push_back(take_curve(record.values));
   result.baseline = sweep.baseline_cell();

@@ -125,6 +125,9 @@ std::optional<double> work_metric_of_round(const MetricConfig& metric, const pro
 std::optional<double> column_value(const MetricConfig& metric, const RunResult& result) {
   if (!work_metric_in(metric.column).empty()) return work_metric_of_round(metric, result.results);
   if (result.rounds.empty()) return std::nullopt;
+  // Rounds measure the AUC only if a class is rare, but the final model always has one.
+  if (!metric.round && column_of_metric(metric) == "test_auc" && !result.rounds.back()["test_auc"])
+    return find_number(summary_document(result.summary), "scores/auc").value;
   const std::uint64_t wanted = metric.round.value_or(result.rounds.back().round);
   const auto round = std::ranges::lower_bound(result.rounds, wanted, {}, &experiment::RoundRecord::round);
   if (round == result.rounds.end() || round->round != wanted) return std::nullopt;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/confirmation.hpp"
+#include "study/judge.hpp"
 
 #include <cmath>
 #include <utility>
@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-namespace stakemine::study::confirmation_test {
+namespace stakemine::study::judge_test {
 namespace {
 
 TEST(Confirmation, CountsEverySeed) {
@@ -45,4 +45,4 @@ TEST(Confirmation, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
 }
 
 }  // namespace
-}  // namespace stakemine::study::confirmation_test
+}  // namespace stakemine::study::judge_test
