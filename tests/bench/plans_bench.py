@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures how far `stakemine plan` can be trusted, and what its checks cost.
+"""Measures how far `plan`, goals and the advice of `scale` can be trusted, and what their checks cost.
 
-answers  whether the confirmed or safer answers of 40 noisy plans hold on 300 other seeds
+answers  whether the answers of 40 noisy studies hold on 300 other seeds, and their CPU time beside an older program
 time     the CPU time of the shipped sweeps and plans, beside an older program
 """
 
@@ -41,10 +41,11 @@ class Question:
     ends: str
     figure: str
     limit: float
+    study: str = "field"  # or "plan" and "sweep" of a file, or "scale"
 
 
 def random_question(draw: random.Random, case: int) -> Question:
-    """Six miners need about 4.1 s for a round. The first four kinds have rare faults."""
+    """Six miners need about 4.1 s for a round."""
     miners = {"count": 6}
     deadline = {"protocol": {"deadline": 15}}
     crashes = deadline | {"faults": {"churn": [{"type": "exponential", "up": draw.uniform(500, 3000), "down": 5}]}}
@@ -54,6 +55,10 @@ def random_question(draw: random.Random, case: int) -> Question:
     slowdown = {"miners": [miners | {"slowdown": {"type": "lognormal", "sigma": draw.uniform(0.05, 0.4)}}]}
     lost = ("lost_share", 10 ** draw.uniform(-3, -1.7))
     time = ("round_s", draw.uniform(4.3, 6))
+    stalls = slowdown | {"protocol": {"deadline": 120}, "faults": {"loss": {"rate": draw.uniform(2e-4, 6e-4)}}}
+    outliers = {"miners": [speeds["miners"][0] | {"slowdown": {"type": "share_of_rounds", "share": 0.002, "factor": 30}}]}
+    lossy = {"rounds": 10, "protocol": {"deadline": 30}, "faults": {"loss": {"rate": draw.uniform(0.01, 0.04)}}}
+    size = ("least", "/miners/0/count", "1,24", *time)
     questions = [
         Question("crashes", crashes, "least", "/faults/churn/0/up", "10,1e7", *lost),
         Question("lost messages", loss, "most", "/faults/loss/rate", "1e-6,0.2", *lost),
@@ -63,51 +68,98 @@ def random_question(draw: random.Random, case: int) -> Question:
         Question("shards", slowdown, "most", "/task/shards", "6,200", *time),
         Question("deadline and slowdown", slowdown, "least", "/protocol/deadline", "1,100", *lost),
         Question("deadline and speeds", speeds, "least", "/protocol/deadline", "1,100", *lost),
+        Question("noise and rare loss", stalls, *size),
+        Question("noise and rare stragglers", outliers, *size),
+        Question("noise and rare loss, plan of a file", stalls, *size, study="plan"),
+        Question("noise and rare loss, sweep", stalls, *size, study="sweep"),
+        Question("advice against loss", lossy, *size, study="scale"),
+        Question("advice against noise and loss", lossy | slowdown, *size, study="scale"),
     ]
     return questions[case % len(questions)]
 
 
-def on_other_seeds(program: Program, network: Json, question: Question, value: float) -> list[float]:
-    program.write(network | {"seed": FIRST_OTHER_SEED})
-    axis = {"pointer": question.pointer, "values": [value]}
-    sweep = {"base": "network.json", "repetitions": OTHER_SEEDS, "metrics": [question.figure], "axes": [axis]}
+def clearly_exceeds(values: list[float], limit: float) -> bool:
+    return fmean(values) - STUDENT_T * stdev(values) / len(values) ** 0.5 > limit
+
+
+def on_other_seeds(program: Program, changes: Json, figure: str) -> list[float]:
+    axis = {"pointer": "/seed", "values": [FIRST_OTHER_SEED]}
+    sweep = {"base": "network.json", "set": changes, "repetitions": OTHER_SEEDS, "metrics": [figure], "axes": [axis]}
     (program.folder / "sweep.json").write_text(json.dumps(sweep))
     program.call("sweep", "sweep.json", "--threads", 1)
-    rows = csv.DictReader((program.folder / "out/sweep.csv").read_text().splitlines())
-    return [float(row[question.figure]) for row in rows]
+    return [float(row[figure]) for row in csv.DictReader((program.folder / "out/sweep.csv").read_text().splitlines())]
 
 
-def measure_answers(program: Program, cases: int) -> bool:
-    answered = misses = 0
-    for case in range(cases):
+def ask(program: Program, network: Json, question: Question) -> float:
+    """Runs the study, and returns its CPU time."""
+    program.write(network)
+    require = f"{question.figure} <= {question.limit}"
+    words = ["plan", "network.json", f"--{question.goal}={question.pointer}={question.ends}", f"--require={require}"]
+    if question.study == "scale":
+        words = ["scale", "network.json", "--nodes=6"]
+    elif question.study != "field":
+        axis = {"pointer": question.pointer, "values": [1, 2, 3, 4, 6, 8, 12, 24]}
+        goal = {"base": "network.json", "repetitions": 5, "axes": [axis], "least": "miners", "require": [require]}
+        (program.folder / "goal.json").write_text(json.dumps(goal))
+        words = [question.study, "goal.json"]
+    try:
+        return program.cpu_s(*words)
+    except subprocess.CalledProcessError as error:
+        if error.returncode != 1:  # A plan may find no value.
+            raise
+        return 0
+
+
+def confirmed_value(program: Program, question: Question) -> float | None:
+    if question.study == "field":
+        plan = program.read("summary.json")
+        return (plan["meets"] if plan["confirmed"] else plan.get("safer", {})).get("value")
+    if not any(one["clause"].startswith("Confirmed") for one in program.read("findings.json")):
+        return None
+    answer = program.read("summary.json") if question.study == "plan" else program.read("advice.json")[0]
+    return answer["set"][question.pointer]
+
+
+def advice_misses(program: Program, advice: Json) -> bool:
+    """It misses if it gains nothing, or if computers that are 5 % slower lose five points more work than it says."""
+    slower = on_other_seeds(program, advice["set"] | {"/miners/0/background": 0.05}, "lost_share")
+    figure = "round_s" if advice["aim"] == "speed" else "lost_share"
+    gains = fmean(on_other_seeds(program, advice["set"], figure)) < fmean(on_other_seeds(program, {}, figure))
+    return not gains or clearly_exceeds(slower, advice["mean_lost_share_after"] + 0.05)
+
+
+def check_answer(program: Program, question: Question) -> tuple[bool, str] | None:
+    """Returns whether the confirmed answer clearly misses, and words for it."""
+    if question.study == "scale":
+        advice = [one for one in program.read("advice.json") if one["confirmed"]]
+        return (any(advice_misses(program, one) for one in advice), f"{len(advice)} options") if advice else None
+    value = confirmed_value(program, question)
+    if value is None:
+        return None
+    values = on_other_seeds(program, {question.pointer: value}, question.figure)
+    return clearly_exceeds(values, question.limit), f"{value:g} takes {fmean(values) / question.limit:.0%} of the limit"
+
+
+def measure_answers(new: Program, old: Program | None, cases: range) -> bool:
+    misses: list[bool] = []
+    new_s = old_s = 0.0
+    for case in cases:
         draw = random.Random(case)
         question = random_question(draw, case)
         task = {"type": "synthetic", "shards": 24, "shard_time": 1}
         network = {"seed": draw.randrange(10_000), "rounds": 3, "task": task, "miners": [{"count": 6}]}
         network |= question.changes
-        program.write(network)
-        search = f"--{question.goal}={question.pointer}={question.ends}"
-        try:
-            program.call("plan", "network.json", search, f"--require={question.figure} <= {question.limit}")
-        except subprocess.CalledProcessError as error:
-            if error.returncode != 1:  # A plan may find no value.
-                raise
-        plan = program.read("summary.json")
-        answer = plan["meets"] if plan["confirmed"] else plan.get("safer")
-        if answer is None:
-            print(f"case {case}, {question.kind}: not confirmed", flush=True)
-            continue
-        values = on_other_seeds(program, network, question, answer["value"])
-        misses_clearly = fmean(values) - STUDENT_T * stdev(values) / len(values) ** 0.5 > question.limit
-        answered += 1
-        misses += misses_clearly
-        print(
-            f"case {case}, {question.kind}: {answer['value']:g} takes {fmean(values) / question.limit:.0%} of the limit"
-            f"{', a clear miss' if misses_clearly else ''}; the boundary is {plan['meets']['value']:g}",
-            flush=True,
-        )
-    print(f"answers: {answered} of {cases} are confirmed or safer, and {misses} of these clearly miss")
-    return misses <= MOST_MISSES * cases and answered >= LEAST_ANSWERED * cases
+        new_s += ask(new, network, question)
+        old_s += ask(old, network, question) if old else 0
+        words = "not confirmed"
+        if checked := check_answer(new, question):
+            misses.append(checked[0])
+            words = checked[1] + (", a clear miss" if checked[0] else "")
+        print(f"case {case}, {question.kind}: {words}", flush=True)
+    print(f"answers: {len(misses)} of {len(cases)} are confirmed, and {sum(misses)} of these clearly miss")
+    print(f"time: {new_s:.1f} s" + (f", {new_s / old_s:.2f} times that of the older program" if old else ""))
+    holds = sum(misses) <= MOST_MISSES * len(cases) and len(misses) >= LEAST_ANSWERED * len(cases)
+    return holds and (not old or new_s <= MOST_TIME * old_s)
 
 
 def measure_time(new: Program, old: Program, names: list[str]) -> bool:
@@ -137,9 +189,9 @@ def main() -> int:
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory() as folder:
         new = Program(arguments.program, Path(folder))
-        if arguments.measure == "answers":
-            return 0 if measure_answers(new, arguments.cases) else 1
         old = Program(arguments.older_program or arguments.program, Path(folder)).in_folder("older")
+        if arguments.measure == "answers":
+            return 0 if measure_answers(new, old if arguments.older_program else None, range(arguments.cases)) else 1
         return 0 if measure_time(new, old, arguments.only) else 1
 
 

@@ -23,9 +23,17 @@ TEST(FigureEstimate, ARateIsTotalWorkOverTotalTimeInEachSetting) {
 
 TEST(FigureEstimate, OneSeedDecidesOnlyWithoutRandomDraws) {
   EXPECT_FALSE(is_clearly_more(of_seeds({100}), of_seeds({1})));
-  EXPECT_FALSE(is_clearly_more(of_seeds({100}), of_seeds({1, 2, 1, 2, 1})));
+  EXPECT_FALSE(is_clearly_more(of_seeds({5}), of_seeds({1, 2, 1, 2, 1})));
   EXPECT_TRUE(is_clearly_more(of_seeds({1.02}, {}), of_seeds({1}, {})));
   EXPECT_FALSE(is_clearly_more(of_seeds({1.005}, {}), of_seeds({1}, {})));
+}
+
+TEST(FigureEstimate, OneSeedDecidesFarOutsideTheSpreadOfSeveral) {
+  const FigureEstimate several = of_seeds({60, 61, 62, 61, 61});
+  EXPECT_TRUE(is_clearly_more(of_seeds({610}), several));
+  EXPECT_TRUE(is_clearly_more(several, of_seeds({6})));
+  EXPECT_FALSE(is_clearly_more(of_seeds({100}), several));
+  EXPECT_FALSE(is_clearly_more(of_seeds({610}, {.has_random_draws = true, .spared_faults = 0}), several));
 }
 
 TEST(FigureEstimate, SamplesThatDoNotOverlapNeedFourSeeds) {

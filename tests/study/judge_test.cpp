@@ -10,38 +10,93 @@
 namespace stakemine::study::judge_test {
 namespace {
 
-TEST(Confirmation, CountsEverySeed) {
-  const auto of = [](const std::vector<double>& margins) { return evidence_of(margins); };
-  EXPECT_EQ(of({5, 6, 7}), Evidence::held);
-  EXPECT_EQ(of({1, 2, 3}), Evidence::undecided);  // 2 ± 2.48
-  EXPECT_EQ(of({1, 2, -4}), Evidence::refuted);
-  EXPECT_EQ(of({5, 6, 7, NAN}), Evidence::refuted);
-}
+using Ranges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
 
-TEST(Confirmation, NeedsManySeedsToRuleOutARareLoss) {
-  const auto of_equal = [](std::size_t seeds, double margin, std::optional<double> worst_miss) {
-    return evidence_despite_rare_losses(std::vector(seeds, margin), worst_miss);
-  };
-  // A fault loses 2 %, and the limit is 0.1 %. By the rule of three, 60 seeds without a fault are enough.
-  EXPECT_EQ(of_equal(50, 0.001, -0.019), Evidence::undecided);
-  EXPECT_EQ(of_equal(70, 0.001, -0.019), Evidence::held);
-  EXPECT_EQ(of_equal(320, 0.0001, -0.0199), Evidence::undecided);
-  EXPECT_EQ(of_equal(80, 0.001, std::nullopt), Evidence::undecided);
-  EXPECT_EQ(of_equal(80, 0, -0.02), Evidence::undecided);
-  EXPECT_EQ(of_equal(160, 0, -0.02), Evidence::held);
-  EXPECT_EQ(of_equal(160, -0.001, -0.02), Evidence::refuted);
-}
-
-TEST(Confirmation, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
-  using Ranges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
+// A candidate whose margin and faults are functions of the seed.
+struct Scripted final : Candidacy {
+  JudgeRules given{.has_rare_faults = true, .most_seeds = 320};
+  std::function<double(std::uint64_t)> margin = [](std::uint64_t seed) { return seed % 2 == 0 ? 1.0 : 1.1; };
+  std::function<unsigned(std::uint64_t)> spared = [](std::uint64_t) { return 1U; };
+  int safer_ones = 0;
   Ranges tested;
-  const auto test = [&](SeedRange seeds) {
+  Ruling last = Ruling::untested;
+
+  JudgeRules rules() override { return given; }
+  void record(Ruling ruling) override { last = ruling; }
+  bool retreat() override { return safer_ones-- > 0; }
+  std::optional<Sample> measure(SeedRange seeds, Hardware /*hardware*/) override {
     tested.emplace_back(seeds.first, seeds.count);
-    return seeds.first == 1 ? Evidence::undecided : Evidence::held;
-  };
-  EXPECT_EQ(confirm({1, 6}, 20, test, [] { return true; }), Evidence::held);
-  EXPECT_EQ(tested, (Ranges{{1, 6}, {1, 12}, {1, 20}, {21, 6}}));
-  EXPECT_EQ(confirm({1, 6}, 20, test), Evidence::undecided);
+    Sample sample;
+    std::vector<Observation> runs;
+    for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+      runs.push_back({margin(seed)});
+      sample.runs.push_back({.spared_faults = spared(seed)});
+    }
+    sample.claims = {Claim::of({"margin", config::Condition::Comparison::at_least, 0}, runs)};
+    return sample;
+  }
+
+  void expect(Ruling ruling, std::uint64_t seeds, Judge judge = {}) {
+    EXPECT_TRUE(judge.decide(*this, {5, 5}));
+    EXPECT_EQ(last, ruling);
+    EXPECT_EQ(tested.back().second, seeds);
+  }
+};
+
+TEST(Judge, CountsEverySeed) {
+  const auto of = [](const std::vector<double>& margins) { return ruling_on(margins); };
+  EXPECT_EQ(of({5, 6, 7}), Ruling::confirmed);
+  EXPECT_EQ(of({1, 2, 3}), Ruling::by_chance);  // 2 ± 2.48
+  EXPECT_EQ(of({1, 2, -4}), Ruling::refuted);
+  EXPECT_EQ(of({5, 6, 7, NAN}), Ruling::refuted);
+}
+
+TEST(Judge, WaitsForEachKindOfFaultHoweverNoisyTheSeedsAre) {
+  Scripted noisy;
+  noisy.spared = [](std::uint64_t seed) { return seed == 7 ? 1U : 3U; };
+  noisy.expect(Ruling::confirmed, 160);
+  noisy.given.most_seeds = 80;
+  noisy.expect(Ruling::rare_fault, 80);
+  noisy.spared = [](std::uint64_t seed) { return seed == 7 ? 1U : 2U; };
+  noisy.expect(Ruling::confirmed, 40);
+}
+
+TEST(Judge, NeedsManySeedsToRuleOutAKnownLoss) {
+  Judge judge;
+  judge.learn_misses({{{.margins = {0.001, -0.019}}}, {{.spared_faults = 1}, {.spared_faults = 0}}});
+  // A fault loses 2 %, and the limit is 0.1 %. By the rule of three, 60 seeds without a fault are enough.
+  Scripted steady;
+  steady.margin = [](std::uint64_t) { return 0.001; };
+  steady.expect(Ruling::confirmed, 80, judge);
+  steady.margin = [](std::uint64_t) { return 0.0001; };
+  steady.expect(Ruling::rare_fault, 320, judge);
+  steady.margin = [](std::uint64_t) { return 0.0; };
+  steady.expect(Ruling::confirmed, 160, judge);
+}
+
+TEST(Judge, GivesTheLastCandidateAllSeeds) {
+  Scripted unlucky;
+  unlucky.margin = [](std::uint64_t seed) { return seed == 6 ? -10.0 : 1.0; };
+  unlucky.expect(Ruling::confirmed, 320);
+}
+
+TEST(Judge, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
+  Scripted close;
+  close.given = {.is_at_boundary = false};
+  close.margin = [](std::uint64_t seed) { return seed < 25 && seed % 2 == 0 ? -1.0 : 1.1; };
+  close.spared = [](std::uint64_t) { return 0U; };
+  close.safer_ones = 1;
+  close.expect(Ruling::confirmed, 5);
+  EXPECT_EQ(close.tested, (Ranges{{5, 5}, {5, 10}, {5, 20}, {25, 5}}));
+}
+
+TEST(Judge, DoubtsAnOwnRuleWhoseSeedsAllAgree) {
+  Scripted own;
+  own.given = {.has_own_rule = true};
+  own.spared = [](std::uint64_t) { return 0U; };
+  own.expect(Ruling::confirmed, 10);
+  own.margin = [](std::uint64_t) { return 1.0; };
+  own.expect(Ruling::same_draws, 5);
 }
 
 }  // namespace

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""All studies get the same questions, and must give the same answers."""
+
+from __future__ import annotations
+
+import unittest
+
+from study_case import StudyCase
+
+COUNT, DEADLINE = "/miners/0/count", "/protocol/deadline"
+JOB = {"seed": 1, "rounds": 3, "task": {"type": "synthetic", "shards": 8, "shard_time": 1}, "miners": [{"count": 8}]}
+NOISY = JOB | {"miners": [{"count": 8, "slowdown": {"type": "lognormal", "sigma": 0.05}}]}
+
+
+class SameQuestions(StudyCase):
+    def least(self, network: dict, pointer: str, values: list[float], *conditions: str) -> dict[str, tuple[float, str]]:
+        """Returns the value to use and the printed result, for both kinds of plan and for a sweep with a goal."""
+        self.write("network.json", network)
+        question = [f"--least={pointer}={values[0]},{values[-1]}", *(f"--require={one}" for one in conditions)]
+        text = self.call("plan", "network.json", *question, "--out=field", "--force")
+        plan = self.read("field/summary.json")
+        answers = {"field": (plan.get("safer", plan.get("unconfirmed", plan["meets"]))["value"], text)}
+        goal = {"least": "miners" if pointer == COUNT else "round_s", "require": conditions}
+        axes = [{"name": "x", "pointer": pointer, "values": values}]
+        self.write("goal.json", {"base": "network.json", "repetitions": 5, "axes": axes} | goal)
+        text = self.call("plan", "goal.json", "--out=file", "--force")
+        answers["file"] = (self.read("file/summary.json")["set"][pointer], text)
+        text = self.call("sweep", "goal.json", "--out=sweep", "--force")
+        answers["sweep"] = (self.read("sweep/advice.json")[0]["set"][pointer], text)
+        return answers
+
+    def advice(self, nodes: int, pointer: str, *words: str) -> dict:
+        self.call("scale", "network.json", f"--nodes={nodes}", *words, "--out=scale", "--force")
+        return next(one for one in self.read("scale/advice.json") if list(one["set"]) == [pointer])
+
+    def test_noise_does_not_hide_a_rare_fault(self) -> None:
+        # Four miners need 2.15 s, and 0.8 % of their rounds 60 s: 2.6 s in the mean. Eight need 2.1 s in the mean.
+        lossy = NOISY | {"faults": {"loss": {"rate": 0.001}}, "protocol": {"deadline": 60}}
+        for study, (value, _) in self.least(lossy, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
+            self.assertEqual(value, 8, study)
+
+    def test_a_fault_that_never_strikes_needs_many_seeds(self) -> None:
+        rare = NOISY | {"faults": {"loss": {"rate": 1e-9}}, "protocol": {"deadline": 60}}
+        for study, (value, text) in self.least(rare, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
+            self.assertEqual(value, 4, study)
+            self.assertIn("Confirmed on 160 new seeds", text)
+        advice = self.advice(4, "/network/link/latency", "--set=/network/link/latency=5")
+        self.assertEqual((advice["new_seeds"], advice["confirmed"]), (20, False))
+
+    def test_a_deadline_has_a_margin(self) -> None:
+        # One miner never answers. The others need 12.04 s, or 14.2 s on slower hardware.
+        network = JOB | {"task": JOB["task"] | {"shards": 240}, "protocol": {"deadline": 60}}
+        network["miners"] = [{"count": 19}, {"name": "dead", "count": 1}]
+        network["faults"] = {"churn": [{"type": "window", "groups": ["dead"]}]}
+        # No deadline keeps the second condition on slower hardware, so it must not count there.
+        conditions = ("lost_share <= 6 %", "round_time/compute_s <= 13 s")
+        for study, (value, text) in self.least(network, DEADLINE, [10, 12.5, 14, 15, 60], *conditions).items():
+            self.assertEqual(value, 15, study)
+            self.assertIn("also suffices with links and computers that are 15 % slower", text)
+            self.assertNotIn("No margin", text)
+            self.assertIn("No margin", self.text(f"{study}/findings.json"))
+        for seeds in (1, 5):
+            self.assertEqual(self.advice(20, DEADLINE, f"--repetitions={seeds}")["set"][DEADLINE], "15s")
+
+    def test_stragglers_in_every_run_are_no_rare_fault(self) -> None:
+        slowdown = {"type": "share_of_rounds", "share": 0.4, "factor": 6}
+        network = JOB | {"task": JOB["task"] | {"shards": 320}, "miners": [{"count": 32, "slowdown": slowdown}]}
+        for study, (value, text) in self.least(network, COUNT, [32, 64], "round_s <= 61 s").items():
+            self.assertEqual(value, 32, study)
+            self.assertIn("Confirmed on", text)
+        text = self.call("scale", "network.json", "--nodes=16,32")
+        self.assertNotIn("not confirmed", text)
+        self.assertIn("Bottleneck at 32 nodes: stragglers", text)
+
+
+class SameMeasures(StudyCase):
+    def setUp(self) -> None:
+        super().setUp()
+        task = {"type": "learning", "data": {"type": "make_classification", "n_samples": 600}, "placement": "iid"}
+        miners = [{"count": 6, "speed": "1 Mflop/s"}, {"count": 2, "speed": "5 kflop/s"}]
+        network = {"seed": 1, "rounds": 200, "stop_when": "test_accuracy >= 0.8", "miners": miners}
+        self.write("network.json", network | {"task": task | {"training": "federated_averaging"}})
+        axes = [{"pointer": "/protocol/mode", "values": ["synchronous", "asynchronous"]}]
+        self.write("modes.json", {"base": "network.json", "repetitions": 1, "axes": axes})
+
+    def test_runs_with_a_target_are_ranked_by_their_time_to_it(self) -> None:
+        self.call("run", "network.json", "--out=a")
+        self.call("run", "network.json", "--out=b", "--set=/protocol/mode=async")
+        self.assertIn("Lowest time to the target: `mode asynchronous`", self.call("report", "a", "b"))
+        text = self.call("sweep", "modes.json")
+        self.assertRegex(text, "Lowest [a-z ]*time: `asynchronous`")
+        self.assertNotIn("set more `/rounds`", text)
+
+    def test_balanced_classes_have_an_auc(self) -> None:
+        self.call("sweep", "modes.json", '--set=/metrics=["test_auc", "scores/auc"]', "--out=out")
+        for row in self.rows("out/sweep.csv"):
+            self.assertEqual(float(row["test_auc"]), float(row["scores/auc"]))
+
+
+if __name__ == "__main__":
+    unittest.main()
