@@ -216,7 +216,7 @@ class Harms(Case):
         self.on_network("plan", UNEQUAL | {"seed": 6}, *question)
         summary = self.read("out/summary.json")
         self.assertLess(summary["safer"]["value"], summary["meets"]["value"])
-        self.assertIn(f"Safer: {summary['safer']['value']:g} s", summary["answer"])
+        self.assertIn(f"safe `/task/step_time` with `round_s <= 60 s`: {summary['safer']['value']:g} s", summary["answer"])
 
 
 class Tables(Case):

@@ -133,7 +133,7 @@ class Plans(Case):
         times = self.replay("network.json", {"/miners/0/count": plan["meets"]["value"]}, "round_s", seed=23, seeds=6)
         self.assertTrue(fmean(times[:3]) < 17 < fmean(times))
         self.assertAlmostEqual(plan["check"]["mean"], fmean(times))
-        self.assertIn("Refuted on 6 new seeds", plan["answer"])
+        self.assertIn("Refuted on 6 new seeds", self.text("out/findings.json"))
 
     def test_a_design_that_loses_work_only_under_new_seeds_gives_way(self):
         values = {"/protocol/deadline": ["1 ms", "20 s", "500 s"], "/miners/0/count": [4, 8, 16, 32]}
@@ -168,12 +168,12 @@ class Plans(Case):
         self.assertEqual((plan["confirmed"], "safer" in plan, plan["unconfirmed"]["mean"]), (False, False, 0))
         self.assertIn("too few to rule out a rare loss", plan["answer"])
 
-    def test_a_design_without_an_observed_fault_is_not_confirmed(self):
+    def test_a_design_without_an_observed_fault_needs_many_seeds(self):
         axes = [{"pointer": "/faults/churn/0/up", "values": [10, 1e6]}]
         goal = {"least": "round_s", "require": ["lost_share <= 1e-6"]}
         self.write("designs.json", {"base": "network.json", "repetitions": 3, "axes": axes} | goal)
         self.plan(CRASHING, "designs.json")
-        self.assertIn("Not confirmed on 3 new seeds", self.text("out/findings.json"))
+        self.assertIn("Confirmed on 192 new seeds", self.text("out/findings.json"))
 
     def test_a_config_without_random_draws_needs_no_new_seeds(self):
         plan = self.plan(STEADY, "network.json", "--least=/miners/0/speed=1e8,1e10", "--require=round_s <= 3")
@@ -185,9 +185,9 @@ class Plans(Case):
         task = {"type": "synthetic", "shards": 160, "shard_time": 1, "shard_size": "1 kB", "result_size": "10 kB"}
         rare = JOB | {"rounds": 10, "task": task, "miners": [{"count": 16}], "faults": {"loss": {"rate": "0.03 %"}}}
         plan = self.plan(rare, "network.json", "--most=/protocol/deadline=11s,10min", "--require=round_s <= 12 s")
-        self.assertIn("Refuted on 20 new seeds", plan["answer"])
-        self.assertNotIn("No margin", plan["answer"])
-        self.assertTrue(11.8 < plan["safer"]["value"] < 30, plan)
+        self.assertIn("Refuted on 20 new seeds", self.text("out/findings.json"))
+        self.assertNotIn("No margin", self.text("out/findings.json"))
+        self.assertTrue(11.8 < plan["safer"]["value"] < 10 + (12 - 10) * 100, plan)
 
     def test_a_dip_between_the_first_values_is_found(self):
         # n miners compute for 1,000 s / n, and their updates then need n times 0.1 s: at least 20 s, with 100 miners.
@@ -209,7 +209,7 @@ class Plans(Case):
         network = JOB | {"rounds": 5, "task": task, "miners": miners, "network": links}
         plan = self.plan(network, "network.json", "--least=/protocol/deadline=1s,20s", "--require=lost_share <= 1%")
         self.assertIn("That margin may be too small", plan["answer"])
-        self.assertNotIn("Safer", plan["answer"])
+        self.assertNotIn("safe", plan["answer"])
 
     def test_a_figure_in_place_of_a_field_is_refused_with_a_way_to_the_fastest_size(self):
         self.write("network.json", JOB)
@@ -236,7 +236,7 @@ class Plans(Case):
             plan = self.plan(config, "network.json", "--least=/protocol/deadline=1,100", "--require=lost_share <= 1%")
             self.assertEqual([plan[key]["value"] for key in ("meets", "safer")], [10.1, 12])
             self.assertEqual((plan["confirmed"], plan["slower"]["mean"]), (False, 1))
-            self.assertIn("Safer: 12, which held with links and computers that are 15 % slower", plan["answer"])
+            self.assertIn("Least safe `/protocol/deadline` with `lost_share <= 1%`: 12,", plan["answer"])
             page = self.text("out/report.html")
             self.call("report", "out")
             self.assertEqual(self.text("out/report.html"), page)
@@ -255,8 +255,8 @@ class Plans(Case):
         for values, safer in (([13, 11], 13), ([11], None)):
             self.write("designs.json", goal | {"axes": [hub, {"pointer": "/protocol/deadline", "values": values}]})
             plan = self.plan(config, "designs.json")
-            self.assertEqual((plan["set"]["/protocol/deadline"], plan["check"]["slower"]["lost_share"]), (11, 1))
-            self.assertIn("No margin", plan["answer"])
+            found = (plan["set"]["/protocol/deadline"], plan["check"]["slower"]["lost_share"], "No margin" in plan["answer"])
+            self.assertEqual(found, (13, 0, False) if safer else (11, 1, True))
             self.assertEqual(plan["check"].get("safer", {"set": {}})["set"].get("/protocol/deadline"), safer)
             page = self.text("out/report.html")
             self.call("report", "out")

@@ -81,7 +81,7 @@ class SameMeasures(StudyCase):
         network = {"seed": 1, "rounds": 200, "stop_when": "test_accuracy >= 0.8", "miners": miners}
         self.write("network.json", network | {"task": task | {"training": "federated_averaging"}})
         axes = [{"pointer": "/protocol/mode", "values": ["synchronous", "asynchronous"]}]
-        self.write("modes.json", {"base": "network.json", "repetitions": 1, "axes": axes})
+        self.write("modes.json", {"base": "network.json", "repetitions": 1, "metrics": ["virtual_time_s"], "axes": axes})
 
     def test_runs_with_a_target_are_ranked_by_their_time_to_it(self) -> None:
         self.call("run", "network.json", "--out=a")

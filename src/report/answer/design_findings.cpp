@@ -118,7 +118,9 @@ class DesignFindings {
       shown.push_back(path == "cost/per_round" ? "cost/total" : path);  // One cost is enough.
       table.add_column(head_of_metric(metrics[metric]), designs, [&](const auto* one) { return mean(*one, metric); });
     }
+    const std::ptrdiff_t asked = std::ssize(table.heads);
     add_key_columns(table, rows_of(designs).rows(), shown, study_->currency);
+    table.spare.assign(table.heads.begin() + asked, table.heads.end());
     table.add_column("result", designs, [&](const study::Design* one) {
       std::string text = study_->fault_of(*one);
       if (text.empty()) text = place_of(*one) < Place::worse ? name_of(place_of(*one)) : study_->verdict_on(*one);

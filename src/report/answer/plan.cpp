@@ -143,7 +143,9 @@ class PlanFindings {
     for (std::size_t i = 0; i < paths_.size(); ++i)
       if (is_first_on_figure(i))
         table.add_column(head_of_figure(paths_[i]), attempts, [&](const PlanAttempt& one) { return mean(one, i); });
+    const std::ptrdiff_t asked = std::ssize(table.heads);
     add_key_columns(table, rows.rows(), paths_, report_->currency);
+    table.spare.assign(table.heads.begin() + asked, table.heads.end());
     table.add_column("result", attempts, [&](const PlanAttempt& one) -> std::string {
       if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
       if (is_too_close(one)) return "too close";
@@ -192,7 +194,9 @@ class PlanFindings {
     return join_clauses(misses, "; ");
   }
 
-  [[nodiscard]] bool may_lack_margin() const { return result_->slower && warns_of_lost_packets(*used_); }
+  [[nodiscard]] bool may_lack_margin() const {
+    return result_->slower && (result_->safer || result_->is_confirmed) && warns_of_lost_packets(*used_);
+  }
 
   void add_check() {
     const auto &check = result_->check, &slower = result_->slower, &advised = result_->advised;
@@ -208,7 +212,7 @@ class PlanFindings {
       add_ruling(findings_, last, "No safer value was found in the range.");
     else if (may_lack_margin())
       findings_.add("check", FindingRank::answer,
-                    "Its margin may be too small, because lost packets make real rounds longer.");
+                    "That margin may be too small, because lost packets make real rounds longer.");
     if (advised)
       findings_.add("check", FindingRank::detail, say("{}. {}", value_of_attempt(result_->meets->value), on_boundary),
                     "rejected");

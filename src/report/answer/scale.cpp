@@ -62,13 +62,17 @@ std::string new_seeds_of_change(const SizedRemedy& row) {
   return check ? format_count(check->new_seeds) + (check->is_confirmed ? "" : ", not confirmed") : "";
 }
 
+bool is_confirmed_change(const SizedRemedy& row) {
+  return row.remedy->check && row.remedy->check->is_confirmed;
+}
+
 // Names the size and the sample, unless they differ between the rows and so need columns.
 std::string advice_caption(std::span<const SizedRemedy> rows, bool has_one_size, bool has_one_sample) {
   std::string text = has_one_size ? "advice for " + plural(rows.front().nodes, "node") : "advice for each size";
   const bool has_interval = std::ranges::any_of(rows, [](const SizedRemedy& row) { return row.remedy->factor && row.remedy->factor->interval; });
   text += has_interval ? ": gain in speed (95 % CI)" : ": gain in speed";
   const auto& check = rows.front().remedy->check;
-  if (!has_one_sample || !check) return text;
+  if (!has_one_sample || !check) return text + (std::ranges::all_of(rows, is_confirmed_change) ? ", confirmed on new seeds" : "");
   if (check->new_seeds == 0) return text + ", not confirmed on new seeds";
   return fmt::format("{}, {}confirmed on {}", text, check->is_confirmed ? "" : "not ", plural(check->new_seeds, "new seed"));
 }
@@ -128,7 +132,8 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
       const auto harm = std::ranges::find(check.harms, path, &study::Harm::figure);
       return harm == check.harms.end() ? "" : before_and_after(path, harm->mean);
     });
-  if (!has_one_sample) table.add_column("new seeds", rows, new_seeds_of_change);
+  if (!has_one_sample && (rank == FindingRank::detail || !std::ranges::all_of(rows, is_confirmed_change)))
+    table.add_column("new seeds", rows, new_seeds_of_change);
   if (rank == FindingRank::detail) add("relieves", [](const study::Remedy& one) { return listed_words(one.limits); });
   table.add_commands(rows, [](const SizedRemedy& row) { return change_text(row.remedy->set, kAdviceName); });
   return table;

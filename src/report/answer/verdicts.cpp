@@ -122,7 +122,7 @@ Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hard
 }
 
 void add_ruling(Findings& findings, study::Ruling ruling, Clause text) {
-  const bool has_failed = ruling == study::Ruling::refuted || ruling == study::Ruling::no_margin;
+  const bool has_failed = ruling != study::Ruling::confirmed && ruling != study::Ruling::untested;
   findings.add("check", has_failed ? FindingRank::answer : FindingRank::basis, std::move(text));
 }
 

@@ -69,7 +69,7 @@ struct MeanColumn {
 /// Words the judge's ruling as a sentence. \param seeds 0 if the config needs no new ones. \param hardware slower if a
 /// time limit was tested on it. \param what the miss or the doubt; if empty, the ruling's usual words.
 [[nodiscard]] Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what);
-/// Adds it below the verdict: as a footnote, or as a part of the answer if that has failed.
+/// Adds it below the verdict: as a footnote, or as a part of the answer if the test has not confirmed that.
 void add_ruling(Findings& findings, study::Ruling ruling, Clause text);
 
 /// "5 seeds (mean ± 95 % CI)"
