@@ -39,6 +39,19 @@ class DesignCandidacy final : public Candidacy {
     return sample_of(goal_, fresh);
   }
 
+  // Of many designs that are no safer than the failed one, some would pass by luck. The study's own seeds can tell
+  // that, unless a rare fault or a time limit is the cause.
+  [[nodiscard]] bool may_be_safer(const Sample& next) const {
+    const Sample fresh = sample_of(goal_, present().design), own = sample_of(goal_, result_.designs[present().index]);
+    if (own.runs.front().spared_faults || !present().slower.runs.empty()) return true;
+    for (std::size_t i = 0; i < own.claims.size(); ++i) {
+      const bool is_in_doubt = fresh.claims[i].ruling() != Ruling::confirmed && fresh.claims[i].varies();
+      const bool tells = own.claims[i].varies() || own.runs.size() == 1;
+      if (is_in_doubt && tells && next.claims[i].room <= own.claims[i].room) return false;
+    }
+    return true;
+  }
+
   // Makes a design the candidate if it meets the goal under all seeds of the study, and has had no check.
   bool admit(std::size_t index) {
     Design& design = result_.designs[index];
@@ -48,7 +61,9 @@ class DesignCandidacy final : public Candidacy {
       lacks_runs_ = !design.has_all_seeds;
       return admit(index);
     }
-    judge_.learn_misses(sample_of(goal_, design));
+    const Sample sample = sample_of(goal_, design);
+    if (!result_.checks.empty() && !tools_.old_rules && !may_be_safer(sample)) return false;
+    judge_.learn_misses(sample);
     result_.checks.push_back({index});
     return true;
   }

@@ -113,7 +113,7 @@ class Figures(Case):
         self.assertAlmostEqual(run["lost_share"], lost / (lost + arrived))
         self.assertAlmostEqual(run["lost_share"], 1 - 0.6**2, delta=0.05)  # Both messages must arrive.
         text = self.call("scale", "lossy.json", "--nodes", "20", "--repetitions", "1", "--out", "scale")
-        self.assertRegex(text, r"no message loss [\d.]+× [\d.]+ % → 0 % .*--set /faults/loss/rate=0")
+        self.assertRegex(text, r"Bottleneck at 20 nodes: faults")
 
 
 class Goal(Case):
@@ -291,16 +291,14 @@ class Goal(Case):
         run = self.run_network(self.read("plan/summary.json")["set"])
         self.assertTrue(run["round_s"] <= 31.18 and run["lost_share"] <= 0.05 and run["cost"]["per_round"] <= 0.9556)
 
-    def test_the_table_says_why_a_better_design_was_not_chosen(self):
+    def test_the_page_says_why_a_better_design_was_not_chosen(self):
         task = {"parameters": 20233734, "step_time": 5.61}
         self.random_network(211, task, (0.221, 0.252), 2.67e7, 1e9, (7.76, 0.68, 0.55, 0.003))
         link = {"pointer": "/exchange/bandwidth", "range": {"from": "100 Mbit/s", "to": "10 Gbit/s"}}
         fixed = {"/exchange/aggregators": 2, "/exchange/compression": ["sign"]}
         text = self.study("plan", axes=[link], set=fixed, require=["round_s <= 21.67"], repetitions=1)
-        above_the_chosen = text.rpartition(" chosen")[0]
-        self.assertIn("too close", above_the_chosen)
-        self.assertNotIn("meets", above_the_chosen)
-        self.assertIn("too close: meets the conditions, but", text)
+        self.assertNotRegex(text.rpartition(" chosen")[0], "meets|too close")
+        self.assertIn("result too close", (self.folder / "plan/findings.json").read_text())
 
     def test_an_impossible_goal_shows_the_closest_design(self):
         text = self.study("plan", status=1, axes=[LINK], require=["round_s <= 1 s"])

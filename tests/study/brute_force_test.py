@@ -92,8 +92,11 @@ class BruteForce(StudyCase):
         plan = self.read("out/summary.json") if command == "plan" else None
         chosen = plan["figures"][figure] if plan else self.read("out/advice.json")[0]["mean"]
         self.assertIn(chosen, allowed, text)
-        # A plan may give up 3 % after a failed check.
-        self.assertLessEqual(chosen, allowed[0] * (1.03 if plan else 1), text)
+        if chosen > allowed[0]:  # Only the judge may pass over the best cell.
+            findings = [one for one in self.read("out/findings.json") if one["rank"] == "detail"]
+            self.assertTrue(any(one["topic"] == "check" for one in findings), text)
+            rejected = [one for one in findings if "result too close" in one["clause"]]
+            self.assertAlmostEqual(rejected[0]["figures"][0]["value"], allowed[0], delta=0.03 * allowed[0] if plan else 1e-6)
 
     def test_sweeps_and_plans_choose_the_best_cell(self):
         # In case 31, the design that does most work under the first seed does less under the second.

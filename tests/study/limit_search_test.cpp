@@ -248,13 +248,12 @@ TEST(LimitSearch, FindsWorkBySpeed) {
   EXPECT_NEAR(remedy->before / remedy->after, 1600.0 / 43, 0.1);
 }
 
-TEST(LimitSearch, RemovesOnlyTheFaultThatCosts) {
+TEST(LimitSearch, CallsAFaultABottleneckAndNoAdvice) {
   const Found found =
       find(study_of({"/protocol/deadline=200 s", R"(/faults/churn=[{"type": "window", "from": 1000, "effect": "pause"},
                                         {"type": "window", "from": 1, "until": 100, "effect": "pause"}])"}));
-  ASSERT_THAT(found.fields, ElementsAre("/faults/churn"));
-  EXPECT_EQ(found.best.set.front().value.array().size(), 1U);
-  EXPECT_GT(found.factor, 8);
+  EXPECT_THAT(texts_of(found), Not(Contains(HasSubstr("/faults"))));
+  EXPECT_GT(gain_without(found, "faults"), 8);
 }
 
 TEST(LimitSearch, NamesTwoLimitsThatHideEachOther) {

@@ -143,14 +143,14 @@ class Plans(Case):
         check = self.plan(SCATTERED | {"seed": 9}, "designs.json")["check"]
         self.assertTrue(check["meets"] or "safer" in check, check)
 
-    def test_a_safer_design_says_if_it_may_hold_by_chance(self):
+    def test_a_safer_design_gets_seeds_until_it_is_confirmed(self):
         axes = [{"pointer": "/miners/0/count", "values": [4, 8, 12, 16, 32]}]
         goal = {"least": "bytes", "require": ["round_s <= 22"]}
         self.write("designs.json", {"base": "network.json", "repetitions": 3, "axes": axes} | goal)
-        for seed, is_in_doubt in ((8, True), (9, False)):
-            answer = self.plan(SCATTERED | {"seed": seed}, "designs.json")["answer"]
-            self.assertIn("Safer: `count = 32`", answer)
-            self.assertEqual("may hold only by chance" in answer, is_in_doubt, answer)
+        plan = self.plan(SCATTERED | {"seed": 8}, "designs.json")
+        self.assertIn("safely within the conditions: `count = 32`", plan["answer"])
+        self.assertTrue(plan["check"]["confirmed"])
+        self.assertLess(plan["check"]["rejected"]["set"]["/miners/0/count"], 32)
 
     def test_a_value_with_room_needs_no_safer_one(self):
         plan = self.plan(NOISY, "network.json", "--least=/miners/0/count=8,16", "--require=round_s <= 60")
