@@ -126,7 +126,8 @@ def compare(program: Path, folder: Path, seed: int, miners: int, cells: range) -
     call("plan")
     plan = json.loads((folder / "plan" / "summary.json").read_text(encoding="utf-8"))
     best = min(sign * cell[objective] for cell in means)
-    found = math.inf if plan["outcome"] == "out_of_reach" else sign * plan["figures"][objective]
+    searched = plan.get("check", {}).get("rejected", plan)
+    found = math.inf if plan["outcome"] == "out_of_reach" else sign * searched["figures"][objective]
     return Comparison(count, count * repetitions, plan["runs"], (found - best) / abs(best))
 
 

@@ -128,8 +128,11 @@ class Goal(Case):
         }
         best = min((cell for cell in means if means[cell][1] <= 9), key=means.get)
         self.assertNotEqual(best, min(means, key=means.get))
-        self.assertIn(f"conditions: n = {best[0]}, link = {best[1]}", text.replace("`", ""))
+        # That cell is too close to the limit for new seeds, so both name a safer one.
+        rejected = [one for one in self.read("sweep/findings.json") if (one["topic"], one["rank"]) == ("check", "detail")]
+        self.assertIn(f"`n = {best[0]}, link = {best[1]}`", rejected[0]["clause"])
         advice = self.read("sweep/advice.json")[0]
+        self.assertIn(f"safely within the conditions: `{advice['choice']}`", text)
         self.assertEqual(
             self.run_network(advice["set"], f"sweep/{advice['base']}")["cost"]["per_round"], advice["after"]
         )
@@ -137,7 +140,8 @@ class Goal(Case):
         text = self.study("plan")
         plan = self.read("plan/summary.json")
         self.assertEqual(plan["outcome"], "found")
-        self.assertEqual(plan["set"], {"/exchange/aggregators": best[0], "/exchange/bandwidth": best[1]})
+        self.assertEqual(tuple(plan["check"]["rejected"]["set"].values()), best)
+        best = tuple(plan["set"].values())
         self.assertEqual(plan["figures"], dict(zip(("/cost/per_round", "round_s"), means[best])))
         self.assertEqual(plan["machines"]["total"], best[0] + 1)
         self.assertTrue(plan["conditions"][0]["binds"])
@@ -209,7 +213,7 @@ class Goal(Case):
 
     def test_a_design_that_its_privacy_budget_ends_early_gets_a_warning(self):
         task = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
-        privacy = {"unit": "miner", "clip": 1, "noise_multiplier": 2, "budget": 100}
+        privacy = {"unit": "miner", "clip": 0.1, "noise_multiplier": 2, "budget": 100}
         self.write("network.json", {"seed": 1, "rounds": 8, "task": task, "miners": [{"count": 5}], "privacy": privacy})
         budget = {"name": "budget", "pointer": "/privacy/budget", "values": [5, 100]}
         for command in ("sweep", "plan"):
@@ -361,18 +365,18 @@ class Scale(Case):
     def test_a_deadline_that_most_updates_miss_narrowly_is_made_longer(self):
         miners = [{"count": 40, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.05}}]
         text, advice = self.scale(miners=miners, protocol={"deadline": "10 s"})
-        self.assertRegex(text, r"2\.\d× 60.0 % → 0 %")
-        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "12.5s"}, 0))
+        self.assertRegex(text, r"2\.\d× 11.1 s 60.0 % → 0 %")
+        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "15s"}, 0))
 
     def test_an_advice_that_ends_a_large_loss_comes_first(self):
         _, advice = self.scale(faults={"loss": {"rate": 0.2}}, protocol={"deadline": "300 s"})
-        self.assertEqual(advice["set"], {"/faults/loss/rate": 0})
+        self.assertEqual(advice["set"], {"/faults/loss/retransmit": {}})
 
     def test_a_loss_that_stays_is_not_the_price_of_the_advice(self):
         miners = [{"count": 30, "background": 0.5}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertRegex(text, r"50.0 % computing .* 1 no background load [\d.]+× 50.0 % \d")
+        self.assertRegex(text, r"50.0 % computing .* 1 no background load [\d.]+× 10.1 s 50.0 % \d")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]

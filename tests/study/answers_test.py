@@ -175,7 +175,10 @@ class NewSeeds(Case):
 
     def test_a_limit_within_the_scatter_of_the_seeds_is_named(self):
         self.write("network.json", TIMING | UNEQUAL)
-        longest = max(self.plain("--seed", seed)["round_s"] for seed in "1234")
+        self.study("sweep", UNEQUAL, "/rounds", [TIMING["rounds"]], metrics=["round_s"], repetitions=34)
+        times = [float(row["round_s"]) for row in self.rows("out/sweep.csv")]
+        # The sweep's two seeds meet this limit in the mean, and so do the new ones each time that they are doubled.
+        longest = 1.001 * max(map(statistics.fmean, [times[:2], *(times[2 : 2 + 2**k] for k in range(1, 6))]))
         for limit in (longest, 100 * longest):
             goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
             text = self.study("sweep", UNEQUAL, "/prices/server_hour", [1, 2], **goal)

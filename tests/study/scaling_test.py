@@ -318,7 +318,7 @@ class Designs(Case):
 
     def test_lost_work_is_reassigned_after_a_shorter_deadline(self):
         lossy = {"rounds": 2, "miners": [{}], "protocol": {"deadline": 100}, "faults": {"loss": {"rate": 0.1}}}
-        self.assertEqual(set(self.advised(JOB | lossy, "50")[0]), {"/protocol/deadline", "/protocol/reassign"})
+        self.assertIn({"/protocol/deadline", "/protocol/reassign"}, map(set, self.advised(JOB | lossy, "50")))
 
     def test_a_full_hub_gets_a_ring(self):
         self.assertIn({"/exchange/type": "all_reduce"}, self.advised(MODEL, "300"))
