@@ -76,9 +76,10 @@ class Candidacy {
 /// The candidate to use: the last one whose means held, because each is safer than the one before. May be null.
 template <class Tested>
 [[nodiscard]] const Tested* best_tested(const std::vector<Tested>& candidates) {
-  for (auto one = candidates.rbegin(); one != candidates.rend(); ++one)
-    if (one->ruling >= Ruling::by_chance) return &*one;
-  return nullptr;
+  const Tested* best = nullptr;
+  for (const Tested& one : candidates)
+    if (one.ruling >= Ruling::by_chance) best = &one;
+  return best;
 }
 
 class Judge {

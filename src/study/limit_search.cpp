@@ -21,6 +21,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 namespace stakemine::study {
@@ -104,8 +105,9 @@ void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
     first = std::ranges::find_if(rivals,
                                  [](const Change& change) { return !grows_job(change) && change.gain >= kClearGain; });
   if (first == end)
-    first = std::ranges::max_element(rivals, {}, [](const Change& change) {
-      return std::pair{!grows_job(change), change.gain};
+    first = std::ranges::max_element(rivals, {}, [&](const Change& change) {
+      const bool does_job = shortfall_of(judge.useful_share(change.moderate), most) <= kToleratedShortfall;
+      return std::tuple{!grows_job(change), does_job && change.gain >= kLeastGain, change.gain};
     });
   std::rotate(advice.begin(), first, first + 1);
   const auto move_up = [&](AdviceAim aim, auto place) {

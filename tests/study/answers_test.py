@@ -174,15 +174,15 @@ class NewSeeds(Case):
         self.assertIn("Refuted on 2 new seeds: its lead", text)
 
     def test_a_limit_within_the_scatter_of_the_seeds_is_named(self):
-        self.write("network.json", TIMING | UNEQUAL)
-        self.study("sweep", UNEQUAL, "/rounds", [TIMING["rounds"]], metrics=["round_s"], repetitions=34)
+        self.study("sweep", UNEQUAL | {"seed": 0}, "/rounds", [TIMING["rounds"]], metrics=["round_s"], repetitions=60)
         times = [float(row["round_s"]) for row in self.rows("out/sweep.csv")]
-        # The sweep's two seeds meet this limit in the mean, and so do the new ones each time that they are doubled.
-        longest = 1.001 * max(map(statistics.fmean, [times[:2], *(times[2 : 2 + 2**k] for k in range(1, 6))]))
-        for limit in (longest, 100 * longest):
-            goal = {"least": "cost/total", "require": [f"round_s <= {limit}"]}
-            text = self.study("sweep", UNEQUAL, "/prices/server_hour", [1, 2], **goal)
-            self.assertEqual("may hold only by chance" in text, limit == longest)
+        means = [statistics.fmean(times[seed : seed + 20]) for seed in range(41)]
+        seed = next(seed for seed in range(21) if means[seed] < means[seed + 20])
+        for factor in (1.001, 100):
+            goal = {"least": "cost/total", "require": [f"round_s <= {factor * means[seed + 20]}"], "repetitions": 20}
+            text = self.study("sweep", UNEQUAL | {"seed": seed}, "/prices/server_hour", [1, 2], **goal)
+            self.assertEqual("may hold only by chance" in text, factor < 2)
+            self.assertIn("`server_hour = 1`", text, "a dearer design that is no safer gets no second chance")
 
     def test_the_headline_of_a_plan_has_the_figures_of_its_table(self):
         self.study("plan", UNEQUAL, "/network/link/latency", ["20 ms"], least="round_s")

@@ -261,7 +261,7 @@ class Causes(Case):
         self.assertIn("/protocol/dispatch/chunk=", self.table("limit")[0]["change"])
         protocol = {"dispatch": {"queue": "shared", "chunk": 25}}
         self.scale(network | {"protocol": protocol}, "20", "--force")
-        self.assertRegex(self.table("limit")[0]["change"], "queue=guided --set /protocol/dispatch/chunk=1$")
+        self.assertRegex(self.table("limit")[0]["change"], "queue=guided --set /protocol/dispatch/chunk=1 ")
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
