@@ -185,7 +185,7 @@ class RealStakes(Case):
         rates = {row["nodes"]: float(row["useful_rate"]) for row in self.rows("scale/scale.csv")}
         speed_ups = {row["nodes"]: float(row["speed_up"]) for row in self.rows("scale/scale.csv")}
         self.assertEqual((max(rates, key=rates.get), max(speed_ups, key=speed_ups.get)), ("8", "96"))
-        self.assertRegex(said, r"Highest throughput: 8 nodes, [\d. ±]+ Gflop/s")
+        self.assertRegex(said, r"Highest throughput: 8 nodes, [\d.]+ \([\d.]+ to [\d.]+\) Gflop/s")
         self.assertIn("speed-up not shown", said)
 
     def test_aggregators_can_share_the_working_miners_evenly(self):

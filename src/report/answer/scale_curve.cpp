@@ -143,7 +143,9 @@ ResultTable curve_table(const ScaleReport& report) {
     return path.empty() ? "" : path.front().name;
   });
   table.spare.insert(table.spare.end(), table.heads.begin() + of_time, table.heads.end());
-  table.spare.insert(table.spare.end(), {figure_of("parallel_efficiency").label, "throughput", "speed-up"});
+  table.spare.push_back(figure_of("parallel_efficiency").label);
+  if (report.target || report.fits.kind == study::ScalingKind::strong)  // Otherwise the verdict quotes it.
+    table.spare.emplace_back(report.fits.has_unlike_medians ? "throughput" : "speed-up");
   return table;
 }
 

@@ -95,7 +95,7 @@ std::string stress_verdict(const StressReport& report) {
 
 void add_stress_tables(const StressReport& report, Findings& findings) {
   using stress::StressCell;
-  ResultTable table{.topic = "throughput", .spare = {fmt::format("p99.99 {}", measured_time(report)), "migrations"}};
+  ResultTable table{.topic = "throughput", .spare = {"offered messages/s", fmt::format("p99.99 {}", measured_time(report)), "migrations"}};
   const auto add = [&](std::string head, const auto& cell_of) { table.add_column(std::move(head), report.cells, cell_of); };
   const auto count = [&](const StressCell& cell, std::string_view key, std::uint64_t value) {
     return count_of_cell(report, cell, key, static_cast<double>(value));
