@@ -140,7 +140,10 @@ Ruling Judge::weigh() const {
     ruling = std::min(ruling, with_bad_run(sample_.claims[i], spreads_[i]));
   }
   if (sample_.runs.size() < std::min(fewest, rules_.most_seeds)) return Ruling::by_chance;
-  if (rules_.is_current && !has_miss_by_fault_ && may_hide_rare_fault(sample_.runs))
+  // The cost of a fault that the first seeds have escaped is unknown, so the whole budget goes into meeting one.
+  const auto first = std::span{sample_.runs}.first(std::min<std::size_t>(sample_.runs.size(), kSeedsWithoutLoss - 1));
+  if (rules_.is_current && !has_miss_by_fault_ && may_hide_rare_fault(first) &&
+      sample_.runs.size() < std::max(kSeedsWithoutLoss, rules_.most_seeds))
     return std::min(ruling, Ruling::rare_fault);
   const bool all_agree =
       std::ranges::none_of(sample_.claims, &Claim::varies) &&

@@ -62,6 +62,12 @@ class Results(WithPolicies):
             self.network(task=TASK, faults=FAULTS, protocol=protocol)
             self.assertEqual(self.digest("--set=/allocation/policy=same"), self.digest())
 
+    def test_seeds_that_a_policy_may_ignore_confirm_no_plan(self):
+        self.network(task=TASK, miners=[{"count": 2}], allocation={"policy": "by_rate"})
+        text = self.call(BY_RATE, "plan", "network.json", "--least=/rounds=1,2", "--require=round_s <= 60", "--out=out")
+        self.assertIn("Not confirmed on 5 new seeds: all gave the same value", text)
+        self.assertFalse(self.stored("summary")["confirmed"])
+
     def test_no_shard_is_lost_or_doubled(self):
         self.restless()
         self.simulate("--history", program=PROGRAM)

@@ -115,7 +115,9 @@ class Commands(unittest.TestCase):
         self.findings = [one for one in stored if one.get("shown", True)]
         self.answer = laws.answer_of(self.findings)
         self.assertEqual(laws.own_figures(self.out, stored) + laws.readable(self.text), [])
-        shown = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]] + self.findings_of("warning")
+        shown = [figure["text"] for figure in laws.verdict_of(self.findings)["figures"]]
+        # A plan leaves the warnings of other values than its answer to the page, unless their runs have failed.
+        shown += [text for text in self.findings_of("warning") if name != "plan" or "a run failed" in text]
         for text in shown:
             self.assertIn(text, " ".join(self.text.split()))
 

@@ -139,7 +139,7 @@ class Verdicts(Case):
             self.assertIn(doubt, self.read("out/advice.json")[0]["caveat"])
             self.assertIn(doubt, self.scale(rare, "2,40", 5))
             self.assertIn(doubt, self.sweep(rare, COUNT, [2, 40], "round_s", repetitions=5))
-            self.assertIn("Confirmed on 160 new seeds", self.sweep(rare, *axis[:2], least="round_s", repetitions=5))
+            self.assertIn("Confirmed on 320 new seeds", self.sweep(rare, *axis[:2], least="round_s", repetitions=5))
             self.assertIn("Confirmed", self.sweep(network, *axis, repetitions=5))
         self.assertNotIn(doubt, self.scale(rare, "2,4", 160))
         self.assertNotIn(doubt, self.scale(STALLS | {"faults": {"loss": {"rate": 0.3}}}, "20,40", 5))

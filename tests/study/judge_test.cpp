@@ -54,7 +54,7 @@ TEST(Judge, CountsEverySeed) {
 TEST(Judge, WaitsForEachKindOfFaultHoweverNoisyTheSeedsAre) {
   Scripted noisy;
   noisy.spared = [](std::uint64_t seed) { return seed == 7 ? 1U : 3U; };
-  noisy.expect(Ruling::confirmed, 160);
+  noisy.expect(Ruling::confirmed, 320);
   noisy.given.most_seeds = 80;
   noisy.expect(Ruling::rare_fault, 80);
   noisy.spared = [](std::uint64_t seed) { return seed == 7 ? 1U : 2U; };

@@ -173,7 +173,7 @@ class Plans(Case):
         goal = {"least": "round_s", "require": ["lost_share <= 1e-6"]}
         self.write("designs.json", {"base": "network.json", "repetitions": 3, "axes": axes} | goal)
         self.plan(CRASHING, "designs.json")
-        self.assertIn("Confirmed on 192 new seeds", self.text("out/findings.json"))
+        self.assertIn("Confirmed on 320 new seeds", self.text("out/findings.json"))
 
     def test_a_config_without_random_draws_needs_no_new_seeds(self):
         plan = self.plan(STEADY, "network.json", "--least=/miners/0/speed=1e8,1e10", "--require=round_s <= 3")

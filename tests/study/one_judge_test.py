@@ -43,7 +43,7 @@ class SameQuestions(StudyCase):
         rare = NOISY | {"faults": {"loss": {"rate": 1e-9}}, "protocol": {"deadline": 60}}
         for study, (value, text) in self.least(rare, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
             self.assertEqual(value, 4, study)
-            self.assertIn("Confirmed on 160 new seeds", text)
+            self.assertIn("Confirmed on 320 new seeds", text)
         advice = self.advice(4, "/network/link/latency", "--set=/network/link/latency=5")
         self.assertEqual((advice["new_seeds"], advice["confirmed"]), (20, False))
 

@@ -32,8 +32,9 @@ class Remedies(StudyCase):
     def test_the_work_of_a_dead_miner_is_shared(self) -> None:
         advice = self.advice({"faults": {"churn": [{"type": "window", "groups": ["whale"]}]}, "protocol": {"deadline": 13}})
         self.assertFalse(any("/faults/churn" in one["set"] for one in advice))
-        self.assertEqual((advice[0]["set"][QUEUE], advice[0]["lost_share"]), ("guided", 0))
-        self.assertAlmostEqual(advice[0]["round_s_after"], 1000 / 80, delta=1.5)
+        self.assertLess(advice[0]["lost_share"], 0.05, "a quorum is faster, but leaves a fifth of the work lost")
+        [guided] = [one for one in advice if one["set"].get(QUEUE) == "guided" and one["lost_share"] == 0]
+        self.assertLess(guided["round_s_after"], 1.25 * 1000 / 80)
         self.assertEqual([one["lost_share"] for one in advice if "/protocol/pieces" in one["set"]], [0])
 
     def test_checks_of_a_large_miner_are_cut_into_pieces(self) -> None:

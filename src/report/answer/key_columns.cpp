@@ -183,7 +183,8 @@ void add_notes(Findings& findings, std::span<const RowRuns> rows, ResultSubject 
   std::vector<std::pair<Finding, Verbosity>> shown;
   for (const SharedNote& note : shared_notes(rows)) {
     const experiment::WarningKind& kind = experiment::warning_kind(note.quoted.kind);
-    const bool is_listed = kind.use == NoteUse::listed, is_rejected = note.quoted_row->is_rejected;
+    const bool is_listed = kind.use == NoteUse::listed;
+    const bool is_rejected = note.quoted_row->is_rejected && kind.name != "failed_run";  // It might have been the best.
     if ((is_listed && is_rejected) || (kind.name == "default_of_time" && subject != ResultSubject::time)) continue;
     const auto list = std::ranges::find(shown, kind.name, [](const auto& one) { return one.first.kind; });
     if (is_listed && list != shown.end()) {
