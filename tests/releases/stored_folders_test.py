@@ -43,6 +43,9 @@ CORRECTED_NAMES = {
         for name in ("validators", "model")
     },
 }
+# The only warning of this run blamed the size of copies whose messages were lost.
+for release in ("0.6.0", "0.7.0", "0.8.0", "0.9.0"):
+    CORRECTED_NAMES.setdefault((release, "run"), set()).update({("findings.json", "warning"), ("summary.json", "/warnings")})
 # A stress test has these names only if it lasts long enough, or if the machine is busy.
 NAMES_BY_CHANCE = {("findings.json", topic) for topic in ("cpu", "length", "unchecked")} | {
     ("summary.json", f"/cells/*/course/*/{key}") for key in ("elapsed_s", "messages_a_second")
