@@ -40,10 +40,10 @@ void note_input(std::string_view file, std::string_view what) {
 }
 
 void warn_of_input(std::string_view file, std::string_view what) {
-  warn_of_input(file, what, kInputWarning);
+  warn_with_kind(file, what, kInputWarning);
 }
 
-void warn_of_input(std::string_view file, std::string_view what, std::string_view kind) {
+void warn_with_kind(std::string_view file, std::string_view what, std::string_view kind) {
   if (InputWarnings* const scope = InputWarnings::current()) scope->add(file, what, kind);
   InputListener::tell_all(input_line("warning", file, what));
 }

@@ -41,6 +41,6 @@ class InputWarnings {
 
 /// The kind of a reader's warning, unless the reader names another (experiment/summary/warning_kinds.cpp).
 inline constexpr std::string_view kInputWarning = "input";
-void warn_of_input(std::string_view file, std::string_view what, std::string_view kind);
+void warn_with_kind(std::string_view file, std::string_view what, std::string_view kind);
 
 }  // namespace stakemine

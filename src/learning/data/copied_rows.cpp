@@ -68,13 +68,13 @@ std::uint64_t report_copied_rows(const Dataset& data, const Split& split) {
   if (copies == 0) return 0;
   const double expected = chance_of_equal_rows(data) * static_cast<double>(split.train.size() * split.test.size());
   if (static_cast<double>(copies) <= kMargin * (expected + std::sqrt(expected))) return 0;
-  warn_of_input(data.name,
-                fmt::format("the test rows have copies of training rows: {} of {} test rows equal a "
-                            "training row (among the rows in use, {}{}), so the "
-                            "scores may be too good; remove the copies, or give them "
-                            R"(one value in a "group_column")",
-                            copies, split.test.size(), named, copies > kNamed ? ", …" : ""),
-                "copied_rows");
+  warn_with_kind(data.name,
+                 fmt::format("the test rows have copies of training rows: {} of {} test rows equal a "
+                             "training row (among the rows in use, {}{}), so the "
+                             "scores may be too good; remove the copies, or give them "
+                             R"(one value in a "group_column")",
+                             copies, split.test.size(), named, copies > kNamed ? ", …" : ""),
+                 "copied_rows");
   return copies;
 }
 
