@@ -38,6 +38,7 @@ class SameQuestions(StudyCase):
         lossy = NOISY | {"faults": {"loss": {"rate": 0.001}}, "protocol": {"deadline": 60}}
         for study, (value, _) in self.least(lossy, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
             self.assertEqual(value, 8, study)
+        self.assertEqual([self.read(f"{plan}/meets/summary.json")["miners"] for plan in ("field", "file")], [8, 8])
 
     def test_a_fault_that_never_strikes_needs_many_seeds(self) -> None:
         rare = NOISY | {"faults": {"loss": {"rate": 1e-9}}, "protocol": {"deadline": 60}}

@@ -101,7 +101,7 @@ std::string shifted_weights(const Network& network, const NetworkRun& run, const
     of_an_update[miner] /= std::max(1.0, static_cast<double>(run.results[miner]));
   const WeightGap gap = widest_gap(measured, weights.given, of_an_update);
   if (!gap.is_wide(0)) return {};
-  return fmt::format("{}, because weights count only among the updates {}", gap.text(),
+  return fmt::format("{} by the updates that arrived, because weights count only among those {}", gap.text(),
                      rules.is_asynchronous() ? "of one buffer; raise /protocol/asynchronous/buffer"
                                              : "that `client_sampling` draws for one round; raise `clients_per_round`");
 }

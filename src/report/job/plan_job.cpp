@@ -268,9 +268,10 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
     report.with_noise = other_answer_with_noise(report, subject(), trials);
     result.is_complete = !experiment::may_stay_in_step(first) || !stop.stop_requested();
   }
+  const auto& to_use = report.result.advised ? report.result.advised : report.result.meets;
   if (const std::filesystem::path& folder = session.directory().path(); result.is_complete && options_.out)
     result.is_complete =
-        keep_run(folder / "meets", report.result.meets, stop) && keep_run(folder / "fails", report.result.fails, stop);
+        keep_run(folder / "meets", to_use, stop) && keep_run(folder / "fails", report.result.fails, stop);
   session.end_work();
   write_plan_files(session.directory(), report, resolved, session.manifest());
   session.hand_over(result);
