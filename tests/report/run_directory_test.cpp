@@ -177,6 +177,7 @@ TEST(RunDirectory, GetsTheNextFreeNameIfItsOwnIsTakenDuringTheRun) {
   RunDirectory directory{folder.path() / "run", Overwrite::refuse};
   directory.write(example_result(), kConfig, {});
   std::filesystem::create_directory(folder.path() / "run");
+  write_text(folder.path() / "run/notes", "mine");
   write_text(folder.path() / "run-2", "mine");
   EXPECT_EQ(directory.publish(), folder.path() / "run-3");
   EXPECT_EQ(folder.names(), (Names{"run", "run-2", "run-3"}));

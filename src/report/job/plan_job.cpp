@@ -126,6 +126,8 @@ std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& repor
   const bool stays = noisy.meets && std::abs(noisy.meets->number - answer->number) <=
                                         experiment::kToleratedNoiseEffect * std::abs(answer->number);
   if (stays || noisy.outcome == study::PlanOutcome::unfinished) return std::nullopt;
+  noisy = study::run_plan(report.plan, report.condition, subject, journal, trials);  // A printed value is judged too.
+  if (noisy.advised) noisy.meets = noisy.advised;
   return noisy;
 }
 

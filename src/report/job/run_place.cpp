@@ -84,8 +84,7 @@ Stored stored_in(const fs::path& target, const experiment::ExperimentConfig& con
   const std::string changed = changed_part(stored.manifest.inputs, inputs);
   if (is_complete && !changed.empty() && has_input_hashes(stored.manifest))
     throw UserError(
-        fmt::format("{}: contains a complete run, but {} has changed since; undo the change, name another --out, or "
-                    "start again with --force",
+        fmt::format("{}: its run has ended, and {} has changed since; name another --out, or start again with --force",
                     target.string(), changed));
   if (!is_run_of(stored, config, changed)) return Stored::no_run;
   return is_complete ? Stored::complete_run : Stored::interrupted_run;
