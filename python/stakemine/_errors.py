@@ -9,7 +9,7 @@ class ConfigError(ValueError):
     def __init__(self, errors):
         # A config that is no file has no name, so its errors begin with ": " or, if it is a text, with ":1: ".
         self.errors = [re.sub(r"^:(\d+:)? ", "", line) for line in errors]
-        self.errors = [re.sub(r"with --(force|resume)\b", r"with \1=True", line).replace("another --out", "another `out`") for line in self.errors]
+        self.errors = [re.sub(r"(?<!its command )with --(force|resume)\b", r"with \1=True", line).replace("another --out", "another `out`") for line in self.errors]
         super().__init__(self.errors)
 
     def __str__(self):

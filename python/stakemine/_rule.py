@@ -74,7 +74,8 @@ class Rule:
             if values.get(option.name) not in (None, option.default)
         }
         kind = _policy.Session if self.family == "policy" else _session.Session
-        return kind(self, self._with_options(changed, place), place, rules.memory)
+        code, memory = self._with_options(changed, place), rules.memory
+        return kind(code, place, memory, is_ours=isinstance(self.code, type), may_draw=id(self) in memory.drawing)
 
     def mistake_in(self, work: Callable[[], None]) -> str | None:
         """Calls `work`, and returns its exception as one line."""

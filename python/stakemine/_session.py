@@ -9,27 +9,24 @@ import pickle
 import sys
 import types
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import _generators
 from ._state.memory import Memory, owner_of
 from ._state.snapshot import loads_with
-
-if TYPE_CHECKING:
-    from ._rule import Rule
 
 _CODE = (types.ModuleType, types.FunctionType, types.MethodType, types.BuiltinMethodType)
 _ODD_STEP = 0x9E3779B97F4A7C15
 
 
 class Session:
-    def __init__(self, rule: Rule, code: Any, place: str, memory: Memory) -> None:
+    def __init__(self, code: Any, place: str, memory: Memory, *, is_ours: bool, may_draw: bool) -> None:
         """`code` is the rule's function or object, with the options of this run."""
         self.code, self._place, self._memory = code, place, memory
         self.state: Any = None  # of a policy; the compiled half has that of other rules
         self._owner = owner_of(code)
-        self._is_ours = isinstance(rule.code, type)  # No user holds the object.
-        self._may_draw = id(rule) in memory.drawing
+        self._is_ours = is_ours  # No user holds the object.
+        self._may_draw = may_draw
         self._first, self._round = b"", 0
 
     def __call__(self, given: Any) -> Any:

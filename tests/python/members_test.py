@@ -131,7 +131,7 @@ class Names(InFolder):
     def test_a_sweep_with_a_goal_skips_an_illegal_cell(self):
         grid = {"/protocol/dispatch": [None, {"queue": "guided"}], "/protocol/mode": ["synchronous", "asynchronous"]}
         plain, own = (sm.sweep(THREE, grid, least="round_s", seeds=1, set={REWARD: one}) for one in ("stake", power))
-        self.assertEqual(own.answer, plain.answer)
+        self.assertEqual(own.answer.partition(" Not confirmed")[0], plain.answer)  # Own code may draw without the seed.
 
     def test_calls_on_two_threads_keep_their_namesakes_apart(self):
         def round_s(exponent):

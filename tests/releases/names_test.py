@@ -56,10 +56,10 @@ class Names(unittest.TestCase):
                 for folder in sorted({name.partition("/")[0] for name in listed(release, "columns")}):
                     write_folders.write_folder(PROGRAM, pathlib.Path(scratch), folder)
                 offered = names.columns(pathlib.Path(scratch))
-                # Some keys are written only if a round ends without an update, or waits for a straggler.
+                # Some keys are written only for a warning, a round without an update, or a wait for a straggler.
                 slow = {"speed": "100 flop/s", "slowdown": {"type": "lognormal", "sigma": 0.5}}
                 for folder, name, change in (
-                    ("run", "faults", {"faults": {"loss": {"rate": "90 %"}}}),
+                    ("run", "faults", {"faults": {"loss": {"rate": "90 %"}}, "warnings": ["a guess"]}),
                     ("model", "model", {"miners": [{"count": 5}, slow]}),
                     ("validators", "validators", {"miners": [{"count": 5}, slow]}),
                 ):

@@ -50,6 +50,11 @@ std::vector<config::Override> one_client(double bytes) {
       bytes / 8 - 1))};
 }
 
+// A single client has all the weight, however many rows it holds.
+bool warns_of_time(const Summary& run) {
+  return std::ssize(run.warnings) > std::ranges::count(run.warning_kinds, "shifted_weights");
+}
+
 Point simulate_row(const config::TableReader& table) {
   constexpr double kRounds = 3;
   const auto number = [&](const char* column) { return table.number(table.column_index(column)); };
@@ -70,8 +75,8 @@ Point simulate_row(const config::TableReader& table) {
   if (!point.kind.ends_with("sockets") && point.kind != "continents") tcp = run();
   point.plain_s = plain.virtual_time_s / kRounds - point.compute_s;
   point.tcp_s = tcp.virtual_time_s / kRounds - point.compute_s;
-  point.warns = !plain.warnings.empty();
-  EXPECT_TRUE(tcp.warnings.empty());
+  point.warns = warns_of_time(plain);
+  EXPECT_FALSE(warns_of_time(tcp));
   return point;
 }
 
