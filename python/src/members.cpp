@@ -41,7 +41,7 @@ class ParameterField final : public config::Field {
   void write(const void* object, config::JsonWriter& writer) const override { writer.value(value_in(object)); }
   [[nodiscard]] bool present(const void* object) const override {
     const config::Value& value = value_in(object);
-    return !value.is_null() && !(config::Interpreter::omits_bound_arguments && &value == &usual_);
+    return !value.is_null() && (!config::Interpreter::omits_bound_arguments || &value != &usual_);
   }
   [[nodiscard]] config::Value schema(config::SchemaBuilder& builder) const override {
     return config::Codec<T>::schema(options(), builder);
