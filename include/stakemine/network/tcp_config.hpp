@@ -29,10 +29,10 @@ struct TcpConnections {
   const TcpConfig* config = nullptr;  ///< null: transfers are plain fluids
   /// [nodes] how long each connection pauses in a usual round, because its miner computes or rests. Empty: none does.
   std::span<const double> pause_s{};
-  std::uint64_t simultaneous = 0;  ///< number of nodes that use the hub's link in a round; 0: all
-  UsualBytes usual_bytes{};        ///< while one message travels, the sender of the other one is idle too
-  std::uint32_t servers = 1;       ///< at the other end of each node's own link; networks take theirs from the hub
-  double rest_s = 0;               ///< the part of each miner's pause in which it waits to be drawn again
+  std::uint64_t simultaneous = 0;       ///< number of nodes that use the hub's link in a round; 0: all
+  UsualBytes usual_bytes{};             ///< while one message travels, the sender of the other one is idle too
+  std::uint32_t servers = 1;            ///< at the other end of each node's own link; networks take theirs from the hub
+  double rest_s = 0;                    ///< the part of each miner's pause in which it waits to be drawn again
   std::optional<double> own_pause_s{};  ///< the pause of one assignment, which replaces the usual one
 };
 
