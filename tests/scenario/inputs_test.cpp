@@ -51,10 +51,11 @@ class Inputs : public testing::Test {
     arguments.insert(arguments.end(), more.begin(), more.end());
     return run_program(arguments);
   }
-  static void expect_refused(const Outcome& outcome, const std::string& file) {
+  static void expect_refused(const Outcome& outcome, const std::string& file,
+                             const std::string& remedy = "undo the change") {
     EXPECT_EQ(outcome.status, 2);
     EXPECT_EQ(outcome.error_lines().size(), 1U) << outcome.err;
-    EXPECT_THAT(outcome.err, AllOf(HasSubstr(file), HasSubstr("undo the change"), HasSubstr("--force")));
+    EXPECT_THAT(outcome.err, AllOf(HasSubstr(file), HasSubstr(remedy), HasSubstr("--force")));
   }
 
   ScratchFolder folder_;
@@ -77,7 +78,7 @@ TEST_F(Inputs, ACompleteRunIsRefusedWithChangedFiles) {
   ASSERT_EQ(run_program({"run", path("network.json"), "--out", path("r"), "--quiet"}).status, 0);
   EXPECT_THAT(resume_run().err, HasSubstr("already complete"));
   write("stakes.csv", kStakes + "7,1e9\n");
-  expect_refused(resume_run(), "stakes.csv");
+  expect_refused(resume_run(), "stakes.csv", "name another --out");
 }
 
 TEST_F(Inputs, ASweepDependsOnTheFilesOfEachCell) {
