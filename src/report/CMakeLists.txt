@@ -89,11 +89,11 @@ stakemine_module(NAME report
     job/work_metric_names.cpp
     page_data/comparison.cpp
     page_data/design_page.cpp
+    page_data/incentives_json.cpp
     page_data/incentives_page.cpp
     page_data/joining_data.cpp
     page_data/learning_curves.cpp
     page_data/page.cpp
-    page_data/page_data.cpp
     page_data/page_json.cpp
     page_data/page_parts.cpp
     page_data/plan_page.cpp
@@ -112,7 +112,6 @@ stakemine_module(NAME report
     store/exported_files.cpp
     store/graph_files.cpp
     store/history_file.cpp
-    store/incentives_json.cpp
     store/joining_columns.cpp
     store/manifest.cpp
     store/members_io.cpp

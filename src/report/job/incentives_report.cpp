@@ -9,7 +9,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
-#include "report/store/incentives_json.hpp"
+#include "report/page_data/incentives_json.hpp"
 #include "report/text/incentives_words.hpp"
 
 #include <algorithm>

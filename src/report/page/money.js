@@ -4,7 +4,7 @@
 
 const roundName = (round) => `Round ${count(round)}`;
 
-// A table of figures that the result lacks, from one part of the summary. page_data.cpp lists their paths.
+// A table of figures that the result lacks, from one part of the summary. page_data/page.cpp lists their paths.
 function addFigures(caption, part, keys) {
   const figureOf = (key) => data.figures[`${part}/${key}`];
   byId('money-tables').append(table({caption, rows: keys, columns: [{head: 'Quantity', cell: (key) => capitalised(figureOf(key).label)},

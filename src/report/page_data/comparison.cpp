@@ -26,8 +26,6 @@
 namespace stakemine::report {
 namespace {
 
-using config::JsonTextWriter;
-
 constexpr std::size_t kMostNamedDifferences = 3, kMostDifferences = 200;
 constexpr std::size_t kRoundsOfAllRuns = 24'000, kLeastRoundsOfARun = 50, kMostRoundsOfARun = 2000;
 
@@ -77,8 +75,7 @@ std::string name_of_field(const config::Value& config, const std::string& pointe
   return element.empty() ? key : element + " " + key;
 }
 
-void write_rounds(JsonTextWriter& json, const StoredRun& run, std::size_t most) {
-  PageMembers members{json};
+void write_rounds(PageMembers& members, const StoredRun& run, std::size_t most) {
   const auto& rounds = run.result.rounds;
   const auto steps = even_steps(rounds.size(), most);
   members.object("rounds", [&] {
@@ -139,7 +136,7 @@ void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, co
       members.object("numbers", [&] {
         for (const SummaryNumber& number : summary_numbers(runs[i].summary)) members.number(number.path, number.value);
       });
-      write_rounds(json, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
+      write_rounds(members, runs[i], std::clamp(kRoundsOfAllRuns / runs.size(), kLeastRoundsOfARun, kMostRoundsOfARun));
     });
     const experiment::Measure measure = experiment::judge(runs.front().result.summary).measure;
     members.text("measure", path_of(measure));

@@ -6,8 +6,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/findings_of.hpp"
+#include "report/page_data/incentives_json.hpp"
 #include "report/page_data/page_json.hpp"
-#include "report/store/incentives_json.hpp"
 #include "report/text/incentives_words.hpp"
 
 #include <algorithm>
@@ -17,29 +17,21 @@
 namespace stakemine::report {
 namespace {
 
-using config::JsonTextWriter;
-
 constexpr std::size_t kMostPoints = 1500;
 
 // Each point is a pair of runs with the deviation that gains most: the stake of the member, and its gain.
-void write_members(JsonTextWriter& json, const game::Report& report) {
+config::Value::Array gains_by_stake(const game::Report& report) {
   const auto most = std::ranges::max_element(report.deviations, {}, [](const auto& row) { return row.gain.gain; });
-  json.key("members");
-  json.begin_array();
-  std::size_t points = 0;
+  config::Value::Array points;
   for (const game::PairRow& pair : report.pairs) {
     if (most == report.deviations.end() || pair.strategy != most->strategy || pair.group != most->group) continue;
-    if (pair.network != 0 || pair.members != 1 || pair.pay <= 0 || ++points > kMostPoints) continue;
-    json.begin_array();
-    json.number(pair.stake);
-    json.number((pair.deviating - pair.honest) / pair.pay);
-    json.end_array();
+    if (pair.network != 0 || pair.members != 1 || pair.pay <= 0 || points.size() == kMostPoints) continue;
+    points.push_back(config::Value::make_array({pair.stake, (pair.deviating - pair.honest) / pair.pay}));
   }
-  json.end_array();
+  return points;
 }
 
-void write_coalition_tests(JsonTextWriter& json, const game::Report& report) {
-  PageMembers members{json};
+void write_coalition_tests(PageMembers& members, const game::Report& report) {
   members.objects("coalition_tests", report.coalitions, [&](const game::CoalitionReport& coalition) {
     members.text("text", describe_coalition(coalition));
     members.text("strategy", coalition.strategy.text());
@@ -50,9 +42,8 @@ void write_coalition_tests(JsonTextWriter& json, const game::Report& report) {
   });
 }
 
-void write_path(JsonTextWriter& json, const game::Report& report) {
+void write_path(PageMembers& members, const game::Report& report) {
   if (!report.dynamics) return;
-  PageMembers members{json};
   members.text("end_text", describe_end(report));
   members.column("path_groups", report.dynamics->path.front().strategies,
                  [](const auto& entry) { return entry.first; });
@@ -64,7 +55,7 @@ void write_path(JsonTextWriter& json, const game::Report& report) {
 }
 
 // The page has the same words as the terminal.
-void write_texts(JsonTextWriter& json, const game::Report& report) {
+void write_texts(config::JsonWriter& json, const game::Report& report) {
   PageMembers members{json};
   std::set<std::string> measures;
   if (report.honest_run) measures.emplace(experiment::path_of(experiment::judge(*report.honest_run).measure));
@@ -91,9 +82,9 @@ void render_incentives_page(std::ostream& out, const game::Report& report, std::
     write_incentives_members(json, report);
     write_page_findings(json, findings_of(report));
     members.text("free_work_text", describe_free_work(report));
-    write_members(json, report);
-    write_coalition_tests(json, report);
-    write_path(json, report);
+    members.value("members", gains_by_stake(report));
+    write_coalition_tests(members, report);
+    write_path(members, report);
     write_texts(json, report);
     write_page_config(json, resolved_config);
   });

@@ -9,6 +9,7 @@
 
 #include "report/page_data/page_parts.hpp"
 
+#include <concepts>
 #include <functional>
 #include <ranges>
 #include <set>
@@ -25,6 +26,12 @@ class PageMembers : public JsonMembers {
  public:
   explicit PageMembers(config::JsonWriter& json) : JsonMembers(json), writer_(json) {}
 
+  void value(std::string_view key, const config::Value& given) {
+    writer_.key(key);
+    writer_.value(given);
+  }
+  /// A missing value becomes null.
+  void nullable(std::string_view key, const auto& given) { value(key, given ? *given : config::Value{}); }
   void object(std::string_view key, const auto& write_members) {
     writer_.key(key);
     writer_.begin_object();
@@ -52,6 +59,7 @@ class PageMembers : public JsonMembers {
 
  private:
   void cell(std::string_view value) { writer_.string(value); }
+  void cell(std::unsigned_integral auto value) { writer_.unsigned_integer(value); }
   void cell(std::optional<double> value) { value ? writer_.number(*value) : writer_.null(); }
 
   config::JsonWriter& writer_;

@@ -16,20 +16,17 @@
 namespace stakemine::report {
 namespace {
 
-using config::JsonTextWriter;
 using statistics::Estimate;
 using study::MeasureSummary;
 
 // Writes mean, interval and number of repetitions of every measure as columns over the cells first, first + step, ….
-void write_measures(JsonTextWriter& json, const StudyResult& study, std::uint64_t first, std::uint64_t step) {
-  PageMembers members{json};
-  json.begin_object();
+void write_measures(PageMembers& members, const StudyResult& study, std::uint64_t first, std::uint64_t step) {
   for (std::size_t measure = 0; measure < study.measures.size(); ++measure) {
     std::vector<MeasureSummary> cells;
     for (std::uint64_t cell = first; cell < study.cells.size(); cell += step)
       cells.push_back(study.estimate(cell, measure));
     members.object(study.measures[measure], [&] {
-      members.list("count", cells, [&](const MeasureSummary& s) { json.unsigned_integer(s.count); });
+      members.column("count", cells, [](const auto& s) { return s.count; });
       members.column("mean", cells, [](const auto& s) { return s.count > 0 ? std::optional{s.mean} : std::nullopt; });
       members.column("low", cells,
                      [](const auto& s) { return s.student ? std::optional{s.student->low} : std::nullopt; });
@@ -37,11 +34,9 @@ void write_measures(JsonTextWriter& json, const StudyResult& study, std::uint64_
                      [](const auto& s) { return s.student ? std::optional{s.student->high} : std::nullopt; });
     });
   }
-  json.end_object();
 }
 
-void write_estimate(JsonTextWriter& json, std::string_view name, const Estimate& estimate) {
-  PageMembers members{json};
+void write_estimate(PageMembers& members, std::string_view name, const Estimate& estimate) {
   members.object(name, [&] {
     members.number("value", estimate.value);
     members.number("low", estimate.interval.low);
@@ -49,40 +44,38 @@ void write_estimate(JsonTextWriter& json, std::string_view name, const Estimate&
   });
 }
 
-void write_fits(JsonTextWriter& json, const ScaleReport& report) {
-  PageMembers members{json};
+void write_fits(PageMembers& members, const ScaleReport& report) {
   members.object("fits", [&] {
     if (const auto& law = report.fits.universal.law) {
       members.object("universal", [&] {
-        write_estimate(json, "per_node", law->per_node);
-        write_estimate(json, "contention", law->contention);
-        write_estimate(json, "coherency", law->coherency);
-        if (law->peak_nodes) write_estimate(json, "peak_nodes", *law->peak_nodes);
+        write_estimate(members, "per_node", law->per_node);
+        write_estimate(members, "contention", law->contention);
+        write_estimate(members, "coherency", law->coherency);
+        if (law->peak_nodes) write_estimate(members, "peak_nodes", *law->peak_nodes);
       });
     }
     if (const auto& law = report.fits.amdahl.law) {
       members.object("amdahl", [&] {
-        write_estimate(json, "per_node", law->per_node);
-        write_estimate(json, "serial_share", law->serial_share);
+        write_estimate(members, "per_node", law->per_node);
+        write_estimate(members, "serial_share", law->serial_share);
       });
     }
     members.objects("growth", indices_below(report.fits.cost_growth.size()), [&](std::size_t i) {
       members.text("threads", report.simulator.cells[i][1]);
       if (const auto& law = report.fits.cost_growth[i].law) {
-        members.object("law", [&] { write_estimate(json, "exponent", law->exponent); });
+        members.object("law", [&] { write_estimate(members, "exponent", law->exponent); });
       }
     });
   });
 }
 
-void write_limits(JsonTextWriter& json, const ScaleReport& report) {
-  PageMembers members{json};
+void write_limits(PageMembers& members, const ScaleReport& report) {
   members.objects("gains", report.limits, [&](const study::LimitGain& gain) {
     const study::SpeedFactor& factor = gain.factor;
     members.text("without", limit_name(gain));
     members.text("change", set_arguments(gain.set));
     members.flag("is_idle", factor.value < 1.01 || (factor.interval && factor.interval->low <= 1));
-    write_estimate(json, "factor",
+    write_estimate(members, "factor",
                    {factor.value, factor.interval.value_or(statistics::Interval{factor.value, factor.value})});
   });
   members.objects("advised", std::views::reverse(report.search.sizes), [&](const auto& size) {
@@ -92,7 +85,7 @@ void write_limits(JsonTextWriter& json, const ScaleReport& report) {
   });
 }
 
-void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
+void write_sentences(PageMembers& members, const ScaleReport& report) {
   const std::vector<std::string> sentences = describe(report);
   const std::uint64_t failures = failure_count(report.simulator);
   std::vector<std::string> story;
@@ -101,7 +94,6 @@ void write_sentences(JsonTextWriter& json, const ScaleReport& report) {
   for (const std::uint64_t nodes : report.diverged)
     story.push_back(fmt::format("With {} the digest depends on the number of threads, which is {}.",
                                 plural(nodes, "node"), report.cause_of_divergence));
-  PageMembers members{json};
   members.flag("notice", !report.is_complete || failures > 0 || !report.diverged.empty());
   members.flag("is_in_real_time", report.is_in_real_time);
   members.flag("has_unlike_medians", report.fits.has_unlike_medians);
@@ -119,11 +111,10 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     write_page_findings(json, findings_of(report));
     members.count("rounds", report.rounds);
     members.count("seed", report.seed);
-    write_sentences(json, report);
-    std::vector<std::string> losses;
-    for (std::size_t size = 0; size < report.network.cells.size(); ++size)
-      losses.push_back(loss_words(ScaleSize{report.network, size}.mean("lost_share").value_or(0)));
-    members.texts("losses", losses);
+    write_sentences(members, report);
+    members.column("losses", indices_below(report.network.cells.size()), [&](std::size_t size) {
+      return loss_words(ScaleSize{report.network, size}.mean("lost_share").value_or(0));
+    });
     if (report.target) members.text("target", target_words(report));
     if (!report.quality.empty()) {
       members.text("quality", report.quality);
@@ -134,16 +125,14 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
       members.text("label", label_of_scale_column(column));
     });
     members.list("nodes", report.network.cells, [&](const auto& cell) { json.unsigned_integer(std::stoull(cell[0])); });
-    json.key("network");
-    write_measures(json, report.network, 0, 1);
+    members.object("network", [&] { write_measures(members, report.network, 0, 1); });
     const std::uint64_t threads = report.simulator.cells.size() / report.network.cells.size();
     members.objects("simulator", indices_below(threads), [&](std::size_t first) {
       members.text("threads", report.simulator.cells[first][1]);
-      json.key("measures");
-      write_measures(json, report.simulator, first, threads);
+      members.object("measures", [&] { write_measures(members, report.simulator, first, threads); });
     });
-    write_limits(json, report);
-    write_fits(json, report);
+    write_limits(members, report);
+    write_fits(members, report);
     write_page_config(json, resolved_config);
   });
 }

@@ -12,18 +12,6 @@ namespace {
 
 constexpr std::size_t kLorenzSteps = 250;
 
-template <typename Number>
-std::vector<double> divided_by_sum(const std::vector<Number>& values) {
-  double sum = 0;
-  for (const Number value : values) sum += static_cast<double>(value);
-  std::vector<double> shares(values.size());
-  if (sum > 0) {
-    std::transform(values.begin(), values.end(), shares.begin(),
-                   [sum](Number value) { return static_cast<double>(value) / sum; });
-  }
-  return shares;
-}
-
 // Keeps `limit` entries: the first limit / 2, and evenly spaced ones of the others.
 std::vector<std::uint32_t> head_and_steps(const std::vector<std::uint32_t>& ranked, std::size_t limit) {
   if (ranked.size() <= limit) return ranked;
@@ -34,14 +22,6 @@ std::vector<std::uint32_t> head_and_steps(const std::vector<std::uint32_t>& rank
 }
 
 }  // namespace
-
-std::vector<double> shares_of(const std::vector<double>& values) {
-  return divided_by_sum(values);
-}
-
-std::vector<double> shares_of(const std::vector<std::uint64_t>& values) {
-  return divided_by_sum(values);
-}
 
 LorenzCurve lorenz_curve(std::vector<double> shares) {
   sort_numbers(shares);

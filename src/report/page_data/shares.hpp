@@ -6,13 +6,19 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <numeric>
 #include <vector>
 
 namespace stakemine::report {
 
 /// Each value divided by the sum of all values; zeros if the sum is zero.
-[[nodiscard]] std::vector<double> shares_of(const std::vector<double>& values);
-[[nodiscard]] std::vector<double> shares_of(const std::vector<std::uint64_t>& values);
+template <typename Number>
+[[nodiscard]] std::vector<double> shares_of(const std::vector<Number>& values) {
+  std::vector<double> shares(values.begin(), values.end());
+  const double sum = std::accumulate(shares.begin(), shares.end(), 0.0);
+  for (double& share : shares) share = sum > 0 ? share / sum : 0;
+  return shares;
+}
 
 /// A Lorenz curve (M. O. Lorenz, 1905): the poorest `population[k]` of the miners hold `held[k]` of the total.
 struct LorenzCurve {

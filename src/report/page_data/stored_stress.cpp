@@ -38,11 +38,8 @@ bool is_stress_directory(const fs::path& directory) {
 void render_stored_stress_page(std::ostream& out, const fs::path& directory) {
   const config::Value summary = StoredStress{directory}.summary;
   write_whole_page(out, PageKind::stress, read_manifest(directory / "manifest.json"),
-                   [&](config::JsonTextWriter& json, PageMembers& /*members*/) {
-                     for (const auto& [key, value] : summary.object()) {
-                       json.key(key);
-                       json.value(value);
-                     }
+                   [&](config::JsonTextWriter& json, PageMembers& members) {
+                     for (const auto& [key, value] : summary.object()) members.value(key, value);
                      write_page_config(json, text_of(directory / "config.json"));
                    });
 }

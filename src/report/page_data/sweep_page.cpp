@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <functional>
+#include <numeric>
 
 #include <fmt/core.h>
 
@@ -40,11 +41,7 @@ Shown choose(const Sweep& sweep, std::size_t most_cells) {
   Shown shown;
   std::vector<std::size_t> counts;
   for (const Axis& axis : sweep.axes()) counts.push_back(axis.points.size());
-  const auto product = [&] {
-    double cells = 1;
-    for (const std::size_t count : counts) cells *= static_cast<double>(count);
-    return cells;
-  };
+  const auto product = [&] { return std::accumulate(counts.begin(), counts.end(), 1.0, std::multiplies{}); };
   while (product() > static_cast<double>(most_cells)) {
     auto& longest = *std::ranges::max_element(counts);
     longest = std::max<std::size_t>(1, std::min(longest - 1, longest * 9 / 10));
@@ -67,8 +64,7 @@ void write_short(JsonTextWriter& json, const std::optional<double>& value) {
   value ? json.number(std::strtod(fmt::format("{:.6g}", *value).c_str(), nullptr)) : json.null();
 }
 
-void write_axes(JsonTextWriter& json, const Sweep& sweep, const Shown& shown) {
-  PageMembers members{json};
+void write_axes(PageMembers& members, const Sweep& sweep, const Shown& shown) {
   members.objects("axes", indices_below(sweep.axes().size()), [&](std::size_t i) {
     const Axis& axis = sweep.axes()[i];
     members.text("name", axis.name);
@@ -100,7 +96,6 @@ void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown&
   const auto if_any = [](double MeasureSummary::*member) {
     return [member](const MeasureSummary& s) { return s.count > 0 ? std::optional{s.*member} : std::nullopt; };
   };
-  json.begin_object();
   members.text("name", result.measures[measure]);
   const study::MetricConfig& metric = report.sweep->sweep_config().metrics.at(measure);
   members.text("figure", figure_path_of(metric));
@@ -116,7 +111,6 @@ void write_measure(JsonTextWriter& json, const SweepReport& report, const Shown&
   column("difference", [](const MeasureSummary& s) { return s.difference; });
   interval("difference_student", &MeasureSummary::difference_student);
   interval("difference_bootstrap", &MeasureSummary::difference_bootstrap);
-  json.end_object();
 }
 
 bool uses_wall_clock(const study::Sweep& sweep) {
@@ -125,9 +119,7 @@ bool uses_wall_clock(const study::Sweep& sweep) {
   };
   const auto is_of_runtime = [](const config::Override& change) { return change.path.front() == "runtime"; };
   if (std::ranges::none_of(sweep.axis_changes(0), is_of_runtime)) return is_wall(sweep.valid_cell());
-  for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
-    if (is_wall(cell)) return true;
-  return false;
+  return std::ranges::any_of(indices_below(sweep.cell_count()), is_wall);
 }
 
 std::vector<std::string> story(const SweepReport& report, const Shown& shown) {
@@ -186,9 +178,8 @@ void write_cell_curves(JsonTextWriter& json, const CellCurves& curves, const std
 }
 
 // Writes the command that repeats a cell's run with the first seed.
-void write_commands(JsonTextWriter& json, const SweepReport& report, const Shown& shown) {
+void write_commands(PageMembers& members, const SweepReport& report, const Shown& shown) {
   const Sweep& sweep = *report.sweep;
-  PageMembers members{json};
   const auto seed_of = [&](std::uint64_t cell) { return sweep.trial(cell * sweep.sweep_config().repetitions).seed; };
   // The page's links to runs know only one seed.
   const bool kept = sweep.sweep_config().keep_runs != study::KeepRuns::none &&
@@ -197,8 +188,8 @@ void write_commands(JsonTextWriter& json, const SweepReport& report, const Shown
   members.count("first_seed", sweep.first_seed());
   // Only the first cells have a command, to keep the page small.
   constexpr std::size_t kMostCommands = 5000;
-  members.list("commands", indices_below(std::min(shown.cells.size(), kMostCommands)),
-               [&](std::size_t i) { json.string(trial_command(sweep, shown.cells[i], seed_of(shown.cells[i]))); });
+  members.column("commands", indices_below(std::min(shown.cells.size(), kMostCommands)),
+                 [&](std::size_t i) { return trial_command(sweep, shown.cells[i], seed_of(shown.cells[i])); });
   members.counts("cell", shown.cells);
 }
 
@@ -219,9 +210,9 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
     members.count("repetitions", sweep.sweep_config().repetitions);
     members.text("baseline", sweep.name(*result.baseline));
     members.count("baseline_cell", *result.baseline);
-    write_axes(json, sweep, shown);
-    members.list("measures", indices_below(result.measures.size()),
-                 [&](std::size_t measure) { write_measure(json, report, shown, measure); });
+    write_axes(members, sweep, shown);
+    members.objects("measures", indices_below(result.measures.size()),
+                    [&](std::size_t measure) { write_measure(json, report, shown, measure); });
     std::set<std::string> paths;
     for (const study::MetricConfig& metric : sweep.sweep_config().metrics) paths.insert(figure_path_of(metric));
     if (const CellCurves curves = curves_of_cells(report); !curves.column.empty()) {
@@ -231,7 +222,7 @@ void render_sweep_page(std::ostream& out, const SweepReport& report, const Manif
     }
     write_page_figures(json, paths, currency_of(sweep));
     write_failures(json, report, shown);
-    write_commands(json, report, shown);
+    write_commands(members, report, shown);
     TextStream config;
     JsonTextWriter config_json{config, config::Layout::indented};
     study::write_sweep_config(sweep.sweep_config(), config_json);

@@ -20,12 +20,8 @@ namespace stakemine::report {
 namespace {
 
 // The curves need no more digits than a screen has pixels.
-std::vector<double> with_digits(const std::vector<double>& values, int digits) {
-  std::vector<double> shorter;
-  shorter.reserve(values.size());
-  for (const double value : values)
-    shorter.push_back(std::strtod(fmt::format("{:.{}g}", value, digits).c_str(), nullptr));
-  return shorter;
+double with_digits(double value, int digits) {
+  return std::strtod(fmt::format("{:.{}g}", value, digits).c_str(), nullptr);
 }
 
 RowRuns runs_of_answers(std::string name, std::span<const TargetAnswer> seeds) {
@@ -64,8 +60,7 @@ void write_first_seed(config::JsonWriter& json, const TargetAnswer& answer) {
   members.flag("interrupted", answer.interrupted);
   members.number("virtual_time_s", answer.virtual_time_s);
   members.number("test_accuracy", answer.test_accuracy);
-  json.key("time_to_target_s");
-  answer.time_to_target_s ? json.number(*answer.time_to_target_s) : json.null();
+  members.nullable("time_to_target_s", answer.time_to_target_s);
   const ResultFigure figure = figure_of(path_of(answer.judgement.measure));
   members.object("measure", [&] {
     members.text("path", figure.path);
@@ -79,23 +74,17 @@ void write_first_seed(config::JsonWriter& json, const TargetAnswer& answer) {
   if (is_loss_shown(answer.lost_share)) members.text("loss", loss_words(answer.lost_share));
   members.number("useful_shards", answer.useful_shards);
   members.object("curve", [&] {
-    members.numbers("x", with_digits(answer.time_s, 5));
-    members.numbers("y", with_digits(answer.accuracy, 4));
+    members.column("x", answer.time_s, [](double x) { return with_digits(x, 5); });
+    members.column("y", answer.accuracy, [](double y) { return with_digits(y, 4); });
   });
-}
-
-std::vector<RowRuns> runs_of_combinations(const study::Sweep& sweep, std::span<const TargetAnswer> answers) {
-  const std::size_t seeds = answers.size() / sweep.cell_count();
-  std::vector<RowRuns> rows;
-  for (std::size_t cell = 0; cell < sweep.cell_count(); ++cell)
-    rows.push_back(runs_of_answers(sweep.name(cell), answers.subspan(cell * seeds, seeds)));
-  return rows;
 }
 
 Findings findings_of_combinations(const study::Sweep& sweep, std::span<const TargetAnswer> answers) {
   constexpr std::size_t kMostRows = 20;
-  const std::vector<RowRuns> rows = runs_of_combinations(sweep, answers);
-  const std::size_t seeds = rows.front().runs.size();
+  const std::size_t seeds = answers.size() / sweep.cell_count();
+  std::vector<RowRuns> rows;
+  for (std::size_t cell = 0; cell < sweep.cell_count(); ++cell)
+    rows.push_back(runs_of_answers(sweep.name(cell), answers.subspan(cell * seeds, seeds)));
   const std::span shown = std::span{rows}.first(std::min(kMostRows, rows.size()));
   Findings findings{fmt::format("{}, {}{}", plural(rows.size(), "combination"), plural(seeds, "seed"), seeds > 1 ? " (mean ± 95 % CI)" : "")};
   ResultTable table{.topic = "cells"};
@@ -129,24 +118,18 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
     members.count("seeds", question_.seeds);
     json.key("result");
     findings_of_combinations(*sweep_, answers_).write_parts(json);
-    json.key("config");
-    config::to_json(question_.config).size() <= kMostConfigBytes ? json.value(question_.config) : json.null();
+    members.value("config", config::to_json(question_.config).size() <= kMostConfigBytes ? question_.config : nullptr);
     members.objects("controls", question_.controls, [&](const WhatIfControl& control) {
       members.text("pointer", control.pointer);
       members.count("own", control.own);
-      members.list("values", control.values, [&](const config::Value& value) { json.value(value); });
+      members.value("values", control.values);
     });
-    json.key("cells");
-    json.begin_array();
-    for (std::size_t first = 0; first < answers_.size(); first += question_.seeds) {
-      json.begin_object();
-      write_first_seed(json, answers_[first]);
-      write_key_figures(json, std::span{answers_}.subspan(first, question_.seeds));
-      members.column("times", std::span{answers_}.subspan(first, question_.seeds),
-                     [](const TargetAnswer& seed) { return seed.time_to_target_s; });
-      json.end_object();
-    }
-    json.end_array();
+    members.objects("cells", indices_below(answers_.size() / question_.seeds), [&](std::size_t cell) {
+      const auto seeds = std::span{answers_}.subspan(cell * question_.seeds, question_.seeds);
+      write_first_seed(json, seeds.front());
+      write_key_figures(json, seeds);
+      members.column("times", seeds, [](const TargetAnswer& seed) { return seed.time_to_target_s; });
+    });
   });
 }
 
