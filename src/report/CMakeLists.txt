@@ -132,7 +132,6 @@ stakemine_module(NAME report
     store/study_tables.cpp
     store/summary_figures.cpp
     store/summary_json.cpp
-    store/summary_patterns.cpp
     store/summary_pointer.cpp
     store/tables.cpp
     store/trace.cpp

@@ -7,7 +7,6 @@
 #include "core/write_error.hpp"
 
 #include <cerrno>
-#include <cstring>
 #include <streambuf>
 #include <string_view>
 #include <vector>
@@ -44,17 +43,6 @@ class OutputFile::Buffer final : public std::streambuf {
     return traits_type::not_eof(character);
   }
 
-  std::streamsize xsputn(const char* text, std::streamsize count) override {
-    if (count > epptr() - pptr()) drain();
-    if (count > epptr() - pptr()) {
-      write({text, static_cast<std::size_t>(count)});
-    } else {
-      std::memcpy(pptr(), text, static_cast<std::size_t>(count));
-      pbump(static_cast<int>(count));
-    }
-    return count;
-  }
-
   int sync() override {
     drain();
     return 0;
@@ -62,11 +50,8 @@ class OutputFile::Buffer final : public std::streambuf {
 
  private:
   void drain() {
-    const auto waiting = static_cast<std::size_t>(pptr() - pbase());
+    const std::string_view text{pbase(), pptr()};
     setp(bytes_.data(), bytes_.data() + bytes_.size());
-    write({bytes_.data(), waiting});
-  }
-  void write(std::string_view text) {
     hash_.add(text);
     file_.write(text);
   }

@@ -86,11 +86,9 @@ void write_summary_csv(std::ostream& out, const StudyResult& study) {
 void write_times_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
   const bool compares_threads = !study.measures.empty() && study.measures.back() == "thread_speed_up";
-  if (compares_threads) {
-    head_with_axes(csv, study, {"repetition", "wall_s", "cpu_s", "peak_memory_bytes", "thread_speed_up"});
-  } else {
-    head_with_axes(csv, study, {"repetition", "wall_s", "cpu_s", "peak_memory_bytes"});
-  }
+  std::vector<std::string> columns{"repetition", "wall_s", "cpu_s", "peak_memory_bytes"};
+  if (compares_threads) columns.emplace_back("thread_speed_up");
+  head_with_axes(csv, study, columns);
   for (const TrialRecord& record : study.records) {
     const study::Trial& trial = study.trials[record.trial];
     axis_cells(csv, study, trial.cell);

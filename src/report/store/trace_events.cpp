@@ -32,16 +32,20 @@ void TraceEvents::begin(TraceLane lane, std::string_view phase, std::string_view
   members.count("tid", lane.thread);
 }
 
-void TraceEvents::end() {
+void TraceEvents::end(std::initializer_list<TraceArgument> arguments) {
+  if (arguments.size() > 0) {
+    json_.key("args");
+    json_.begin_object();
+    for (const TraceArgument& argument : arguments) JsonMembers{json_}.count(argument.name, argument.value);
+    json_.end_object();
+  }
   json_.end_object();
 }
 
 void TraceEvents::name(TraceLane lane, std::string_view what, std::string_view name) {
   begin(lane, "M", what);
   json_.key("args");
-  json_.begin_object();
-  JsonMembers{json_}.text("name", name);
-  json_.end_object();
+  json_.value(config::Value::make_object({{"name", name}}));
   end();
 }
 
@@ -52,11 +56,7 @@ void TraceEvents::name_process(std::uint32_t process, std::string_view name) {
 void TraceEvents::name_lane(TraceLane lane, std::string_view name) {
   this->name(lane, "thread_name", name);
   begin(lane, "M", "thread_sort_index");
-  json_.key("args");
-  json_.begin_object();
-  JsonMembers{json_}.count("sort_index", lane.thread);
-  json_.end_object();
-  end();
+  end({{"sort_index", lane.thread}});
 }
 
 void TraceEvents::slice(TraceLane lane, const TraceSlice& slice, std::initializer_list<TraceArgument> arguments) {
@@ -65,13 +65,7 @@ void TraceEvents::slice(TraceLane lane, const TraceSlice& slice, std::initialize
   members.text("cat", slice.category);
   members.number("ts", microseconds(slice.from.time_since_epoch()));
   members.number("dur", microseconds(slice.until - slice.from));
-  if (arguments.size() > 0) {
-    json_.key("args");
-    json_.begin_object();
-    for (const TraceArgument& argument : arguments) members.count(argument.name, argument.value);
-    json_.end_object();
-  }
-  end();
+  end(arguments);
 }
 
 void TraceEvents::instant(TraceLane lane, std::string_view name, VirtualTime at) {
@@ -85,22 +79,15 @@ void TraceEvents::instant(TraceLane lane, std::string_view name, VirtualTime at)
 
 void TraceEvents::counter(TraceLane lane, std::string_view name, VirtualTime at, const TraceArgument& value) {
   begin(lane, "C", name);
-  JsonMembers members{json_};
-  members.number("ts", microseconds(at.time_since_epoch()));
-  json_.key("args");
-  json_.begin_object();
-  members.count(value.name, value.value);
-  json_.end_object();
-  end();
+  JsonMembers{json_}.number("ts", microseconds(at.time_since_epoch()));
+  end({value});
 }
 
 void TraceEvents::finish(std::string_view left_out) {
   json_.end_array();
   if (!left_out.empty()) {
     json_.key("otherData");
-    json_.begin_object();
-    JsonMembers{json_}.text("left_out", left_out);
-    json_.end_object();
+    json_.value(config::Value::make_object({{"left_out", left_out}}));
   }
   json_.end_object();
 }

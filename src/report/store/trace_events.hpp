@@ -48,7 +48,7 @@ class TraceEvents {
  private:
   void begin(TraceLane lane, std::string_view phase, std::string_view name);
   void name(TraceLane lane, std::string_view what, std::string_view name);
-  void end();
+  void end(std::initializer_list<TraceArgument> arguments = {});
 
   config::JsonTextWriter json_;
   std::uint64_t count_ = 0;
