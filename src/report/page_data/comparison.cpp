@@ -12,11 +12,11 @@
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/store/replacing.hpp"
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -156,10 +156,8 @@ bool may_become_page(const std::filesystem::path& file) {
   const auto status = std::filesystem::symlink_status(file, error);
   if (!std::filesystem::exists(status)) return true;
   if (!std::filesystem::is_regular_file(status)) return false;
-  std::ifstream in{file, std::ios::binary};
-  std::string beginning(1024, ' ');
-  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
-  return in.gcount() == 0 || beginning.find(R"(name="generator" content="stakemine")") != std::string::npos;
+  const std::string beginning = beginning_of(file, 1024);
+  return beginning.empty() || beginning.find(R"(name="generator" content="stakemine")") != std::string::npos;
 }
 
 }  // namespace stakemine::report

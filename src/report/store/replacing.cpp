@@ -69,22 +69,9 @@ bool has_name(std::span<const std::string_view> names, std::string_view name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-std::vector<std::string> names_in_folder(const fs::path& folder) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (fs::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error))
-    names.push_back(entry->path().filename().string());
-  std::ranges::sort(names);
-  return names;
-}
-
 bool has_near_beginning(const fs::path& file, std::string_view text, std::size_t bytes) {
   std::error_code ignored;
-  if (!fs::is_regular_file(file, ignored)) return false;
-  std::ifstream in{file, std::ios::binary};
-  std::string beginning(bytes, ' ');
-  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
-  return beginning.find(text) != std::string::npos;
+  return fs::is_regular_file(file, ignored) && beginning_of(file, bytes).find(text) != std::string::npos;
 }
 
 // Other programs write a manifest.json, too. Only that of stakemine contains the source's "git_id".
@@ -244,6 +231,22 @@ void refuse_results_of_user(const fs::path& study, FolderKind kind) {
 }
 
 }  // namespace
+
+std::vector<std::string> names_in_folder(const fs::path& folder) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (fs::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error))
+    names.push_back(entry->path().filename().string());
+  std::ranges::sort(names);
+  return names;
+}
+
+std::string beginning_of(const fs::path& file, std::size_t bytes) {
+  std::ifstream in{file, std::ios::binary};
+  std::string beginning(bytes, ' ');
+  in.read(beginning.data(), static_cast<std::streamsize>(bytes));
+  return beginning.substr(0, static_cast<std::size_t>(in.gcount()));
+}
 
 fs::path resolve_own_link(const fs::path& path) {
   const fs::path name = path.has_filename() ? path : path.parent_path();

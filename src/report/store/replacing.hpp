@@ -28,6 +28,11 @@ enum class FolderKind : std::uint8_t {
   return name == "-" || name.starts_with("--") ? "stdin" + std::string{name.substr(1)} : std::string{name};
 }
 
+/// The sorted names of a folder's entries, as far as it can be read.
+[[nodiscard]] std::vector<std::string> names_in_folder(const std::filesystem::path& folder);
+/// At most so many bytes of a regular file; empty if it cannot be read.
+[[nodiscard]] std::string beginning_of(const std::filesystem::path& file, std::size_t bytes);
+
 /// Recognises a folder by its content. A symbolic link is foreign.
 [[nodiscard]] FolderKind kind_of_folder(const std::filesystem::path& folder);
 [[nodiscard]] bool is_study(FolderKind kind);

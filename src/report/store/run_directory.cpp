@@ -87,12 +87,8 @@ SwappedFolders swap_folders(const fs::path& fresh, const fs::path& old) {
 }
 
 void move_user_files(const fs::path& from, const fs::path& to) {
-  std::vector<fs::path> names;
-  std::error_code error;
-  for (fs::directory_iterator entry{from, error}, end; !error && entry != end; entry.increment(error))
-    names.push_back(entry->path().filename());
-  for (const fs::path& name : names)
-    if (name != OwnedFolder::kMark && name != kLockFile && !is_run_file(name.string()))
+  for (const std::string& name : names_in_folder(from))
+    if (name != OwnedFolder::kMark && name != kLockFile && !is_run_file(name))
       rename_to_free_name(from / name, to / name);
 }
 
@@ -168,12 +164,10 @@ fs::path RunDirectory::publish() {
       partial_.give_to_user();  // This closes the mark. No other run takes a folder without one.
       reason = take_first_free_name();
     }
-    if (reason != 0) {
-      partial_.give_to_user();
+    partial_.give_to_user();
+    if (reason != 0)
       throw RunError(fmt::format("{}: the run directory cannot get this name ({}); the result is in {}",
                                  target_.string(), std::strerror(reason), partial().string()));
-    }
-    partial_.give_to_user();
     sync_directory(place.parent_path());
   }
   return place;

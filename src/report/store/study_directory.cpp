@@ -16,7 +16,6 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <map>
 #include <stdexcept>
 #include <string>
@@ -64,14 +63,11 @@ constexpr const char* kParts = "parts";
 
 // Removes the unfinished files of killed processes. A process that is still writing holds a lock on its file.
 void remove_partial_files(const fs::path& folder) {
-  std::vector<fs::path> partial;
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(folder, ignored))
-    if (is_partial_file(entry.path().filename().string())) partial.push_back(entry.path());
-  for (const fs::path& file : partial)
-    if (const auto opened = FileDescriptor::try_open(file, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
-        opened.is_open() && opened.try_lock())
-      fs::remove(file, ignored);
+  for (const std::string& name : names_in_folder(folder)) {
+    if (!is_partial_file(name)) continue;
+    const auto opened = FileDescriptor::try_open(folder / name, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
+    if (opened.is_open() && opened.try_lock()) ::unlink((folder / name).c_str());
+  }
 }
 
 void remove_parts(const fs::path& study) {
@@ -138,11 +134,10 @@ void remove_study_files(const OwnedFolder& folder, FolderKind kind) {
 void move_study_files(const fs::path& from, const fs::path& to) {
   const FolderKind kind = kind_of_folder(from);
   std::vector<fs::path> names;
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(from, ignored))
-    if (is_file_of(kind, entry.path().filename().string())) names.push_back(entry.path().filename());
+  for (const std::string& name : names_in_folder(from))
+    if (is_file_of(kind, name)) names.emplace_back(name);
   // The manifest also lists files that only its own release knows.
-  if (fs::is_regular_file(from / "manifest.json", ignored))
+  if (std::error_code ignored; fs::is_regular_file(from / "manifest.json", ignored))
     for (const NamedHash& file : read_manifest(from / "manifest.json").files)
       if (fs::path{file.name}.filename() == file.name) names.emplace_back(file.name);
   for (const fs::path& run : kept_run_folders(from, kind)) names.push_back(run.lexically_relative(from));
@@ -174,10 +169,8 @@ fs::path part_folder(const fs::path& study, const study::Part& part) {
 
 std::vector<fs::path> part_folders(const fs::path& study) {
   std::vector<fs::path> folders;
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(study / kParts, ignored))
-    if (has_journal(entry.path())) folders.push_back(entry.path());
-  std::ranges::sort(folders);
+  for (const std::string& name : names_in_folder(study / kParts))
+    if (has_journal(study / kParts / name)) folders.push_back(study / kParts / name);
   return folders;
 }
 
@@ -187,10 +180,7 @@ bool has_journal(const fs::path& folder) {
   std::error_code ignored;
   const fs::path journal = folder / kJournalName;
   if (!fs::is_regular_file(fs::symlink_status(journal, ignored))) return false;
-  std::ifstream in{journal, std::ios::binary};
-  std::string beginning(kBeginning.size(), ' ');
-  in.read(beginning.data(), static_cast<std::streamsize>(beginning.size()));
-  return kBeginning.starts_with(std::string_view{beginning}.substr(0, static_cast<std::size_t>(in.gcount())));
+  return kBeginning.starts_with(beginning_of(journal, kBeginning.size()));
 }
 
 bool holds_plan(const fs::path& folder) {
