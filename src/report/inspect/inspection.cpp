@@ -3,7 +3,7 @@
 
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/description.hpp"
-#include "stakemine/config/json_writer.hpp"
+#include "stakemine/config/json.hpp"
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/learning/csv_files_source.hpp"
@@ -28,7 +28,8 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace stakemine::report {
 namespace {
@@ -108,15 +109,12 @@ std::string describe_miners(const CsvProposal& proposal) {
   if (names.empty())
     return fmt::format("No column says who holds the rows (--miners names one): {}.\n",
                        plural(proposal.miners, "equal miner"));
-  std::string text = "Each file is a miner: ";
-  for (std::size_t i = 0; i < std::min(kShown, names.size()); ++i) text += (i == 0 ? "" : ", ") + printable(names[i]);
-  return text + (names.size() > kShown ? ", …\n" : ".\n");
+  const std::string shown = fmt::to_string(fmt::join(std::span{names}.first(std::min(kShown, names.size())), ", "));
+  return "Each file is a miner: " + printable(shown) + (names.size() > kShown ? ", …\n" : ".\n");
 }
 
 std::string quoted_texts(const std::vector<std::string>& texts) {
-  std::string list;
-  for (const std::string& text : texts) list += fmt::format("{}\"{}\"", list.empty() ? "" : ", ", printable(text));
-  return list;
+  return printable(fmt::format(R"("{}")", fmt::join(texts, R"(", ")")));
 }
 
 std::string describe_missing_texts(const CsvProposal& proposal) {
@@ -166,11 +164,6 @@ std::string describe_columns(const CsvProposal& proposal, const InspectOptions& 
   return text + describe_trial(proposal);
 }
 
-bool states_something(const config::TableFormat& format) {
-  return format.separator || format.decimal_comma || format.encoding || format.header_line || format.sheet ||
-         format.list;
-}
-
 // The section "data" of the config, on one line.
 std::string data_section(const CsvProposal& proposal, const InspectOptions& options) {
   const CsvProfile& profile = proposal.profile;
@@ -200,9 +193,9 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
     members.text("type", "csv_files");
     members.texts("paths", paths);
   }
-  if (states_something(options.format)) {
+  if (const config::Value file = section_of_file(options.file, options.format); file.find("format") != nullptr) {
     json.key("format");
-    config::TableFormat::description().write(&options.format, json);
+    json.value(*file.find("format"));
   }
   members.text("label", profile.columns[proposal.label].name);
   if (proposal.split) members.text("split_column", profile.columns[*proposal.split].name);
@@ -226,19 +219,12 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
   return std::move(out).str();
 }
 
-std::string quoted_json(const std::string& text) {
-  TextStream out;
-  config::JsonTextWriter json{out, config::Layout::compact};
-  json.string(text);
-  return std::move(out).str();
-}
-
 std::string proposed_config(const CsvProposal& proposal, const std::string& data) {
   const bool has_holders = proposal.holder || !proposal.file_miners.empty();
   const std::string column = proposal.holder ? proposal.profile.columns[*proposal.holder].name
                                              : std::string{learning::CsvFilesSource::kFileColumn};
   const std::string placement =
-      has_holders ? fmt::format(R"({{"type": "column", "column": {}}})", quoted_json(column)) : R"("iid")";
+      has_holders ? fmt::format(R"({{"type": "column", "column": {}}})", config::to_json(column)) : R"("iid")";
   std::string training =
       proposal.learning_rate == learning::LocalDescent{}.learning_rate
           ? R"("federated_averaging")"
@@ -274,7 +260,7 @@ Inspection inspect_libsvm(const learning::LibsvmProposal& found) {
     text +=
         fmt::format("Warning: {}.\n", proposal.doubts.emplace_back("in a trial, nothing beats a guess of the label"));
   const std::string section = fmt::format(
-      R"({{"type": "libsvm", "path": {}, "first_index": {}, {}}})", quoted_json(data.path.path), data.first_index,
+      R"({{"type": "libsvm", "path": {}, "first_index": {}, {}}})", config::to_json(data.path.path), data.first_index,
       data.standardize ? R"("standardize": true)" : fmt::format(R"("divide_by": {})", data.divide_by));
   return {proposal, text + describe_trial(proposal), proposed_config(proposal, section)};
 }
@@ -344,7 +330,7 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
   std::string lines;
   for (const auto& [file, what] : lasting)
     lines += (lines.empty() ? "\n    " : ",\n    ") +
-             quoted_json(printable(std::filesystem::path{file}.filename().string() + ": " + what));
+             config::to_json(printable(std::filesystem::path{file}.filename().string() + ": " + what));
   if (!lines.empty())
     inspection.config.insert(inspection.config.rfind("\n}"), ",\n  \"warnings\": [" + lines + "\n  ]");
   return inspection;

@@ -52,8 +52,8 @@ config::TableReader open_head(const std::string& path, const config::TableFormat
   return config::TableReader{path, {.text = {.format = format, .extent = config::TextRequest::Extent::head}}};
 }
 
-config::Value section_of_file(const std::string& path, const config::TableFormat& format) {
-  config::Value section = config::Value::make_object({{"path", path}});
+config::Value section_of_file(const std::string& path, const config::TableFormat& format, config::Value section) {
+  section.set("path", path);
   config::ValueBuilder builder;
   config::TableFormat::description().write(&format, builder);
   if (config::Value written = builder.take(); !written.object().empty()) section.set("format", std::move(written));

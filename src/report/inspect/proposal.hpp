@@ -59,8 +59,9 @@ struct ListedMiners {
 [[noreturn]] void ask_for_column(const config::TableReader& table, const InspectOptions& options,
                                  const std::string& kind, std::string_view cause,
                                  std::optional<std::size_t> likely = {});
-/// An object with "path" and "format".
-[[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format);
+/// Appends "path" and "format" to an object.
+[[nodiscard]] config::Value section_of_file(const std::string& path, const config::TableFormat& format,
+                                            config::Value section = config::Value::make_object());
 struct UnitGuess {
   std::string_view unit, other;  ///< the most likely one, and the next
 };

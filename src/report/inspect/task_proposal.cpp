@@ -216,9 +216,7 @@ Inspection propose_tasks(const InspectOptions& options) {
     known_unit = unit_of_other_cells(table, options.format, columns.time, config::Dimension::duration);
   const std::string unit = known_unit.value_or(columns.likely_unit());
   if (unit != "s") file.unit = unit;  // Without a unit, the reader warns of times such as 1:30.
-  config::Value times = config::Value::make_object({{"type", "csv"}});
-  const config::Value place = section_of_file(options.file, options.format);
-  for (const config::Entry& entry : place.object()) times.set(entry.key, entry.value);
+  config::Value times = section_of_file(options.file, options.format, config::Value::make_object({{"type", "csv"}}));
   times.set("column", file.column);
   if (columns.start) times.set("start_column", file.start_column.emplace(names[*columns.start]));
   times.set("unit", unit);

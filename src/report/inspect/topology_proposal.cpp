@@ -132,10 +132,9 @@ Inspection propose_topology(const InspectOptions& options, LinksAre links) {
   }})",
       config::to_json(section), config::to_json(hub), link.field,
       links == LinksAre::paths ? ",\n    \"routes\": " + config::to_json(direct_routes(*topology, hub)) : "");
-  if (!has_hosts) return example_round(text, network, places.size());
   if (hosts)
     return example_round(text + "The miners have the values of their nodes:\n" + hosts->description, network, *hosts);
-  warn_of_input(options.file, "the nodes' bandwidths are not used; give each node a label of its own");
+  if (has_hosts) warn_of_input(options.file, "the nodes' bandwidths are not used; give each node a label of its own");
   return example_round(text, network, places.size());
 }
 

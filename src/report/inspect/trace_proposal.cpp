@@ -70,9 +70,8 @@ Inspection propose_trace(const InspectOptions& options) {
                                       .shift_times = true};
   network::Trace trace = network::read_trace(file);
   if (trace.rows == 0) throw UserError(fmt::format("{}: has no rows; expected outages or events", options.file));
-  config::Value section = config::Value::make_object({{"type", "trace"}, {"effect", "leave"}});
-  const config::Value place = section_of_file(options.file, options.format);
-  for (const config::Entry& entry : place.object()) section.set(entry.key, entry.value);
+  config::Value section = section_of_file(options.file, options.format,
+                                          config::Value::make_object({{"type", "trace"}, {"effect", "leave"}}));
   std::string guesses;
   if (config::QuantityCells{table, columns.time, config::Dimension::duration}.sample_lacks_unit()) {
     const auto [first, last] = usual_period(trace);

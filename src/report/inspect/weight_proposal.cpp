@@ -23,9 +23,8 @@ Inspection propose_weights(const InspectOptions& options) {
     validators = std::max(validators, std::uint64_t{row.validator} + 1);
     miners = std::max(miners, std::uint64_t{row.miner} + 1);
   }
-  config::Value behavior = config::Value::make_object({{"type", "recorded"}});
-  const config::Value place = section_of_file(options.file, options.format);
-  for (const config::Entry& entry : place.object()) behavior.set(entry.key, entry.value);
+  const config::Value behavior =
+      section_of_file(options.file, options.format, config::Value::make_object({{"type", "recorded"}}));
   return proposal_of(
       fmt::format("{}: {} that {} gave to {}\nThe validators have equal stakes here; \"stake\" in their group sets "
                   "the real ones. The task is an example.\n",
