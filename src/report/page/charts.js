@@ -29,6 +29,7 @@ const strokeOf = ({colour, dash}, width) => ({fill: 'none', stroke: `var(--${col
 // The symbol or the piece of a line that stands for a series in a legend.
 const keyMark = (entry, lineWidth) => shape('path', entry.symbol ? {d: kSymbolPaths[entry.symbol], fill: `var(--${entry.colour})`} : {d: 'M0 6H28', ...strokeOf(entry, lineWidth)});
 const swatch = (entry) => shape('svg', {width: entry.symbol ? 12 : 28, height: 12, 'aria-hidden': 'true'}, keyMark(entry, 2.5));
+const keyItem = (entry) => element('li', {}, swatch(entry), entry.name);
 
 const kNoCharts = 'This page has tables in place of its charts, because the program was built without the chart library. ' +
     'To get it, install npm and enter tools/bootstrap --page in the folder of the sources. Without a network, set ' +
@@ -57,8 +58,7 @@ function addChart(parentId, {title, name = title, quantity = title[0].toLowerCas
   const plot = element('div',
       {class: square ? 'plot square' : 'plot', role: 'img', 'aria-labelledby': `${id}-title`, 'aria-describedby': `${id}-gist`});
   if (rows) plot.style.height = `${Math.round(50 + 22 * rows)}px`;
-  const legend = element('ul', {class: 'key'});
-  for (const entry of key) legend.append(element('li', {}, swatch(entry), entry.name));
+  const legend = element('ul', {class: 'key'}, ...key.map(keyItem));
   byId(parentId).append(element('figure', {},
       element('figcaption', {}, figureMenu(() => figure), element('h3', {id: `${id}-title`}, title), element('p', {class: 'gist', id: `${id}-gist`}, gist)),
       key.length > 1 ? legend : null, plot));
@@ -87,14 +87,14 @@ function hint(colours, title, lines) {
   return box;
 }
 
-function baseOption(colours) {
+function baseOption(colours, tooltip = {}) {
   return {
     animation: false,
     textStyle: {fontFamily: colours.font, color: colours.soft},
     // The plot shrinks until all labels and names of axes are within these margins.
     grid: {left: 4, right: 10, top: 8, bottom: 4, outerBoundsMode: 'same', outerBoundsContain: 'all'},
     tooltip: {confine: true, backgroundColor: colours.paper, borderColor: colours.line, extraCssText: 'max-width:320px;white-space:normal',
-              textStyle: {color: colours.ink, fontSize: 13}, axisPointer: {lineStyle: {color: colours.soft}}},
+              textStyle: {color: colours.ink, fontSize: 13}, axisPointer: {lineStyle: {color: colours.soft}}, ...tooltip},
   };
 }
 
@@ -178,10 +178,9 @@ function lineOption(colours, {series, xName, write, writeAxis = write, xTitle, x
   const first = series[0].x[0];
   const ends = longest < 2 ? {min: first - 1, max: first + 1, interval: 1} : {min: xMin, max: 'dataMax'};
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'axis', formatter: (shown) => hint(colours, xTitle(shown[0].value[0]),
+    ...baseOption(colours, {trigger: 'axis', formatter: (shown) => hint(colours, xTitle(shown[0].value[0]),
         [...shown].sort((a, b) => a.seriesIndex - b.seriesIndex).filter((p) => p.value[1] !== null)
-            .map((p) => ({name: p.seriesName, text: write(p.value[1]), colour: series[p.seriesIndex].colour})))},
+            .map((p) => ({name: p.seriesName, text: write(p.value[1]), colour: series[p.seriesIndex].colour})))}),
     xAxis: axis(colours, {axis: {type: 'value', name: xName, ...ends, ...horizontalOnly}, label: {formatter: (x) => significant(x, 4), showMaxLabel: xMin !== 0}}),
     yAxis: axis(colours, {axis: {...valueAxis(series.flatMap((one) => one.y), {log, isShare}), axisLine: {show: false}, axisTick: {show: false}},
                           label: {formatter: writeAxis}}),
@@ -199,10 +198,9 @@ function scatterOption(colours, {groups, x, y, log, floor, lowest, highest}) {
   const ends = log ? {min: floor, max: highest} : {min: 0, max: highest, interval: niceStep(highest)};
   const label = {formatter: finePercent};
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'item', formatter: (p) => p.seriesType === 'line' ? '' :
+    ...baseOption(colours, {trigger: 'item', formatter: (p) => p.seriesType === 'line' ? '' :
         hint(colours, `Miner ${p.value[2]}`, [{name: 'group', text: p.seriesName}, {name: `share of the ${x}`, text: finePercent(p.value[3])},
-                                             {name: `share of the ${y}`, text: finePercent(p.value[4])}])},
+                                             {name: `share of the ${y}`, text: finePercent(p.value[4])}])}),
     xAxis: axis(colours, {axis: {type, name: `share of the ${x}`, ...ends, min: log ? lowest : 0}, label}),
     yAxis: axis(colours, {axis: {type, name: `share of the ${y}`, ...nameOnTop(colours), ...ends}, label}),
     series: [
@@ -224,10 +222,9 @@ function lorenzOption(colours, {curves}) {
   const label = {formatter: (share) => `${Math.round(share * 100)} %`};
   const side = (name, more) => axis(colours, {axis: {type: 'value', min: 0, max: 1, interval: 0.25, name, ...more}, label});
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'axis', formatter: (shown) => hint(colours,
+    ...baseOption(colours, {trigger: 'axis', formatter: (shown) => hint(colours,
         `The lowest ${finePercent(shown[0].value[0])} of the miners have`, shown.filter((p) => p.seriesIndex > 0)
-            .map((p) => ({name: `share ${curves[p.seriesIndex - 1].what}`, text: finePercent(p.value[1]), colour: curves[p.seriesIndex - 1].colour})))},
+            .map((p) => ({name: `share ${curves[p.seriesIndex - 1].what}`, text: finePercent(p.value[1]), colour: curves[p.seriesIndex - 1].colour})))}),
     xAxis: side('share of the miners, from the smallest', {}), yAxis: side(`share ${curves.length === 1 ? `${curves[0].what} ` : ''}that they have together`, nameOnTop(colours)),
     series: [
       {type: 'line', data: [[0, 0], [1, 1]], symbol: 'none', silent: true, lineStyle: {color: colours.soft, width: 1}, z: 1},

@@ -8,7 +8,7 @@ const kUsualMetrics = [data.measure_column, 'train_loss', 'duration_s'].filter((
 const kAcross = {round: 'round', virtual_time_s: 'simulated time'};
 const figureOf = (metric) => data.figures[`rounds.csv/${metric}`];
 const titleOf = (metric) => capitalised(figureOf(metric).label);
-const styleOf = (i) => ({colour: kStyles[i % kStyles.length][0], dash: kStyles[(i + Math.floor(i / kStyles.length)) % kStyles.length][1]});
+const styleOf = (i) => ({colour: styleAt(i).colour, dash: styleAt(i + Math.floor(i / kStyles.length)).dash});
 const same = (get, among = runs) => among.every((run) => get(run) === get(among[0]));
 // The columns of rounds.csv that are not flat.
 const metrics = [...new Set([...kUsualMetrics, ...runs.flatMap((run) => Object.keys(run.rounds))])]

@@ -55,5 +55,5 @@ function drawCurves(svg, legend, curves, target = null, figure = kAccuracyFigure
   svg.drawn = {curves, target, figure, key: target === null ? curves : [...curves, kTargetKey]};
   svg.dataset.curves = curves.length;
   paintCurves(svg);
-  legend.replaceChildren(...svg.drawn.key.map((entry) => element('li', {}, swatch(entry), entry.name)));
+  legend.replaceChildren(...svg.drawn.key.map(keyItem));
 }

@@ -50,9 +50,8 @@ function graphOption(colours, graph, points) {
   const [xAxis, yAxis] = ['x', 'y'].map((name) => ({...hidden, name}));
   const describe = (place) => hint(colours, place.name, [{name: 'miners', text: count(place.miners)}]);
   return {
-    ...baseOption(colours), grid: {left: 44, right: 44, top: 28, bottom: 12}, xAxis, yAxis,
-    tooltip: {...baseOption(colours).tooltip, trigger: 'item',
-              formatter: ({dataIndex}) => describe(graph.places[dataIndex])},
+    ...baseOption(colours, {trigger: 'item', formatter: ({dataIndex}) => describe(graph.places[dataIndex])}),
+    grid: {left: 44, right: 44, top: 28, bottom: 12}, xAxis, yAxis,
     series: [
       ...kLinkLoads.map((load) => ({
         type: 'line', name: load.name, symbol: 'none', silent: true, clip: false, color: colours[load.colour],

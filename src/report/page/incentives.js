@@ -115,7 +115,5 @@ addCoalitions();
 addDynamics();
 addRepairs();
 showBelowAnswer();
-fillStudyConfig('The configuration, default values included');
 footLine('All results depend only on the configuration and its seed: another run with the same build gives the same tables, with any number of threads.');
-fillOrigin();
-keepDrawn();
+finishStudy('The configuration, default values included');

@@ -40,9 +40,8 @@ function joiningAxis(colours, shown, more) {
 // The last two numbers of a point are those that its CSV file gets.
 function joiningRowsOption(colours, shown) {
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'axis',
-      formatter: ([first]) => joiningHint(colours, shown[first.dataIndex])},
+    ...baseOption(colours, {trigger: 'axis',
+      formatter: ([first]) => joiningHint(colours, shown[first.dataIndex])}),
     xAxis: joiningAxis(colours, shown, {}),
     yAxis: axis(colours, {axis: {type: 'category', inverse: true, data: shown.map(joiningName),
       splitLine: {show: true, lineStyle: {color: colours.line}}},
@@ -62,9 +61,8 @@ function joiningCloudOption(colours, shown) {
   const meanOf = (name, [begin, end]) =>
     shown.slice(begin, end).reduce((sum, point) => sum + point[name], 0) / (end - begin);
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'item',
-      formatter: (mark) => joiningHint(colours, shown[mark.dataIndex])},
+    ...baseOption(colours, {trigger: 'item',
+      formatter: (mark) => joiningHint(colours, shown[mark.dataIndex])}),
     xAxis: axis(colours, {axis: {type: 'value', min: 0, max: shown.length - 1,
       interval: (shown.length - 1) / 5, ...horizontalOnly,
       name: `training rows of the ${data.joining.noun}s, from the smallest`},

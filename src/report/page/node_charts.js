@@ -2,7 +2,7 @@
 // Charts of a figure against the number of nodes.
 'use strict';
 
-const nodeCount = (n) => `${count(n)} ${n === 1 ? 'node' : 'nodes'}`;
+const nodeCount = (n) => plural(n, 'node');
 function axisCount(n) {
   if (n >= 1e6) return `${significant(n / 1e6)}M`;
   return n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);

@@ -9,14 +9,6 @@ const hasModel = judgement.measure !== 'virtual_time_s';
 // A task of the user's own may report its accuracy in per cent.
 const writeAccuracy = summary.test_accuracy > 1 ? (x) => significant(x) : percent;
 
-function extreme(values, better) {
-  let place = -1;
-  values.forEach((x, i) => {
-    if (finite(x) !== null && (place < 0 || better(x, values[place]))) place = i;
-  });
-  return place;
-}
-
 // The curve of this run, followed by those of the baselines.
 function learningSeries(column, byTime) {
   const x = byTime ? rounds.time_s.map((t) => t / timeUnit(last(rounds.time_s)).seconds) : rounds.round;
@@ -34,9 +26,9 @@ function learningSeries(column, byTime) {
 
 const shownByTime = () => document.querySelector('input[name="axis"]:checked').value === 'time';
 
-function addCurve(title, column, write, better, bestWord) {
+function addCurve(title, column, write, bestOf, bestWord) {
   const own = rounds[column].map(finite), isShare = write === percent;
-  const best = extreme(own, better);
+  const best = own.indexOf(bestOf(...own.filter((y) => y !== null)));
   const all = learningSeries(column, false).flatMap((one) => one.y);
   const log = !isShare && isWide(all, 30);
   const first = own.findIndex((y) => y !== null), from = `From ${write(own[first])} after round ${count(rounds.round[first])} `;
@@ -121,13 +113,14 @@ function fillFoot() {
 const kContents = [
   ['joining', () => data.joining?.points.length > 0, addJoiningChart],
   ['joining', () => summary.compare, addJoiningTable],
-  ['learning', () => hasCurve('test_auc'), () => addCurve('AUC on test rows', 'test_auc', (x) => significant(x), (a, b) => a > b, 'best')],
-  ['learning', () => hasCurve('test_rmse'), () => addCurve('Error on test rows', 'test_rmse', (x) => significant(x), (a, b) => a < b, 'lowest')],
-  ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', writeAccuracy, (a, b) => a > b, 'best')],
-  ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), (a, b) => a < b, 'lowest')],
+  ['learning', () => hasCurve('test_auc'), () => addCurve('AUC on test rows', 'test_auc', (x) => significant(x), Math.max, 'best')],
+  ['learning', () => hasCurve('test_rmse'), () => addCurve('Error on test rows', 'test_rmse', (x) => significant(x), Math.min, 'lowest')],
+  ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', writeAccuracy, Math.max, 'best')],
+  ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), Math.min, 'lowest')],
   ['learning', () => hasCurve('test_accuracy') || hasCurve('train_loss'), addAxisSwitch],
   ['own-work', () => data.work_metrics?.length > 0, addWorkMetrics],
-  ['privacy', () => summary.privacy, addPrivacy],
+  ['privacy', () => summary.privacy, () => addPrivacyCharts(summary.privacy)],
+  ['privacy', () => summary.privacy, () => addPrivacyTables(summary.privacy)],
   ['classes', () => summary.scores?.roc, addRocCurve],
   ['classes', () => summary.scores?.risk_groups, addRiskGroups],
   ['classes', () => summary.scores || summary.data_by_miner, addClasses],

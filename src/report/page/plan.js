@@ -50,6 +50,4 @@ fillHead({title: '', kicker: ['plan'],
 addCurve(addPart('attempts', 'The values that were tried'));
 if (!data.result) byId('attempts-tables').append(olderTable());
 showBelowAnswer();
-fillStudyConfig('The complete configuration, with the preferred end of the range');
-fillOrigin();
-keepDrawn();
+finishStudy('The complete configuration, with the preferred end of the range');

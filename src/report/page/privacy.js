@@ -39,9 +39,3 @@ function addPrivacyTables(privacy) {
   if (privacy.given_up) byId('privacy-tables').append(table({caption: 'Rounds that were given up', rows: privacy.given_up, columns: [
     {head: 'Round', cell: (row) => count(row.round)}, {head: 'Missing', cell: (row) => row.missing.join(', ') || '–'}]}));
 }
-
-function addPrivacy() {
-  const {privacy} = summary;
-  addPrivacyCharts(privacy);
-  addPrivacyTables(privacy);
-}

@@ -8,9 +8,8 @@ function diagonalOption(colours, {x, y, most, series}) {
     {axis: {type: 'value', min: 0, max: most, interval: niceStep(most), name, ...more},
       label: {formatter: finePercent}});
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'item', formatter: ({seriesName, value}) =>
-      hint(colours, seriesName, [{name: x, text: percent(value[0])}, {name: y, text: percent(value[1])}])},
+    ...baseOption(colours, {trigger: 'item', formatter: ({seriesName, value}) =>
+      hint(colours, seriesName, [{name: x, text: percent(value[0])}, {name: y, text: percent(value[1])}])}),
     xAxis: side(x, {}), yAxis: side(y, nameOnTop(colours)),
     series: [{type: 'line', data: [[0, 0], [most, most]], symbol: 'none', silent: true,
       lineStyle: {color: colours.soft, width: 1.5, type: kDashes.dashed}, z: 1}, ...series],

@@ -150,7 +150,7 @@ function compareThreads() {
 function addSimulator() {
   const id = addPart('simulator', 'Speed and memory of the simulator', data.growth_text.join(' '));
   const series = (measure) => simulator.map((run, k) => ({
-    name: run.threads === 'all' ? 'all cores' : plural(Number(run.threads), 'thread'), colour: kStyles[k % kStyles.length][0], dash: kStyles[k % kStyles.length][1],
+    name: run.threads === 'all' ? 'all cores' : plural(Number(run.threads), 'thread'), ...styleAt(k),
     points: nodes.map((x, i) => {
       const inBaseUnit = (value) => value && value * (measure.startsWith('ns_') ? 1e-9 : 1);
       const [y, low, high] = ['mean', 'low', 'high'].map((key) => inBaseUnit(finite(run.measures[measure][key][i])));
@@ -214,8 +214,6 @@ if (known(ofNetwork('round_time_s')).length) {
   addSimulator();
 }
 addTables();
-fillStudyConfig('The configuration of the study, default values included');
 footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :
   'All results except the real times depend only on configuration and seed: another run with the same build gives the same scale.csv, with any number of threads.');
-fillOrigin();
-keepDrawn();
+finishStudy('The configuration of the study, default values included');

@@ -19,8 +19,7 @@ fillHead({title: '', kicker: ['node-count scaling', `${count(data.charts[0].seri
 const curves = addPart('curves', 'The simulated networks', 'The bars are 95 % intervals over the seeds (Student’s t).');
 const tablesOfCharts = addDetails('All results');
 for (const chart of shownCharts) {
-  const styleOf = (i) => ({colour: kStyles[i % kStyles.length][0], dash: kStyles[i % kStyles.length][1]});
-  const series = chart.series.map((one, i) => ({...one, ...styleOf(i)})).filter((one) => one.points.length);
+  const series = chart.series.map((one, i) => ({...one, ...styleAt(i)})).filter((one) => one.points.length);
   const gist = 'Means from the summary.csv of each study.';
   addNodeChart(curves, {title: capitalised(chart.label), gist, measure: chart.measure, series});
   addTableOfChart(tablesOfCharts, chart);

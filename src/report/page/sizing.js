@@ -9,6 +9,4 @@ addCardsOfFindings();
 addTradeOff(data.trade_off);
 addDetails('All designs that were tried').append(designTable(data.trade_off));
 showBelowAnswer();
-fillStudyConfig('The sweep file, default values included');
-fillOrigin();
-keepDrawn();
+finishStudy('The sweep file, default values included');

@@ -4,7 +4,6 @@
 
 const {cells, invariants, quantiles} = data;
 const quantileName = (q) => q === 1 ? 'longest' : `p${significant(q * 100, 6)}`;
-const axisCount = (n) => n >= 1e6 ? `${significant(n / 1e6)}M` : n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 const rate = (x) => withPrefix(x, '/s');
 const timerCells = cells.filter((cell) => cell.counts_timers).length;
 const events = timerCells === 0 ? 'Messages' : timerCells === cells.length ? 'Timers' : 'Messages or timers';
@@ -30,7 +29,7 @@ function addThroughput() {
   const [x, by] = overThreads ? ['threads', 'nodes'] : ['nodes', 'threads'];
   const groupOf = (cell) => ofTest(cell) + plural(cell[by], by.slice(0, -1));
   const groups = [...new Set(cells.map(groupOf))];
-  const series = (value) => groups.map((group, k) => ({name: group, colour: kStyles[k % kStyles.length][0], dash: kStyles[k % kStyles.length][1],
+  const series = (value) => groups.map((group, k) => ({name: group, ...styleAt(k),
     points: cells.filter((cell) => groupOf(cell) === group).map((cell) => ({x: cell[x], y: value(cell), ...spreadOf(cell, value)})).sort((a, b) => a.x - b.x)}));
   const add = (title, value, write, gist, more = {}) => {
     if (cells.length < 2) return;
@@ -43,7 +42,7 @@ function addThroughput() {
     add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, `The ${measuredTime}, corrected for coordinated omission.`, {logY: true});
   const timed = cells.filter((cell) => cell.course.length > 2).slice(0, kStyles.length);
   if (!timed.length) return;
-  const courses = timed.map((cell, i) => ({name: label(cell), colour: kStyles[i][0], dash: kStyles[i][1],
+  const courses = timed.map((cell, i) => ({name: label(cell), ...styleAt(i),
     points: cell.course.map((part) => ({x: part.elapsed_s, y: part.messages_a_second}))}));
   addChart(id, {title: `${events} per second over time`, quantity: `${events.toLowerCase()} per second`, gist: 'It is the same rate as in the table. A falling curve means that work piles up.', key: lineKeys(courses),
     option: (colours) => pointsOption(colours, {series: courses, xName: 'seconds', writeX: (x) => significant(x), writeY: rate, xTitle: (x) => `after ${duration(x)}`})});
@@ -87,7 +86,5 @@ addThroughput();
 showBelowAnswer();
 addTables();
 addInvariants();
-fillStudyConfig('The complete configuration, default values included');
 footLine('Times and rates depend on this computer and on this run. The invariants must hold on every computer.');
-fillOrigin();
-keepDrawn();
+finishStudy('The complete configuration, default values included');

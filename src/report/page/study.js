@@ -3,10 +3,11 @@
 'use strict';
 
 const kStyles = [['run', 'solid'], ['bad', 'dashed'], ['good', 'dotted'], ['third', 'mixed'], ['fourth', 'long'], ['fifth', 'solid']];
+const styleAt = (i) => ({colour: kStyles[i % kStyles.length][0], dash: kStyles[i % kStyles.length][1]});
 
 // Names from a sweep file, as words.
 const word = (name) => name.replace(/_s(@|$)/, '$1').replaceAll('_', ' ').replaceAll('/', ': ').replace('@', ', round ');
-const heading = (name) => word(name)[0].toUpperCase() + word(name).slice(1);
+const heading = (name) => capitalised(word(name));
 
 // The ends of the axis for a figure. Intervals do not extend it to values that the figure cannot have.
 function axisEnds({unit}, values) {
@@ -75,8 +76,11 @@ function sortableTable({caption, columns, rows, limit = Infinity, label, rowClas
   return holder;
 }
 
-function fillStudyConfig(title) {
+// Ends the page with its config under this title and with its foot, and draws the charts.
+function finishStudy(title) {
   show('config-details');
   byId('config-title').textContent = title;
   fillConfig();
+  fillOrigin();
+  keepDrawn();
 }

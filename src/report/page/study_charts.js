@@ -75,13 +75,12 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
   const lowEnd = (p) => (logY && finite(p.low) !== null ? Math.max(p.low, p.y / 2) : finite(p.low));  // an end near 0 would stretch a logarithmic axis
   const heights = series.flatMap((one) => one.points.flatMap((p) => [p.y, lowEnd(p), finite(p.high)]));
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'axis', formatter: (shown) => hint(colours, xTitle(shown[0].axisValue),
+    ...baseOption(colours, {trigger: 'axis', formatter: (shown) => hint(colours, xTitle(shown[0].axisValue),
         shown.filter((p) => p.componentSubType === 'line' && finite(p.value[1]) !== null).map((p) => {
           const point = find(p.seriesName, p.value[0]);
           const interval = point && finite(point.low) !== null ? ` [${writeY(point.low)}, ${writeY(point.high)}]` : '';
           return {name: p.seriesName, text: withLoss(writeY(p.value[1]) + interval, point?.loss), colour: series.find((one) => one.name === p.seriesName).colour};
-        }))},
+        }))}),
     xAxis: axis(colours, {axis: {type: logX ? 'log' : 'value', min: 'dataMin', max: 'dataMax', name: xName, ...horizontalOnly}, label: label(writeX)}),
     yAxis: axis(colours, {axis: {...valueAxis(heights, {log: logY, isShare, least}), axisLine: {show: false}, axisTick: {show: false}}, label: label(writeAxis)}),
     series: drawn,
@@ -110,11 +109,10 @@ function dotOption(colours, {options, series, write, log, isShare, least}) {
   };
   const clip = (value) => (isShare ? Math.min(1, Math.max(0, value)) : value);
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'item', formatter: (p) => {
+    ...baseOption(colours, {trigger: 'item', formatter: (p) => {
       const {y, low, high, loss} = series[p.seriesIndex].points[p.value[0]];
       return hint(colours, options[p.value[0]], [{name: p.seriesName, text: withLoss(write(y) + (finite(low) === null ? '' : ` [${write(low)}, ${write(high)}]`), loss), colour: series[p.seriesIndex].colour}]);
-    }},
+    }}),
     xAxis: axis(colours, {axis: {...valueAxis(values, {log, isShare, least}), axisLine: {show: false}}, label: {formatter: write}}),
     yAxis: axis(colours, {axis: {type: 'category', inverse: true, data: options.map((name, i) => (series.every((one) => one.points[i].y === null) ? `${name}: not measured` : name)),
                                  axisTick: {show: false}, splitLine: {show: true, lineStyle: {color: colours.line, opacity: 0.6}}},
@@ -129,9 +127,8 @@ function dotOption(colours, {options, series, write, log, isShare, least}) {
 // Stacked bars of shares, one bar per category. parts: [{name, colour, values}].
 function stackOption(colours, {categories, parts, xName, write}) {
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'axis', axisPointer: {type: 'shadow'}, formatter: (shown) => hint(colours,
-        shown[0].name, shown.map((p) => ({name: p.seriesName, text: write(p.dataIndex, p.seriesIndex), colour: parts[p.seriesIndex].colour})))},
+    ...baseOption(colours, {trigger: 'axis', axisPointer: {type: 'shadow'}, formatter: (shown) => hint(colours,
+        shown[0].name, shown.map((p) => ({name: p.seriesName, text: write(p.dataIndex, p.seriesIndex), colour: parts[p.seriesIndex].colour})))}),
     xAxis: axis(colours, {axis: {type: 'category', data: categories, name: xName, axisTick: {show: false}}, label: {interval: 0}}),
     yAxis: axis(colours, {axis: {type: 'value', min: 0, max: 1, axisLine: {show: false}}, label: {formatter: finePercent}}),
     series: parts.map((part) => ({type: 'bar', stack: 'whole', name: part.name, color: colours[part.colour], data: part.values, barCategoryGap: '35%'})),
@@ -146,10 +143,9 @@ function heatOption(colours, {columns, rows, cells, xName, yName, write, lossAt 
   const place = (x) => high > low ? (scale(x) - scale(low)) / (scale(high) - scale(low)) : 0;
   const few = columns.length <= 12 && rows.length <= 24;
   return {
-    ...baseOption(colours),
+    ...baseOption(colours, {trigger: 'item', formatter: (p) => hint(colours,
+        `${xName} ${columns[p.value[0]]}, ${yName} ${rows[p.value[1]]}`, [{name: 'mean', text: withLoss(write(p.value[2]), lossAt(...p.value))}])}),
     grid: {...baseOption(colours).grid, bottom: 34},
-    tooltip: {...baseOption(colours).tooltip, trigger: 'item', formatter: (p) => hint(colours,
-        `${xName} ${columns[p.value[0]]}, ${yName} ${rows[p.value[1]]}`, [{name: 'mean', text: withLoss(write(p.value[2]), lossAt(...p.value))}])},
     visualMap: {min: 0, max: 1, dimension: 3, calculable: false, orient: 'horizontal', left: 'center', bottom: 0, itemHeight: 100, itemWidth: 12,
                 text: [write(high), write(low)], textStyle: {color: colours.label, fontSize: 12}, inRange: {color: [colours.line, colours.run]}},
     xAxis: axis(colours, {axis: {type: 'category', data: columns, name: xName, axisTick: {show: false}}, label: categoryLabels(columns)}),

@@ -36,8 +36,8 @@ function curveChart(id, measure, {x, lines}, fixed, title) {
   const along = axes[x], write = writerOf(figureOf(measure)), numeric = Boolean(along.numbers);
   const log = numeric && isWide(along.numbers, 30);
   const series = (lines === undefined ? [0] : axes[lines].labels.map((_, k) => k)).map((k) => ({
-    name: lines === undefined ? labelOf(measure) : `${word(axes[lines].name)}: ${axes[lines].labels[k]}`, colour: kStyles[k % kStyles.length][0],
-    ...(numeric ? {dash: kStyles[k % kStyles.length][1], symbol: along.labels.length > 60 ? 'none' : 'circle'} : {symbol: kSymbols[k % kSymbols.length]}),
+    name: lines === undefined ? labelOf(measure) : `${word(axes[lines].name)}: ${axes[lines].labels[k]}`, colour: styleAt(k).colour,
+    ...(numeric ? {dash: styleAt(k).dash, symbol: along.labels.length > 60 ? 'none' : 'circle'} : {symbol: kSymbols[k % kSymbols.length]}),
     points: along.labels.map((label, j) => {
       const cell = fixed + j * strides[x] + (lines === undefined ? 0 : k * strides[lines]);
       return {x: numeric ? along.numbers[j] : j, y: at(measure, 'mean', cell), low: at(measure, 'student_low', cell), high: at(measure, 'student_high', cell), loss: lossOf(measure, cell)};
@@ -79,7 +79,7 @@ function addMeasures() {
   const plan = layout();
   if (plan.x === undefined) return;
   const panels = combinations(plan.panels);
-  const long = axes.map((_, i) => i).filter((i) => axes[i].labels.length > 1);
+  const long = varyingAxes();
   const asHeatMap = long.length === 2 && plan.lines === undefined;
   const along = word(axes[plan.x].name);
   const common = panels.length === 1 || asHeatMap ? addPart('metrics', asHeatMap ? 'Every cell' : `By ${along}`) : '';
@@ -153,8 +153,6 @@ addCrossTables();
 addLearningCurves();
 addTables();
 showBelowAnswer();
-fillStudyConfig('The sweep file, default values included');
 footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :
   'sweep.csv and summary.csv depend only on the sweep file and its base configuration: another run with the same build gives the same files, with any number of threads and after any interruption.');
-fillOrigin();
-keepDrawn();
+finishStudy('The sweep file, default values included');

@@ -45,7 +45,7 @@ function addCrossTables() {
 // curves: [{name, points}]. place: the values of the other axes, as texts.
 function addCurvesChart(id, curves, place) {
   const figure = data.figures[data.curves.figure], write = writerOf(figure);
-  const series = curves.map((one, k) => ({...one, colour: kStyles[k][0], dash: kStyles[k][1], symbol: 'none'}))
+  const series = curves.map((one, k) => ({...one, ...styleAt(k), symbol: 'none'}))
       .filter((one) => one.points.length);
   if (!series.length) return;
   const ends = series.map((one) => last(one.points).y);

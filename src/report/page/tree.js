@@ -36,10 +36,9 @@ function treeOption(colours, rows) {
       itemStyle: {color: colours.ink, opacity: 1}});
   const hops = points.filter(({row}) => row > 0).flatMap((point) => [place(point), place(parentOf(point)), ['-', '-']]);
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, formatter: ({dataIndex}) =>
+    ...baseOption(colours, {formatter: ({dataIndex}) =>
       hint(colours, rows[dataIndex].label,
-        kTreeLoads.map(({name, key}) => ({name, text: percent(rows[dataIndex][key])})))},
+        kTreeLoads.map(({name, key}) => ({name, text: percent(rows[dataIndex][key])})))}),
     xAxis: axis(colours, {axis: {type: 'value', min: kLeft, max: 1, interval: 0.5,
                                  name: 'use of the busiest link of each level', axisTick: {show: false},
                                  splitLine: {lineStyle: {color: ['transparent', 'transparent', 'transparent',

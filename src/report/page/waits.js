@@ -9,10 +9,9 @@ const usedKinds = (kinds, rows) => kinds.filter(([key]) => rows.some((row) => ro
 // The series and the tooltip of a chart with one stacked bar for each row. seconds: the unit of its time axis.
 function stackedTimes(colours, {rows, kinds, seconds, titleOf}) {
   return {
-    ...baseOption(colours),
-    tooltip: {...baseOption(colours).tooltip, trigger: 'axis', axisPointer: {type: 'shadow'},
-              formatter: (bars) => hint(colours, titleOf(rows[bars[0].dataIndex]),
-                bars.filter((p) => p.value > 0).map((p) => ({name: p.seriesName, text: duration(p.value * seconds)})))},
+    ...baseOption(colours, {trigger: 'axis', axisPointer: {type: 'shadow'},
+      formatter: (bars) => hint(colours, titleOf(rows[bars[0].dataIndex]),
+        bars.filter((p) => p.value > 0).map((p) => ({name: p.seriesName, text: duration(p.value * seconds)})))}),
     series: kinds.map(({key, name, colour}) => ({
       type: 'bar', stack: 'all', name, data: rows.map((row) => (row[key] ?? 0) / seconds), color: colours[colour],
       barCategoryGap: '18%', barMaxWidth: 60})),

@@ -63,7 +63,7 @@ std::string_view without_first_line(std::string_view text) {
   return text.substr(text.find('\n') + 1);
 }
 
-// Joins the files that pages.json lists for one slot of a page.
+// Joins the files that pages.json lists for one slot of a page. If it lists none, those of a run's page apply.
 std::string joined_files(PageKind kind, std::string_view slot) {
   struct PageFile {
     PageKind kind;
@@ -74,6 +74,7 @@ std::string joined_files(PageKind kind, std::string_view slot) {
   std::string text;
   for (const PageFile& file : files)
     if (file.kind == kind && file.slot == slot) text += without_first_line(file.text);
+  if (text.empty() && kind != PageKind::run) return joined_files(PageKind::run, slot);
   STAKEMINE_ASSERT(!text.empty(), "a template has a slot that nothing fills");
   return text;
 }
