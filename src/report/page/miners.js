@@ -38,7 +38,7 @@ function addScatter(parentId, {title, x, across = data.scatter[x], y, idle, note
   const clipped = tiny ? ` Shares below ${finePercent(decade(0))} are drawn at the edge.` : '';
   addChart(parentId, {
     title, square: true,
-    gist: `On the dashed line, a miner’s share of the ${y} equals its share of the ${x}. The largest difference is ${points(gap) === '0.0 points' ? 'under 0.1 points' : points(gap)}.${note}${without}${clipped}${part}`,
+    gist: `On the dashed line, a miner’s share of the ${y} equals its share of the ${x}. The largest difference is ${gap < 0.0005 ? 'under 0.1 points' : points(gap)}.${note}${without}${clipped}${part}`,
     key: shown, option: (colours) => scatterOption(colours, {groups: shown, x, y, log,
       floor: decade(Math.min(...positive)), lowest: log ? decade(Math.min(...stakes)) : 0, highest: log ? 10 ** Math.ceil(Math.log10(largest)) : Math.ceil(largest / niceStep(largest) + 0.05) * niceStep(largest)}),
   });

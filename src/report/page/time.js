@@ -66,22 +66,21 @@ function addOutcomes() {
 
 function addFaults() {
   const {faults} = summary;
-  const number = (name, value, note = '') => [name, value, note];
   const rows = [
-    number('Messages lost', count(summary.lost_messages)),
-    number('Messages sent again', count(faults.retransmissions), faults.retransmission_s ? `delayed by ${duration(faults.retransmission_s)} in total` : ''),
-    number('Messages delivered twice', count(faults.duplicates)),
-    number('Messages delivered out of order', count(faults.reordered), faults.reordering_s ? `delayed by ${duration(faults.reordering_s)} in total` : ''),
-    number('Messages cancelled because they were late', count(faults.late_messages)),
-    number('Rounds with lost shards', count(faults.incomplete_rounds), `of ${count(summary.rounds)}`),
-    number('Shards lost', count(faults.lost_shards), summary.work.total ? `${percent(summary.lost_share)} of the work` : ''),
-    number('Shards reassigned to other miners', count(faults.reassigned_shards), faults.reassign_s ? `which took ${duration(faults.reassign_s)}` : ''),
-    number('Time spent waiting for updates that never arrived', duration(faults.idle_wait_s), summary.virtual_time_s ? `${percent(faults.idle_wait_s / summary.virtual_time_s)} of the run` : ''),
-    number('Time spent waiting for paused miners', duration(summary.waits?.paused_s ?? 0)),
-    number('Time in which no miner could take work', duration(summary.waits?.absent_s ?? 0)),
-  ].filter(([, value]) => value !== '0' && value !== '0 s');
+    ['Messages lost', summary.lost_messages, count],
+    ['Messages sent again', faults.retransmissions, count, faults.retransmission_s ? `delayed by ${duration(faults.retransmission_s)} in total` : ''],
+    ['Messages delivered twice', faults.duplicates, count],
+    ['Messages delivered out of order', faults.reordered, count, faults.reordering_s ? `delayed by ${duration(faults.reordering_s)} in total` : ''],
+    ['Messages cancelled because they were late', faults.late_messages, count],
+    ['Rounds with lost shards', faults.incomplete_rounds, count, `of ${count(summary.rounds)}`],
+    ['Shards lost', faults.lost_shards, count, summary.work.total ? `${percent(summary.lost_share)} of the work` : ''],
+    ['Shards reassigned to other miners', faults.reassigned_shards, count, faults.reassign_s ? `which took ${duration(faults.reassign_s)}` : ''],
+    ['Time spent waiting for updates that never arrived', faults.idle_wait_s, duration, summary.virtual_time_s ? `${percent(faults.idle_wait_s / summary.virtual_time_s)} of the run` : ''],
+    ['Time spent waiting for paused miners', summary.waits?.paused_s ?? 0, duration],
+    ['Time in which no miner could take work', summary.waits?.absent_s ?? 0, duration],
+  ].filter(([, value]) => value > 0);
   byId('fault-tables').append(rows.length ? table({caption: 'Faults', rows, columns: [
-    {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: (row) => row[1]}, {head: 'Remark', cell: (row) => row[2], wide: true}]}) : element('p', {}, 'No message or shard was lost.'));
+    {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: ([, value, write]) => write(value)}, {head: 'Remark', cell: (row) => row[3] ?? '', wide: true}]}) : element('p', {}, 'No message or shard was lost.'));
   addOutcomes();
   if (!faults.baselines || !faults.baselines.length) return;
   const own = {without: 'none (this run)', virtual_time_s: summary.virtual_time_s, train_loss: summary.train_loss, test_accuracy: summary.test_accuracy, own: true};
