@@ -255,7 +255,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   report.result = study::follow_plan(plan, report.condition, session.journal().records());
   write_plan_files(session.directory(), report, resolved, session.manifest());
 
-  PlanProgress progress{options_, 0};
+  TrialCallback progress = search_progress(options_, 0);
   trials.stop = stop;
   trials.asks_only_times = are_only_times(figures_of_conditions(report_));
   trials.keeps_rounds = !question_.figures.empty();

@@ -12,30 +12,20 @@
 
 namespace stakemine::report {
 
-class PlanProgress final : public study::TrialObserver {
- public:
-  /// \param usual_runs is for a search that does not know its share. That then approaches 1 without reaching it.
-  PlanProgress(const StudyJobOptions& options, std::uint64_t before, double usual_runs = 0,
-               const char* words = "searching, run ")
-      : options_(&options), runs_(before), usual_(usual_runs), words_(words) {
-    show_progress(options, {.what = "", .share = done(0), .begins_part = true});
-  }
-  void trial_finished(const study::TrialRecord& /*record*/, double share) override {
-    ++runs_;
-    show_progress(*options_, {.what = words_ + format_count(runs_), .share = done(share)});
-  }
-
- private:
-  [[nodiscard]] double done(double share) const {
+/// Counts the runs of a search, from `runs` on. \param options must outlive the result.
+/// \param usual_runs is for a search that does not know its share. That then approaches 1 without reaching it.
+inline TrialCallback search_progress(const StudyJobOptions& options, std::uint64_t runs, double usual_runs = 0,
+                                     const char* words = "searching, run ") {
+  const auto done = [usual_runs](double ended, double share) {
     constexpr double kRunsAhead = 10;
-    return usual_ == 0 ? share : static_cast<double>(runs_) / std::max(usual_, static_cast<double>(runs_) + kRunsAhead);
-  }
-
-  const StudyJobOptions* options_;
-  std::uint64_t runs_;
-  double usual_;
-  const char* words_;
-};
+    return usual_runs == 0 ? share : ended / std::max(usual_runs, ended + kRunsAhead);
+  };
+  show_progress(options, {.what = "", .share = done(static_cast<double>(runs), 0), .begins_part = true});
+  return TrialCallback{[=, &options](const study::TrialRecord& /*record*/, double share) mutable {
+    ++runs;
+    show_progress(options, {.what = words + format_count(runs), .share = done(static_cast<double>(runs), share)});
+  }};
+}
 
 /// Repeats a run of the answer into a folder. Returns false if it was stopped.
 inline bool keep_run_of_plan(const experiment::ExperimentConfig& config, const std::filesystem::path& folder,

@@ -100,57 +100,14 @@ class CurveTrials final : public study::Study {
   const study::ScaleStudy* study_;
 };
 
-// Names the trial of the curve that is running.
-class CurveProgress final : public study::TrialObserver {
- public:
-  CurveProgress(const study::ScaleStudy& study, const StudyJobOptions& options, const study::Journal& journal)
-      : study_(&study), options_(&options), has_ended_(journal.finished(study.grid_trials())) {
-    show_progress(options, {.what = next_trial(), .share = 0, .begins_part = true});
-  }
-
-  void trial_finished(const study::TrialRecord& record, double share) override {
-    has_ended_[record.trial] = true;
-    show_progress(*options_, {.what = next_trial(), .share = share});
-  }
-
- private:
-  [[nodiscard]] std::string next_trial() const {
-    const auto next =
-        static_cast<std::uint64_t>(std::find(has_ended_.begin(), has_ended_.end(), false) - has_ended_.begin());
-    if (next == has_ended_.size()) return "the curve is complete";
-    const study::Trial trial = study_->trial(next);
-    const std::uint64_t nodes = study_->cell(trial.cell).nodes;
-    return fmt::format("now {}, seed {} of {}", plural(nodes, "node"), trial.repetition + 1,
-                       study_->repetitions(nodes));
-  }
-
-  const study::ScaleStudy* study_;
-  const StudyJobOptions* options_;
-  std::vector<bool> has_ended_;  // [trials of the grid]
-};
-
-// The number of runs is not known in advance, so no time is promised.
-class AdviceProgress final : public study::TrialObserver {
- public:
-  explicit AdviceProgress(const StudyJobOptions& options) : options_(&options) {
-    show_progress(options, {.what = "", .share = 0, .begins_part = true});
-    show();
-  }
-  void trial_finished(const study::TrialRecord& /*record*/, double /*share*/) override { count_run(); }
-  void count_run() {
-    ++runs_;
-    show();
-  }
-
- private:
-  void show() const {
-    show_progress(*options_, {.what = fmt::format("searching for advice, run {} (--no-advice omits this)", runs_ + 1),
-                              .share = {}});
-  }
-
-  const StudyJobOptions* options_;
-  std::uint64_t runs_ = 0;
-};
+// Names the trial of the curve that is running. \param has_ended [trials of the grid]
+std::string running_trial(const study::ScaleStudy& study, const std::vector<bool>& has_ended) {
+  const auto next = std::find(has_ended.begin(), has_ended.end(), false);
+  if (next == has_ended.end()) return "the curve is complete";
+  const study::Trial trial = study.trial(static_cast<std::uint64_t>(next - has_ended.begin()));
+  const std::uint64_t nodes = study.cell(trial.cell).nodes;
+  return fmt::format("now {}, seed {} of {}", plural(nodes, "node"), trial.repetition + 1, study.repetitions(nodes));
+}
 
 // These runs are not timed, so several can go at once. A user's functions may share a state, which forbids that.
 void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEstimate>& estimates,
@@ -161,11 +118,18 @@ void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEs
   trials.keeps_rounds = false;
   trials.threads = study.threads().back();
   trials.memory_limit_bytes = study.base().runtime.memory_limit_bytes;
-  AdviceProgress progress{options};
+
+  // The number of runs is not known in advance, so no time is promised.
+  auto show_next_run = [&options, run = 0U]() mutable {
+    const std::string what = fmt::format("searching for advice, run {} (--no-advice omits this)", ++run);
+    show_progress(options, {.what = what, .share = {}});
+  };
+  show_progress(options, {.what = "", .share = 0, .begins_part = true});
+  show_next_run();
+  TrialCallback progress{[&](const study::TrialRecord& /*record*/, double /*share*/) { show_next_run(); }};
   trials.observer = &progress;
   if (study::run_study(study, estimates, journal, trials))
-    study::search_limits(study, journal, trials,
-                         [&](double /*share*/, std::uint64_t /*nodes*/) { progress.count_run(); });
+    study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
 }
 
 }  // namespace
@@ -190,7 +154,12 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const std::string resolved = experiment::resolved_text(config);
   begin_scale_files(session.directory(), study_, resolved, session.manifest());
 
-  CurveProgress progress{study_, options_, session.journal()};
+  std::vector<bool> has_ended = session.journal().finished(study_.grid_trials());
+  show_progress(options_, {.what = running_trial(study_, has_ended), .share = 0, .begins_part = true});
+  TrialCallback progress{[&](const study::TrialRecord& record, double share) {
+    has_ended[record.trial] = true;
+    show_progress(options_, {.what = running_trial(study_, has_ended), .share = share});
+  }};
   study::StudyOptions trials;
   trials.order = study::StudyOptions::Order::one_at_a_time;
   trials.stop = std::move(stop);

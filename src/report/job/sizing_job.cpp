@@ -107,7 +107,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
 
   constexpr std::uint64_t kDesignsPerAxis = 20, kDesignsWithAllSeeds = 15;
   const std::uint64_t usual = kDesignsPerAxis * sweep_.axes().size() + kDesignsWithAllSeeds * definition.repetitions;
-  PlanProgress progress{options_, journal.records().size(), static_cast<double>(usual)};
+  TrialCallback progress = search_progress(options_, journal.records().size(), static_cast<double>(usual));
   study::StudyOptions trials;
   trials.threads = how_.threads;
   trials.stop = stop;

@@ -121,16 +121,12 @@ void note_failures(const std::vector<study::TrialRecord>& records, std::string_v
   if (failures > 0) result.problems.push_back(fmt::format("{} failed{}", plural(failures, "run"), hint));
 }
 
-RunCounter::RunCounter(const StudyJobOptions& options, std::uint64_t total, std::uint64_t before, std::string noun)
-    : options_(&options), total_(total), ended_(before), noun_(std::move(noun)) {
-  const double share = total > 0 ? static_cast<double>(before) / static_cast<double>(total) : 0;
-  show_progress(options, {.what = "", .share = share, .begins_part = true});
-}
-
-void RunCounter::trial_finished(const study::TrialRecord& /*record*/, double share) {
-  ++ended_;
-  show_progress(*options_, {.what = fmt::format("{} {} of {}", noun_, format_count(ended_), format_count(total_)),
-                            .share = share});
+TrialCallback run_counter(const StudyJobOptions& options, std::uint64_t total, std::uint64_t ended) {
+  const double before = total > 0 ? static_cast<double>(ended) / static_cast<double>(total) : 0;
+  show_progress(options, {.what = "", .share = before, .begins_part = true});
+  return TrialCallback{[&options, total, ended](const study::TrialRecord& /*record*/, double share) mutable {
+    show_progress(options, {.what = "run " + format_count(++ended) + " of " + format_count(total), .share = share});
+  }};
 }
 
 }  // namespace stakemine::report

@@ -74,17 +74,19 @@ void show_progress(const StudyJobOptions& options, const StudyProgress& progress
 /// Adds a line to the result's problems if any of the records is a failure. \param hint follows the number.
 void note_failures(const std::vector<study::TrialRecord>& records, std::string_view hint, StudyJobResult& result);
 
-/// Shows the progress "run 3 of 40".
-class RunCounter final : public study::TrialObserver {
+/// Calls a function after each trial.
+class TrialCallback final : public study::TrialObserver {
  public:
-  /// \param options must outlive the counter. \param before number of runs that an earlier process has finished.
-  RunCounter(const StudyJobOptions& options, std::uint64_t total, std::uint64_t before, std::string noun = "run");
-  void trial_finished(const study::TrialRecord& record, double share) override;
+  using Function = std::function<void(const study::TrialRecord& record, double share)>;
+
+  explicit TrialCallback(Function function) : function_(std::move(function)) {}
+  void trial_finished(const study::TrialRecord& record, double share) override { function_(record, share); }
 
  private:
-  const StudyJobOptions* options_;
-  std::uint64_t total_, ended_;
-  std::string noun_;
+  Function function_;
 };
+
+/// Shows the progress "run 3 of 40". \param options must outlive the result. \param ended by an earlier process.
+[[nodiscard]] TrialCallback run_counter(const StudyJobOptions& options, std::uint64_t total, std::uint64_t ended);
 
 }  // namespace stakemine::report

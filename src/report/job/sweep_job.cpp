@@ -286,7 +286,7 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   const SweepReport report = report_without_summaries(sweep_, metrics_.names(), std::move(records));
   if (!report.is_complete) return true;
   constexpr double kUsualRuns = 20;
-  PlanProgress progress{options_, 0, kUsualRuns, "new seeds, run "};
+  TrialCallback progress = search_progress(options_, 0, kUsualRuns, "new seeds, run ");
   trials.observer = &progress;
   const study::Meter meter =
       with_own_figures(meter_of(metrics_, study::KeepRuns::none, {}, {}), sweep_.sweep_config(), how_.figures);
@@ -348,7 +348,8 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   trials.part = how_.part.value_or(study::Part{});
   // The record of a skipped cell says why the config refuses it.
   trials.failures = definition.has_goal() && !how_.make_cell ? study::StudyOptions::Failures::record : how_.failures;
-  RunCounter counter{options_, runs_of_part(sweep_, trials.part), records_of_grid(sweep_, session.journal()).size()};
+  TrialCallback counter =
+      run_counter(options_, runs_of_part(sweep_, trials.part), records_of_grid(sweep_, session.journal()).size());
   trials.observer = &counter;
   SweepJobResult result;
   result.is_complete =

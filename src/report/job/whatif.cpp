@@ -13,6 +13,7 @@
 #include "config/spellings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/key_columns.hpp"
+#include "report/job/study_session.hpp"
 #include "report/page_data/shares.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -78,20 +79,6 @@ study::SweepConfig grid_of(const WhatIfQuestion& question) {
   grid.target = question.target_accuracy;
   return grid;
 }
-
-// The first trial that fails ends the study.
-class StopAtFailure final : public study::TrialObserver {
- public:
-  StopAtFailure(study::TrialObserver* next, std::stop_source source) : next_(next), source_(std::move(source)) {}
-  void trial_finished(const study::TrialRecord& record, double share) override {
-    if (!record.failure.empty()) source_.request_stop();
-    if (next_ != nullptr) next_->trial_finished(record, share);
-  }
-
- private:
-  study::TrialObserver* next_;
-  std::stop_source source_;
-};
 
 // Splits a list at its commas, but not within JSON objects, arrays and strings.
 std::vector<std::string> split_values(std::string_view text) {
@@ -226,7 +213,10 @@ void WhatIf::complete(WhatIfControl& control) const {
 bool WhatIf::run(const std::vector<study::CellEstimate>& estimates, study::StudyOptions options) {
   std::stop_source source;
   const std::stop_callback forward{options.stop, [&] { source.request_stop(); }};
-  StopAtFailure observer{options.observer, source};
+  TrialCallback observer{[&source, next = options.observer](const study::TrialRecord& record, double share) {
+    if (!record.failure.empty()) source.request_stop();  // The first trial that fails ends the study.
+    if (next != nullptr) next->trial_finished(record, share);
+  }};
   options.stop = source.get_token();
   options.observer = &observer;
   options.target_accuracy = question_.target_accuracy;

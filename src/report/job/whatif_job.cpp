@@ -51,7 +51,7 @@ std::string WhatIfJob::plan() const {
 
 StudyJobResult WhatIfJob::run(std::stop_token stop) {
   Manifest manifest = begin_manifest(options_.command_line);
-  RunCounter counter{options_, whatif_.sweep().trial_count(), 0};
+  TrialCallback counter = run_counter(options_, whatif_.sweep().trial_count(), 0);
   study::StudyOptions trials;
   trials.stop = std::move(stop);
   trials.observer = &counter;
