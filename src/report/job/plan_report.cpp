@@ -13,6 +13,7 @@
 #include "report/answer/goal.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
+#include "report/page_data/page_json.hpp"
 #include "report/store/work_metric_path.hpp"
 
 #include <algorithm>
@@ -29,47 +30,36 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
   for (const char* name : {"value", "seed", "figure", "mean", "meets", "failure", "lost_share"}) csv.cell(name);
   for (std::size_t i = 0; i < further; ++i) csv.cell(fmt::format("figure_{}", i + 2));
   csv.end_row();
-  const auto end_row = [&](const study::PlanRun& run) {
+  // An early run belongs to no attempt, so it has neither a mean nor a verdict.
+  const auto write_row = [&](double value, std::uint64_t repetition, const study::PlanRun& run,
+                             const study::PlanAttempt* attempt) {
+    csv.cell(value);
+    csv.cell(report.plan.first_seed + repetition);
+    csv.cell(run.figure);
+    csv.cell(attempt != nullptr ? attempt->mean : std::nullopt);
+    attempt != nullptr ? csv.cell(attempt->meets ? 1 : 0) : csv.cell("");
+    csv.cell(run.failure);
     csv.cell(run.lost_share);
     for (std::size_t i = 0; i < further; ++i)
       csv.cell(i < run.further_figures.size() ? run.further_figures[i] : std::nullopt);
     csv.end_row();
   };
   for (const study::PlanAttempt& attempt : report.result.attempts)
-    for (std::size_t repetition = 0; repetition < attempt.runs.size(); ++repetition) {
-      csv.cell(attempt.number);
-      csv.cell(report.plan.first_seed + repetition);
-      csv.cell(attempt.runs[repetition].figure);
-      csv.cell(attempt.mean);
-      csv.cell(attempt.meets ? 1 : 0);
-      csv.cell(attempt.runs[repetition].failure);
-      end_row(attempt.runs[repetition]);
-    }
-  for (const study::EarlyPlanRun& early : report.result.early_runs) {
-    csv.cell(early.number);
-    csv.cell(report.plan.first_seed + early.repetition);
-    csv.cell(early.run.figure);
-    csv.cell("");
-    csv.cell("");
-    csv.cell(early.run.failure);
-    end_row(early.run);
-  }
+    for (std::size_t repetition = 0; repetition < attempt.runs.size(); ++repetition)
+      write_row(attempt.number, repetition, attempt.runs[repetition], &attempt);
+  for (const study::EarlyPlanRun& early : report.result.early_runs)
+    write_row(early.number, early.repetition, early.run, nullptr);
 }
 
 void write_end_of_bracket(config::JsonWriter& json, const char* key, const std::optional<study::PlanAttempt>& attempt) {
   if (!attempt) return;
-  json.key(key);
-  json.begin_object();
-  JsonMembers{json}.number("value", attempt->number);
-  json.key("mean");
-  attempt->mean ? json.number(*attempt->mean) : json.null();
-  if (!attempt->further_means.empty()) {
-    json.key("further_means");
-    json.begin_array();
-    for (const std::optional<double>& mean : attempt->further_means) mean ? json.number(*mean) : json.null();
-    json.end_array();
-  }
-  json.end_object();
+  PageMembers members{json};
+  members.object(key, [&] {
+    members.number("value", attempt->number);
+    json.key("mean");
+    attempt->mean ? json.number(*attempt->mean) : json.null();
+    if (!attempt->further_means.empty()) members.column("further_means", attempt->further_means, std::identity{});
+  });
 }
 
 void write_plan_summary(std::ostream& out, const PlanReport& report) {

@@ -235,27 +235,17 @@ std::string spread_of_nodes(const experiment::ExperimentConfig& base, const expe
   return join_clauses({spread_over_places(sized), empty.empty() ? "" : "none of " + groups}, "; ").text;
 }
 
-class FitRows {
- public:
-  explicit FitRows(CsvWriter& csv, std::string_view law, double relative_error)
-      : csv_(csv), law_(law), relative_error_(relative_error) {}
-
-  void add(std::string_view parameter, const Estimate& estimate) {
-    csv_.cell(law_);
-    csv_.cell(parameter);
-    csv_.cell(estimate.value);
-    csv_.cell(estimate.interval.low);
-    csv_.cell(estimate.interval.high);
-    csv_.cell(relative_error_);
-    csv_.cell("");
-    csv_.end_row();
-  }
-
- private:
-  CsvWriter& csv_;
-  std::string_view law_;
-  double relative_error_;
-};
+void write_fit_row(CsvWriter& csv, std::string_view law, std::string_view parameter, const Estimate& estimate,
+                   double relative_error) {
+  csv.cell(law);
+  csv.cell(parameter);
+  csv.cell(estimate.value);
+  csv.cell(estimate.interval.low);
+  csv.cell(estimate.interval.high);
+  csv.cell(relative_error);
+  csv.cell("");
+  csv.end_row();
+}
 
 void unsupported(CsvWriter& csv, std::string_view law, std::string_view why) {
   csv.cell(law);
@@ -317,19 +307,18 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
 void write_scale_fits_csv(std::ostream& out, const ScaleFits& fits) {
   CsvWriter csv{out};
   csv.header({"law", "parameter", "value", "low", "high", "relative_error", "not_supported"});
+  constexpr std::string_view kUniversal = "universal_scalability";
   if (const auto& law = fits.universal.law) {
-    FitRows rows{csv, "universal_scalability", law->relative_error};
-    rows.add("per_node", law->per_node);
-    rows.add("contention", law->contention);
-    rows.add("coherency", law->coherency);
-    if (law->peak_nodes) rows.add("peak_nodes", *law->peak_nodes);
+    write_fit_row(csv, kUniversal, "per_node", law->per_node, law->relative_error);
+    write_fit_row(csv, kUniversal, "contention", law->contention, law->relative_error);
+    write_fit_row(csv, kUniversal, "coherency", law->coherency, law->relative_error);
+    if (law->peak_nodes) write_fit_row(csv, kUniversal, "peak_nodes", *law->peak_nodes, law->relative_error);
   } else {
-    unsupported(csv, "universal_scalability", fits.universal.why_not);
+    unsupported(csv, kUniversal, fits.universal.why_not);
   }
   if (const auto& law = fits.amdahl.law) {
-    FitRows rows{csv, "amdahl", law->relative_error};
-    rows.add("per_node", law->per_node);
-    rows.add("serial_share", law->serial_share);
+    write_fit_row(csv, "amdahl", "per_node", law->per_node, law->relative_error);
+    write_fit_row(csv, "amdahl", "serial_share", law->serial_share, law->relative_error);
   } else {
     unsupported(csv, "amdahl", fits.amdahl.why_not);
   }
@@ -341,12 +330,11 @@ void write_cost_fits_csv(std::ostream& out, const ScaleReport& report) {
   for (std::size_t i = 0; i < report.fits.cost_growth.size(); ++i) {
     const std::string& threads = report.simulator.cells[i][1];
     const auto& growth = report.fits.cost_growth[i];
-    if (!growth.law) {
+    if (growth.law) {
+      write_fit_row(csv, threads, "wall_s_exponent", growth.law->exponent, growth.law->relative_error);
+    } else {
       unsupported(csv, threads, growth.why_not);
-      continue;
     }
-    FitRows rows{csv, threads, growth.law->relative_error};
-    rows.add("wall_s_exponent", growth.law->exponent);
   }
 }
 

@@ -7,7 +7,6 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "core/text_stream.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/page_parts.hpp"
@@ -33,19 +32,13 @@ std::string rounded(double number) {
   return format_count(static_cast<std::uint64_t>(std::llround(number)));
 }
 
-void write_outcomes(JsonTextWriter& json, const std::vector<stress::Outcome>& outcomes) {
-  JsonMembers members{json};
-  json.key("invariants");
-  json.begin_array();
-  for (const stress::Outcome& outcome : outcomes) {
-    json.begin_object();
+void write_outcomes(PageMembers& members, const std::vector<stress::Outcome>& outcomes) {
+  members.objects("invariants", outcomes, [&](const stress::Outcome& outcome) {
     members.text("name", stress::invariant_name(outcome.invariant));
     members.count("checks", outcome.checks);
     members.count("broken", outcome.broken);
     members.texts("examples", outcome.examples);
-    json.end_object();
-  }
-  json.end_array();
+  });
 }
 
 void write_bounds(JsonMembers& members, const stress::BoundFigures& bounds) {
@@ -55,19 +48,6 @@ void write_bounds(JsonMembers& members, const stress::BoundFigures& bounds) {
   members.count("actor_bound", bounds.actor_bound);
   if (bounds.excess != stress::Waiting::Excess::none)
     members.text("exceeded_by", bounds.excess == stress::Waiting::Excess::cycle ? "cycle" : "timers");
-}
-
-void write_repetitions(JsonTextWriter& json, const StressCell& cell) {
-  JsonMembers members{json};
-  json.key("repetitions");
-  json.begin_array();
-  for (const stress::Repetition& one : cell.repetitions) {
-    json.begin_object();
-    members.number("messages_a_second", one.messages_a_second);
-    if (one.corrected_s) members.numbers("corrected_latency_s", *one.corrected_s);
-    json.end_object();
-  }
-  json.end_array();
 }
 
 // The least and the greatest value; nothing if there are none.
@@ -92,9 +72,7 @@ std::string spread_lines(const StressCell& cell) {
   return lines;
 }
 
-void write_cell(JsonTextWriter& json, const StressCell& cell) {
-  JsonMembers members{json};
-  json.begin_object();
+void write_cell(PageMembers& members, const StressCell& cell) {
   members.count("nodes", cell.nodes);
   members.count("threads", cell.threads);
   members.flag("clean", cell.clean());
@@ -116,54 +94,48 @@ void write_cell(JsonTextWriter& json, const StressCell& cell) {
   members.numbers("corrected_latency_s", measured(cell.corrected_s));
   if (cell.latencies > 0) members.number("longest_wait_s", cell.longest_wait_s);
   if (cell.deepest_queue) members.count("deepest_queue", *cell.deepest_queue);
-  if (cell.queues) {
-    json.key("mailboxes");
-    json.begin_object();
-    members.count("processes", cell.queues->processes);
-    members.count("deepest", cell.queues->deepest);
-    members.count("median_deepest", cell.queues->median_deepest);
-    members.count("blocked", cell.queues->blocked);
-    members.count("refused", cell.queues->refused);
-    members.count("dropped", cell.queues->dropped);
-    members.count("overflowed", cell.queues->overflowed);
-    if (cell.queues->bounds) write_bounds(members, *cell.queues->bounds);
-    json.end_object();
-  }
-  if (cell.coverage) {
-    json.key("coverage");
-    json.begin_object();
-    members.count("runs", cell.coverage->runs);
-    members.count("rounds", cell.coverage->rounds);
-    members.count("late", cell.coverage->late);
-    members.count("duplicates", cell.coverage->duplicates);
-    members.count("overlapping", cell.coverage->overlapping);
-    json.end_object();
-  }
+  if (cell.queues)
+    members.object("mailboxes", [&] {
+      members.count("processes", cell.queues->processes);
+      members.count("deepest", cell.queues->deepest);
+      members.count("median_deepest", cell.queues->median_deepest);
+      members.count("blocked", cell.queues->blocked);
+      members.count("refused", cell.queues->refused);
+      members.count("dropped", cell.queues->dropped);
+      members.count("overflowed", cell.queues->overflowed);
+      if (cell.queues->bounds) write_bounds(members, *cell.queues->bounds);
+    });
+  if (cell.coverage)
+    members.object("coverage", [&] {
+      members.count("runs", cell.coverage->runs);
+      members.count("rounds", cell.coverage->rounds);
+      members.count("late", cell.coverage->late);
+      members.count("duplicates", cell.coverage->duplicates);
+      members.count("overlapping", cell.coverage->overlapping);
+    });
   if (cell.moves) members.count("moves", *cell.moves);
-  if (!cell.repetitions.empty()) write_repetitions(json, cell);
+  if (!cell.repetitions.empty())
+    members.objects("repetitions", cell.repetitions, [&](const stress::Repetition& one) {
+      members.number("messages_a_second", one.messages_a_second);
+      if (one.corrected_s) members.numbers("corrected_latency_s", *one.corrected_s);
+    });
   if (!cell.unchecked.empty()) members.texts("unchecked", cell.unchecked);
   if (!cell.rounding.empty()) members.text("rounding", cell.rounding);
-  json.key("course");
-  json.begin_array();
-  for (const stress::SpeedAt& part : cell.course) {
-    json.begin_object();
+  members.objects("course", cell.course, [&](const stress::SpeedAt& part) {
     members.number("elapsed_s", part.elapsed_s);
     members.number("messages_a_second", part.messages_a_second);
-    json.end_object();
-  }
-  json.end_array();
+  });
   members.count("voluntary_switches", cell.voluntary_switches);
   members.count("involuntary_switches", cell.involuntary_switches);
   members.number("cpu_s", cell.cpu_s);
   members.number("missing_cpu_s", cell.missing_cpu_s);
   members.flag("checked_nothing", cell.checked_nothing());
   members.number("peak_memory_bytes", cell.peak_memory_bytes);
-  write_outcomes(json, cell.outcomes);
-  json.end_object();
+  write_outcomes(members, cell.outcomes);
 }
 
 void write_report(JsonTextWriter& json, const StressReport& report) {
-  JsonMembers members{json};
+  PageMembers members{json};
   members.text("title", report.title);
   const Findings findings = findings_of(report);
   write_page_answer(json, findings.answer());
@@ -181,11 +153,8 @@ void write_report(JsonTextWriter& json, const StressReport& report) {
   members.flag("clean", report.clean());
   members.flag("interrupted", report.interrupted());
   members.numbers("quantiles", kQuantiles);
-  write_outcomes(json, sum_of_outcomes(report.cells));
-  json.key("cells");
-  json.begin_array();
-  for (const StressCell& cell : report.cells) write_cell(json, cell);
-  json.end_array();
+  write_outcomes(members, sum_of_outcomes(report.cells));
+  members.objects("cells", report.cells, [&](const StressCell& cell) { write_cell(members, cell); });
 }
 
 }  // namespace
@@ -308,14 +277,11 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
     for (std::size_t i = 0; i + 1 < kQuantiles.size(); ++i) csv.cell(latency(cell.corrected_s[i]));
     csv.cell(latency(cell.longest_wait_s));
     csv.cell(latency(cell.latency_s[2]));
-    const auto queue = [&](std::uint64_t stress::QueueFigures::*figure) {
-      return cell.queues ? std::optional{static_cast<double>((*cell.queues).*figure)} : std::nullopt;
-    };
     csv.cell(std::optional<double>{cell.deepest()});
     for (const auto figure :
          {&stress::QueueFigures::blocked, &stress::QueueFigures::refused,
           &stress::QueueFigures::dropped, &stress::QueueFigures::overflowed})
-      csv.cell(queue(figure));
+      csv.cell(cell.queues ? std::optional{static_cast<double>((*cell.queues).*figure)} : std::nullopt);
     csv.cell(cell.moves ? std::optional{static_cast<double>(*cell.moves)} : std::nullopt);
     csv.cell(cell.voluntary_switches);
     csv.cell(cell.involuntary_switches);
@@ -337,14 +303,10 @@ void write_stress_csv(std::ostream& out, const StressReport& report) {
 
 void render_stress_page(std::ostream& out, const StressReport& report, std::string_view resolved_config,
                         const Manifest& manifest) {
-  TextStream text;
-  JsonTextWriter json{text, config::Layout::compact};
-  json.begin_object();
-  write_report(json, report);
-  write_page_config(json, resolved_config);
-  write_page_origin(json, manifest);
-  json.end_object();
-  assemble_page(out, PageKind::stress, without_markup(std::move(text).str()));
+  write_whole_page(out, PageKind::stress, manifest, [&](JsonTextWriter& json, PageMembers& /*members*/) {
+    write_report(json, report);
+    write_page_config(json, resolved_config);
+  });
 }
 
 }  // namespace stakemine::report
