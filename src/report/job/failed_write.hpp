@@ -9,18 +9,14 @@
 
 namespace stakemine::report {
 
-[[nodiscard]] inline bool is_failed_write(const RunError& error) {
-  return dynamic_cast<const WriteError*>(&error) != nullptr;
-}
-
 /// An error with advice. The advice of a study replaces that of a run inside it.
 class FailedWrite final : public WriteError {
  public:
-  FailedWrite(const RunError& error, const std::string& advice)
+  FailedWrite(const WriteError& error, const std::string& advice)
       : WriteError(cause_of(error) + "; " + advice), cause_size_(cause_of(error).size()) {}
 
  private:
-  static std::string cause_of(const RunError& error) {
+  static std::string cause_of(const WriteError& error) {
     const auto* const advised = dynamic_cast<const FailedWrite*>(&error);
     return advised != nullptr ? std::string(error.what(), advised->cause_size_) : std::string(error.what());
   }

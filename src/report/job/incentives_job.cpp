@@ -196,7 +196,7 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
   result.is_complete = report.is_complete;
   result.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   return result;
-} catch (const RunError& error) {
+} catch (const WriteError& error) {
   advise_resuming_study(options_, error);
   throw;
 }

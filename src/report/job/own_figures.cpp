@@ -154,17 +154,6 @@ study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const st
   return sweep;
 }
 
-study::Meter with_own_figures(study::Meter meter, const study::SweepConfig& sweep,
-                              std::span<const study::OwnFigure> figures) {
-  return
-      [meter = std::move(meter), &metrics = sweep.metrics, figures](
-          const study::Trial& trial, const experiment::ExperimentConfig& config, const experiment::RunResult& result) {
-        std::vector<std::optional<double>> values = meter(trial, config, result);
-        measure_own_figures(metrics, figures, result, config, values);
-        return values;
-      };
-}
-
 study::ScaleOptions with_figures_of_metrics(study::ScaleOptions scale, const experiment::ExperimentConfig& config) {
   const std::vector<study::OwnFigure> own = figures_of_study(std::exchange(scale.figures, {}), scale.metrics);
   check_names_of_figures(own);

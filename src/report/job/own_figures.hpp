@@ -28,9 +28,6 @@ void measure_own_figures(std::span<const study::MetricConfig> metrics, std::span
 /// Makes each figure a metric, and replaces its name by its path wherever the sweep has it.
 /// \throws UserError if a name is not legal, or if the sweep names a figure whose function is missing.
 [[nodiscard]] study::SweepConfig with_own_figures(study::SweepConfig sweep, std::span<const study::OwnFigure> figures);
-/// Lets the meter of such a sweep compute them. Both arguments must outlive it.
-[[nodiscard]] study::Meter with_own_figures(study::Meter meter, const study::SweepConfig& sweep,
-                                            std::span<const study::OwnFigure> figures);
 
 /// Adds a figure for each of the metrics, which then are the names of all further columns.
 /// \throws UserError if a name is not legal, or if no run of this config can have a metric.

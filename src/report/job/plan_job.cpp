@@ -278,7 +278,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   write_plan_files(session.directory(), report, resolved, session.manifest());
   session.hand_over(result);
   return result;
-} catch (const RunError& error) {
+} catch (const WriteError& error) {
   advise_resuming_study(options_, error);
   throw;
 }

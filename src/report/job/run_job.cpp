@@ -31,23 +31,6 @@
 namespace stakemine::report {
 namespace {
 
-class TraceFile {
- public:
-  explicit TraceFile(const std::filesystem::path& path) : file_(path), trace_(file_) {}
-
-  [[nodiscard]] Trace& trace() { return trace_; }
-  /// Returns a short description of what the trace leaves out; empty if it is complete.
-  std::string finish() {
-    std::string left_out = trace_.finish();
-    file_.finish();
-    return left_out;
-  }
-
- private:
-  OutputFile file_;
-  Trace trace_;
-};
-
 /// Requests a stop when the caller does, or after the time limit.
 class StopOrTimeout {
  public:
@@ -86,7 +69,7 @@ struct RunJob::State {
   void set_aside(experiment::Checkpoints& checkpoints, std::string_view reason) const;
   void set_aside_other_results(experiment::Checkpoints& checkpoints) const;
   void store(RunJobResult& job);
-  void advise_resuming(const RunError& error) const;
+  void advise_resuming(const WriteError& error) const;
 };
 
 RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options)
@@ -125,8 +108,9 @@ RunJobResult RunJob::run(std::stop_token stop) try {
     for (const std::string& line : experiment::slow_parts_of_run(state.config, *state.options.ranks))
       state.notify("note: " + line);
   const StopOrTimeout interruption{std::move(stop), state.options.time_limit_s};
-  std::optional<TraceFile> trace;
-  if (state.options.writes_trace) trace.emplace(state.place->directory->partial() / "trace.json");
+  std::optional<OutputFile> trace_file;
+  std::optional<Trace> trace;
+  if (state.options.writes_trace) trace.emplace(trace_file.emplace(state.place->directory->partial() / "trace.json"));
   experiment::SimulateOptions options;
   options.stop = interruption.token();
   options.progress = state.options.progress;
@@ -136,8 +120,8 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   options.inputs = &state.inputs;
   options.wanted_rounds = state.options.wanted_rounds;
   if (trace) {
-    options.observers.push_back(&trace->trace());
-    options.work_observers.push_back(&trace->trace());
+    options.observers.push_back(&*trace);
+    options.work_observers.push_back(&*trace);
   }
   const double time_factor = experiment::real_time_factor(state.config);
   if (!state.place) {
@@ -189,9 +173,11 @@ RunJobResult RunJob::run(std::stop_token stop) try {
     if (job.has_checkpoints) throw out_of_memory(state.place->checkpoints);
     throw UserError(excess_of_memory + "; no round was finished, so allow more memory and start again");
   }
-  if (trace)
-    if (const std::string left_out = trace->finish(); !left_out.empty())
-      state.notify(fmt::format("trace.json leaves out {}", left_out));
+  if (trace) {
+    const std::string left_out = trace->finish();
+    trace_file->finish();
+    if (!left_out.empty()) state.notify(fmt::format("trace.json leaves out {}", left_out));
+  }
   if (history) job.result.history = [&](std::ostream& out) { history->write(out); };
   state.store(job);
   job.result.history = {};
@@ -203,13 +189,13 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   if (!interrupted && job.result.work && job.result.summary.failure.empty())
     tasks::finish_work(*job.result.work, job.directory.string());
   return job;
-} catch (const RunError& error) {
+} catch (const WriteError& error) {
   state_->advise_resuming(error);
   throw;
 }
 
-void RunJob::State::advise_resuming(const RunError& error) const {
-  if (!place || !is_failed_write(error)) return;
+void RunJob::State::advise_resuming(const WriteError& error) const {
+  if (!place) return;
   if (!experiment::Checkpoints::exist_in(place->checkpoints))
     throw FailedWrite(error, "there is no checkpoint for --resume, so make room, and start the run again");
   throw FailedWrite(error, fmt::format("a checkpoint is saved, so make room, and repeat the command with {}{}{}",

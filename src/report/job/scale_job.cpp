@@ -190,7 +190,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
                                           plural(nodes, "node"), result.report.cause_of_divergence));
   note_failures(result.report.simulator.records, ": see failures.csv", result);
   return result;
-} catch (const RunError& error) {
+} catch (const WriteError& error) {
   advise_resuming_study(options_, error);
   throw;
 }

@@ -143,7 +143,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
   write_sizing_files(session.directory(), designs, session.manifest());
   session.hand_over(result);
   return result;
-} catch (const RunError& error) {
+} catch (const WriteError& error) {
   advise_resuming_study(options_, error);
   throw;
 }

@@ -385,7 +385,7 @@ StressJob::StressJob(const ConfigInput& input, StressJobOptions options) : state
   if (options.nodes.empty()) options.nodes = {state.subject->nodes()};
   if (options.threads.empty()) options.threads = {state.subject->threads()};
   if (!options.notify) options.notify = [](const std::string&) {};
-  state.limits = stress_limits(options.limits);
+  for (const std::string& limit : options.limits) state.limits.emplace_back(limit);
   state.result.config = state.subject->resolved();
   state.result.report = state.subject->empty_report();
   state.result.report.chaos_seed = options.chaos_seed;

@@ -114,8 +114,4 @@ StressLimit::Verdict StressLimit::judge(std::span<const StressCell> tests) const
               is_undecided ? ", and may exceed the limit, since a round was cut short" : "")};
 }
 
-std::vector<StressLimit> stress_limits(const std::vector<std::string>& texts) {
-  return {texts.begin(), texts.end()};
-}
-
 }  // namespace stakemine::report

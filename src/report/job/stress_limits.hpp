@@ -7,7 +7,6 @@
 
 #include <span>
 #include <string>
-#include <vector>
 
 namespace stakemine::report {
 
@@ -31,8 +30,5 @@ class StressLimit {
   std::string text_;
   config::Condition condition_;
 };
-
-/// Parses all limits. \throws UserError
-[[nodiscard]] std::vector<StressLimit> stress_limits(const std::vector<std::string>& texts);
 
 }  // namespace stakemine::report

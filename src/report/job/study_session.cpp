@@ -105,8 +105,8 @@ void replace_journal(const StudyDirectory& directory, study::StoredTrials trials
   directory.remove(partial);
 }
 
-void advise_resuming_study(const StudyJobOptions& options, const RunError& error) {
-  if (!options.out || !is_failed_write(error)) return;
+void advise_resuming_study(const StudyJobOptions& options, const WriteError& error) {
+  if (!options.out) return;
   throw FailedWrite(error, fmt::format("to keep the saved runs, make room, and repeat the command with --resume{}",
                                        options.start == StudyStart::replace ? " and without --force" : ""));
 }

@@ -3,11 +3,11 @@
 #pragma once
 
 #include "stakemine/config/input_files.hpp"
-#include "stakemine/core/error.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/study_job.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "core/write_error.hpp"
 #include "report/store/replacing.hpp"
 
 #include <cstdint>
@@ -65,8 +65,8 @@ class StudySession {
 /// Replaces the journal in a locked folder in one step. \throws RunError if the disk fails.
 void replace_journal(const StudyDirectory& directory, study::StoredTrials trials);
 
-/// \throws RunError with advice, if the error is that a file of the study could not be written.
-void advise_resuming_study(const StudyJobOptions& options, const RunError& error);
+/// \throws WriteError with advice, if the study has a folder.
+void advise_resuming_study(const StudyJobOptions& options, const WriteError& error);
 
 /// Passes progress to the caller of a job, if it has asked for it.
 void show_progress(const StudyJobOptions& options, const StudyProgress& progress);

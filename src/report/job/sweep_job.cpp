@@ -114,12 +114,12 @@ void replace_paths(config::Value& value, const std::vector<NamedHash>& files) {
 }
 
 // Keeps the run directories that the sweep asks for, and measures. \param folder empty: none is kept.
-study::Meter meter_of(const Metrics& metrics, study::KeepRuns keep, const std::filesystem::path& folder,
-                      const Manifest& of_study) {
-  return [&metrics, keep, folder, of_study](const study::Trial& trial, const experiment::ExperimentConfig& config,
-                                            const experiment::RunResult& result) {
-    if (!folder.empty() &&
-        (keep == study::KeepRuns::all || (keep == study::KeepRuns::first && trial.repetition == 0))) {
+study::Meter meter_of(const study::SweepConfig& sweep, const Metrics& metrics, const SweepOptions& how,
+                      const std::filesystem::path& folder = {}, const Manifest& of_study = {}) {
+  return [&, folder, of_study](const study::Trial& trial, const experiment::ExperimentConfig& config,
+                               const experiment::RunResult& result) {
+    using enum study::KeepRuns;
+    if (!folder.empty() && (sweep.keep_runs == all || (sweep.keep_runs == first && trial.repetition == 0))) {
       Manifest manifest = of_study;
       manifest.seed = trial.seed;
       manifest.digest = result.summary.digest;
@@ -132,6 +132,7 @@ study::Meter meter_of(const Metrics& metrics, study::KeepRuns keep, const std::f
     }
     std::vector<std::optional<double>> values = metrics.record(result);
     metrics.append_work(result, values);
+    measure_own_figures(sweep.metrics, how.figures, result, config, values);
     return values;
   };
 }
@@ -288,8 +289,7 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   constexpr double kUsualRuns = 20;
   TrialCallback progress = search_progress(options_, 0, kUsualRuns, "new seeds, run ");
   trials.observer = &progress;
-  const study::Meter meter =
-      with_own_figures(meter_of(metrics_, study::KeepRuns::none, {}, {}), sweep_.sweep_config(), how_.figures);
+  const study::Meter meter = meter_of(sweep_.sweep_config(), metrics_, how_);
   study::SearchRuns runs{{&journal, std::move(trials), meter, sweep_.wanted_rounds()}};
   for (const study::TrialRecord& record : report.check_records)  // Another part may have made them.
     if (record.failure.empty()) runs.alias(record.trial, record);
@@ -333,9 +333,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   }
   const bool keeps_runs_here = !how_.part && definition.keep_runs != study::KeepRuns::none;
   const study::Meter meter =
-      with_own_figures(meter_of(metrics_, definition.keep_runs, keeps_runs_here ? session.shared_folder() : kept_runs_,
-                                session.manifest()),
-                       definition, how_.figures);
+      meter_of(definition, metrics_, how_, keeps_runs_here ? session.shared_folder() : kept_runs_, session.manifest());
   sweep_.measure_by(keeps_curves(sweep_) ? with_curves(meter) : meter);
 
   study::StudyOptions trials;
@@ -369,7 +367,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
   }
   session.hand_over(result);
   return result;
-} catch (const RunError& error) {
+} catch (const WriteError& error) {
   advise_resuming_study(options_, error);
   throw;
 }
