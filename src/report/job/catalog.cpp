@@ -9,11 +9,10 @@
 #include "stakemine/stress/load.hpp"
 #include "stakemine/study/sweep.hpp"
 
-#include "core/text_stream.hpp"
+#include "report/store/stored_summary.hpp"
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
 #include <fmt/core.h>
 
@@ -129,9 +128,7 @@ std::vector<config::ShippedConfig> shipped_configs(const std::string& folder) {
 std::string shipped_config_text(std::string_view name, const std::string& folder) {
   const std::filesystem::path file = shipped_file(name, folder);
   refuse_missing_data({.file = file.string()});
-  TextStream content;
-  content << std::ifstream{file}.rdbuf();
-  std::string text = content.str();
+  std::string text = text_of(file);
   const config::Value document = config::parse_json(text, file.string());
   if (ConfigInput{.file = file.string()}.kind() == ConfigKind::network) switch_on_tcp(document, text);
   for (const std::string& written : texts_in_document(document)) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/incentives_report.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/game/play.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
+#include "config/value_like.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/page_data/incentives_json.hpp"
@@ -27,8 +27,7 @@ using game::StrategyReport;
 std::string parameters_text(const StrategyReport& strategy) {
   std::string text;
   for (const auto& [pointer, value] : strategy.parameters)
-    text +=
-        (text.empty() ? "" : "; ") + pointer + " = " + (value.is_string() ? value.string() : config::to_json(value));
+    text += (text.empty() ? "" : "; ") + pointer + " = " + config::label_of(value);
   return text;
 }
 
@@ -38,10 +37,6 @@ void gain_cells(CsvWriter& csv, const statistics::PairedGain& gain, std::uint64_
   csv.cell(gain.interval.low);
   csv.cell(gain.interval.high);
   csv.cell(name_of(gain.verdict));
-}
-
-std::string text_of_setting(const config::Value& value) {
-  return value.is_string() ? value.string() : config::to_json(value);
 }
 
 config::Value gain_value(const GainRow& row) {
@@ -182,9 +177,9 @@ void write_repairs_csv(std::ostream& out, const game::Report& report) {
       {"pointer", "present", "low", "high", "extra_work_before", "extra_work_after", "profit_before", "profit_after"});
   for (const game::RepairReport& repair : report.repairs) {
     csv.cell(repair.pointer);
-    csv.cell(text_of_setting(repair.present));
-    csv.cell(text_of_setting(repair.low));
-    csv.cell(repair.high ? text_of_setting(*repair.high) : std::string{});
+    csv.cell(config::label_of(repair.present));
+    csv.cell(config::label_of(repair.low));
+    csv.cell(repair.high ? config::label_of(*repair.high) : std::string{});
     for (const double cost : {repair.costs_before.extra_work, repair.costs_after.extra_work, repair.costs_before.profit,
                               repair.costs_after.profit})
       csv.cell(repair.high ? std::optional{cost} : std::nullopt);

@@ -121,6 +121,15 @@ std::string text_of_run(const study::Sweep& sweep, std::uint64_t cell, std::uint
   return experiment::resolved_text(config);
 }
 
+// Leads from the first run of the pair to the second. \param of_axes the changes that the chosen values make.
+SweepAdvice advice_of_pair(const study::Sweep& sweep, const RunPair& pair, const std::vector<config::Override>& of_axes,
+                           config::Value::Object details, const std::string& caveat) {
+  if (!caveat.empty()) details.push_back({"caveat", caveat});
+  const std::string base = text_of_run(sweep, pair.from, pair.repetition);
+  const auto set = changes_between(base, text_of_run(sweep, pair.to, pair.repetition), of_axes);
+  return {{advice_base_name(1), set, pair.metric, pair.before, pair.after, std::move(details)}, base};
+}
+
 // Leads from the baseline to the best cell that meets the goal. If the baseline has no result, it starts at that cell.
 std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
   if (!designs.is_met()) return std::nullopt;
@@ -131,22 +140,16 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
   const study::Design& baseline = designs.result.designs[sweep.baseline_cell()];
   const bool has_result = baseline.has_all_seeds && study::criteria_of(designs.goal, baseline);
   const std::uint64_t from = has_result ? sweep.baseline_cell() : to;
-  SweepAdvice result{.advice = {}, .base_text = text_of_run(sweep, from, 0)};
-  result.advice.base = advice_base_name(1);
-  result.advice.set = changes_between(result.base_text, text_of_run(sweep, to, 0), best.changes);
-  result.advice.metric = objective.path;
-  result.advice.before = designs.result.designs[from].runs.front().values[objective.metric].value_or(0);
-  result.advice.after = best.runs.front().values[objective.metric].value_or(0);
-  result.advice.details = config::Value::make_object({{"choice", designs.name_of(best)},
-                                                      {"chosen_by", figure_of(objective.path).label},
-                                                      {"mean", best.mean(objective.metric).value_or(0)},
-                                                      {"seeds", std::uint64_t{best.runs.size()}}})
-                              .object();
+  const double before = designs.result.designs[from].runs.front().values[objective.metric].value_or(0);
+  const double after = best.runs.front().values[objective.metric].value_or(0);
+  const config::Value::Object details{{"choice", designs.name_of(best)},
+                                      {"chosen_by", figure_of(objective.path).label},
+                                      {"mean", best.mean(objective.metric).value_or(0)},
+                                      {"seeds", std::uint64_t{best.runs.size()}}};
   std::string caveat = designs.caveat;
   for (const study::DesignRun& run : best.runs)
     if (caveat.empty()) caveat = shut_out_note(run.notes);
-  if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat});
-  return result;
+  return advice_of_pair(sweep, {from, to, 0, objective.path, before, after}, best.changes, details, caveat);
 }
 
 }  // namespace
@@ -158,20 +161,11 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
   if (!ranking || !ranking->unfit.empty()) return std::nullopt;
   const std::optional<RunPair> pair = telling_pair(judged, *ranking);
   if (!pair) return std::nullopt;
-  const study::Sweep& sweep = *report.sweep;
-  const auto text_of_cell = [&](std::uint64_t cell) { return text_of_run(sweep, cell, pair->repetition); };
-  SweepAdvice result{.advice = {}, .base_text = text_of_cell(pair->from)};
   const Candidate& chosen = ranking->best();
-  result.advice.base = advice_base_name(1);
-  result.advice.set = changes_between(result.base_text, text_of_cell(pair->to), ranking->changes);
-  result.advice.metric = pair->metric;
-  result.advice.before = pair->before;
-  result.advice.after = pair->after;
-  result.advice.details = config::Value::make_object({{"choice", chosen.name},
-                                                      {"chosen_by", judged.figure().label},
-                                                      {"mean", chosen.estimate.value},
-                                                      {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}})
-                              .object();
+  const config::Value::Object details{{"choice", chosen.name},
+                                      {"chosen_by", judged.figure().label},
+                                      {"mean", chosen.estimate.value},
+                                      {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}};
   const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Ruling::refuted;
   const bool is_guess =
       std::ranges::any_of(ranking->ranked, [&](const Candidate& one) { return is_guess_against(*ranking, one); });
@@ -180,8 +174,7 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
                     chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : "",
                     is_guess ? "it rests on one seed" : "", doubt_about(ranking->ranked)},
                    "; ");
-  if (!caveat.empty()) result.advice.details.push_back({"caveat", caveat.text});
-  return result;
+  return advice_of_pair(*report.sweep, *pair, ranking->changes, details, caveat.text);
 }
 
 }  // namespace stakemine::report

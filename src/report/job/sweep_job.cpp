@@ -99,17 +99,12 @@ bool names_input(const std::string& text, const std::vector<NamedHash>& files) {
 
 // Replaces every text that is the name of one of these files by its absolute path.
 void replace_paths(config::Value& value, const std::vector<NamedHash>& files) {
-  std::vector<config::Value*> waiting{&value};
-  while (!waiting.empty()) {
-    config::Value& next = *waiting.back();
-    waiting.pop_back();
-    if (next.is_object()) {
-      for (config::Entry& entry : next.object()) waiting.push_back(&entry.value);
-    } else if (next.is_array()) {
-      for (config::Value& item : next.array()) waiting.push_back(&item);
-    } else if (next.is_string() && names_input(next.string(), files)) {
-      next = std::filesystem::absolute(next.string()).lexically_normal().string();
-    }
+  if (value.is_object()) {
+    for (config::Entry& entry : value.object()) replace_paths(entry.value, files);
+  } else if (value.is_array()) {
+    for (config::Value& item : value.array()) replace_paths(item, files);
+  } else if (value.is_string() && names_input(value.string(), files)) {
+    value = std::filesystem::absolute(value.string()).lexically_normal().string();
   }
 }
 
@@ -269,11 +264,8 @@ void SweepJob::make_paths_absolute() {
 // The base config has no file if it came from memory, or if it was in this folder and the study starts again.
 void SweepJob::write_base(const StudyDirectory& directory) {
   if (path_exists(sweep_.sweep_config().base.path)) return;
-  directory.write(kOwnBase, [&](std::ostream& out) {
-    config::JsonTextWriter json{out, config::Layout::indented};
-    json.value(how_.base);
-    out << '\n';
-  });
+  directory.write(kOwnBase,
+                  [&](std::ostream& out) { out << config::to_json(how_.base, config::Layout::indented) << '\n'; });
   sweep_.set_base_file((directory.path() / kOwnBase).string());
 }
 

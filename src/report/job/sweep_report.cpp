@@ -30,11 +30,6 @@ namespace {
 using study::Sweep;
 using study::Trial;
 
-std::string change_argument(const config::Override& change) {
-  std::string value = config::to_json(change.value);
-  return config::pointer_of(change.path) + "=" + value;
-}
-
 // \param grid has no records yet.
 std::shared_ptr<const SweepReport> report_of_check(SweepReport grid) {
   grid.result.records = study::repeated_trials(*grid.sweep, grid.check_records, grid.result.trials);
@@ -110,7 +105,7 @@ std::string trial_command(const Sweep& sweep, std::uint64_t cell, std::uint64_t 
                                  std::filesystem::path{sweep.sweep_config().base.path}.lexically_normal().string()};
   for (const config::Override& change : sweep.changes(cell)) {
     words.emplace_back("--set");
-    words.push_back(change_argument(change));
+    words.push_back(config::pointer_of(change.path) + "=" + config::to_json(change.value));
   }
   words.emplace_back("--seed");
   words.push_back(fmt::format("{}", seed));
