@@ -12,10 +12,10 @@
 #include "report/store/findings_name.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <span>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace stakemine::report {
 namespace {
@@ -43,25 +43,26 @@ bool extend_stored_sweep(const StudyDirectory& directory, const study::Sweep& sw
   study::write_sweep_config(sweep.sweep_config(), builder);
   const config::Value now = builder.take(), before = config::parse_json_file(directory.path() / "sweep.json");
   const auto text_at = [](const config::Value& document, const char* key) {
-    return document.is_object() && document.find(key) != nullptr ? config::to_json(*document.find(key)) : "";
+    return document.find(key) != nullptr ? config::to_json(*document.find(key)) : "";
   };
-  std::string changed;
+  std::vector<std::string> changed;
   for (const char* key : {"axes", "repetitions", "metrics", "target"})
-    if (text_at(now, key) != text_at(before, key)) changed += fmt::format(", {}", key);
+    if (text_at(now, key) != text_at(before, key)) changed.emplace_back(key);
   if (changed.empty()) return false;
   for (const NamedHash& part : std::span{identity}.subspan(1))
-    if (!is_stored(part)) changed += ", " + part.name;
+    if (!is_stored(part)) changed.push_back(part.name);
 
   study::SweepConfig fewer = sweep.sweep_config();
-  const std::uint64_t wanted = fewer.repetitions,
-                      had = std::strtoull(text_at(before, "repetitions").c_str(), nullptr, 10);
+  const config::Value* const count = before.find("repetitions");
+  const std::uint64_t had = count != nullptr && count->is_unsigned_integer() ? count->unsigned_integer() : 0;
+  const std::uint64_t wanted = fewer.repetitions;
   fewer.repetitions = had;
-  const bool is_seeds_only = changed == ", repetitions";
+  const bool is_seeds_only = changed == std::vector<std::string>{"repetitions"};
   if (!is_seeds_only || had == 0 || had > wanted || how.part || !part_folders(directory.path()).empty())
     throw UserError(fmt::format(
         "{}: belongs to another study (changed since: {}), and {}; undo the change, name another --out, or start again "
         "with --force",
-        journal.string(), changed.substr(2),
+        journal.string(), fmt::join(changed, ", "),
         is_seeds_only ? "repetitions can only be added, to a sweep without parts" : "the results must not be mixed"));
   const NamedHash old_grid = study::Sweep{std::move(fewer), how.base, how.make_cell}.identity().front();
   if (!is_stored(old_grid)) return false;
