@@ -33,15 +33,26 @@ std::string beginning_of_conclusions(const std::filesystem::path& folder, const 
 
 }  // namespace
 
-void conclude_study(const StudyDirectory& directory, Manifest manifest,
-                    const std::function<void(std::ostream&)>& render_page) {
+void StudyFiles::write_json(const std::string& name, const std::function<void(config::JsonWriter&)>& writer) const {
+  write(name, [&](std::ostream& out) {
+    config::JsonTextWriter json{out, config::Layout::indented};
+    writer(json);
+    out << '\n';
+  });
+}
+
+void StudyFiles::write_failures(const StudyResult& result) const {
+  if (failure_count(result) == 0) return directory.remove("failures.csv");
+  write("failures.csv", write_failures_csv, result);
+}
+
+void StudyFiles::conclude(const std::function<void(std::ostream&)>& render_page) const {
   TextStream text;
   render_page(text);
   const std::string page = std::move(text).str();
   if (!directory.path().empty()) {
     const std::string beginning = beginning_of_conclusions(directory.path(), manifest);
-    manifest.files.push_back(directory.write(
-        kConclusionsName, [&](std::ostream& out) { out << beginning << data_of_page(page) << kConclusionsEnd; }));
+    write(kConclusionsName, [&](std::ostream& out) { out << beginning << data_of_page(page) << kConclusionsEnd; });
   }
   directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
   directory.write("report.html", [&](std::ostream& out) { out << page; });

@@ -3,8 +3,10 @@
 /// The scripts of the pages must therefore go on accepting the data of every release since 0.5.0.
 #pragma once
 
+#include "stakemine/config/json_writer.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/study_directory.hpp"
+#include "stakemine/report/study_tables.hpp"
 
 #include "report/page_data/page_parts.hpp"
 
@@ -12,9 +14,21 @@
 
 namespace stakemine::report {
 
-/// Writes the last three files of a study: conclusions.json, manifest.json and report.html.
-void conclude_study(const StudyDirectory& directory, Manifest manifest,
-                    const std::function<void(std::ostream&)>& render_page);
+/// Writes the files of a study, and lists them in its manifest.
+struct StudyFiles {
+  const StudyDirectory& directory;
+  Manifest& manifest;
+
+  /// The content is what `writer(out, data...)` writes.
+  void write(const std::string& name, const auto& writer, const auto&... data) const {
+    manifest.files.push_back(directory.write(name, [&](std::ostream& out) { writer(out, data...); }));
+  }
+  void write_json(const std::string& name, const std::function<void(config::JsonWriter&)>& writer) const;
+  /// Writes failures.csv, or removes it if no trial has failed.
+  void write_failures(const StudyResult& result) const;
+  /// Writes the last three files: conclusions.json, manifest.json and report.html.
+  void conclude(const std::function<void(std::ostream&)>& render_page) const;
+};
 
 /// The JSON text within a page; empty if it has none.
 [[nodiscard]] std::string data_of_page(const std::string& page);

@@ -13,7 +13,6 @@
 #include "report/text/incentives_words.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -88,10 +87,10 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
     advice.back().details.push_back({"stops", names_value(repair->against)});
     advice.back().details.push_back({"not_for", names_value(not_stopped_by(*repair, report))});
   }
+  const StudyFiles files{directory, manifest};
   if (!advice.empty())
-    manifest.files.push_back(directory.write(
-        base, [&](std::ostream& out) { out << experiment::resolved_text(game::played_config(config)); }));
-  manifest.files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
+    files.write(base, [&](std::ostream& out) { out << experiment::resolved_text(game::played_config(config)); });
+  files.write(kAdviceName, write_advice_json, advice);
 }
 
 void write_deviations_csv(std::ostream& out, const game::Report& report) {
@@ -199,21 +198,16 @@ void write_incentives_files(const StudyDirectory& directory, const game::Report&
                             std::string_view resolved_config, const Manifest& manifest) {
   Manifest whole = manifest;
   whole.digest = report.digest;
-  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
-    whole.files.push_back(directory.write(name, content));
-  };
-  write("config.json", [&](std::ostream& out) { out << resolved_config; });
-  write("summary.json", [&](std::ostream& out) { write_incentives_json(out, report); });
-  write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
-  constexpr std::pair<const char*, void (*)(std::ostream&, const game::Report&)> kTables[] = {
-      {"deviations.csv", write_deviations_csv},
-      {"pairs.csv", write_pairs_csv},
-      {"coalitions.csv", write_coalitions_csv},
-      {"path.csv", write_path_csv},
-      {"repairs.csv", write_repairs_csv}};
-  for (const auto& [name, table] : kTables) write(name, [&, table = table](std::ostream& out) { table(out, report); });
-  conclude_study(directory, whole,
-                 [&](std::ostream& out) { render_incentives_page(out, report, resolved_config, whole); });
+  const StudyFiles files{directory, whole};
+  files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
+  files.write("summary.json", write_incentives_json, report);
+  files.write(kFindingsName, [&](std::ostream& out) { findings_of(report).write_file(out); });
+  files.write("deviations.csv", write_deviations_csv, report);
+  files.write("pairs.csv", write_pairs_csv, report);
+  files.write("coalitions.csv", write_coalitions_csv, report);
+  files.write("path.csv", write_path_csv, report);
+  files.write("repairs.csv", write_repairs_csv, report);
+  files.conclude([&](std::ostream& out) { render_incentives_page(out, report, resolved_config, whole); });
 }
 
 }  // namespace stakemine::report

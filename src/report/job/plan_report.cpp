@@ -62,8 +62,7 @@ void write_end_of_bracket(config::JsonWriter& json, const char* key, const std::
   });
 }
 
-void write_plan_summary(std::ostream& out, const PlanReport& report) {
-  config::JsonTextWriter json{out, config::Layout::indented};
+void write_plan_summary(config::JsonWriter& json, const PlanReport& report) {
   JsonMembers members{json};
   json.begin_object();
   members.text("outcome", study::name_of(report.result.outcome));
@@ -81,7 +80,6 @@ void write_plan_summary(std::ostream& out, const PlanReport& report) {
   members.count("seeds", report.plan.seeds);
   members.text("answer", answer_of(report).text);
   json.end_object();
-  out << '\n';
 }
 
 }  // namespace
@@ -123,20 +121,14 @@ void read_further_requirements(study::PlanConfig& plan, const std::string& place
 
 void write_plan_files(const StudyDirectory& directory, const PlanReport& report, std::string_view resolved_config,
                       Manifest manifest) {
-  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
-    manifest.files.push_back(directory.write(name, content));
-  };
-  write("plan.json", [&](std::ostream& out) {
-    config::JsonTextWriter json{out, config::Layout::indented};
-    study::PlanConfig::description().write(&report.plan, json);
-    out << '\n';
-  });
-  write("config.json", [&](std::ostream& out) { out << resolved_config; });
-  write("plan.csv", [&](std::ostream& out) { write_plan_csv(out, report); });
-  write("summary.json", [&](std::ostream& out) { write_plan_summary(out, report); });
-  write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
-  conclude_study(directory, manifest,
-                 [&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
+  const StudyFiles files{directory, manifest};
+  files.write_json("plan.json",
+                   [&](config::JsonWriter& json) { study::PlanConfig::description().write(&report.plan, json); });
+  files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
+  files.write("plan.csv", write_plan_csv, report);
+  files.write_json("summary.json", [&](config::JsonWriter& json) { write_plan_summary(json, report); });
+  files.write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
+  files.conclude([&](std::ostream& out) { render_plan_page(out, report, resolved_config, manifest); });
 }
 
 PlanReport read_plan_report(const std::filesystem::path& folder) {

@@ -415,27 +415,20 @@ void begin_scale_files(const StudyDirectory& directory, const ScaleStudy& study,
 void write_scale_files(const StudyDirectory& directory, const ScaleStudy& study, const ScaleReport& report,
                        std::string_view resolved_config, const Manifest& manifest) {
   Manifest whole = manifest;
-  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
-    whole.files.push_back(directory.write(name, content));
-  };
-  write("scale.json", [&](std::ostream& out) { write_scale_options(out, study); });
-  write("config.json", [&](std::ostream& out) { out << resolved_config; });
-  write("scale.csv", [&](std::ostream& out) { write_trials_csv(out, report.network); });
-  write("summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.network); });
-  write("limits.csv", [&](std::ostream& out) { write_limits_csv(out, report); });
+  const StudyFiles files{directory, whole};
+  files.write("scale.json", write_scale_options, study);
+  files.write("config.json", [&](std::ostream& out) { out << resolved_config; });
+  files.write("scale.csv", write_trials_csv, report.network);
+  files.write("summary.csv", write_summary_csv, report.network);
+  files.write("limits.csv", write_limits_csv, report);
   for (NamedHash& file : write_scale_advice(directory, study, report.search)) whole.files.push_back(std::move(file));
-  write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
-  write("fits.csv", [&](std::ostream& out) { write_scale_fits_csv(out, report.fits); });
-  write("times.csv", [&](std::ostream& out) { write_times_csv(out, report.simulator); });
-  write("times_summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.simulator); });
-  write("times_fits.csv", [&](std::ostream& out) { write_cost_fits_csv(out, report); });
-  if (failure_count(report.simulator) > 0) {
-    write("failures.csv", [&](std::ostream& out) { write_failures_csv(out, report.simulator); });
-  } else {
-    directory.remove("failures.csv");
-  }
-  conclude_study(directory, whole,
-                 [&](std::ostream& out) { render_scale_page(out, report, resolved_config, manifest); });
+  files.write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
+  files.write("fits.csv", write_scale_fits_csv, report.fits);
+  files.write("times.csv", write_times_csv, report.simulator);
+  files.write("times_summary.csv", write_summary_csv, report.simulator);
+  files.write("times_fits.csv", write_cost_fits_csv, report);
+  files.write_failures(report.simulator);
+  files.conclude([&](std::ostream& out) { render_scale_page(out, report, resolved_config, manifest); });
 }
 
 }  // namespace stakemine::report

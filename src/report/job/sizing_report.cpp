@@ -2,7 +2,6 @@
 #include "report/job/sizing_report.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/csv_writer.hpp"
@@ -17,7 +16,6 @@
 #include "study/old_formats.hpp"
 
 #include <algorithm>
-#include <functional>
 
 #include <fmt/core.h>
 
@@ -166,21 +164,14 @@ std::map<std::string, double> goal_figures_of(const study::Goal& goal, const stu
 void write_sizing_files(const StudyDirectory& directory, const DesignStudy& designs, Manifest manifest) {
   const study::Sweep& sweep = *designs.sweep;
   const Findings findings = stored_findings(designs);
-  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
-    manifest.files.push_back(directory.write(name, content));
-  };
-  write("plan.json", [&](std::ostream& out) {
-    config::JsonTextWriter json{out, config::Layout::indented};
-    study::write_sweep_config(sweep.sweep_config(), json);
-    out << '\n';
-  });
+  const StudyFiles files{directory, manifest};
+  files.write_json("plan.json",
+                   [&](config::JsonWriter& json) { study::write_sweep_config(sweep.sweep_config(), json); });
   list_stored_base(directory, manifest);
-  write("plan.csv", [&](std::ostream& out) { write_designs_csv(out, designs); });
-  write("summary.json", [&](std::ostream& out) {
-    out << config::to_json(sizing_summary(designs, findings), config::Layout::indented) << '\n';
-  });
-  write(kFindingsName, [&](std::ostream& out) { findings.write_file(out); });
-  conclude_study(directory, manifest, [&](std::ostream& out) { render_sizing_page(out, designs, manifest); });
+  files.write("plan.csv", write_designs_csv, designs);
+  files.write_json("summary.json", [&](config::JsonWriter& json) { json.value(sizing_summary(designs, findings)); });
+  files.write(kFindingsName, [&](std::ostream& out) { findings.write_file(out); });
+  files.conclude([&](std::ostream& out) { render_sizing_page(out, designs, manifest); });
 }
 
 void write_stored_sizing(const std::filesystem::path& folder, const StudyDirectory& directory,

@@ -117,11 +117,9 @@ std::string kept_run(const Trial& trial) {
 }
 
 void write_definition(const StudyDirectory& directory, const study::Sweep& sweep, Manifest& manifest) {
-  manifest.files = {directory.write("sweep.json", [&](std::ostream& out) {
-    config::JsonTextWriter json{out, config::Layout::indented};
-    study::write_sweep_config(sweep.sweep_config(), json);
-    out << '\n';
-  })};
+  manifest.files.clear();
+  StudyFiles{directory, manifest}.write_json(
+      "sweep.json", [&](config::JsonWriter& json) { study::write_sweep_config(sweep.sweep_config(), json); });
   list_stored_base(directory, manifest);
   directory.write("manifest.json", [&](std::ostream& out) { write_manifest(out, manifest); });
 }
@@ -129,32 +127,26 @@ void write_definition(const StudyDirectory& directory, const study::Sweep& sweep
 void write_sweep_files(const StudyDirectory& directory, const SweepReport& report, const Manifest& manifest) {
   Manifest whole = manifest;
   write_definition(directory, *report.sweep, whole);
-  const auto write = [&](const char* name, const std::function<void(std::ostream&)>& content) {
-    whole.files.push_back(directory.write(name, content));
-  };
-  write("sweep.csv", [&](std::ostream& out) { write_trials_csv(out, report.result); });
-  write("summary.csv", [&](std::ostream& out) { write_summary_csv(out, report.result); });
-  write("times.csv", [&](std::ostream& out) { write_times_csv(out, report.result); });
-  if (failure_count(report.result) > 0) {
-    write("failures.csv", [&](std::ostream& out) { write_failures_csv(out, report.result); });
-  } else {
-    directory.remove("failures.csv");
-  }
+  const StudyFiles files{directory, whole};
+  files.write("sweep.csv", write_trials_csv, report.result);
+  files.write("summary.csv", write_summary_csv, report.result);
+  files.write("times.csv", write_times_csv, report.result);
+  files.write_failures(report.result);
   if (report.check) {
-    write(kNewSeedsName, [&](std::ostream& out) { write_trials_csv(out, report.check->result); });
+    files.write(kNewSeedsName, write_trials_csv, report.check->result);
   } else {
     directory.remove(kNewSeedsName);
   }
   std::vector<Advice> advice;
   if (const std::optional<SweepAdvice> found = advise(report)) {
-    write(found->advice.base.c_str(), [&](std::ostream& out) { out << found->base_text; });
+    files.write(found->advice.base, [&](std::ostream& out) { out << found->base_text; });
     advice.push_back(found->advice);
   } else {
     directory.remove(advice_base_name(1));
   }
-  write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); });
-  write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
-  conclude_study(directory, whole, [&](std::ostream& out) { render_sweep_page(out, report, manifest); });
+  files.write(kAdviceName, write_advice_json, advice);
+  files.write(kFindingsName, [&](std::ostream& out) { stored_findings(report).write_file(out); });
+  files.conclude([&](std::ostream& out) { render_sweep_page(out, report, manifest); });
 }
 
 }  // namespace stakemine::report
