@@ -60,7 +60,6 @@ stakemine_module(NAME report
     job/plan_report.cpp
     job/prediction.cpp
     job/profile_job.cpp
-    job/python_sweep.cpp
     job/run_files.cpp
     job/run_job.cpp
     job/run_place.cpp

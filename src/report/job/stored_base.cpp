@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 
 fs::path base_named_in(const fs::path& definition) {
   const config::Value sweep = config::parse_json_file(definition);
-  const config::Value* const base = sweep.is_object() ? sweep.find("base") : nullptr;
+  const config::Value* const base = sweep.find("base");
   return base != nullptr && base->is_string() ? fs::absolute(definition).parent_path() / base->string() : fs::path{};
 }
 
@@ -50,6 +50,14 @@ fs::path present_place_of_base(const fs::path& definition, const config::Value& 
 study::Sweep sweep_with_stored_base(const fs::path& definition, const fs::path& copy) {
   const config::Value base = config::parse_json_file(copy);
   return {study::read_sweep_config(definition, {{{"base"}, present_place_of_base(definition, base).string()}}), base};
+}
+
+experiment::ExperimentConfig config_with_seed_of(const config::Value& base, std::vector<config::Override> changes) {
+  const std::vector<std::string> path{"seed"};
+  std::erase_if(changes, [&](const config::Override& change) { return change.path != path; });
+  if (const config::Value* const seed = base.find("seed")) changes.insert(changes.begin(), {path, *seed});
+  return experiment::read_config_text(R"({"seed": 0, "rounds": 1, "task": "synthetic", "miners": [{"count": 1}]})",
+                                      kStoredBaseName, ".", changes);
 }
 
 }  // namespace
@@ -82,6 +90,17 @@ study::Sweep read_stored_sweep(const fs::path& definition) {
           is_base ? base : definition.string(), folder.string(), part.name));
   }
   return sweep;
+}
+
+std::optional<study::Sweep> grid_of_python_sweep(const fs::path& definition) {
+  const fs::path copy = fs::absolute(definition).parent_path() / kStoredBaseName;
+  if (!fs::exists(copy) || (text_of(definition) + text_of(copy)).find(config::kPythonMark) == std::string::npos)
+    return std::nullopt;
+  const study::SweepConfig sweep = study::read_sweep_config(definition, {{{"base"}, copy.string()}});
+  const config::Value base = config::parse_json_file(copy);
+  const study::Sweep grid{sweep, base, [base](std::uint64_t) { return config_with_seed_of(base, {}); }};
+  return study::Sweep{sweep, base,
+                      [base, grid](std::uint64_t cell) { return config_with_seed_of(base, grid.changes(cell)); }};
 }
 
 std::string describe_edited_base(const fs::path& definition) {

@@ -16,6 +16,11 @@ void list_stored_base(const StudyDirectory& directory, Manifest& manifest);
 /// Reads the sweep.json or plan.json of a folder, with the base that its runs had. \throws UserError if that is lost.
 [[nodiscard]] study::Sweep read_stored_sweep(const std::filesystem::path& definition);
 
+/// Reads the grid and the seeds of a sweep whose configs have parts that were written in Python, without these parts.
+/// Absent for any other sweep. Its configs have only their seeds, so it serves for tables, but not for an answer or a
+/// page. \param definition its sweep.json.
+[[nodiscard]] std::optional<study::Sweep> grid_of_python_sweep(const std::filesystem::path& definition);
+
 /// A line for the user if the base that this definition names differs from the copy; else empty.
 [[nodiscard]] std::string describe_edited_base(const std::filesystem::path& definition);
 

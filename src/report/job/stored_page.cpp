@@ -18,7 +18,6 @@
 #include "core/text_stream.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/old_conclusions.hpp"
-#include "report/job/python_sweep.hpp"
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
 #include "report/page_data/page_json.hpp"
