@@ -4,7 +4,6 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/first_event.hpp"
-#include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/stored_page.hpp"
 #include "stakemine/report/study_directory.hpp"

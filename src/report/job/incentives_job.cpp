@@ -8,7 +8,6 @@
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "core/printable.hpp"
 #include "report/job/study_session.hpp"
 #include "report/text/incentives_words.hpp"
 #include "report/text/table.hpp"
@@ -20,7 +19,6 @@
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include <fmt/core.h>

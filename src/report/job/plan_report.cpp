@@ -16,7 +16,6 @@
 #include "report/page_data/page_json.hpp"
 #include "report/store/work_metric_path.hpp"
 
-#include <algorithm>
 #include <functional>
 
 #include <fmt/core.h>

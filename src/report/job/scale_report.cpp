@@ -21,7 +21,6 @@
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <functional>
 #include <map>
 #include <set>

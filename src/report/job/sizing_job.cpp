@@ -14,7 +14,6 @@
 #include "report/text/result_text.hpp"
 #include "tasks/own/started_work.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include <fmt/core.h>

@@ -2,7 +2,6 @@
 #include "report/job/sizing_report.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/core/error.hpp"
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/metrics.hpp"
@@ -16,8 +15,6 @@
 #include "study/old_formats.hpp"
 
 #include <algorithm>
-
-#include <fmt/core.h>
 
 namespace stakemine::report {
 namespace {

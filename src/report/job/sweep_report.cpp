@@ -20,7 +20,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
-#include <iterator>
 
 #include <fmt/core.h>
 

@@ -7,7 +7,6 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/csv_writer.hpp"
-#include "stakemine/report/wording.hpp"
 #include "stakemine/study/journal.hpp"
 
 #include "config/spellings.hpp"
@@ -19,9 +18,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdlib>
 #include <filesystem>
-#include <functional>
 #include <stop_token>
 #include <utility>
 
