@@ -5,6 +5,7 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/report/stored_run.hpp"
 
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
