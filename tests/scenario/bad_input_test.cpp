@@ -304,6 +304,8 @@ TEST_F(BadInput, ARunWithoutAbleMinersKeepsItsRounds) {
   EXPECT_THAT(outcome.err, HasSubstr("ended after 3 of 8 rounds: no miner can get work"));
   EXPECT_THAT(outcome.out, HasSubstr("\"rounds\": 3,"));
   EXPECT_TRUE(std::filesystem::exists(folder_ / "out" / "rounds.csv"));
+  EXPECT_THAT(run_program({"run", config, "--resume", "--out", (folder_ / "out").string()}).err,
+              HasSubstr("the run ended after 3 of 8 rounds"));
 }
 
 TEST_F(BadInput, ADirectoryThatExists) {

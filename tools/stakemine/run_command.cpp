@@ -10,6 +10,7 @@
 #include "stakemine/report/closing_summary.hpp"
 #include "stakemine/report/progress.hpp"
 #include "stakemine/report/run_job.hpp"
+#include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/tables.hpp"
 #include "stakemine/terminal.hpp"
 
@@ -117,7 +118,9 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
   const report::RunJobResult done = job.run(interrupt.get_token());
   timer.reset();
   if (done.was_complete) {
-    print_note(done.directory.string() + ": the run is already complete; nothing to resume");
+    const std::string reason = report::dead_end(report::read_run_directory(done.directory).result.summary);
+    print_note(done.directory.string() + ": the run " + (reason.empty() ? "is already complete" : reason) +
+               "; nothing to resume");
     return kDone;
   }
   const bool interrupted = done.result.summary.interrupted;
