@@ -39,7 +39,7 @@ class DesignCandidacy final : public Candidacy {
     return sample_of(goal_, fresh);
   }
 
-  // Of many designs that are no safer than the failed one, some would pass by luck. The study's own seeds can tell
+  // Some designs would pass by luck although they are no safer than the failed one. The study's own seeds can tell
   // that, unless a rare fault or a time limit is the cause.
   [[nodiscard]] bool may_be_safer(const Sample& next) const {
     const Sample fresh = sample_of(goal_, present().design), own = sample_of(goal_, result_.designs[present().index]);

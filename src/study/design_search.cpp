@@ -94,7 +94,7 @@ class DesignSearch {
   void try_tree_instead_of_ring(std::vector<Change>& found) {
     constexpr std::string_view kLimit = "the ring";
     static const config::FieldOptions kType{
-        .relief = config::becomes("tree", kLimit, "It needs further machines as trusted coordinator and aggregators.")};
+        .relief = config::becomes("tree", kLimit, "Further machines act as trusted coordinator and aggregators.")};
     static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
                                             .relief = config::balances(kLimit)};
     if (!config_.exchange.is_all_reduce() || !config_.aggregation.make()->is_weighted_mean()) return;
@@ -202,7 +202,7 @@ class DesignSearch {
   // would hide a purchase in a slow network, and be useless in a fast one.
   [[nodiscard]] Candidates new_tree() const {
     static const config::FieldOptions kType{
-        .relief = config::becomes("tree", name_of(Limit::hub), "It needs further machines as trusted aggregators.")};
+        .relief = config::becomes("tree", name_of(Limit::hub), "Further machines act as trusted aggregators.")};
     static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
                                             .relief = config::balances(name_of(Limit::hub))};
     std::map<std::string, double> of_hub;

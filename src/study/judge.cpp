@@ -43,6 +43,11 @@ bool Claim::varies() const {
   return std::ranges::adjacent_find(margins, std::not_equal_to{}) != margins.end();
 }
 
+bool Claim::may_hold() const {
+  // No number of seeds mends a claim that none of them meets with room, such as one that allows no loss.
+  return holds || (varies() && std::ranges::max(margins) > 0 && statistics::student_interval(margins)->high > 0);
+}
+
 JudgeRules JudgeRules::of(const experiment::ExperimentConfig& config, std::span<const config::Override> changes,
                           double shards) {
   // The size of a run stands in for its time, which must not decide a result.
@@ -71,7 +76,10 @@ void Judge::learn_misses(const Sample& sample) {
     if (margins.empty() || *least >= 0 || *most < 0) continue;
     spreads_[i].worst_miss = std::min(*least, spreads_[i].worst_miss.value_or(0));
     const RunFacts& run = sample.runs[static_cast<std::size_t>(least - margins.begin())];
-    if (rules_.is_at_boundary && run.spared_faults == 0U) has_miss_by_fault_ = true;
+    if (!rules_.is_at_boundary || run.spared_faults != 0U) continue;
+    has_miss_by_fault_ = true;
+    // A time limit sets the cost of a fault, so the cost under another limit no longer counts.
+    if (rules_.tests_margin && rules_.is_current) spreads_[i].worst_miss = *least;
   }
 }
 

@@ -8,6 +8,8 @@
 #include "study/figure_estimate.hpp"
 #include "study/time_limits.hpp"
 
+#include <algorithm>
+
 namespace stakemine::study {
 
 inline constexpr std::uint64_t kMostNewSeeds = 20;
@@ -34,6 +36,8 @@ struct Claim {
   [[nodiscard]] static Claim of(const config::Condition& condition, std::span<const Observation> runs);
   [[nodiscard]] Ruling ruling() const;
   [[nodiscard]] bool varies() const;
+  /// Whether it holds in the mean, or somewhere in the 95 % interval.
+  [[nodiscard]] bool may_hold() const;
 };
 /// Stands for a condition whose figure a run lacks.
 inline const Claim kClaimWithoutResult{.room = -std::numeric_limits<double>::infinity()};
@@ -43,6 +47,8 @@ struct Sample {
   std::vector<Claim> claims{};
   std::vector<RunFacts> runs{};
   std::uint64_t fewest_seeds = 0;  ///< if the study has a doubt of its own
+
+  [[nodiscard]] bool may_hold() const { return std::ranges::all_of(claims, &Claim::may_hold); }
 };
 /// The worst ruling on its claims.
 [[nodiscard]] Ruling ruling_on(const Sample& sample);

@@ -326,7 +326,7 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
 
 // Fewer miners need longer for the same job. Called from the largest size down, it names the first that loses work.
 void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const Probe& base, Probes& probes) {
-  constexpr const char* kLoses = "It loses over a tenth of the work with ";
+  constexpr const char* kLoses = "Over a tenth of the work is lost with ";
   const auto cuts_off = [](const config::Override& one) {
     return one.path.back() == "deadline" || one.path.back() == "wait";
   };

@@ -207,18 +207,6 @@ class PlanSearch {
     one.meets = misses_of(one) == 0;
   }
 
-  // The last claim stands for the implied conditions.
-  [[nodiscard]] Sample sample_of(const PlanAttempt& one) const {
-    Sample sample;
-    for (std::size_t i = 0; i < conditions_.size(); ++i)
-      sample.claims.push_back(mean_of(one, i) ? Claim::of(conditions_[i], observations_of(one, i))
-                                              : kClaimWithoutResult);
-    sample.claims.push_back({!one.loses_too_much && !one.misses_stop, -one.lost_share()});
-    for (const PlanRun& run : one.runs)
-      sample.runs.push_back(facts_in(run.key_figures, run.further_figures, run.facts));
-    return sample;
-  }
-
   // The values of the check. The first is the next of the nine values that fails, or else the end of the range. Each
   // further one is half as far from the answer. For a time limit, they approach the limit with its margin instead.
   [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const JudgeRules& rules) const {
@@ -270,12 +258,11 @@ class PlanSearch {
     const auto measure_on = [this](const config::Value& value, SeedRange seeds, Hardware hardware) {
       return measure(value, seeds, {}, hardware);
     };
-    const auto sample = std::bind_front(&PlanSearch::sample_of, this);
     const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) {
       return next_middles(plan_, nearer.value, further.value, (misses_of(further) & ~misses_of(nearer)) != 0 ? 1 : 0);
     };
     // A plan from before 0.9.0 may have ended without a check, or after the first one.
-    if (check_answer(plan_, rules, {measure_on, sample, values_to_check(answer, rules), between}, result_) ||
+    if (check_answer(plan_, rules, {measure_on, conditions_, values_to_check(answer, rules), between}, result_) ||
         !rules.is_at_boundary) {
       result_.wanted.clear();
       result_.early_runs.clear();
@@ -316,10 +303,6 @@ class PlanSearch {
       (i == 0 ? made.mean : made.further_means.emplace_back()) = estimate_of(made, i, conditions_[i].figure);
     judge(made);
     return made;
-  }
-
-  [[nodiscard]] static std::optional<double> mean_of(const PlanAttempt& one, std::size_t condition) {
-    return condition == 0 ? one.mean : one.further_means[condition - 1];
   }
 
   // A bit for each condition that the attempt misses, and one for the implied ones.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/plan_check.hpp"
 
+#include "study/plan_figures.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
@@ -21,9 +23,10 @@ class ValueCandidacy final : public Candidacy {
     const double edge = result_->fails.value_or(answer()).number;
     for (const PlanAttempt& one : result_->attempts) {
       const bool is_near = plan.goal == PlanGoal::least ? one.number >= edge : one.number <= edge;
-      is_near ? judge_.learn_misses(tools_.sample_of(one)) : judge_.learn_spread(tools_.sample_of(one));
+      is_near ? judge_.learn_misses(sample_of(tools_.conditions, one))
+              : judge_.learn_spread(sample_of(tools_.conditions, one));
     }
-    if (std::ranges::any_of(tools_.sample_of(answer()).claims, &Claim::varies)) rules_.has_draws = true;
+    if (std::ranges::any_of(sample_of(tools_.conditions, answer()).claims, &Claim::varies)) rules_.has_draws = true;
     const bool is_complete = judge_.decide(*this, rules_.has_draws ? SeedRange{plan.seeds, plan.seeds} : SeedRange{});
     result_->ruling = tests_.front().ruling;
     result_->is_confirmed = result_->ruling == Ruling::confirmed;
@@ -56,7 +59,7 @@ class ValueCandidacy final : public Candidacy {
     if (!made) return std::nullopt;
     if (hardware == Hardware::as_described) tests_.back().described = made;
     if (hardware == Hardware::slower) tests_.back().slower = made;
-    return tools_.sample_of(*made);
+    return sample_of(tools_.conditions, *made);
   }
 
   bool retreat() override {
@@ -77,7 +80,7 @@ class ValueCandidacy final : public Candidacy {
       if (const std::vector<config::Value> middle = tools_.between(rejected[i - 1], rejected[i]); !middle.empty()) {
         tools_.values.insert(tools_.values.begin(), middle.front());
         // A lost message costs ten minutes under a deadline of ten minutes, which says nothing about a short one.
-        judge_.prefer_misses(tools_.sample_of(rejected[i - 1]));
+        judge_.prefer_misses(sample_of(tools_.conditions, rejected[i - 1]));
         return true;
       }
     return false;
@@ -92,6 +95,17 @@ class ValueCandidacy final : public Candidacy {
 };
 
 }  // namespace
+
+Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt) {
+  Sample sample;
+  for (std::size_t i = 0; i < conditions.size(); ++i)
+    sample.claims.push_back(mean_of(attempt, i) ? Claim::of(conditions[i], observations_of(attempt, i))
+                                                : kClaimWithoutResult);
+  sample.claims.push_back({!attempt.loses_too_much && !attempt.misses_stop, -attempt.lost_share()});
+  for (const PlanRun& run : attempt.runs)
+    sample.runs.push_back(facts_in(run.key_figures, run.further_figures, run.facts));
+  return sample;
+}
 
 double with_digits(double number, std::uint64_t digits) {
   return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);

@@ -10,12 +10,15 @@ namespace stakemine::study {
 struct CheckTools {
   /// Absent if a run is missing.
   std::function<std::optional<PlanAttempt>(const config::Value&, SeedRange, Hardware)> measure;
-  std::function<Sample(const PlanAttempt&)> sample_of;
+  std::span<const config::Condition> conditions;
   /// The values to test, the answer last.
   std::vector<config::Value> values;
   /// A value between two that did not pass. Empty unless the further one misses a condition that the nearer one meets.
   std::function<std::vector<config::Value>(const PlanAttempt& nearer, const PlanAttempt& further)> between;
 };
+
+/// Has a claim for each condition, and then one for the implied conditions.
+[[nodiscard]] Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt);
 
 /// The nearest number with so many significant digits.
 [[nodiscard]] double with_digits(double number, std::uint64_t digits);

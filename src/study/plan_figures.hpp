@@ -10,6 +10,10 @@
 
 namespace stakemine::study {
 
+[[nodiscard]] inline std::optional<double> mean_of(const PlanAttempt& attempt, std::size_t condition) {
+  return condition == 0 ? attempt.mean : attempt.further_means[condition - 1];
+}
+
 /// The figure of a condition in the runs that have it.
 [[nodiscard]] inline std::vector<Observation> observations_of(const PlanAttempt& attempt, std::size_t condition) {
   std::vector<Observation> found;

@@ -111,7 +111,8 @@ TEST(Layout, NumbersTheRowsAndPutsTheirCommandsBelow) {
       .heads = {"option", "gain", "change"},
       .rows = {{"10 parameter servers + tree of 50 aggregators", "12×", "--set /servers=10 --set /tree/aggregators=50"},
                {"10 parameter servers", "6.9×", "--set /servers=10"}},
-      .has_commands = true};
+      .has_commands = true,
+      .words = {"option"}};
   EXPECT_EQ(table_text(table, 40),
             "  #  option                       gain\n"
             "  1  10 parameter servers + tree   12×\n"
@@ -123,8 +124,15 @@ TEST(Layout, NumbersTheRowsAndPutsTheirCommandsBelow) {
             "  2  --set /servers=10\n");
 }
 
+TEST(Layout, AlignsAColumnByItsKindAndNotByItsText) {
+  EXPECT_EQ(aligned_table({{"name", "time"}, {{"3 a", "infinite"}, {"10 b", "–"}}, {"name"}}),
+            "  name      time\n"
+            "  3 a   infinite\n"
+            "  10 b         –\n");
+}
+
 TEST(Layout, AlignsWideCharacters) {
-  EXPECT_EQ(aligned_table({"group", "n"}, {{"東京", "1"}, {"e\u0301te\u0301", "2"}}),
+  EXPECT_EQ(aligned_table({{"group", "n"}, {{"東京", "1"}, {"e\u0301te\u0301", "2"}}, {"group"}}),
             "  group  n\n"
             "  東京   1\n"
             "  e\u0301te\u0301    2\n");
@@ -154,7 +162,7 @@ TEST(Layout, NamesTheSpareColumnsThatHaveNoRoom) {
 }
 
 TEST(Layout, ContinuesAWideTableBelow) {
-  EXPECT_EQ(aligned_table({"n", "first", "second"}, {{"1", "1,000,000 s", "2,000,000 s"}}, 20),
+  EXPECT_EQ(aligned_table({{"n", "first", "second"}, {{"1", "1,000,000 s", "2,000,000 s"}}}, 20),
             "  n        first\n"
             "  1  1,000,000 s\n"
             "\n"

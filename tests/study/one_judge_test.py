@@ -10,6 +10,7 @@ from study_case import StudyCase
 COUNT, DEADLINE = "/miners/0/count", "/protocol/deadline"
 JOB = {"seed": 1, "rounds": 3, "task": {"type": "synthetic", "shards": 8, "shard_time": 1}, "miners": [{"count": 8}]}
 NOISY = JOB | {"miners": [{"count": 8, "slowdown": {"type": "lognormal", "sigma": 0.05}}]}
+LOSSY = NOISY | {"faults": {"loss": {"rate": 0.001}}, "protocol": {"deadline": 60}}
 
 
 class SameQuestions(StudyCase):
@@ -35,10 +36,32 @@ class SameQuestions(StudyCase):
 
     def test_noise_does_not_hide_a_rare_fault(self) -> None:
         # Four miners need 2.15 s, and 0.8 % of their rounds 60 s: 2.6 s in the mean. Eight need 2.1 s in the mean.
-        lossy = NOISY | {"faults": {"loss": {"rate": 0.001}}, "protocol": {"deadline": 60}}
-        for study, (value, _) in self.least(lossy, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
+        for study, (value, _) in self.least(LOSSY, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
             self.assertEqual(value, 8, study)
         self.assertEqual([self.read(f"{plan}/meets/summary.json")["miners"] for plan in ("field", "file")], [8, 8])
+
+    def test_one_unlucky_seed_does_not_prove_that_nothing_suffices(self) -> None:
+        # One of these five seeds loses a message with four miners and with eight. Two miners need over 4 s in any case.
+        self.write("network.json", LOSSY | {"seed": 5001})
+        axes = [{"name": "x", "pointer": COUNT, "values": [2, 4, 8]}]
+        for limit, is_undecided in ((2.5, True), (0.5, False)):
+            condition = f"round_s <= {limit} s"
+            self.write("goal.json", {"base": "network.json", "repetitions": 5, "axes": axes, "least": "miners", "require": [condition]})
+            field = ("plan", "network.json", f"--least={COUNT}=1,8", f"--require={condition}")
+            for words in (field, ("plan", "goal.json"), ("sweep", "goal.json")):
+                text = self.call(*words, status=int(words[0] == "plan"))
+                self.assertEqual("may miss only by chance" in text, is_undecided, text)
+
+    def test_a_fault_under_a_long_deadline_does_not_count_against_a_short_one(self) -> None:
+        # A round takes 1.14 s, and 1.6 % of the rounds wait for the deadline. So up to 55 s keep the mean below 2 s.
+        self.write("network.json", LOSSY)
+        self.call("plan", "network.json", f"--most={DEADLINE}=2,2000", "--require=round_s <= 2 s", "--out=out")
+        self.assertTrue(5 <= self.read("out/summary.json")["safer"]["value"] <= 55)
+
+    def test_a_goal_names_its_figure_on_the_new_seeds(self) -> None:
+        answers = self.least(NOISY, COUNT, [2, 4], "round_s <= 3 s")
+        for study in ("file", "sweep"):
+            self.assertRegex(answers[study][1], r"Confirmed on \d+ new seeds: miners 4\.")
 
     def test_a_fault_that_never_strikes_needs_many_seeds(self) -> None:
         rare = NOISY | {"faults": {"loss": {"rate": 1e-9}}, "protocol": {"deadline": 60}}

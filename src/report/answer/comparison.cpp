@@ -291,7 +291,7 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
     const std::filesystem::path& first = runs[groups[row].front()].directory;
     folders.emplace_back(first == row_names[row] ? "" : first.string() + (groups[row].size() > 1 ? ", …" : ""));
   }
-  ResultTable table{.topic = "runs"};
+  ResultTable table{.topic = "runs", .words = {"run", "folder"}};
   table.add_column("run", {row_names.begin(), row_names.end()});
   if (is_grouped) table.add_column("seeds", groups, [](const SeedGroup& group) { return format_count(group.size()); });
   add_key_columns(table, rows, {}, currencies.size() == 1 ? *currencies.begin() : "");

@@ -104,7 +104,7 @@ class DesignFindings {
 
   [[nodiscard]] ResultTable table_of(const Designs& designs) const {
     const std::vector<study::MetricConfig>& metrics = study_->sweep->sweep_config().metrics;
-    ResultTable table{.topic = "designs"};
+    ResultTable table{.topic = "designs", .words = axes_of_words(*study_->sweep)};
     if (designs.size() < study_->result.designs.size())
       table.caption = fmt::format("{} of the designs, the best first", designs.size());
     for (std::size_t axis = 0; axis < study_->sweep->axes().size(); ++axis)
@@ -121,7 +121,7 @@ class DesignFindings {
     const std::ptrdiff_t asked = std::ssize(table.heads);
     add_key_columns(table, rows_of(designs).rows(), shown, study_->currency);
     table.spare.assign(table.heads.begin() + asked, table.heads.end());
-    table.add_column("result", designs, [&](const study::Design* one) {
+    table.add_words("result", designs, [&](const study::Design* one) {
       std::string text = study_->fault_of(*one);
       if (text.empty()) text = place_of(*one) < Place::worse ? name_of(place_of(*one)) : study_->verdict_on(*one);
       return one->has_all_seeds || one->runs.empty() ? text
@@ -151,19 +151,26 @@ class DesignFindings {
     for (std::size_t i = 0; i < goal_->requirements.size(); ++i)
       if (!goal_->requirements[i].is_implied) written.push_back(i);
     ResultTable table{.topic = "limit", .caption = head_of_figure(goal_->objective.path) + " with another limit"};
-    table.add_column("condition", written, [&](std::size_t i) { return goal_->requirements[i].text; });
-    table.add_column("binds", written, [&](std::size_t i) { return study_->trade_offs[i].binds ? "yes" : "no"; });
+    table.add_words("condition", written, [&](std::size_t i) { return goal_->requirements[i].text; });
+    table.add_words("binds", written, [&](std::size_t i) { return study_->trade_offs[i].binds ? "yes" : "no"; });
     table.add_column("a tenth tighter", written, [&](std::size_t i) { return effect_of_limit(i, -study::kLimitStep); });
     table.add_column("a tenth looser", written, [&](std::size_t i) { return effect_of_limit(i, study::kLimitStep); });
     return table;
+  }
+
+  [[nodiscard]] std::string unlucky_designs() const {
+    std::vector<std::string> names;
+    for (const study::Design* one : ranked_)
+      if (has_ended_ && study::sample_of(*goal_, *one).may_hold()) names.push_back(study_->name_of(*one));
+    return unlucky_candidates(names, "repetitions");
   }
 
   [[nodiscard]] Clause verdict() const {
     const char* const so_far = has_ended_ ? "" : " so far";
     if (!study_->chosen) return say("No design has a result{}.", so_far);
     if (!study_->is_met())
-      return say("No design that was tried{} meets all conditions. Closest: `{}`, which {}.", so_far,
-                 study_->name_of(chosen()), study_->fault_of(chosen()));
+      return say("No design that was tried{} meets all conditions. Closest: `{}`, which {}.{}", so_far,
+                 study_->name_of(chosen()), study_->fault_of(chosen()), unlucky_designs());
     const auto& checks = study_->result.checks;
     const bool is_safer = checks.size() > 1 && checks.back().ruling == study::Ruling::confirmed;
     Designs meeting{&chosen()};
@@ -185,6 +192,9 @@ class DesignFindings {
     std::vector<Clause> reasons;
     if (check.ruling == refuted) reasons = {"it " + study_->fault_of(check.design)};
     if (check.ruling == no_margin) reasons = {"it " + study_->fault_of(check.slower, &check.long_limits)};
+    // The search has chosen its luckiest design, so the new seeds give the fairer figure.
+    if (check.ruling == confirmed)
+      reasons = {say("{} {}", head_of_figure(goal_->objective.path), mean(check.design, goal_->objective.metric).text)};
     const study::Sample sample = study::sample_of(*goal_, check.design);
     for (std::size_t i = 0; check.ruling == by_chance && i < goal_->requirements.size(); ++i)
       if (sample.claims[i].ruling() == by_chance)

@@ -10,7 +10,6 @@
 #include "report/answer/choice.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/result_text.hpp"
-#include "report/text/table.hpp"
 
 #include <algorithm>
 #include <array>
@@ -169,6 +168,7 @@ void Findings::add(ResultTable table, FindingRank rank) {
   ResultPart& part = parts_.emplace_back(ResultPart{table.topic, rank, std::move(table.caption), "", table.heads});
   part.has_commands = table.has_commands;
   part.spare = std::move(table.spare);
+  part.words = std::move(table.words);
   for (const std::vector<Clause>& row : table.rows) {
     std::vector<std::string>& texts = part.rows.emplace_back();
     std::vector<Clause> cells;
@@ -231,8 +231,7 @@ void Findings::write_parts(config::JsonWriter& json) const {
     if (!part.is_table()) continue;
     config::Value::Array rows, numbers;
     for (const std::vector<std::string>& row : part.rows) rows.emplace_back(list_of(row));
-    for (std::size_t column = 0; column < part.heads.size(); ++column)
-      numbers.emplace_back(is_number_column(part.rows, column));
+    for (const std::string& head : part.heads) numbers.emplace_back(std::ranges::count(part.words, head) == 0);
     object.set("heads", list_of(part.heads));
     object.set("numbers", std::move(numbers));
     object.set("rows", std::move(rows));
@@ -257,6 +256,8 @@ std::vector<ResultPart> read_result_parts(const config::Value& parts) {
     if (object.find("rows") == nullptr) continue;
     part.heads = texts_of(*object.find("heads"));
     for (const config::Value& row : object.find("rows")->array()) part.rows.push_back(texts_of(row));
+    for (std::size_t column = 0; column < part.heads.size(); ++column)
+      if (!object.find("numbers")->array()[column].boolean()) part.words.push_back(part.heads[column]);
     part.has_commands = object.find("has_commands") != nullptr;
   }
   return read;

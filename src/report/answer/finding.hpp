@@ -8,6 +8,7 @@
 #include "stakemine/report/result_figures.hpp"
 
 #include "report/store/findings_name.hpp"
+#include "report/text/table.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -119,8 +120,9 @@ struct ResultTable {
   bool has_commands = false;  ///< see add_commands()
   /// The heads of the columns that a brief result may leave out to fit a terminal, the most important one first.
   std::vector<std::string> spare{};
+  std::vector<std::string> words{};  ///< as in TextTable
 
-  /// Appends a column with a cell for each item, unless all its cells are empty.
+  /// Appends a column of numbers with a cell for each item, unless all its cells are empty.
   template <class Items, class CellOf>
   void add_column(std::string head, const Items& items, const CellOf& cell_of) {
     std::vector<Clause> cells;
@@ -128,11 +130,16 @@ struct ResultTable {
     add_column(std::move(head), std::move(cells));
   }
   void add_column(std::string head, std::vector<Clause> cells);
+  /// Does the same for a column of words.
+  template <class Items, class CellOf>
+  void add_words(std::string head, const Items& items, const CellOf& cell_of) {
+    add_column(words.emplace_back(std::move(head)), items, cell_of);
+  }
   /// Appends the last column, "change". The rows are then drawn with numbers, and these commands below the table.
   template <class Items, class CommandOf>
   void add_commands(const Items& items, const CommandOf& command_of) {
     const std::size_t before = heads.size();
-    add_column("change", items, command_of);
+    add_words("change", items, command_of);
     has_commands = heads.size() > before;
   }
   /// Inserts a column with a ratio for each row after the column `beside`, unless all ratios are 1 or absent.
@@ -148,8 +155,9 @@ struct ResultPart {
   std::vector<std::string> heads{};
   std::vector<std::vector<std::string>> rows{};
   bool has_commands = false;  ///< as in ResultTable
-  std::vector<std::string> spare{};
+  std::vector<std::string> spare{}, words{};
 
+  [[nodiscard]] TextTable cells() const { return {heads, rows, words}; }
   [[nodiscard]] bool is_table() const { return !rows.empty(); }
 };
 

@@ -10,6 +10,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/plan_check.hpp"
 #include "study/plan_endings.hpp"
 #include "study/plan_figures.hpp"
 #include "study/useful_work.hpp"
@@ -146,7 +147,7 @@ class PlanFindings {
     const std::ptrdiff_t asked = std::ssize(table.heads);
     add_key_columns(table, rows.rows(), paths_, report_->currency);
     table.spare.assign(table.heads.begin() + asked, table.heads.end());
-    table.add_column("result", attempts, [&](const PlanAttempt& one) -> std::string {
+    table.add_words("result", attempts, [&](const PlanAttempt& one) -> std::string {
       if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
       if (is_too_close(one)) return "too close";
       const auto misses = std::ranges::count_if(one.runs, [&](const study::PlanRun& run) {
@@ -159,6 +160,13 @@ class PlanFindings {
     return table;
   }
 
+  [[nodiscard]] std::string unlucky_values() const {
+    std::vector<std::string> names;
+    for (const PlanAttempt& one : attempts_)
+      if (study::sample_of(conditions_, one).may_hold()) names.push_back(value_of_attempt(one.value));
+    return unlucky_candidates(names, "--seeds");
+  }
+
   [[nodiscard]] Clause verdict() const {
     const auto &meets = used_, &fails = result_->fails;
     std::string require = plan_->require;
@@ -169,10 +177,11 @@ class PlanFindings {
           "The search has not ended; it has tried {}{}.", plural(attempts_.size(), "value"),
           result_->early_runs.empty() ? "" : ", and has " + plural(result_->early_runs.size(), "run") + " of others");
     if (!meets)
-      return say("No value that was tried meets `{}`.{}", require,
+      return say("No value that was tried meets `{}`.{}{}", require,
                  fails && fails->failure().empty()
                      ? say(" Closest: {}, {}.", value_of_attempt(fails->value), figures_of(*fails))
-                     : "");
+                     : "",
+                 unlucky_values());
     SearchRows meeting;
     meeting.add("", meets->runs);
     for (const PlanAttempt& one : attempts_)
@@ -187,8 +196,7 @@ class PlanFindings {
   [[nodiscard]] Clause misses_of(const PlanAttempt& attempt) const {
     std::vector<Clause> misses{other_miss_of(attempt)};
     for (std::size_t i = 0; i <= attempt.further_means.size(); ++i)
-      if (const auto value = i == 0 ? attempt.mean : attempt.further_means[i - 1];
-          value && !conditions_[i].holds(*value))
+      if (const auto value = study::mean_of(attempt, i); value && !conditions_[i].holds(*value))
         misses.push_back(
             say("{} {}", head_of_figure(paths_[i]), format_beside_limit(paths_[i], *value, conditions_[i].limit)));
     return join_clauses(misses, "; ");

@@ -152,7 +152,9 @@ ResultTable JudgedRun::list(std::string topic, const std::string& path,
     table.add_column(column.first, shown, [&](const config::Value& element) -> Clause {
       const std::string place = fmt::format("{}/{}/{}", path, &element - shown.data(), column.second);
       const config::Value* const text = element.find(column.second);
-      return find_figure(place) == nullptr && text != nullptr && text->is_string() ? text->string() : at(place);
+      if (find_figure(place) != nullptr || text == nullptr || !text->is_string()) return at(place);
+      table.words.emplace_back(column.first);
+      return text->string();
     });
   return table;
 }

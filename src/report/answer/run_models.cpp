@@ -26,16 +26,16 @@ void add_rules_table(const JudgedRun& run, const std::vector<experiment::Baselin
   const auto success = [&](const Baseline& one) { return at(one, "targeted_success_rate"); };
   const std::string success_label = figure_of("attack/targeted_success_rate").label;
   ResultTable table{.topic = "compare", .spare = {"byzantine_share"}};
-  table.add_column("aggregation", baselines, [&](const Baseline& one) {
+  table.add_words("aggregation", baselines, [&](const Baseline& one) {
     // The summary names the run's rule and the steps before it, up to a semicolon.
     const std::string& own = run.summary.aggregation;
     return &one == baselines.data() ? own.substr(0, own.find(';')) + " (this run)" : one.aggregation;
   });
-  table.add_column("attacked", baselines, [](const Baseline& one) { return one.attacked ? "yes" : "no"; });
+  table.add_words("attacked", baselines, [](const Baseline& one) { return one.attacked ? "yes" : "no"; });
   table.add_column(measure_label(run.judgement), baselines, quality);
   table.add_column(success_label, baselines, success);
   table.add_column("byzantine_share", baselines, [&](const Baseline& one) { return at(one, "byzantine_share"); });
-  table.add_column("outcome", baselines, [&](const Baseline& one) {
+  table.add_words("outcome", baselines, [&](const Baseline& one) {
     const experiment::Judgement judgement = experiment::judge(run.summary, one);
     return judgement.is_usable() ? "" : outcome_words(judgement);
   });
@@ -60,7 +60,7 @@ void add_rules_table(const JudgedRun& run, const std::vector<experiment::Baselin
 ResultTable protection_table(const JudgedRun& run) {
   const std::array<std::pair<const char*, std::string>, 2> rows{{{"this run", ""}, {"none", "privacy/unprotected/"}}};
   ResultTable table{.topic = "protection"};
-  table.add_column("protection", rows, [](const auto& row) { return row.first; });
+  table.add_words("protection", rows, [](const auto& row) { return row.first; });
   const auto add = [&](std::string_view path, std::string_view key) {
     table.add_column(figure_of(path).label, rows, [&](const auto& row) {
       return row.second.empty() ? run.at(path) : run.at(row.second + std::string{key});
@@ -93,8 +93,8 @@ void add_joining_table(const JudgedRun& run, const experiment::JoiningReport& re
   ResultTable table{.topic = "joining"};
   if (rows.size() < report.miners.size()) table.caption = "the largest and the smallest gains; miners.csv has all";
   rows.emplace_back("all", "compare/all/");
-  table.add_column(report.column.empty() ? "miner" : config::shown_text(report.column), rows,
-                   [](const auto& row) { return row.first; });
+  table.add_words(report.column.empty() ? "miner" : config::shown_text(report.column), rows,
+                  [](const auto& row) { return row.first; });
   table.add_column("test rows", rows, [&](const auto& row) { return run.at(row.second + "test_rows"); });
   if (const auto& scores = run.summary.scores)
     table.add_column(fmt::format("with \"{}\"", config::shown_text(scores->positive)), rows,

@@ -75,17 +75,17 @@ ResultTable shares_table(const JudgedRun& run) {
   std::erase_if(rows, [](const ShareHolder& row) { return row.miners == 0; });
 
   ResultTable table{.topic = "pay"};
-  table.add_column(by_group                      ? "group"
-                   : miners.size() > kMostListed ? "largest miners"
-                                                 : "miner",
-                   rows, [&](const ShareHolder& row) {
-                     if (row.index == kOthers) return by_group ? "others" : plural(row.miners, "other");
-                     return by_group ? config::shown_text(miners.group_names[row.index])
-                                     : miner_words(miners, static_cast<MinerIndex>(row.index));
-                   });
+  table.add_words(by_group                      ? "group"
+                  : miners.size() > kMostListed ? "largest miners"
+                                                : "miner",
+                  rows, [&](const ShareHolder& row) {
+                    if (row.index == kOthers) return by_group ? "others" : plural(row.miners, "other");
+                    return by_group ? config::shown_text(miners.group_names[row.index])
+                                    : miner_words(miners, static_cast<MinerIndex>(row.index));
+                  });
   if (by_group) table.add_column("miners", rows, [](const ShareHolder& row) { return format_count(row.miners); });
   if (by_group && run.summary.attack)
-    table.add_column("behaviour", rows, [&](const ShareHolder& row) {
+    table.add_words("behaviour", rows, [&](const ShareHolder& row) {
       return row.index < miners.behavior_names.size() ? miners.behavior_names[row.index] : "";
     });
   for (std::size_t column = 0; column < kHeads.size(); ++column) {

@@ -39,22 +39,18 @@ std::string change_text(const std::vector<config::Override>& set, std::string_vi
   return set.size() <= kMostFields ? set_arguments(set) : fmt::format("a change of {} fields; see {}", set.size(), whole_list);
 }
 
-std::string before_and_after(std::string_view path, const std::optional<study::BeforeAndAfter>& figure) {
+Clause before_and_after(std::string_view path, const std::optional<study::BeforeAndAfter>& figure) {
   if (!figure) return {};
-  const auto text = [&](double value) {
-    const std::string usual = format_result(path, value);
-    return usual == "under 0.1 %" ? "0.0 %" : usual;  // The columns of advice have little room.
-  };
-  const std::string before = text(figure->before), after = text(figure->after);
-  return before == after ? after : before + " → " + after;
+  const Clause before = number_cell(path, figure->before), after = number_cell(path, figure->after);
+  return before.text == after.text ? after : say("{} → {}", before, after);
 }
 
-std::string lost_work_of_change(const study::Remedy& remedy) {
+Clause lost_work_of_change(const study::Remedy& remedy) {
   constexpr double kMuchMore = 0.1;
   if (!remedy.check) return format_percent(remedy.lost_share);
   const study::AdviceCheck& check = *remedy.check;
   const bool varies = check.worst_lost_share > check.lost_share.after + kMuchMore;
-  return before_and_after("lost_share", check.lost_share) + (varies ? ", up to " + format_percent(check.worst_lost_share) : "");
+  return before_and_after("lost_share", check.lost_share) += varies ? ", up to " + format_percent(check.worst_lost_share) : "";
 }
 
 std::string new_seeds_of_change(const SizedRemedy& row) {
@@ -83,7 +79,7 @@ double gain_of_change(const SizedRemedy& row) {
 
 ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows, FindingRank rank) {
   using study::AdviceCheck;
-  ResultTable table{.topic = rank == FindingRank::line ? "limit" : "sizes"};
+  ResultTable table{.topic = rank == FindingRank::line ? "limit" : "sizes", .words = {"relieves"}};
   if (rows.empty()) return table;
   const bool has_one_size = !report.target && rank == FindingRank::line;
   const bool has_one_sample = std::ranges::adjacent_find(rows, std::not_equal_to{}, new_seeds_of_change) == rows.end();
@@ -96,7 +92,7 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   };
   // The first option may ask for less than one with a larger gain.
   const bool marks_first = has_one_size && !std::ranges::is_sorted(rows, std::greater{}, gain_of_change);
-  table.add_column("option", rows, [&](const SizedRemedy& row) {
+  table.add_words("option", rows, [&](const SizedRemedy& row) {
     return name_of_change(row.remedy->set) + (marks_first && &row == rows.data() ? " (try first)" : "");
   });
   if (!has_one_size)
@@ -120,7 +116,7 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
     return check.idle_share && check.idle_share->after > 0 ? format_result("work/idle_share", check.idle_share->after) : "";
   });
   add(with_currency("cost", "cost/total", report.currency), [](const study::Remedy& one) {
-    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost) + (one.check && one.check->lacks_price ? " + machines" : "");
+    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost) += one.check && one.check->lacks_price ? " + machines" : "";
   });
   std::set<std::string> harmed;
   for (const SizedRemedy& row : rows)
@@ -160,21 +156,11 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
                      gain_of(*most, factor_text(most->factor.value))));
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed, under the seeds of the curve"};
-  table.add_column("without", report.limits,
+  table.add_words("without", report.limits,
                    [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
   table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
   table.add_commands(report.limits, [](const study::LimitGain& gain) { return change_text(gain.set, "the page"); });
   findings.add(std::move(table), FindingRank::detail);
-}
-
-// Such as "Options 1 and 3 need further machines", for the caution "It needs further machines".
-std::string caution_of_options(const std::vector<std::string>& numbers, const std::string& caution) {
-  const bool is_one = numbers.size() == 1;
-  const std::string options = (is_one ? "Option " : "Options ") + listed_words(numbers);
-  for (const std::string verb : {" need", " lose"})
-    if (const std::string start = "It" + verb + "s "; caution.starts_with(start))
-      return fmt::format("{}{}{} {}", options, verb, is_one ? "s" : "", caution.substr(start.size()));
-  return options + ": " + caution;
 }
 
 void add_changes(const ScaleReport& report, Findings& findings) {
@@ -191,7 +177,7 @@ void add_changes(const ScaleReport& report, Findings& findings) {
     for (const SizedRemedy& other : first)
       if (other.remedy->caution == one.remedy->caution) rows.push_back(std::to_string(&other - first.data() + 1));
     if (!one.remedy->caution.empty() && rows.front() == std::to_string(&one - first.data() + 1))
-      findings.add("limit", FindingRank::basis, caution_of_options(rows, one.remedy->caution));
+      findings.add("limit", FindingRank::basis, say("Option{} {}: {}", rows.size() > 1 ? "s" : "", listed_words(rows), one.remedy->caution));
   }
   if (!report.search.is_complete()) {
     findings.add_warning("unfinished_study", "the search was interrupted, so there may be a better change");
@@ -211,7 +197,7 @@ std::string noise_warning(const std::vector<SizeLimits>& sizes) {
   const SizeLimits& size = *std::ranges::max_element(sizes, {}, effect);
   if (!size.round_s_with_noise) return {};
   return fmt::format("exactly equal miners stay in step; 5 % of noise in their speed changes the round time of {}: {}. {}",
-                     plural(size.nodes, "node"), before_and_after("round_s", size.round_s_with_noise), experiment::kHowToAddNoise);
+                     plural(size.nodes, "node"), before_and_after("round_s", size.round_s_with_noise).text, experiment::kHowToAddNoise);
 }
 
 }  // namespace

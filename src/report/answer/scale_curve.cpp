@@ -138,7 +138,7 @@ ResultTable curve_table(const ScaleReport& report) {
   for (const std::string& path : key_paths(runs))
     if (std::ranges::count(shown, path) == 0) add(path);
   add_key_columns(table, runs, shown, report.currency);  // It adds those that summary.csv lacks, such as infinite ones.
-  table.add_column("longest wait", rows, [](const ScaleSize& size) {
+  table.add_words("longest wait", rows, [](const ScaleSize& size) {
     const auto path = critical_path([&](const std::string& column) { return size.mean("wait_" + column).value_or(0); });
     return path.empty() ? "" : path.front().name;
   });

@@ -127,7 +127,7 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
   const bool is_steady = std::ranges::any_of(report.cells, [](const StressCell& cell) { return cell.offered_a_second.has_value(); });
   (is_steady ? totals : table).add_column("migrations", report.cells, [](const StressCell& cell) { return cell.moves ? format_count(*cell.moves) : ""; });
   if (std::ranges::any_of(report.cells, [](std::string_view state) { return state != "clean"; }, state_of_cell))
-    add("invariants", state_of_cell);
+    table.add_words("invariants", report.cells, state_of_cell);
   findings.add(std::move(table));
   findings.add(std::move(totals), FindingRank::detail);
   if (std::ranges::any_of(report.cells, [](const StressCell& cell) { return cell.latencies > 0 && cell.corrected_s != cell.latency_s; }))

@@ -77,7 +77,9 @@ double undelivered_in(const config::Value& cell, std::string_view figure) {
 }
 
 ResultTable table_of_tests(std::span<const StoredStress> tests) {
-  ResultTable table{.topic = "invariants", .heads = {"test", "nodes", "threads", "rate", "p50", "p99", "outcome"}};
+  ResultTable table{.topic = "invariants",
+                    .heads = {"test", "nodes", "threads", "rate", "p50", "p99", "outcome"},
+                    .words = {"test", "outcome"}};
   for (const StoredStress& test : tests)
     for (const config::Value& cell : test.cells()) {
       const auto time = [&](std::size_t quantile) {
@@ -165,7 +167,8 @@ Findings findings_of(std::span<const StoredStress> tests) {
   for (const StoredStress& other : tests.subspan(1)) {
     ResultTable table{.topic = "spread",
                       .caption = fmt::format("{} against {}", other.name, first.name),
-                      .heads = {"size", "figure", "baseline", "this test", "change", "significance"}};
+                      .heads = {"size", "figure", "baseline", "this test", "change", "significance"},
+                      .words = {"size", "figure", "significance"}};
     for (const StressChange& change : stress_changes(first, other)) {
       table.rows.push_back({change.cell, change.figure, change.text_of(change.before), change.text_of(change.after),
                             change.change(), change.certainty()});

@@ -117,7 +117,7 @@ class SweepFindings {
     constexpr std::size_t kMostChosenMetrics = 10;
     const StudyResult& result = report_.result;
     const bool is_averaged = axes != all_axes_, is_brief = rank == FindingRank::line;
-    ResultTable table{.topic = is_averaged ? "choices" : "cells"};
+    ResultTable table{.topic = is_averaged ? "choices" : "cells", .words = axes_of_words(sweep_)};
     for (const std::size_t axis : axes)
       table.add_column(result.axes[axis], rows,
                        [&](const Candidate& one) { return shown_label(sweep_, axis, result.cells[one.cell][axis]); });
@@ -149,7 +149,7 @@ class SweepFindings {
     std::erase(table.spare, measure_);
     for (const std::string& axis : result.axes) std::erase(table.spare, axis);
     table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
-    table.add_column("result", rows, [&](const Candidate& one) {
+    table.add_words("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
       return join_clauses({is_ranked ? name_of(one.place) : "", one.failures.failed > 0 ? one.failures.text() : ""},
                           "; ");

@@ -421,6 +421,14 @@ std::string shown_label(const study::Sweep& sweep, std::size_t axis, const std::
              : label;
 }
 
+std::vector<std::string> axes_of_words(const study::Sweep& sweep) {
+  std::vector<std::string> names;
+  for (const config::Axis& axis : sweep.axes())
+    if (std::ranges::none_of(axis.points, [](const auto& point) { return point.number.has_value(); }))
+      names.push_back(axis.name);
+  return names;
+}
+
 std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell, const std::vector<std::size_t>& axes) {
   std::uint64_t first = 0, stride = 1;
   for (std::size_t axis = sweep.axes().size(); axis-- > 0;) {

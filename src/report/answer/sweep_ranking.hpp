@@ -148,6 +148,8 @@ struct Ranking {
 [[nodiscard]] std::vector<std::size_t> other_axes(const study::Sweep& sweep, const std::vector<std::size_t>& axes);
 /// A value of an axis in a table: "10,000" for 10000. Seeds and the user's own labels stay as they are.
 [[nodiscard]] std::string shown_label(const study::Sweep& sweep, std::size_t axis, const std::string& label);
+/// The names of the axes whose values are no numbers.
+[[nodiscard]] std::vector<std::string> axes_of_words(const study::Sweep& sweep);
 /// The first cell that agrees with this one on these axes.
 [[nodiscard]] std::uint64_t cell_on_axes(const study::Sweep& sweep, std::uint64_t cell,
                                          const std::vector<std::size_t>& axes);

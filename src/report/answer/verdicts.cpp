@@ -91,6 +91,11 @@ std::string close_rivals(const std::vector<std::string>& tied, const std::vector
   return text + '.';
 }
 
+std::string unlucky_candidates(const std::vector<std::string>& names, std::string_view option) {
+  if (names.empty()) return {};
+  return fmt::format(" But {} may miss only by chance: use more seeds (`{}`).", names_or_count(names, "row"), option);
+}
+
 std::string work_rule() {
   return fmt::format(
       "at least {:g} % of the most useful work that was seen (to drop this, require `useful_shards >= 0`)",
@@ -132,7 +137,7 @@ std::string sample_of_seeds(std::uint64_t seeds) {
 
 std::string first_table_text(const Findings& findings) {
   const auto table = std::ranges::find_if(findings.parts(), &ResultPart::is_table);
-  return table == findings.parts().end() ? "" : aligned_table(table->heads, table->rows);
+  return table == findings.parts().end() ? "" : aligned_table(table->cells());
 }
 
 std::string why_unfit(const std::string& path, const std::function<experiment::ExperimentConfig()>& chosen,

@@ -64,6 +64,8 @@ struct MeanColumn {
 /// Ends a verdict with the rivals that are not clearly worse, and with its full stop.
 [[nodiscard]] std::string close_rivals(const std::vector<std::string>& tied, const std::vector<std::string>& undecided,
                                        const study::FigureEstimate& best);
+/// Continues the verdict that nothing meets the conditions with those that may miss them only by chance.
+[[nodiscard]] std::string unlucky_candidates(const std::vector<std::string>& names, std::string_view option);
 /// " (as in the config)" if these changes leave the base config as it is; else empty.
 [[nodiscard]] std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes);
 /// Words the judge's ruling as a sentence. \param seeds 0 if the config needs no new ones. \param hardware slower if a

@@ -131,7 +131,7 @@ class DifferenceSearch {
     out_ << title << '\n';
     const std::size_t all = rows.size();
     rows.resize(std::min(all, kMostRows));
-    out_ << aligned_table({}, rows);
+    out_ << aligned_table({.rows = rows});
     if (all > kMostRows) out_ << fmt::format("  … and {} more\n", all - kMostRows);
   }
 

@@ -29,7 +29,7 @@ namespace stakemine::report {
 namespace {
 
 void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, double whole_s) {
-  ResultTable table{.heads = {"time", "share", "waited for"}};
+  ResultTable table{.heads = {"time", "share", "waited for"}, .words = {"waited for"}};
   for (const auto& [kind, label] : kLabelledWaits) {
     const double time_s = waits.times_s.at(static_cast<std::size_t>(kind));
     if (time_s <= 0) continue;
@@ -104,7 +104,8 @@ class ShownAssignments final : public protocol::HistoryObserver {
       return until == kNever || until < from ? "–" : number_cell("round_s", seconds(until - from));
     };
     ResultTable table{.heads = {"round", "miner", "shards", "sent at", "receiving",
-                                is_real_time ? "queued or working" : "working", "sending", "in all", "outcome"}};
+                                is_real_time ? "queued or working" : "working", "sending", "in all", "outcome"},
+                      .words = {"outcome"}};
     for (const auto& [round, record] : shown)
       table.rows.push_back({std::to_string(round), std::to_string(record.miner), format_count(record.shards.count),
                             between({}, record.sent), between(record.sent, record.began),

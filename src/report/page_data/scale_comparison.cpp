@@ -106,10 +106,10 @@ ResultTable table_of_settings(const std::vector<std::string>& names, const std::
     table.caption = fmt::format("{} of {} settings that differ; `diff` lists all", kMostSettings, settings.size());
     settings.resize(kMostSettings);
   }
-  table.add_column("setting", settings, [](const ConfigDifference& one) { return one.pointer; });
+  table.add_words("setting", settings, [](const ConfigDifference& one) { return one.pointer; });
   for (std::size_t index = 0; index < names.size(); ++index)
-    table.add_column(names[index], settings,
-                     [&](const ConfigDifference& one) { return one.values[index].empty() ? "–" : one.values[index]; });
+    table.add_words(names[index], settings,
+                    [&](const ConfigDifference& one) { return one.values[index].empty() ? "–" : one.values[index]; });
   return table;
 }
 
@@ -126,7 +126,7 @@ Findings findings_of_curves(std::vector<StoredCurves>& studies, const std::vecto
   }
   ResultTable table{.topic = "curve"};
   table.add_column("nodes", rows, [](const auto& row) { return format_count(row.first); });
-  table.add_column("study", rows, [&](const auto& row) { return names[row.second]; });
+  table.add_words("study", rows, [&](const auto& row) { return names[row.second]; });
   for (const std::string& column : curve_columns(folders))
     if (column != "speed_up" && !is_absent_everywhere(studies, column))  // Each study has its own median miner.
       table.add_column(label_of_scale_column(column), rows,

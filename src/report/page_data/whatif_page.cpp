@@ -89,7 +89,7 @@ Findings findings_of_combinations(const study::Sweep& sweep, std::span<const Tar
   Findings findings{fmt::format("{}, {}{}", plural(rows.size(), "combination"), plural(seeds, "seed"), seeds > 1 ? " (mean ± 95 % CI)" : "")};
   ResultTable table{.topic = "cells"};
   if (shown.size() < rows.size()) table.caption = fmt::format("the first {}; the sliders reach all", shown.size());
-  table.add_column("values", shown, [](const RowRuns& row) { return row.name; });
+  table.add_words("values", shown, [](const RowRuns& row) { return row.name; });
   const auto prices = sweep.config(0).prices;
   add_key_columns(table, shown, {}, prices ? prices->currency : "");
   findings.add(std::move(table));
@@ -109,7 +109,7 @@ std::string WhatIf::text() const {
 }
 
 void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
-  constexpr std::size_t kMostConfigBytes = 64'000;
+  constexpr std::size_t kMostBytesOfConfig = 64'000;
   write_whole_page(out, PageKind::whatif, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     const config::Value* const description = question_.config.find("description");
     const bool is_described = description != nullptr && description->is_string() && !description->string().empty();
@@ -118,7 +118,7 @@ void WhatIf::write_page(std::ostream& out, const Manifest& manifest) const {
     members.count("seeds", question_.seeds);
     json.key("result");
     findings_of_combinations(*sweep_, answers_).write_parts(json);
-    members.value("config", config::to_json(question_.config).size() <= kMostConfigBytes ? question_.config : nullptr);
+    members.value("config", config::to_json(question_.config).size() <= kMostBytesOfConfig ? question_.config : nullptr);
     members.objects("controls", question_.controls, [&](const WhatIfControl& control) {
       members.text("pointer", control.pointer);
       members.count("own", control.own);

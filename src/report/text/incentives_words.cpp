@@ -401,7 +401,7 @@ std::string deviations_text(const game::Report& report) {
         {row_text(row, has_groups), gain_text(row.gain.gain), interval_text(row.gain), row_verdict_text(row)});
   std::string text = report.description.empty() ? "" : wrapped_lines("", report.description, 0);
   text += labelled_lines("honesty", describe_honesty(report)) + "\n";
-  text += aligned_table({"deviation", "gain, % of honest pay", "95 % CI", "verdict"}, rows);
+  text += aligned_table({{"deviation", "gain, % of honest pay", "95 % CI", "verdict"}, rows, {"deviation", "verdict"}});
   for (const GainRow& row : report.deviations)
     if (row.member != "random" && !row.gaining_members.empty() && row.gaining_members != std::vector{row.member} &&
         row.gaining_members.size() < row.members_tried)

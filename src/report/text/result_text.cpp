@@ -35,8 +35,7 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
   for (const std::string& head : table.spare) {
     std::vector<std::string> others = omitted;
     std::erase(others, head);
-    if (const ResultPart more = without_columns(table, others); fits_in_one_piece(more.heads, more.rows, width))
-      omitted = others;
+    if (fits_in_one_piece(without_columns(table, others).cells(), width)) omitted = others;
   }
   return table_text(without_columns(table, omitted), width) +
          (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
@@ -73,7 +72,7 @@ std::string with_config_name(const std::string& name, const std::string& text) {
 
 std::string table_text(const ResultPart& table, std::size_t width) {
   const std::string caption = table.text.empty() ? "" : wrapped_lines("  ", table.text, 2, width);
-  if (!table.has_commands) return caption + aligned_table(table.heads, table.rows, width);
+  if (!table.has_commands) return caption + aligned_table(table.cells(), width);
   std::vector<std::string> heads{"#"};
   heads.insert(heads.end(), table.heads.begin(), table.heads.end() - 1);
   TextRows rows;
@@ -87,7 +86,7 @@ std::string table_text(const ResultPart& table, std::size_t width) {
       commands +=
           wrapped_lines(std::string(indent - 2 - number.size(), ' ') + number + "  ", row.back(), indent, width);
   }
-  return caption + aligned_table(heads, rows, width) + '\n' + commands;
+  return caption + aligned_table({heads, rows, table.words}, width) + '\n' + commands;
 }
 
 std::string table_text(ResultTable table) {

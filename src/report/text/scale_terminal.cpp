@@ -41,7 +41,7 @@ std::string details_text(const ScaleReport& report) {
   std::vector<ResultPart> details = findings_of(report).parts();
   std::erase_if(details, [](const ResultPart& part) {
     return part.rank != FindingRank::detail &&
-           (part.spare.empty() || fits_in_one_piece(part.heads, part.rows, terminal_width()));
+           (part.spare.empty() || fits_in_one_piece(part.cells(), terminal_width()));
   });
   std::string text = (details.empty() ? "" : "\n") + result_text("", details, Verbosity::verbose, terminal_width());
   ResultTable table{.heads = {"nodes", "threads", "round time", "speed-up", "parallel efficiency", "hub utilisation",

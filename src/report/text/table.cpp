@@ -28,18 +28,6 @@ bool is_number_with_unit(std::string_view before, std::string_view after) {
   return !before.empty() && before.back() >= '0' && before.back() <= '9' && is_unit;
 }
 
-// A name such as "10 parameter servers" or "8-bit quantisation" is no number, but "3 tokens" and "under 0.1 %" are.
-bool is_number_cell(std::string_view cell) {
-  constexpr std::ptrdiff_t kMostLetters = 10;
-  const auto is_letter = [](char character) { return character >= 'a' && character <= 'z'; };
-  if (cell.starts_with("under ") || cell.starts_with("over ")) return cell.find('%') != std::string_view::npos;
-  // An interval or a remark may follow the number.
-  const std::string_view first = cell.substr(0, std::min(cell.find(", "), cell.find(" (")));
-  const std::size_t digit = cell.find_first_of("0123456789");
-  return digit == cell.find_first_not_of("+-−") && digit < cell.size() &&
-         (first.ends_with('%') || std::ranges::count_if(first, is_letter) <= kMostLetters);
-}
-
 // Whether the space is within a duration such as "6 min 27 s".
 bool is_within_duration(std::string_view before, std::string_view after) {
   const std::size_t number = after.find(' ');
@@ -142,10 +130,12 @@ void wrap_texts(std::vector<TextColumn>& columns, std::size_t width) {
   for (std::size_t limit = least == kNarrowest ? width : least; !fits_with(limit) && limit > least;) --limit;
 }
 
-std::vector<TextColumn> fitted_columns(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
+std::vector<TextColumn> fitted_columns(const TextTable& table, std::size_t width) {
+  const auto& [heads, rows, words] = table;
   std::vector<TextColumn> columns;
   for (std::size_t index = 0; index < rows.front().size(); ++index) {
-    columns.push_back({{"", heads.empty() ? "" : printable(heads[index])}, is_number_column(rows, index)});
+    const bool is_number = !heads.empty() && std::ranges::count(words, heads[index]) == 0;
+    columns.push_back({{"", heads.empty() ? "" : printable(heads[index])}, is_number});
     for (const std::vector<std::string>& row : rows) columns.back().cells.push_back(printable(row[index]));
   }
   if (width_of_columns(columns) > width) std::ranges::for_each(columns, &TextColumn::fold_head);
@@ -211,28 +201,21 @@ std::string path_line(const std::string& label, const std::string& path) {
   return padded_label(label) + printable(path) + '\n';
 }
 
-bool is_number_column(const TextRows& rows, std::size_t column) {
-  std::size_t numbers = 0, texts = 0;
-  for (const std::vector<std::string>& row : rows)
-    if (const std::string& cell = row[column]; !cell.empty()) ++(is_number_cell(cell) ? numbers : texts);
-  return numbers >= texts;
+bool fits_in_one_piece(const TextTable& table, std::size_t width) {
+  return width_of_columns(fitted_columns(table, width)) <= width;
 }
 
-bool fits_in_one_piece(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
-  return width_of_columns(fitted_columns(heads, rows, width)) <= width;
-}
-
-std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width) {
-  if (rows.empty()) return {};
-  const std::vector<TextColumn> columns = fitted_columns(heads, rows, width);
+std::string aligned_table(const TextTable& table, std::size_t width) {
+  if (table.rows.empty()) return {};
+  const std::vector<TextColumn> columns = fitted_columns(table, width);
   // Each part of a split table repeats the columns that name the rows, as far as they leave room for others.
   std::vector<TextColumn> names = columns, shown;
-  names.resize(naming_columns(rows));
+  names.resize(naming_columns(table.rows));
   while (names.size() > 1 && 3 * width_of_columns(names) > 2 * width) names.pop_back();
   std::string text;
   for (const TextColumn& column : columns) {
     shown.push_back(column);
-    if (heads.empty() || shown.size() <= names.size() + 1 || width_of_columns(shown) <= width) continue;
+    if (table.heads.empty() || shown.size() <= names.size() + 1 || width_of_columns(shown) <= width) continue;
     shown.pop_back();
     // Remarks in the last column stand below their rows, rather than in a table of their own.
     if (&column == &columns.back() && !column.is_number && text.empty() && column.width() > kShortText)

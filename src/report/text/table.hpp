@@ -12,6 +12,12 @@ namespace stakemine::report {
 
 using TextRows = std::vector<std::vector<std::string>>;
 
+struct TextTable {
+  std::vector<std::string> heads{};  ///< without them, all columns hold words
+  TextRows rows{};                   ///< have equal lengths
+  std::vector<std::string> words{};  ///< the heads of the columns that hold words; the others hold numbers
+};
+
 /// Wraps a text between words, but never within a number or an option. \param start begins the first line.
 /// \param indent the number of spaces before each further line.
 [[nodiscard]] std::string wrapped_lines(const std::string& start, const std::string& text, std::size_t indent,
@@ -23,12 +29,8 @@ using TextRows = std::vector<std::vector<std::string>>;
 
 /// Aligns the columns: numbers to the right, and texts to the left. A table that is too wide gets heads of two lines,
 /// then wraps its long texts, and then continues below with the columns that name its rows. A long text in the last
-/// column stands below its row. \param heads may be empty. \param rows have equal lengths.
-[[nodiscard]] std::string aligned_table(const std::vector<std::string>& heads, const TextRows& rows,
-                                        std::size_t width = terminal_width());
-[[nodiscard]] bool fits_in_one_piece(const std::vector<std::string>& heads, const TextRows& rows, std::size_t width);
-
-/// Whether at least half of the filled cells of a column begin with a number.
-[[nodiscard]] bool is_number_column(const TextRows& rows, std::size_t column);
+/// column stands below its row.
+[[nodiscard]] std::string aligned_table(const TextTable& table, std::size_t width = terminal_width());
+[[nodiscard]] bool fits_in_one_piece(const TextTable& table, std::size_t width);
 
 }  // namespace stakemine::report
