@@ -131,6 +131,12 @@ TEST(Layout, AlignsAColumnByItsKindAndNotByItsText) {
             "  10 b         –\n");
 }
 
+TEST(Layout, KeepsTheNumbersOfATableWithoutHeadsOnOneLine) {
+  EXPECT_EQ(aligned_table({.rows = {{"a", "1", "+900 %"}, {"bc", "10", "+5 %"}}, .leading_words = 1}, 10),
+            "  a    1  +900 %\n"
+            "  bc  10    +5 %\n");
+}
+
 TEST(Layout, AlignsWideCharacters) {
   EXPECT_EQ(aligned_table({{"group", "n"}, {{"東京", "1"}, {"e\u0301te\u0301", "2"}}, {"group"}}),
             "  group  n\n"

@@ -61,6 +61,8 @@ bool holds_trials(const std::filesystem::path& folder) {
   return has_journal(folder) || !part_folders(folder).empty();
 }
 
+constexpr std::size_t kOnlyWords = SIZE_MAX;
+
 // Finds the differences, and writes each as soon as it is known.
 class DifferenceSearch {
  public:
@@ -125,13 +127,13 @@ class DifferenceSearch {
   }
 
  private:
-  void write_columns(const char* title, std::vector<std::vector<std::string>> rows) {
+  void write_columns(const char* title, TextRows rows, std::size_t leading_words = 1) {
     constexpr std::size_t kMostRows = 100;
     if (rows.empty()) return;
     out_ << title << '\n';
     const std::size_t all = rows.size();
     rows.resize(std::min(all, kMostRows));
-    out_ << aligned_table({.rows = rows});
+    out_ << aligned_table({.rows = rows, .leading_words = leading_words});
     if (all > kMostRows) out_ << fmt::format("  … and {} more\n", all - kMostRows);
   }
 
@@ -153,7 +155,8 @@ class DifferenceSearch {
   // The newer release may add names. Those that it lacks are listed, but say nothing about the results.
   void list_lost_names() {
     if (has_two_releases())
-      write_columns("names that only the older release has", lost_names(folder(older()), folder(1 - older())));
+      write_columns("names that only the older release has", lost_names(folder(older()), folder(1 - older())),
+                    kOnlyWords);
   }
 
   // Both configs get the keys and defaults of this release.
@@ -200,7 +203,7 @@ class DifferenceSearch {
                       difference.changes_results ? "" : "(changes no result)"});
       found_.configs.push_back(std::move(difference));
     }
-    write_columns("configuration", std::move(rows));
+    write_columns("configuration", std::move(rows), kOnlyWords);
   }
 
   void compare_rounds(const StoredRun& left, const StoredRun& right) {

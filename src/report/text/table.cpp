@@ -131,10 +131,10 @@ void wrap_texts(std::vector<TextColumn>& columns, std::size_t width) {
 }
 
 std::vector<TextColumn> fitted_columns(const TextTable& table, std::size_t width) {
-  const auto& [heads, rows, words] = table;
+  const auto& [heads, rows, words, leading_words] = table;
   std::vector<TextColumn> columns;
   for (std::size_t index = 0; index < rows.front().size(); ++index) {
-    const bool is_number = !heads.empty() && std::ranges::count(words, heads[index]) == 0;
+    const bool is_number = heads.empty() ? index >= leading_words : std::ranges::count(words, heads[index]) == 0;
     columns.push_back({{"", heads.empty() ? "" : printable(heads[index])}, is_number});
     for (const std::vector<std::string>& row : rows) columns.back().cells.push_back(printable(row[index]));
   }

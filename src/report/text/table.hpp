@@ -13,9 +13,10 @@ namespace stakemine::report {
 using TextRows = std::vector<std::vector<std::string>>;
 
 struct TextTable {
-  std::vector<std::string> heads{};  ///< without them, all columns hold words
+  std::vector<std::string> heads{};  ///< may be empty
   TextRows rows{};                   ///< have equal lengths
   std::vector<std::string> words{};  ///< the heads of the columns that hold words; the others hold numbers
+  std::size_t leading_words = 0;     ///< in a table without heads, so many of the first columns hold words
 };
 
 /// Wraps a text between words, but never within a number or an option. \param start begins the first line.
