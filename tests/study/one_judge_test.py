@@ -39,6 +39,7 @@ class SameQuestions(StudyCase):
         for study, (value, _) in self.least(LOSSY, COUNT, [1, 2, 4, 8], "round_s <= 2.5 s").items():
             self.assertEqual(value, 8, study)
         self.assertEqual([self.read(f"{plan}/meets/summary.json")["miners"] for plan in ("field", "file")], [8, 8])
+        self.assertRegex(self.text("field/report.html"), r'"advised":\{"label":"8".*"rejected":\{"label":"4"')
 
     def test_one_unlucky_seed_does_not_prove_that_nothing_suffices(self) -> None:
         # One of these five seeds loses a message with four miners and with eight. Two miners need over 4 s in any case.
@@ -80,7 +81,7 @@ class SameQuestions(StudyCase):
         conditions = ("lost_share <= 6 %", "round_time/compute_s <= 13 s")
         for study, (value, text) in self.least(network, DEADLINE, [10, 12.5, 14, 15, 60], *conditions).items():
             self.assertEqual(value, 15, study)
-            self.assertIn("also suffices with links and computers that are 15 % slower", text)
+            self.assertIn("also suffices with links and computers that are 15 % slower, but then", text)
             self.assertNotIn("No margin", text)
             self.assertIn("No margin", self.text(f"{study}/findings.json"))
         for seeds in (1, 5):

@@ -199,9 +199,10 @@ class DesignFindings {
     for (std::size_t i = 0; check.ruling == by_chance && i < goal_->requirements.size(); ++i)
       if (sample.claims[i].ruling() == by_chance)
         reasons.push_back(say("`{}` may hold only by chance", goal_->requirements[i].text));
+    const std::string slower_miss = check.slower.runs.empty() ? "" : study_->fault_of(check.slower);
     return ruling_text(check.ruling, check.design.runs.size(),
                        check.slower.runs.empty() ? study::Hardware::as_described : study::Hardware::slower,
-                       join_clauses(reasons, "; "));
+                       join_clauses(reasons, "; "), slower_miss.empty() ? "" : "it " + slower_miss);
   }
 
   void add_check() {

@@ -208,10 +208,12 @@ class PlanFindings {
 
   void add_check() {
     const auto &check = result_->check, &slower = result_->slower, &advised = result_->advised;
+    const auto& on_slower = result_->safer ? result_->safer : slower;
+    const Clause slower_miss = on_slower ? misses_of(*on_slower) : "";
     const auto text_of = [&](study::Ruling ruling, const std::optional<PlanAttempt>& tested) {
-      return ruling_text(ruling, check ? tested->runs.size() : 0,
-                         slower ? study::Hardware::slower : study::Hardware::as_described,
-                         tested ? misses_of(*tested) : "");
+      return ruling_text(
+          ruling, check ? tested->runs.size() : 0, slower ? study::Hardware::slower : study::Hardware::as_described,
+          tested ? misses_of(*tested) : "", slower_miss.empty() ? "" : say("a condition fails: {}", slower_miss));
     };
     const study::Ruling first = result_->ruling, last = advised ? result_->advised_ruling : first;
     const Clause on_boundary = text_of(first, first == study::Ruling::no_margin ? slower : check);

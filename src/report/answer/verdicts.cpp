@@ -111,7 +111,8 @@ std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Ov
   }
 }
 
-Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what) {
+Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what,
+                   const Clause& slower_miss) {
   using enum study::Ruling;
   if (ruling == untested) return "Not tested on new seeds, so its figures may be too good.";
   if (ruling == no_margin) return say("No margin: {}, {}.", study::kOnSlowerHardware, what);
@@ -122,7 +123,8 @@ Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hard
   Clause text = seeds == 0 ? "The config has no random draws, so other seeds give the same answer."
                            : say("{} on {}.", word, join_clauses({plural(seeds, "new seed"), what}, ": "));
   if (hardware == study::Hardware::slower && ruling >= same_draws)
-    text += say(" The time limit also suffices {}.", study::kOnSlowerHardware);
+    text +=
+        say(" The time limit also suffices {}.", join_clauses({study::kOnSlowerHardware, slower_miss}, ", but then "));
   return text;
 }
 

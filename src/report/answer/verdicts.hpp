@@ -70,7 +70,9 @@ struct MeanColumn {
 [[nodiscard]] std::string as_in_config(const study::Sweep& sweep, const std::vector<config::Override>& changes);
 /// Words the judge's ruling as a sentence. \param seeds 0 if the config needs no new ones. \param hardware slower if a
 /// time limit was tested on it. \param what the miss or the doubt; if empty, the ruling's usual words.
-[[nodiscard]] Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what);
+/// \param slower_miss what the slower hardware misses although the time limit is not the cause.
+[[nodiscard]] Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hardware, Clause what,
+                                 const Clause& slower_miss = {});
 /// Adds it below the verdict: as a footnote, or as a part of the answer if the test has not confirmed that.
 void add_ruling(Findings& findings, study::Ruling ruling, Clause text);
 

@@ -5,8 +5,11 @@
 const attempts = [...data.attempts].sort((a, b) => a.value - b.value);
 const searched = data.figures[data.figure];
 const writeFigure = writerOf(searched);
-const attemptAt = (value) => attempts.find((one) => one.value === value);
+const attemptAt = (value) => [...attempts, ...tested].find((one) => one.value === value);
 const meanOf = (attempt) => finite(attempt.mean ?? null);
+// The test of the answer may have rejected the search's value. Then only the advised one and those beyond it are safe.
+const tested = data.advised ? [data.rejected, data.advised].filter((one) => meanOf(one) !== null) : [];
+const isSafe = (one) => !data.advised || (one.value - data.advised.value) * (data.rejected.value - data.advised.value) <= 0;
 
 function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
@@ -16,18 +19,25 @@ function addCurve(id) {
     {...pointOf(one), low: Math.min(...one.figures), high: Math.max(...one.figures)} : pointOf(one));
   const series = [
     {name: 'meets the condition', colour: 'good', symbol: 'rect', line: false,
-     points: measured.filter((one) => one.meets).map((one) => ({...pointOf(one), loss: ''}))},
+     points: measured.filter((one) => one.meets && isSafe(one)).map((one) => ({...pointOf(one), loss: ''}))},
     {name: 'mean', colour: 'run', points: attempts.map(withRange)},
     {name: 'limit', colour: 'bad', dash: 'dashed', symbol: 'none',
      points: [attempts[0], last(attempts)].map((one) => ({x: one.value, y: data.limit}))},
   ];
-  const heights = [data.limit, ...measured.map(meanOf)];
+  const key = [{name: series[0].name, colour: 'good', symbol: 'rect'}, ...lineKeys(series.slice(1))];
+  for (const one of tested) {
+    const mark = one === data.advised ? {name: 'the answer in its test', colour: 'good', symbol: 'circle'} :
+      {name: 'rejected in its test', colour: 'bad', symbol: 'triangle'};
+    key.push(mark);
+    series.push({...mark, line: false, points: [{...pointOf(one), loss: ''}]});
+  }
+  const heights = [data.limit, ...[...measured, ...tested].map(meanOf)];
   const writeValue = (x) => (x >= 1e6 ? withPrefix(x, '').trim() : significant(x));
   addChart(id, {
     title: capitalised(searched.label), quantity: searched.label,
-    gist: `Each point is the mean of ${plural(data.seeds, 'seed')}. ` +
+    gist: `Each point of the line is the mean of ${plural(data.seeds, 'seed')}. ` +
       `Where they differ, a bar spans the lowest and the highest.${lossNote(measured)}`,
-    key: [{name: series[0].name, colour: 'good', symbol: 'rect'}, ...lineKeys(series.slice(1))],
+    key,
     option: (colours) => pointsOption(colours, {
       series, xName: data.pointer, writeX: writeValue, writeY: writeFigure,
       xTitle: (x) => attemptAt(x)?.label ?? writeValue(x),

@@ -37,6 +37,10 @@ void render_plan_page(std::ostream& out, const PlanReport& report, std::string_v
     members.count("seeds", report.plan.seeds);
     members.objects("attempts", result.attempts,
                     [&](const study::PlanAttempt& attempt) { write_plan_attempt(members, attempt); });
+    if (result.advised) {
+      members.object("advised", [&] { write_plan_attempt(members, *result.advised); });
+      members.object("rejected", [&] { write_plan_attempt(members, result.check.value_or(*result.meets)); });
+    }
     write_page_figures(json, {report.condition.figure}, report.currency);
     write_page_config(json, resolved_config);
   });
