@@ -104,7 +104,7 @@ class Bootstrap(unittest.TestCase):
 
     def test_a_package_that_the_system_does_not_offer_is_never_asked_for(self):
         machine = NewMachine(self)
-        machine.offer({"chromium": None})
+        machine.offer({"chromium": None, "chromium-sandbox": None})
         self.assertIn("offers no package of these names: chromium", self.expect(1, machine, ""))
         self.assertNotRegex(self.expect(0, machine, "--best-effort"), "apt-get install.*chromium")
         self.assertEqual(installed(machine), SUITE)

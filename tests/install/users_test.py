@@ -63,7 +63,7 @@ class Users(unittest.TestCase):
         self.assertEqual((len(self.environments()), self.was_asked()), (1, False))
 
     def test_a_package_that_is_not_offered_needs_no_sudo(self):
-        self.machine.offer({"chromium": None})
+        self.machine.offer({"chromium": None, "chromium-sandbox": None})
         self.expect(0, TEST, RIGHTS="free")
         self.assertNotIn("sudo", self.expect(0, TEST))
 
