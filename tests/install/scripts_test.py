@@ -55,7 +55,7 @@ class Scripts(unittest.TestCase):
         self.machine.add_build_tools()
         self.machine.stand_in("apt-get", "exit 100")
         self.expect(0, RUN)
-        self.assertRegex(self.expect(0, TEST).stderr, "apt-get install .*chromium .*chromium-sandbox")
+        self.assertRegex(self.expect(0, TEST).stderr, "apt-get install .*chromium")
         self.assertIn("ctest", self.machine.calls()[-1])
 
     def test_macos_is_refused_at_once(self):

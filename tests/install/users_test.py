@@ -46,7 +46,7 @@ class Users(unittest.TestCase):
         return [file.parent for file in self.machine.home.glob("cache/stakemine/environment-*/installed")]
 
     def test_sudo_installs_what_was_announced(self):
-        for command, package in ((RUN, "libtbb-dev"), (TEST, "libgtest-dev")):
+        for command, package in ((RUN, "libtbb-dev"), (TEST, "libgtest-dev.*chromium-sandbox")):
             self.assertRegex(self.expect(0, command, RIGHTS="free"), f"installing .*{package}.*with sudo")
             self.assertIn(package, self.machine.installed())
         self.assertEqual((self.environments(), self.was_asked()), ([], False))
