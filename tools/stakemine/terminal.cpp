@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
@@ -18,6 +19,7 @@
 #include <sstream>
 #include <streambuf>
 #include <string>
+#include <thread>
 #include <utility>
 
 #include <fmt/core.h>
@@ -34,6 +36,18 @@ bool write_unfiltered(int descriptor, std::string_view text) {
     if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
   }
   return true;
+}
+
+// If mpirun 5 has read only a part of a line, it joins that part to the next text of either stream. So results are
+// written in whole lines, and only when it has read all earlier messages.
+void let_mpirun_read_errors() {
+  constexpr int kMostWaits = 2000;
+  static const bool kIsRank = std::getenv("OMPI_COMM_WORLD_RANK") != nullptr && ::isatty(STDOUT_FILENO) == 1;
+  static int waits = 0;  // They are limited for the whole process, in case nobody reads.
+  for (int unread = 0; kIsRank && waits < kMostWaits; ++waits) {
+    if (::ioctl(STDERR_FILENO, FIONREAD, &unread) != 0 || unread == 0) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+  }
 }
 
 // A standard stream of C, and the buffer of the same stream in C++. The lock of the C stream guards the filter.
@@ -75,6 +89,7 @@ class FilteredStream final : public std::streambuf {
   }
 
   bool pass_on(std::string_view text) {
+    if (descriptor_ == STDOUT_FILENO) let_mpirun_read_errors();
     if (!is_filtering_) return write_unfiltered(descriptor_, text);
     for (std::array<char, BUFSIZ + 1> safe{}; !text.empty();) {
       const std::string_view piece = text.substr(0, BUFSIZ);
@@ -147,8 +162,9 @@ void print_result(std::string_view text, std::FILE* stream) {
   // mpirun gives its ranks a terminal as standard output, even if its own goes to a file.
   const bool has_colour = report::ProgressStyle::detect(descriptor).color && ::isatty(STDERR_FILENO) == 1;
   const auto set_style = [&](const char* escape) {
+    if (!has_colour) return;
     (void)std::fflush(stream);
-    if (has_colour) (void)write_unfiltered(descriptor, escape);
+    (void)write_unfiltered(descriptor, escape);
   };
   while (!text.empty()) {
     const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
