@@ -125,6 +125,15 @@ class EqualResults(RanksTest):
         for config in some_of(shipped_networks("*.json"), 7):
             self.compare(config, [next(ways)])
 
+    def test_a_slow_launcher_passes_on_the_whole_summary(self):
+        launcher = self.start(mpirun(2), CONFIGS / "quickstart.json", "--rounds", 3, "--json")
+        while launcher.poll() is None and not self.out.exists():
+            time.sleep(0.004)
+            launcher.send_signal(signal.SIGSTOP)
+            time.sleep(0.05)
+            launcher.send_signal(signal.SIGCONT)
+        self.assertEqual(json.loads(launcher.communicate()[0])["rounds"], 3)
+
     def test_features_that_read_rows_or_state_of_other_ranks(self):
         data = {"type": "make_classification", "n_samples": 6000}
         plain = {"task": WITH_STATE["task"] | {"data": data}, "miners": [{"count": 21}]}

@@ -124,6 +124,8 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
     return kDone;
   }
   const bool interrupted = done.result.summary.interrupted;
+  // This precedes the result, because mpirun 5 can join a part of a long result to a later message.
+  if (cost != nullptr && !arguments.quiet && !interrupted) std::fputs(cost->describe(done.result).c_str(), stderr);
   if (!done.directory.empty()) {
     if (arguments.json) {
       print_json([&](std::ostream& out) { report::write_summary_json(out, done.result.summary); });
@@ -136,7 +138,6 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
       print_report_line(done.directory, stdout);
     }
   }
-  if (cost != nullptr && !arguments.quiet && !interrupted) std::fputs(cost->describe(done.result).c_str(), stderr);
   if (interrupted) std::fputs(interruption_note(config, done).c_str(), stderr);
   if (interrupted) return kInterrupted;
   if (const std::string reason = report::dead_end(done.result.summary); !reason.empty()) {

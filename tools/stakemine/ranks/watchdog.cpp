@@ -68,7 +68,11 @@ void Watchdog::take(std::size_t rank, const Notice& notice) {
   const std::scoped_lock lock{mutex_};
   if (rank == 0) {
     send({.confirms_end = true});
-    if (*notice.status != kDone) ::_exit(*notice.status);  // This rank has nothing to save.
+    if (*notice.status != kDone) {
+      // Rank 0 should end first. Open MPI 5 aborts it with another status if it meets a closed socket.
+      std::this_thread::sleep_for(duration_from_seconds(kSilenceAfterStop_s));
+      ::_exit(*notice.status);  // This rank has nothing to save.
+    }
     final_status_ = notice.status;
     failure_ = std::make_exception_ptr(Interrupted{});
     silent_s_[0] = -std::numeric_limits<double>::infinity();  // no more signs of life will come
