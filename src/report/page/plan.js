@@ -9,7 +9,8 @@ const attemptAt = (value) => [...attempts, ...tested].find((one) => one.value ==
 const meanOf = (attempt) => finite(attempt.mean ?? null);
 // The test of the answer may have rejected the search's value. Then only the advised one and those beyond it are safe.
 const tested = data.advised ? [data.rejected, data.advised].filter((one) => meanOf(one) !== null) : [];
-const isSafe = (one) => !data.advised || (one.value - data.advised.value) * (data.rejected.value - data.advised.value) <= 0;
+const isSafe = (one) => !data.advised ||
+  (one.value - data.advised.value) * (data.rejected.value - data.advised.value) <= 0;
 
 function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
