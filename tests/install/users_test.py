@@ -46,9 +46,10 @@ class Users(unittest.TestCase):
         return [file.parent for file in self.machine.home.glob("cache/stakemine/environment-*/installed")]
 
     def test_sudo_installs_what_was_announced(self):
-        for command, package in ((RUN, "libtbb-dev"), (TEST, "libgtest-dev.*chromium-sandbox")):
+        for command, package in ((RUN, "libtbb-dev"), (TEST, "libgtest-dev")):
             self.assertRegex(self.expect(0, command, RIGHTS="free"), f"installing .*{package}.*with sudo")
             self.assertIn(package, self.machine.installed())
+        self.assertIn("chromium-sandbox", self.machine.installed())
         self.assertEqual((self.environments(), self.was_asked()), ([], False))
 
     def test_a_password_is_asked_for_only_on_a_terminal(self):
