@@ -42,7 +42,8 @@ def add_member(
     """A decorator that lets configs choose a function or a class by its name, or by `name`.
 
     The function's parameters after the first, or those of the constructor, become options. A class is constructed for
-    each run. The first line of the docstring is the summary in `list`. A later rule of the same name replaces this one.
+    each run, and that of a behaviour for each miner. The first line of the docstring is the summary in `list`. A later
+    rule of the same name replaces this one.
     """
     if not isinstance(family, str) or usual_key(family) not in _PLACES:
         raise ConfigError([f"add_member: {family!r} is not legal; expected {', '.join(map(repr, _PLACES))}"])

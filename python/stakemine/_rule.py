@@ -65,7 +65,7 @@ class Rule:
             self._defaults = {key: held[one] for key in self._defaults for one in (f"_{key}", key) if one in held}
         self.options = list(self._find_options())
 
-    def begin(self, given: str, place: str, rules: Any) -> _session.Session:
+    def begin(self, given: str, place: str, rules: Any) -> _session.Session | _session.MinerSessions:
         """Starts a run. `given` has the options of the config, as JSON."""
         values = json.loads(given)
         changed = {
@@ -74,8 +74,13 @@ class Rule:
             if values.get(option.name) not in (None, option.default)
         }
         kind = _policy.Session if self.family == "policy" else _session.Session
-        code, memory = self._with_options(changed, place), rules.memory
-        return kind(code, place, memory, is_ours=isinstance(self.code, type), may_draw=id(self) in memory.drawing)
+        is_class, memory = isinstance(self.code, type), rules.memory
+
+        def session() -> _session.Session:
+            code = self._with_options(changed, place)
+            return kind(code, place, memory, is_ours=is_class, may_draw=id(self) in memory.drawing)
+
+        return _session.MinerSessions(session) if is_class and self.family == "behavior" else session()
 
     def mistake_in(self, work: Callable[[], None]) -> str | None:
         """Calls `work`, and returns its exception as one line."""

@@ -91,6 +91,36 @@ class Session:
         return out.getvalue()
 
 
+class MinerSessions:
+    """Gives each miner of a group its own object of a behaviour's class, as on separate computers."""
+
+    _MARK = b"by miner"
+
+    def __init__(self, begin: Callable[[], Session]) -> None:
+        self._begin = begin
+        self._sessions: dict[int, Session] = {}
+        self._common = b""  # A checkpoint without the mark has one object, from which all miners continue.
+
+    def __call__(self, given: Any) -> Any:
+        if given.miner not in self._sessions:
+            self._sessions[given.miner] = self._restored(self._common)
+        return self._sessions[given.miner](given)
+
+    def save(self) -> bytes:
+        each = sorted((miner, session.save()) for miner, session in self._sessions.items())
+        return self._MARK + pickle.dumps((self._common, each))
+
+    def load(self, saved: bytes) -> None:
+        self._common, each = pickle.loads(saved[len(self._MARK) :]) if saved.startswith(self._MARK) else (saved, [])
+        self._sessions = {miner: self._restored(own) for miner, own in each}
+
+    def _restored(self, saved: bytes) -> Session:
+        session = self._begin()
+        if saved:
+            session.load(saved)
+        return session
+
+
 class _Pickler(pickle.Pickler):
     """Also stores a local function, such as that of `defaultdict(lambda: 1)`."""
 

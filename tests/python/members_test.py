@@ -8,11 +8,13 @@ import functools
 import os
 import tempfile
 import threading
+import types
 import unittest
 import warnings
 
 import numpy as np
 import stakemine as sm
+from stakemine import _session
 
 POLICY, REWARD, BEHAVIOR = "/allocation/policy", "/incentives/reward", "/miners/1/behavior"
 THREE = {
@@ -183,6 +185,37 @@ class Contracts(InFolder):
             self.assertEqual(resumed.digest, sm.run(THREE, set={place: Counting()}).digest)
         with self.assertRaisesRegex(sm.ConfigError, "with force=True"):
             sm.run(THREE, out=folder)
+
+    def test_each_miner_has_its_own_object_of_a_behaviour(self):
+        @sm.add_member("behavior")
+        class Replay:
+            def __init__(self):
+                self.last = 0
+
+            def __call__(self, r):
+                sent, self.last = self.last + 0 * r.update, r.update
+                return sent
+
+        def replay(r):
+            sent, r.state[0] = r.state[0].copy(), r.update
+            return sent
+
+        def parameters(behavior, **more):
+            return sm.run(LEARNING, set={"/miners/1/count": 3, BEHAVIOR: behavior}, **more).parameters
+
+        np.testing.assert_array_equal(parameters("Replay"), parameters(replay))
+        parameters("Replay", out=self.folder, on_round=stop)
+        np.testing.assert_array_equal(parameters("Replay", out=self.folder, resume=True), parameters(replay))
+
+    def test_all_miners_continue_from_a_checkpoint_with_one_object(self):
+        def begin(exponent=0):
+            return _session.Session(Power(exponent), BEHAVIOR, None, is_ours=True, may_draw=False)
+
+        first, second = _session.MinerSessions(begin), _session.MinerSessions(begin)
+        first.load(begin(3).save())
+        self.assertEqual(first(types.SimpleNamespace(miner=0, tokens=2)), 8)
+        second.load(first.save())
+        self.assertEqual(second(types.SimpleNamespace(miner=1, tokens=2)), 8)
 
     def test_an_exception_in_the_last_payment_arrives(self):
         with self.assertRaises(ZeroDivisionError):
