@@ -41,6 +41,13 @@ class SameQuestions(StudyCase):
         self.assertEqual([self.read(f"{plan}/meets/summary.json")["miners"] for plan in ("field", "file")], [8, 8])
         self.assertRegex(self.text("field/report.html"), r'"advised":\{"label":"8".*"rejected":\{"label":"4"')
 
+    def test_the_chart_of_a_plan_has_the_mean_loss_as_its_table_does(self) -> None:
+        self.write("network.json", LOSSY | {"faults": {"loss": {"rate": 0.1}}})
+        self.call("plan", "network.json", "--least=/protocol/reassign=0,5", "--require=lost_share <= 5 %", "--out=plan")
+        first = min(self.page_data("plan")["attempts"], key=lambda one: one["value"])
+        self.assertGreater(max(first["figures"]), first["mean"] + 0.01)
+        self.assertEqual(first["loss"], f"{100 * first['mean']:.1f} % of the shards lost")
+
     def test_one_unlucky_seed_does_not_prove_that_nothing_suffices(self) -> None:
         # One of these five seeds loses a message with four miners and with eight. Two miners need over 4 s in any case.
         self.write("network.json", LOSSY | {"seed": 5001})

@@ -15,7 +15,8 @@ const isSafe = (one) => !data.advised ||
 function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
   if (!measured.length) return;
-  const pointOf = (one) => ({x: one.value, y: meanOf(one), loss: one.loss});
+  const isOfLoss = data.figure === 'lost_share';  // Rings would repeat the curve, and hide the other marks.
+  const pointOf = (one) => ({x: one.value, y: meanOf(one), loss: isOfLoss ? '' : one.loss});
   const withRange = (one) => (varies(one.figures) ?
     {...pointOf(one), low: Math.min(...one.figures), high: Math.max(...one.figures)} : pointOf(one));
   const series = [
@@ -30,14 +31,14 @@ function addCurve(id) {
     const mark = one === data.advised ? {name: 'the answer in its test', colour: 'good', symbol: 'circle'} :
       {name: 'rejected in its test', colour: 'bad', symbol: 'triangle'};
     key.push(mark);
-    series.push({...mark, line: false, points: [{...pointOf(one), loss: ''}]});
+    series.unshift({...mark, line: false, points: [{...pointOf(one), loss: ''}]});  // The first series is on top.
   }
   const heights = [data.limit, ...[...measured, ...tested].map(meanOf)];
   const writeValue = (x) => (x >= 1e6 ? withPrefix(x, '').trim() : significant(x));
   addChart(id, {
     title: capitalised(searched.label), quantity: searched.label,
     gist: `Each point of the line is the mean of ${plural(data.seeds, 'seed')}. ` +
-      `Where they differ, a bar spans the lowest and the highest.${lossNote(measured)}`,
+      `Where they differ, a bar spans the lowest and the highest.${lossNote(measured.map(pointOf))}`,
     key,
     option: (colours) => pointsOption(colours, {
       series, xName: data.pointer, writeX: writeValue, writeY: writeFigure,

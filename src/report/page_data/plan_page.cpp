@@ -16,7 +16,9 @@ void write_plan_attempt(PageMembers& members, const study::PlanAttempt& attempt)
   members.number("value", attempt.number);
   members.number("mean", attempt.mean);
   members.flag("meets", attempt.meets);
-  members.text("loss", loss_words(attempt.lost_share()));
+  double mean_loss = 0;
+  for (const study::PlanRun& run : attempt.runs) mean_loss += run.lost_share / static_cast<double>(attempt.runs.size());
+  members.text("loss", loss_words(mean_loss));
   std::vector<double> figures;
   for (const study::PlanRun& run : attempt.runs)
     if (run.figure) figures.push_back(*run.figure);
