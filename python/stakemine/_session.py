@@ -94,12 +94,12 @@ class Session:
 class MinerSessions:
     """Gives each miner of a group its own object of a behaviour's class, as on separate computers."""
 
-    _MARK = b"by miner"
+    _PREFIX = b"by miner"
 
     def __init__(self, begin: Callable[[], Session]) -> None:
         self._begin = begin
         self._sessions: dict[int, Session] = {}
-        self._common = b""  # A checkpoint without the mark has one object, from which all miners continue.
+        self._common = b""  # An older checkpoint has no prefix and one object, from which all miners continue.
 
     def __call__(self, given: Any) -> Any:
         if given.miner not in self._sessions:
@@ -108,10 +108,13 @@ class MinerSessions:
 
     def save(self) -> bytes:
         each = sorted((miner, session.save()) for miner, session in self._sessions.items())
-        return self._MARK + pickle.dumps((self._common, each))
+        return self._PREFIX + pickle.dumps((self._common, each))
 
     def load(self, saved: bytes) -> None:
-        self._common, each = pickle.loads(saved[len(self._MARK) :]) if saved.startswith(self._MARK) else (saved, [])
+        if saved.startswith(self._PREFIX):
+            self._common, each = pickle.loads(saved[len(self._PREFIX) :])
+        else:
+            self._common, each = saved, []
         self._sessions = {miner: self._restored(own) for miner, own in each}
 
     def _restored(self, saved: bytes) -> Session:

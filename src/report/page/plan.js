@@ -15,8 +15,8 @@ const isSafe = (one) => !data.advised ||
 function addCurve(id) {
   const measured = attempts.filter((one) => meanOf(one) !== null);
   if (!measured.length) return;
-  const isOfLoss = data.figure === 'lost_share';  // Rings would repeat the curve, and hide the other marks.
-  const pointOf = (one) => ({x: one.value, y: meanOf(one), loss: isOfLoss ? '' : one.loss});
+  const plotsLoss = data.figure === 'lost_share';  // Marks for lost work would then only repeat the curve.
+  const pointOf = (one) => ({x: one.value, y: meanOf(one), loss: plotsLoss ? '' : one.loss});
   const withRange = (one) => (varies(one.figures) ?
     {...pointOf(one), low: Math.min(...one.figures), high: Math.max(...one.figures)} : pointOf(one));
   const series = [
