@@ -24,6 +24,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from names import releases  # noqa: E402
 from needs import skip_without  # noqa: E402
+from write_folders import PLANS  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 RELEASES = [release / "folders" for release in releases()]
@@ -187,7 +188,8 @@ class Release:
                 self.assertEqual("these releases may give" in difference.stdout, not self.has_same_version)
 
     def test_no_stored_name_is_lost(self):
-        for name in filter(os.path.exists, ["run", "validators", "model", "sweep", "scale", "stress", "incentives"]):
+        studies = ["sweep", "scale", "stress", "incentives", *PLANS]
+        for name in filter(os.path.exists, ["run", "validators", "model", *studies]):
             with self.subTest(name):
                 corrected = CORRECTED_NAMES.get((self.folders.parent.name, name), set())
                 self.assertEqual(lost_names(name, repeat(name)) - corrected - NAMES_BY_CHANCE, set())
@@ -307,9 +309,42 @@ class Release:
         self.assertEqual(contents(".", "killed-*/*.[cj]*[tl]"), stored)
 
 
+class ReleaseWithPlans(Release):
+    def test_plans_open_with_their_answers(self):
+        for name in [*PLANS, *(f"interrupted-{plan}" for plan in PLANS)]:
+            with self.subTest(name):
+                stored = contents(name, "*.csv"), read_json(f"{name}/summary.json")
+                stakemine("report", name)
+                self.assertIn("<script", pathlib.Path(name, "report.html").read_text())
+                self.assertEqual((contents(name, "*.csv"), read_json(f"{name}/summary.json")), stored)
+        for name in PLANS:
+            self.assertEqual(stakemine("diff", name, name).stdout, "equal\n")
+            self.assert_opens(f"{name}/meets")
+
+    def test_python_opens_plans(self):
+        try:
+            import stakemine as sm
+        except ImportError:
+            skip_without(self, "the Python module")
+        for name in PLANS:
+            self.assertEqual(len(sm.open(name).tables["plan"]), len(read_rows(f"{name}/plan.csv")))
+
+    def test_interrupted_plans_resume_and_no_trial_is_lost(self):
+        for name, command in PLANS.items():
+            with self.subTest(name):
+                folder = pathlib.Path(f"interrupted-{name}")
+                journal = (folder / "trials.journal").read_bytes()
+                messages = stakemine(*command, "--out", folder, "--resume").stderr
+                self.assertEqual(read_rows(folder / "plan.csv"), read_rows(f"{repeat(name)}/plan.csv"))
+                self.assertNotRegex(messages, "--force|damaged")
+                kept = folder if self.has_same_results else folder / "old-1"
+                self.assertTrue((kept / "trials.journal").read_bytes().startswith(journal))
+
+
 for release in RELEASES:
+    tests = ReleaseWithPlans if (release / "field-plan").exists() else Release
     class_name = "Release_" + release.parent.name.replace(".", "_")
-    globals()[class_name] = type(class_name, (Release, unittest.TestCase), {"folders": release})
+    globals()[class_name] = type(class_name, (tests, unittest.TestCase), {"folders": release})
 
 
 class Comparison(unittest.TestCase):

@@ -46,6 +46,22 @@ CONFIGS = {
         "repetitions": 4,
         "metrics": ["test_accuracy", "virtual_time_s"],
     },
+    "timed": {
+        "seed": 3,
+        "rounds": 20,
+        "task": {"type": "timing", "parameters": 100000, "step_time": "1 s"},
+        "miners": [{"count": 6, "slowdown": {"type": "lognormal", "sigma": 0.3}}],
+    },
+    "designs": {
+        "base": "timed.json",
+        "axes": [
+            {"pointer": "/miners/0/count", "values": [4, 8]},
+            {"pointer": "/protocol/deadline", "values": ["1 s", "1.7 s", "10 s"]},
+        ],
+        "repetitions": 2,
+        "require": ["lost_share <= 20 %"],
+        "least": "round_s",
+    },
     "load": {"load": "scatter_gather", "actors": 10, "duration": "20 ms"},
     "game": {
         **NETWORK,
@@ -60,6 +76,8 @@ CONFIGS = {
         },
     },
 }
+FIELD = ["--least", "/protocol/deadline=1s,4s", "--require", "lost_share <= 20 %", "--seeds", "2"]
+PLANS = {"field-plan": ["plan", HERE + "timed.json", *FIELD], "design-plan": ["plan", HERE + "designs.json"]}
 COMMANDS = {
     "run": ["run", HERE + "faults.json"],
     "validators": ["run", HERE + "validators.json"],
@@ -71,6 +89,8 @@ COMMANDS = {
     "killed-run": ["run", HERE + "long.json", "--checkpoint-every", "0"],
     "interrupted-run": ["run", HERE + "long.json", "--checkpoint-every", "0"],
     "killed-sweep": ["sweep", HERE + "grid.json"],
+    **PLANS,
+    **{f"interrupted-{name}": command for name, command in PLANS.items()},
 }
 
 
