@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The folder with the results of a run: config.json (resolved), manifest.json, summary.json, rounds.csv, miners.csv,
 /// report.html, and results.csv if the task produces a table. All files are written to a folder `<name>.partial-<k>`
-/// beside it, which is renamed as the last step. A run directory is therefore always complete.
+/// beside it, and published as the last step. A run directory with a summary.json is therefore always complete.
 #pragma once
 
 #include "stakemine/core/owned_folder.hpp"
@@ -32,7 +32,7 @@ class RunDirectory {
   RunDirectory(const RunDirectory&) = delete;
   RunDirectory& operator=(const RunDirectory&) = delete;
 
-  /// \throws UserError if the target exists. With Overwrite::replace, it may be a run directory or an empty folder.
+  /// \throws UserError if the target exists, unless it is an empty folder or, with Overwrite::replace, a run.
   void check_target(Overwrite overwrite);
 
   /// The folder with the files until publish(). Callers may add files of their own, such as a trace.
@@ -43,13 +43,13 @@ class RunDirectory {
   /// \throws RunError if the disk is full or fails.
   void write(const experiment::RunResult& result, std::string_view resolved_config, const Manifest& manifest);
 
-  /// Syncs the partial folder and renames it to the target. Overwrite::replace replaces an old run directory in one
-  /// step if the file system can swap names; otherwise the target is missing for a moment. Files that stakemine did not
-  /// write are moved to the new directory. \return the path of the run directory: the target, or the first free one of
-  /// `<target>-2`, `<target>-3`, … if something else took its name during the run. \throws RunError if renaming fails;
-  /// the result then stays in the partial folder, which the message names.
+  /// Syncs the partial folder and renames it to the target. A target that exists is kept, with its mode, its group and
+  /// the files that stakemine did not write: it receives the new files one by one, summary.json last.
+  /// \return the path of the run directory: the target, or the first free one of `<target>-2`, `<target>-3`, … if
+  /// something else took its name during the run. \throws RunError if a step fails; the result then stays in the
+  /// partial folder, which the message names.
   std::filesystem::path publish();
-  /// After publish(): the folder with those files of the replaced directory that could not be moved to the new one.
+  /// After publish(): the folder with those files of the user that could not get their names in the run directory.
   /// Empty if there are none.
   [[nodiscard]] const std::filesystem::path& left_behind() const noexcept { return left_behind_; }
 
