@@ -103,7 +103,10 @@ class StressVerdicts(unittest.TestCase):
             dropped = cell["mailboxes"]["dropped"]
             self.assertEqual((cell["messages"] + dropped, cell["offered_a_second"]), (100 * senders, 100 * senders))
             self.assertIn(f"dropped is {dropped:,}", text)
-            self.assertEqual("fell behind" in text, (cell["messages_a_second"] + dropped / cell["elapsed_s"]) < 90 * senders)
+            self.assertEqual("fell behind" in text, cell["messages_a_second"] < 90 * senders)
+            self.assertNotIn("latencies grow", text)
+        # One mailbox of 64 places drops most of the last load, and a dropped message was not handled.
+        self.assertIn(f"handled {cell['messages_a_second'] / senders:.1f} % of the offered rate", text)
 
     def test_a_steady_load_achieves_no_more_than_it_offers(self):
         self.assertLessEqual(self.steady("1 s", "--duration", "0.01")[1]["messages_a_second"], 100)

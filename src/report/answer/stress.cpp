@@ -39,11 +39,9 @@ bool has_notable_bounds(const stress::StressCell& cell) {
   return capacity != engine::MailboxOptions{}.capacity || cell.queues->deepest >= capacity;
 }
 
-// Returns the delivered and dropped messages, as a share of those that a steady load should have sent in that time.
+// Returns the rate of handled messages, as a share of the rate that a steady load offers.
 double share_of_offered(const stress::StressCell& cell) {
-  if (cell.interrupted || !cell.offered_a_second || !cell.queues) return 1;
-  const double dropped_a_second = static_cast<double>(cell.queues->dropped) / cell.elapsed_s;
-  return (cell.messages_a_second + dropped_a_second) / *cell.offered_a_second;
+  return cell.interrupted || !cell.offered_a_second || !cell.queues ? 1 : cell.messages_a_second / *cell.offered_a_second;
 }
 
 bool fell_behind(const stress::StressCell& cell) {
@@ -200,9 +198,10 @@ void add_stress_warnings(const StressReport& report, Findings& findings) {
     findings.add_warning("busy_machine", say("the machine is busy or has too few cores: the threads got only {} of the CPU time that they asked for",
                     format_percent(cell->low_cpu_share().value_or(0))));
   if (const StressCell* const cell = first(fell_behind))
-    findings.add_warning("load_fell_behind", say("the load fell behind: {} on {} handled {} of the offered rate, so the latencies grow with the duration",
+    findings.add_warning("load_fell_behind", say("the load fell behind: {} on {} handled {} of the offered rate{}",
                         plural(cell->nodes, "node"), plural(cell->threads, "thread"),
-                        format_percent(share_of_offered(*cell))));
+                        format_percent(share_of_offered(*cell)),
+                        cell->queues->dropped > 0 ? "" : ", so the latencies grow with the duration"));
   if (const StressCell* const cell = first([](const StressCell& one) { return !one.rounding.empty(); }))
     findings.add_warning("rounded_results", say("your results differ by rounding, within the tolerance: {}; an audit or a majority would reject them", cell->rounding));
   if (report.load == "network" && (has_kept_limit("p") || has_kept_limit("longest")))
