@@ -118,9 +118,9 @@ class DesignFindings {
       shown.push_back(path == "cost/per_round" ? "cost/total" : path);  // One cost is enough.
       table.add_column(head_of_metric(metrics[metric]), designs, [&](const auto* one) { return mean(*one, metric); });
     }
-    const std::ptrdiff_t asked = std::ssize(table.heads);
+    const std::size_t asked = table.heads.size();
     add_key_columns(table, rows_of(designs).rows(), shown, study_->currency);
-    table.spare.assign(table.heads.begin() + asked, table.heads.end());
+    add_spare_columns(table, asked, study_->currency);
     table.add_words("result", designs, [&](const study::Design* one) {
       std::string text = study_->fault_of(*one);
       if (text.empty()) text = place_of(*one) < Place::worse ? name_of(place_of(*one)) : study_->verdict_on(*one);

@@ -160,6 +160,13 @@ void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::spa
   }
 }
 
+void add_spare_columns(ResultTable& table, std::size_t asked, std::string_view currency) {
+  table.spare.insert(table.spare.end(), table.heads.begin() + static_cast<std::ptrdiff_t>(asked), table.heads.end());
+  for (const std::string& head : std::span{table.heads}.first(asked)) std::erase(table.spare, head);
+  for (const char* path : {"lost_share", "cost/total"})
+    std::erase(table.spare, with_currency(figure_of(path).label, path, currency));
+}
+
 std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure) {
   std::vector<std::string> harms;
   for (const std::string& path : key_paths({&best, 1})) {

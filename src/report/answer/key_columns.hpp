@@ -47,6 +47,9 @@ struct RowRuns {
 void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::span<const std::string> shown = {},
                      std::string_view currency = {});
 
+/// Lets a narrow terminal omit the columns after the first `asked` ones. Lost work and cost always stay.
+void add_spare_columns(ResultTable& table, std::size_t asked, std::string_view currency);
+
 /// Names the key figures in which the best row is clearly worse than a rival, to end a verdict. It is empty, or such
 /// as ", but success of the attack 97 % (`krum`: 9 %)". \param measure the path by which the row is the best.
 [[nodiscard]] std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure);

@@ -144,9 +144,9 @@ class PlanFindings {
     for (std::size_t i = 0; i < paths_.size(); ++i)
       if (is_first_on_figure(i))
         table.add_column(head_of_figure(paths_[i]), attempts, [&](const PlanAttempt& one) { return mean(one, i); });
-    const std::ptrdiff_t asked = std::ssize(table.heads);
+    const std::size_t asked = table.heads.size();
     add_key_columns(table, rows.rows(), paths_, report_->currency);
-    table.spare.assign(table.heads.begin() + asked, table.heads.end());
+    add_spare_columns(table, asked, report_->currency);
     table.add_words("result", attempts, [&](const PlanAttempt& one) -> std::string {
       if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
       if (is_too_close(one)) return "too close";

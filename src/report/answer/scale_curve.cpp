@@ -95,6 +95,14 @@ std::string title_of_curve(const ScaleReport& report, const ScaleSizes& sizes) {
   return title;
 }
 
+// A saturated coordinator sets the pace, even if each miner computes for longer than it waits in the queue.
+std::string longest_wait(const ScaleSize& size) {
+  constexpr double kSaturated = 0.9;
+  if (size.mean("coordinator/utilisation") >= kSaturated) return "busy coordinator";
+  const auto path = critical_path([&](const std::string& column) { return size.mean("wait_" + column).value_or(0); });
+  return path.empty() ? "" : path.front().name;
+}
+
 // It has a row for each size. Under the wall clock, each number of threads has its own.
 ResultTable curve_table(const ScaleReport& report) {
   const std::size_t threads = std::max<std::size_t>(1, report.network_by_threads.size());
@@ -124,28 +132,22 @@ ResultTable curve_table(const ScaleReport& report) {
   if (report.fits.has_unlike_medians)
     table.add_column("throughput", rows, [&](const ScaleSize& size) { return throughput_text(size, rows); });
   else
-    add("speed_up");
+    add("speed_up", "speed-up over median miner");
   add("parallel_efficiency");
-  const std::ptrdiff_t of_time = std::ssize(table.heads);
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
   for (const std::string& column : report.metrics) {
     const std::string path = path_of_scale_column(column);
-    table.spare.push_back(with_currency(label_of_scale_column(column), path, report.currency));
-    if (std::ranges::count(shown, path) == 0) add(column, table.spare.back());
+    if (std::ranges::count(shown, path) == 0)
+      add(column, with_currency(label_of_scale_column(column), path, report.currency));
   }
+  const std::size_t asked = table.heads.size();
   const std::vector<RowRuns> runs = runs_of_sizes(rows);
   for (const std::string& path : key_paths(runs))
     if (std::ranges::count(shown, path) == 0) add(path);
   add_key_columns(table, runs, shown, report.currency);  // It adds those that summary.csv lacks, such as infinite ones.
-  table.add_words("longest wait", rows, [](const ScaleSize& size) {
-    const auto path = critical_path([&](const std::string& column) { return size.mean("wait_" + column).value_or(0); });
-    return path.empty() ? "" : path.front().name;
-  });
-  table.spare.insert(table.spare.end(), table.heads.begin() + of_time, table.heads.end());
-  table.spare.push_back(figure_of("parallel_efficiency").label);
-  if (report.target || report.fits.kind == study::ScalingKind::strong)  // Otherwise the verdict quotes it.
-    table.spare.emplace_back(report.fits.has_unlike_medians ? "throughput" : "speed-up");
+  table.add_words("longest wait", rows, longest_wait);
+  add_spare_columns(table, asked, report.currency);
   return table;
 }
 
@@ -313,7 +315,7 @@ study::Estimator estimator_of_scale_column(const std::string& column) {
   study::Estimator estimator = estimator_of(path_of_scale_column(column));
   if (std::ranges::count(study::scale_measure_names(), column) + std::ranges::count(study::kProbeWaitColumns, column) >
           0 ||
-      column == "rounds_to_target")
+      column == "rounds_to_target" || column == "wait_retry_s")
     estimator.range.low = 0;
   return estimator;
 }

@@ -137,17 +137,15 @@ class SweepFindings {
         return std::min(own.count, base.count) < one.rows.size() ? "" : difference_to_baseline(shown.back(), own);
       });
     }
-    // The user's metrics matter most, then the harms, and last the other key figures and the ratio.
-    table.spare = table.heads;
-    std::erase(table.spare, "to baseline");
+    // The user's metrics always stay. Of the other columns, the harms matter most, and the ratio least.
+    const std::size_t asked = table.heads.size();
     const std::vector<RowRuns> runs = runs_of(report_, rows);
     if (!is_averaged) add_key_columns(table, runs, shown, judged_.currency());
     for (const std::string& path : key_paths(runs))
       if (figure_of(path).better == Better::lower && path != "round_s") table.spare.push_back(figure_of(path).label);
-    table.spare.insert(table.spare.end(), table.heads.begin(), table.heads.end());
+    add_spare_columns(table, asked, judged_.currency());
+    table.spare.emplace_back("to baseline");
     const std::string ratio = table.spare.emplace_back(ranking_ ? "ratio to best" : "ratio to lowest");
-    std::erase(table.spare, measure_);
-    for (const std::string& axis : result.axes) std::erase(table.spare, axis);
     table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
     table.add_words("result", rows, [&](const Candidate& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();

@@ -89,6 +89,13 @@ function addLearning(id) {
   if (data.quality) addMeasure(capitalised(data.quality_label), data.quality, 'At the end of a run.', ofNetwork(data.quality));
 }
 
+// The speed-up at a parallel efficiency of 100 % is the total computing power, in median miners. Old studies lack it.
+function idealSpeedUp() {
+  const efficiencyAt = (x) => network.parallel_efficiency?.mean[nodes.indexOf(x)];
+  if (!speedUps.every(({x}) => efficiencyAt(x) > 0)) return {name: 'ideal for equal miners', points: curve((x) => x)};
+  return {name: 'ideal: total computing power', points: speedUps.map(({x, y}) => ({x, y: y / efficiencyAt(x)}))};
+}
+
 function addNetwork() {
   const id = addPart('network', 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
   addLearning(id);
@@ -96,9 +103,9 @@ function addNetwork() {
     const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...lawCurves()];
     const limit = known(ofNetwork('hub_limit_speed_up')).filter(({y}) => y > 0).map(({x, y}) => ({x, y}));
     if (limit.length > 1) series.push({name: 'limit set by the coordinator’s link', colour: 'fifth', dash: 'long', symbol: 'none', points: limit});
-    series.push({name: 'linear', colour: 'soft', dash: 'mixed', symbol: 'none', points: grid().map((x) => ({x, y: x}))});
+    series.push({...idealSpeedUp(), colour: 'soft', dash: 'mixed', symbol: 'none'});
     const ends = [speedUps[0], speedUps[speedUps.length - 1]];
-    addNodeChart(id, {title: 'Speed-up', measure: 'speed_up', series, gist: `Work per second, divided by that of the median miner: ${significant(ends[0].y)} with ${nodeCount(ends[0].x)}, ` +
+    addNodeChart(id, {title: 'Speed-up', quantity: 'speed-up over the median miner', measure: 'speed_up', series, gist: `Work per second, divided by that of the median miner: ${significant(ends[0].y)} with ${nodeCount(ends[0].x)}, ` +
         `${significant(ends[1].y)} with ${nodeCount(ends[1].x)}. The bars are 95 % intervals over the seeds (Student’s t).`});
   }
   const times = known(withLosses('round_time_s'));

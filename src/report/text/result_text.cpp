@@ -28,6 +28,13 @@ ResultPart without_columns(ResultPart table, const std::vector<std::string>& hea
   return table;
 }
 
+// The columns that answer a question stay side by side, unless they exceed the width by more than half.
+std::size_t width_for_one_piece(const ResultPart& table, std::size_t width) {
+  for (std::size_t wider = width; !table.spare.empty() && 2 * wider <= 3 * width; ++wider)
+    if (fits_in_one_piece(table.cells(), wider)) return wider;
+  return width;
+}
+
 // Shows each spare column for which there is room, and names the others.
 std::string brief_table_text(const ResultPart& table, std::size_t width) {
   std::vector<std::string> omitted = table.heads;
@@ -37,7 +44,8 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
     std::erase(others, head);
     if (fits_in_one_piece(without_columns(table, others).cells(), width)) omitted = others;
   }
-  return table_text(without_columns(table, omitted), width) +
+  const ResultPart shown = without_columns(table, omitted);
+  return table_text(shown, width_for_one_piece(shown, width)) +
          (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
 }
 
