@@ -24,6 +24,8 @@ stakemine_module(NAME experiment
     run/faulty_network.cpp
     run/feature_memory.cpp
     run/first_event.cpp
+    run/lane_bars.cpp
+    run/lane_recorder.cpp
     run/memory.cpp
     run/memory_watch.cpp
     run/population.cpp

@@ -97,7 +97,7 @@ void Payroll::serialize(Archive& archive) {
   archive.section("payroll");
   ledger_.serialize(archive);
   delegation_.serialize(archive);
-  if (slashing_) slashing_->serialize(archive);
+  if (slashing_) archive(*slashing_, slashed_);
   archive(earned_, stakes_, jailed_until_, needed_stake_, excluded_, effective_stakes_, stake_version_, totals_);
   if (claims_) claims_->serialize(archive);
 }
@@ -129,6 +129,7 @@ void Payroll::slash(const PayrollRound& round) {
     stakes[offence.offender] = std::max(stakes[offence.offender], liable(offence));
   // Only the correlated part is used, because two offences of a holder may reach different withdrawals.
   slashing_->settle(round.round, round.offences, stakes);
+  slashed_.resize(holders_);
   for (const Offence& offence : round.offences) {
     const std::uint32_t offender = offence.offender;
     const std::uint64_t due =
@@ -136,6 +137,7 @@ void Payroll::slash(const PayrollRound& round) {
     const Money slashed = Money{ledger_.stake_unit()} *
                           delegation_.slash(ledger_, offender, due, setup_.slashing->to, least_due(offence));
     totals_.slashed += slashed;
+    slashed_[offender] += static_cast<double>(slashed) / static_cast<double>(ledger_.stake_unit());
     totals_.slashed_by_kind[static_cast<std::size_t>(offence.kind)] += slashed;
     ++totals_.offences_by_kind[static_cast<std::size_t>(offence.kind)];
     if (!jailed_until_.empty()) jailed_until_[offender] = round.round + setup_.slashing->jail_rounds;

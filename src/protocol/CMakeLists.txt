@@ -24,7 +24,7 @@ stakemine_module(NAME protocol
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/trip_log.cpp
-          waits/wait_tally.cpp
+          waits/wait_tally.cpp work/lane_log.cpp
           work/chunk_book.cpp work/chunk_queues.cpp work/dispatch_config.cpp
           work/dispatcher.cpp work/dispatcher_faults.cpp work/dispatcher_sizes.cpp
           work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp

@@ -35,6 +35,7 @@
 #include "protocol/stages/through_tree.hpp"
 #include "protocol/stages/verify_updates.hpp"
 #include "protocol/stages/witness_updates.hpp"
+#include "protocol/work/lane_log.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -178,6 +179,8 @@ RoundPipeline build_pipeline(RunParts& parts) {
   RoundPipeline stages;
   for (const StageEntry& entry : kStages)
     if (entry.is_wanted(parts.setup)) stages.push_back(entry.make(parts));
+  for (std::size_t index = 0; parts.setup.lanes != nullptr && index < stages.size(); ++index)
+    if (stages[index]->name() == "verify_updates") parts.setup.lanes->set_stage_of_checks(index);
   if (parts.setup.tree != nullptr)
     for (auto& each : stages) each = std::make_unique<ThroughTree>(std::move(each), parts);
   if (parts.leadership) hand_to_leader(stages, *parts.leadership);

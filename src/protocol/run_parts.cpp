@@ -156,6 +156,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
   if (divides_unequal_shards(setup, workload)) book.split_ranges_at(workload.shards());
   if (std::ranges::any_of(population.groups, [](const PopulationGroup& group) { return group.host.cores > 1; }))
     book.count_idle_cores();
+  book.log_to(setup.lanes);
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);
   if (const ShardAmounts* const work = unequal_work(workload))

@@ -8,6 +8,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "network/carried_bytes.hpp"
+#include "protocol/work/lane_log.hpp"
 #include "protocol/work/result_merger.hpp"
 #include "protocol/work/presence.hpp"
 #include "protocol/work/shard_lengths.hpp"
@@ -76,7 +77,7 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   if (holders_) holders_->send_changes(*setup_.workload, round.plan, assignments);
   if (!engine::requests_travel(setup_.travelling)) std::ranges::fill(assignments.bytes, 0U);
   if (engine::requests_travel(setup_.travelling) && setup_.clocks != nullptr) leave_out_model(round);
-  if (!observers_.empty()) {
+  if (!observers_.empty() || (setup_.book->lanes() != nullptr && setup_.clocks == nullptr)) {
     assignments.began.assign(assignments.size(), kNever);
     assignments.done.assign(assignments.size(), kNever);
   }
@@ -93,6 +94,8 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   if (setup_.tree != nullptr) begin_round_of_tree(assignments);
   work_.assign(request_.may_end_early() || holders_ || setup_.book->keeps_history() ? assignments.size() : 0, {});
   if (setup_.faults->leader_may_fail()) work_.resize(assignments.size());
+  // A miner with its own clock may begin before the request reaches it, which only `work_` records.
+  if (setup_.clocks != nullptr && setup_.book->lanes() != nullptr) work_.resize(assignments.size());
   return request_;
 }
 
@@ -274,12 +277,32 @@ void WorkExchange::compute_finished(RoundState& round, engine::Context& context)
   });
 }
 
+bool WorkExchange::skips_counted_records() const {
+  return !holders_ && !setup_.is_live && !setup_.book->keeps_history();
+}
+
+// The book gets no records of assignments that simply count, so this makes the few that the lanes need.
+void WorkExchange::log_skipped_records(const RoundState& round, const engine::Responses& responses, LaneLog& lanes) const {
+  const Assignments& assignments = round.assignments;
+  for (const std::size_t i : lanes.begin_batch(assignments)) {
+    if (!skips_counted_records() || responses.arrivals[i] == kNever) continue;
+    Wait wait{.node = miner_of(assignments.actor[i]), .sent = sent_at_, .arrived = responses.arrivals[i]};
+    wait.times = work_.empty() ? WorkTimes{setup_.faults->resumes_at(wait.node, assignments.began[i]), assignments.done[i]}
+                               : work_[i].times;
+    AssignmentRecord record = setup_.faults->judge(wait);
+    for (std::size_t update = assignments.first_update_of(i); update < assignments.end_of(i); ++update) {
+      record.shards = round.plan.shards[update];
+      lanes.add(round, record);
+    }
+  }
+}
+
 void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, Wait wait,
                                     const engine::Responses& responses) {
   const Assignments& assignments = round.assignments;
   OpenAssignment& work = work_[assignment];
   wait.node = miner_of(assignments.actor[assignment]);
-  if (responses.arrivals[assignment] != kNever && !holders_ && !setup_.is_live && !setup_.book->keeps_history()) {
+  if (responses.arrivals[assignment] != kNever && skips_counted_records()) {
     setup_.book->count_effort(wait.node, work.effort, 1);  // It counts, and nobody needs its times.
     return setup_.book->enter_counted(round, assignments.first_update_of(assignment), assignments.end_of(assignment));
   }
@@ -324,12 +347,15 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
 
 void WorkExchange::on_responses(RoundState& round, const engine::Responses& responses, engine::Context& context) {
   const VirtualTime now = context.now();
-  const bool all_count = responses.count == work_.size() && !holders_ && !setup_.is_live && !setup_.book->keeps_history();
+  const bool all_count = responses.count == work_.size() && skips_counted_records();
+  LaneLog* const lanes = setup_.book->lanes();
+  if (lanes != nullptr) log_skipped_records(round, responses, *lanes);
   if (work_.empty() || all_count) setup_.book->enter_all(round);
   const Wait wait = Wait::of(request_, sent_at_, now);
   for (std::size_t assignment = 0; assignment < work_.size(); ++assignment)
     all_count ? setup_.book->count_effort(miner_of(round.assignments.actor[assignment]), work_[assignment].effort, 1)
               : enter_assignment(round, assignment, wait, responses);
+  if (lanes != nullptr) lanes->end_batch();
   if (request_.may_end_early()) compute_finished(round, context);
   round.updates.complete(round.plan);
   if (releases_ != nullptr) deliver_releases(round, responses);

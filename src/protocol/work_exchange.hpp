@@ -58,6 +58,8 @@ class WorkExchange {
 
   /// Why miners get work.
   enum class Reason { round, reassignment, verification };
+  /// Whether the current request repeats shards that were lost.
+  [[nodiscard]] bool is_reassigning() const { return reason_ == Reason::reassignment; }
 
   // The coordinator's side, called on its thread.
   void begin_round(RoundState& round);
@@ -116,6 +118,8 @@ class WorkExchange {
   void compute(RoundState& round, std::size_t assignment) const;
   void compute_finished(RoundState& round, engine::Context& context) const;
   void enter_assignment(RoundState& round, std::size_t assignment, Wait wait, const engine::Responses& responses);
+  [[nodiscard]] bool skips_counted_records() const;
+  void log_skipped_records(const RoundState& round, const engine::Responses& responses, LaneLog& lanes) const;
   void note_leavers(const Assignments& assignments);
   void count_wait_for_leavers(const Assignments& assignments, const engine::Responses& responses, VirtualTime now);
   void deliver_releases(const RoundState& round, const engine::Responses& responses);

@@ -52,6 +52,8 @@ enum ProbeValue : std::size_t {
   kProbeWaits,
   kProbeEfficiency = kProbeWaits + kProbeWaitColumns.size(),  // The journals of 0.7.0 end before this one.
   kProbeStepTime,
+  kProbeRetries,  // The journals of 0.10.0 end before this one.
+  kProbeCoordinatorUse,
   kProbeEnd
 };
 
@@ -140,7 +142,9 @@ std::optional<double> scale_figure(const TrialRecord& record, std::string_view n
                                                    {"useful_shards", kProbeUsefulShards},
                                                    {"useful_flop", kProbeUsefulFlop},
                                                    {"parallel_efficiency", kProbeEfficiency},
-                                                   {"step_time_s", kProbeStepTime}};
+                                                   {"step_time_s", kProbeStepTime},
+                                                   {"wait_retry_s", kProbeRetries},
+                                                   {"coordinator/utilisation", kProbeCoordinatorUse}};
     for (std::size_t i = 0; i < kScaleMeasures; ++i) places[scale_measure_names()[i]] = i;
     for (std::size_t i = 0; i < kProbeWaitColumns.size(); ++i) places[kProbeWaitColumns[i]] = kProbeWaits + i;
     return places;
@@ -187,7 +191,9 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
   values[kProbeEfficiency] = summary.parallel_efficiency;
   values[kProbeStepTime] = summary.step_time_s;
   append_target_values(result, study, values);
+  if (summary.coordinator) values[kProbeCoordinatorUse] = summary.coordinator->utilisation;
   if (!summary.waits) return;
+  values[kProbeRetries] = summary.waits->retry_s / rounds;
   std::size_t place = kProbeWaits;
   for (const double time_s : summary.waits->times_s) values[place++] = time_s / rounds;
   for (const double time_s : {summary.waits->absent_s, summary.waits->hub_s}) values[place++] = time_s / rounds;

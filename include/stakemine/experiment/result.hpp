@@ -13,6 +13,7 @@
 #include "stakemine/experiment/region_report.hpp"
 #include "stakemine/experiment/run_notes.hpp"
 #include "stakemine/experiment/stop_report.hpp"
+#include "stakemine/experiment/timeline.hpp"
 #include "stakemine/experiment/tree_report.hpp"
 #include "stakemine/experiment/wait_report.hpp"
 #include "stakemine/incentive/fairness.hpp"
@@ -71,6 +72,7 @@ struct MinerTable {
   std::vector<std::uint32_t> place{};      ///< [n] index into place_names; empty without places
   std::vector<double> path_latency_s{};    ///< [n] from the hub, with its own link; empty without a graph
   std::vector<double> upload_bps{};        ///< [n] empty unless the config names a direction
+  std::vector<double> slashed{};           ///< [n] in tokens, including delegated stake; empty if nothing was slashed
 
   [[nodiscard]] std::size_t size() const { return group.size(); }
 };
@@ -285,27 +287,6 @@ struct RoundTimeReport {
     archive(rounds, assignment_s, compute_s, result_s, waiting_s, lost_s, first_s, half_s, nine_tenths_s, last_s);
     archive(paused_s);
   }
-};
-
-/// A miner's times in the round that the report page shows, in seconds since the round began. Absent if it did not get
-/// that far.
-struct TimelineRow {
-  MinerIndex miner = 0;
-  std::optional<double> began_s, done_s, arrived_s;
-  std::optional<double> paused_s{};  ///< while it had work to compute; absent without a pause
-
-  void serialize(Archive& archive) { archive(miner, began_s, done_s, arrived_s, paused_s); }
-};
-
-/// The first request of the slowest round.
-struct Timeline {
-  Round round = 0;
-  double duration_s = 0;
-  std::vector<TimelineRow> rows;   ///< at most 40 evenly spaced miners, and those that the round waited for
-  std::vector<double> arrivals_s;  ///< arrival times of at most 200 updates, evenly spaced among all, ascending
-  std::uint64_t asked = 0, arrived = 0;
-
-  void serialize(Archive& archive) { archive(round, duration_s, rows, arrivals_s, asked, arrived); }
 };
 
 /// A comparison run without some or all kinds of faults.

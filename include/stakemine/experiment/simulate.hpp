@@ -58,6 +58,7 @@ struct SimulateOptions {
   std::optional<Round> last_round = {};
   protocol::HistoryObserver* history = nullptr;  ///< main run only; its times are not scaled by delay_scale; may be null
   protocol::Recording* recording = nullptr;      ///< for stress::run_network(); main run only
+  bool records_lanes = false;                    ///< whether the timeline gets its lanes; no effect on other results
 };
 
 /// Runs the config. With the virtual clock, the result depends only on the config, except for measured real times. Uses

@@ -54,6 +54,7 @@ struct WaitReport {
   std::uint64_t deepest_queue = 0;
   std::vector<WaitCause> causes{};  ///< the longest first; their shares add up to 1
   SlowestRound slowest{};
+  double retry_s = 0;  ///< the part of `compute_s` that was spent on shards whose earlier attempt had failed
 };
 
 }  // namespace stakemine::experiment

@@ -125,6 +125,8 @@ class Payroll {
   [[nodiscard]] std::span<const std::uint64_t> earned() const;
   /// [n] the part of earned() that is still locked; empty without vesting. O(n).
   [[nodiscard]] std::vector<std::uint64_t> locked() const;
+  /// [n] the own and delegated stake that each holder has lost by offences, in units of stake; empty without offences.
+  [[nodiscard]] std::span<const double> slashed() const { return slashed_; }
   /// [n] own and delegated stake of each holder, in units of stake.
   [[nodiscard]] std::span<const std::uint64_t> stakes() const;
   /// [n], or empty if nobody is excluded: 1 for holders that get no work and whose stake does not count from now on.
@@ -169,6 +171,7 @@ class Payroll {
   std::vector<std::uint64_t> effective_stakes_;
   std::uint64_t stake_version_ = 0;
   PayrollTotals totals_;
+  std::vector<double> slashed_;
 };
 
 }  // namespace stakemine::incentive

@@ -41,6 +41,7 @@ class TreeNetwork;
 
 namespace stakemine::protocol {
 
+class LaneLog;
 struct MessageTally;
 struct RealTime;
 class Recording;
@@ -101,6 +102,7 @@ struct ProtocolSetup {
   const QueueTimes* queue_times = nullptr;  ///< to tell whether the coordinator has delayed a node; may be null
   std::function<const network::Network*()> links{};  ///< returns null under the wall clock; may be null
   config::Choice<stake::AllocationPolicy> allocation_policy{};  ///< each run makes its own; may be absent
+  LaneLog* lanes = nullptr;                                     ///< set by the library; may be null
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

@@ -63,11 +63,12 @@ struct RoundWaits {
   std::uint64_t deepest_queue = 0;             ///< the most messages that waited for the coordinator
   std::optional<MinerIndex> straggler{};       ///< whose update arrived a fifth of the round after all others
   std::optional<std::uint32_t> cut{};  ///< that caused the longest timeout, as in network::FirstCut
+  double retry_s = 0;                  ///< the part of `compute_s` for shards whose earlier attempt had failed
 
   [[nodiscard]] WaitPart& operator[](WaitKind kind) { return parts[static_cast<std::size_t>(kind)]; }
   [[nodiscard]] const WaitPart& operator[](WaitKind kind) const { return parts[static_cast<std::size_t>(kind)]; }
   void serialize(Archive& archive) {
-    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler, cut);
+    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler, cut, retry_s);
     for (WaitPart& part : parts) archive(part);
   }
 };

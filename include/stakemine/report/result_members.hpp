@@ -442,25 +442,6 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
 }
 
 template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::TimelineRow>& row) {
-  io("miner", row.miner);
-  io("began_s", row.began_s);
-  io("done_s", row.done_s);
-  io("arrived_s", row.arrived_s);
-  io("paused_s", row.paused_s);
-}
-
-template <class Io>
-void members_of(Io& io, typename Io::template Of<experiment::Timeline>& timeline) {
-  io("round", timeline.round);
-  io("duration_s", timeline.duration_s);
-  io("asked", timeline.asked);
-  io("arrived", timeline.arrived);
-  io("rows", timeline.rows);
-  io("arrivals_s", timeline.arrivals_s);
-}
-
-template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::Phase>& phase) {
   io("name", phase.name);
   io("wall_s", phase.wall_s);

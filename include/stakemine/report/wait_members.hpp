@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Lists the members of "waits" in summary.json (members_io.hpp).
+/// Lists the members of "waits" in summary.json, and those of timeline.json (members_io.hpp).
 #pragma once
 
+#include "stakemine/experiment/timeline.hpp"
 #include "stakemine/experiment/wait_report.hpp"
 
 #include <cstddef>
@@ -38,10 +39,46 @@ template <class Io>
 void members_of(Io& io, typename Io::template Of<experiment::WaitReport>& waits) {
   wait_times_of(io, waits.times_s);
   io("absent_s", waits.absent_s);
+  io("retry_s", waits.retry_s);
   io("hub_s", waits.hub_s);
   io("deepest_queue", waits.deepest_queue);
   io("causes", waits.causes);
   io("slowest", waits.slowest);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::Lane>& lane) {
+  io("miner", lane.miner);
+  io("stake_share", lane.stake_share);
+  io("is_awaited", lane.is_awaited);
+  io("is_partial", lane.is_partial);
+  io("activity", lane.activity);
+  io("from_s", lane.from_s);
+  io("until_s", lane.until_s);
+  io("busy", lane.busy);
+  io("parts", lane.parts);
+  io("first_shard", lane.first_shard);
+  io("shards", lane.shards);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::TimelineRow>& row) {
+  io("miner", row.miner);
+  io("began_s", row.began_s);
+  io("done_s", row.done_s);
+  io("arrived_s", row.arrived_s);
+  io("paused_s", row.paused_s);
+}
+
+template <class Io>
+void members_of(Io& io, typename Io::template Of<experiment::Timeline>& timeline) {
+  io("round", timeline.round);
+  io("duration_s", timeline.duration_s);
+  io("asked", timeline.asked);
+  io("arrived", timeline.arrived);
+  io("rows", timeline.rows);
+  io("arrivals_s", timeline.arrivals_s);
+  io.unless_empty("lanes", timeline.lanes);
 }
 
 }  // namespace stakemine::report

@@ -105,6 +105,8 @@ std::vector<tasks::MemoryNeed> with_reserve(std::vector<tasks::MemoryNeed> needs
   // The latest checkpoint stays in memory if it is small.
   const double checkpoint = std::min<double>(RunKeeper::kMostBytesInMemory, state_bytes);
   add("/miners", checkpoint);
+  constexpr double kLaneLogBytes = 32e6;  // The limits of protocol::LaneLog allow so much.
+  if (config.protocol.dispatch) add("/protocol/dispatch", kLaneLogBytes);
   add("/report", comparison_bytes(config, task, checkpoint));
   if (!config.incentives.delegation.empty())
     add("/incentives/delegation", kPoolReserveBytes * static_cast<double>(config.miner_count()) +

@@ -15,6 +15,10 @@
 #include <string>
 #include <vector>
 
+namespace stakemine::protocol {
+class LaneLog;
+}
+
 namespace stakemine::experiment {
 
 /// Everything that is built from a config before it runs.
@@ -67,6 +71,7 @@ struct NetworkRun : protocol::RunOutcome {
   double imbalance_of_aggregators = 1;
   std::optional<std::uint64_t> messages_of_aggregators;
   std::optional<LengthReport> lengths;         ///< as in the summary
+  std::vector<double> slashed{};               ///< as from Payroll::slashed()
   double absent_s = 0;                         ///< with prices: the sum of the times for which miners had left
   std::vector<std::uint64_t> bytes_to_nodes, bytes_from_nodes;  ///< as Network::bytes_of_nodes() counts them
   LinkLoad busiest_link, upload_link;                           ///< the busiest with all messages, and with uploads
@@ -95,7 +100,8 @@ void check_run(const Network& network);
 /// Runs the network. If the run is interrupted after its start, returns the finished rounds. \param name identifies the
 /// run's checkpoints. \throws Interrupted if it is interrupted before its start. \throws RunError if not a single round
 /// was possible.
-[[nodiscard]] NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name);
+[[nodiscard]] NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name,
+                                     protocol::LaneLog* lanes = nullptr);
 /// Runs the network and summarises the run, without any baselines.
 [[nodiscard]] RunResult run_once(const Network& network, const SimulateOptions& options, const std::string& name);
 /// As in variants.hpp. \param loaded the config's task if it has already loaded its data with the config's seed, or

@@ -29,7 +29,14 @@ RoundTimes::RoundTimes(const ExperimentConfig& config) : config_(config) {
   step_ = (config.rounds + rounds - 1) / rounds;
 }
 
+protocol::LaneLog* RoundTimes::record_lanes(const protocol::Population& population) {
+  if (config_.runtime.clock == Clock::wall || config_.protocol.is_asynchronous() || config_.miner_count() > kMaxMiners)
+    return nullptr;
+  return &lanes_.emplace(config_, population.stake).log();
+}
+
 void RoundTimes::run_begins(const protocol::RunInfo& run) {
+  outages_ = run.availability;
   const auto pauses = [](const network::ChurnConfig& churn) { return churn.effect == network::WhenDown::pause; };
   if (std::ranges::any_of(config_.faults.churn, pauses)) availability_ = run.availability;
   // With clocks of their own, miners also compute before and after the request for their updates.
@@ -61,9 +68,24 @@ void RoundTimes::request_ended(const protocol::EndedRequest& request) {
 void RoundTimes::round_finished(const protocol::RoundRecord& record) {
   static const protocol::MetricId kDuration{"duration_s"};
   waits_.add(record.waits, record.metrics[kDuration].value_or(0));
-  if (waits_.slowest_round != record.round) return;
-  timeline_.reset();
-  if (request_.round == record.round) make_timeline(record.waits);
+  if (waits_.slowest_round == record.round) {
+    timeline_.reset();
+    if (request_.round == record.round) make_timeline(record.waits);
+    if (lanes_) add_lanes(record);
+  }
+  if (lanes_) lanes_->log().clear();
+}
+
+void RoundTimes::add_lanes(const protocol::RoundRecord& record) {
+  std::vector<Lane> lanes = lanes_->lanes(record, outages_);
+  if (lanes.empty()) return;
+  if (!timeline_) {
+    timeline_.emplace().round = record.round;
+    timeline_->duration_s = waits_.slowest_s;
+    timeline_->asked = static_cast<std::uint64_t>(record["participants"].value_or(0));
+    timeline_->arrived = static_cast<std::uint64_t>(record["results"].value_or(0));
+  }
+  timeline_->lanes = std::move(lanes);
 }
 
 void RoundTimes::serialize(Archive& archive) {

@@ -7,6 +7,7 @@
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
+#include "experiment/run/lane_recorder.hpp"
 #include "experiment/run/wait_totals.hpp"
 
 #include <optional>
@@ -17,6 +18,8 @@ namespace stakemine::experiment {
 class RoundTimes final : public protocol::WorkObserver, public protocol::RoundObserver {
  public:
   explicit RoundTimes(const ExperimentConfig& config);
+  /// Adds lanes to the timeline. Returns the log that the run must fill, or null if this kind of run has no lanes.
+  [[nodiscard]] protocol::LaneLog* record_lanes(const protocol::Population& population);
 
   void run_begins(const protocol::RunInfo& run) override;
   [[nodiscard]] bool observes(Round round) override;
@@ -48,9 +51,12 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
   [[nodiscard]] Duration paused(engine::ActorId actor, VirtualTime sent, const network::Outage& work) const;
   void add(const protocol::EndedRequest& request);
   void make_timeline(const protocol::RoundWaits& waits);
+  void add_lanes(const protocol::RoundRecord& record);
 
   const ExperimentConfig& config_;
   network::Availability* availability_ = nullptr;  // null without pauses
+  const network::Availability* outages_ = nullptr;  // null without churn
+  std::optional<LaneRecorder> lanes_;
   bool sees_miners_ = false;
   Round step_ = 1;
   std::uint64_t miners_ = 0;               // number of assignments over all sampled rounds

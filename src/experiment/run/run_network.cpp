@@ -313,7 +313,8 @@ void check_run(const Network& network) {
   check_deadlines(config, parts.consensus.get(), *links);
 }
 
-NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name) {
+NetworkRun run_network(const Network& network, const SimulateOptions& options, const std::string& name,
+                       protocol::LaneLog* lanes) {
   const ExperimentConfig& config = network.config;
   const protocol::Population& population = network.population;
   const std::shared_ptr<void> scope = begin_run(config);
@@ -336,6 +337,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.ring_faults = &faulty.faults_by_request();
   setup.messages = faulty.of_messages();
   setup.history = options.history;
+  setup.lanes = lanes;
   setup.take_broken_bytes = [&faulty](VirtualTime now) { return faulty.take_broken_bytes(now); };
   std::shared_ptr<network::Network> links;  // The wall clock has none.
   setup.links = [&links] { return links.get(); };
@@ -411,6 +413,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   for (const protocol::ValidatorGroup& group : parts.validators.groups) run.rating_methods.push_back(group.evaluation);
   run.holders = report_holders(population, run);
   run.delegation = report_delegation(config, population, *run.payroll);
+  run.slashed.assign(run.payroll->slashed().begin(), run.payroll->slashed().end());
   run.payroll = nullptr;  // it ends with the protocol
   run.parameters.assign(parts.workload->parameters().begin(), parts.workload->parameters().end());
   run.results_table = parts.workload->results();

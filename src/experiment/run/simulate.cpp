@@ -131,7 +131,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
     watched.work_observers.push_back(&regions);
     watched.history = regions.before(options.history);
   }
-  NetworkRun run = run_network(network, watched, name);
+  NetworkRun run = run_network(network, watched, name, options.records_lanes ? times.record_lanes(network.population) : nullptr);
   RunResult result;
   result.phases = phases_of(run, seconds_since(began));
   result.privacy_account = account_after(network, run);

@@ -90,7 +90,7 @@ struct WaitTotals {
 
   Round rounds = 0;
   WaitTimes times_s{};
-  double hub_s = 0;
+  double hub_s = 0, retry_s = 0;
   std::uint64_t deepest_queue = 0;
   std::array<OfSource, kWaitSourceNames.size()> sources{};
   LongestWaits<std::string> links;

@@ -19,6 +19,7 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
   add("round_s", round_s(summary));
   add("lost_share", lost_share(summary));
   add("destroyed_work", summary.destroyed_work.value_or(0));
+  if (summary.verification) add("verification/error_rate", summary.verification->error_rate);
   if (summary.attack) add("attack/targeted_success_rate", summary.attack->targeted_success_rate);
   if (summary.quorum) add("quorum/forged", static_cast<double>(summary.quorum->forged));
   if (summary.quorum && summary.quorum->has_leaders)

@@ -17,6 +17,7 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "round_s",
                                       "lost_share",
                                       "destroyed_work",
+                                      "verification/error_rate",
                                       "attack/targeted_success_rate",
                                       "quorum/forged",
                                       "quorum/forgeries_committed",
@@ -25,8 +26,9 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "attack/reward_share",
                                       "cost/total"};
 
-/// Returns the round time, and whichever apply of quality, lost work, an attack's success, forged rounds, epsilon, the
-/// attackers' pay, and cost. A run without a finished round has none. The quality of a diverged model is not a number.
+/// Returns the round time, and whichever apply of quality, lost work, accepted wrong work, an attack's success, forged
+/// rounds, epsilon, the attackers' pay, and cost. A run without a finished round has none.
+/// The quality of a diverged model is not a number.
 [[nodiscard]] std::vector<KeyFigure> key_figures_of(const Summary& summary);
 
 /// Whether the figure says only that a rare harm did not occur. A table omits a column that has nothing else.

@@ -26,13 +26,21 @@ LoadImbalance parts_of_imbalance(const RunResult& result) {
   return {.mismatch = mismatch_s * share_of_second, .rounding = rounding_s * share_of_second};
 }
 
+bool has_rounded_quotas(const Summary& summary) {
+  constexpr double kLeastShards = 1e-6;
+  return summary.work_largest_deviation > kLeastShards;
+}
+
 void warn_of_rounding(const ExperimentConfig& config, RunResult& result) {
   const std::vector<double>& quotas = result.miners.quota;
-  const bool may_round_better = !config.allocation_or_default().rule.is<stake::Dhondt>() &&
+  const bool is_of_lengths = result.summary.lengths && !has_rounded_quotas(result.summary);
+  const bool may_round_better = !is_of_lengths && !config.allocation_or_default().rule.is<stake::Dhondt>() &&
                                 std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
   std::string text = fmt::format(
-      "rounding to whole shards costs {}{:.0f} % of the time, because all wait for a miner that has more than its "
+      "{} {}{:.0f} % of the time, because all wait for a miner that has more than its "
       "exact share; {}{}",
+      result.summary.lengths ? std::string{cause_of_inexact_shares(result.summary)} + " cost"
+                             : "rounding to whole shards costs",
       result.summary.imbalance->rounding > 0.995 ? "over " : "",
       std::min(99.0, 100 * result.summary.imbalance->rounding),
       may_round_better ? R"(set /allocation/type to "dhondt", which gives the smallest miners no work, or )" : "",
@@ -51,6 +59,11 @@ bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary
 }
 
 }  // namespace
+
+const char* cause_of_inexact_shares(const Summary& summary) {
+  if (!summary.lengths) return "rounding";
+  return has_rounded_quotas(summary) ? "rounding and unequal shard lengths" : "unequal shard lengths";
+}
 
 void report_imbalance(const ExperimentConfig& config, RunResult& result) {
   constexpr double kMuchRounding = 1.0 / 3;

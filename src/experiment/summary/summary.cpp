@@ -51,6 +51,10 @@ MinerTable miner_table(const protocol::Population& population, NetworkRun& run) 
   table.compute_s = std::move(run.compute_s);
   table.reward = run.rewards;
   table.vesting = std::move(run.vesting);
+  if (run.flows.slashed > 0) {
+    const double units_of_token = std::pow(10.0, population.stake.decimals);
+    for (MinerIndex miner = 0; miner < population.size(); ++miner) table.slashed.push_back(run.slashed[miner] / units_of_token);
+  }
   if (!run.stakes_at_end.empty()) {
     const stake::StakeTable at_end{run.stakes_at_end, population.stake.decimals};
     for (MinerIndex miner = 0; miner < population.size(); ++miner) table.stake_at_end.push_back(at_end.tokens(miner));

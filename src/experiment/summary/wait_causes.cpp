@@ -220,7 +220,8 @@ std::optional<WaitReport> report_waits(const RoundTimes& times, const Network& n
                     .absent_s = totals[WaitSource::absence].time_s,
                     .hub_s = totals.hub_s,
                     .deepest_queue = rounds.deepest_queue,
-                    .slowest = report_slowest_round(rounds, result.totals["duration_s"].sum.value(), causes)};
+                    .slowest = report_slowest_round(rounds, result.totals["duration_s"].sum.value(), causes),
+                    .retry_s = totals.retry_s};
   for (std::size_t index = 0; index < totals.sources.size(); ++index)
     if (totals.sources.at(index).time_s > 0) report.causes.push_back(causes.of(totals, static_cast<WaitSource>(index)));
   std::ranges::stable_sort(report.causes, std::greater{}, &WaitCause::time_s);

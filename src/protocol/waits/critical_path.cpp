@@ -11,6 +11,7 @@
 #include "protocol/transport/virtual_carrier.hpp"
 #include "protocol/waits/full_links.hpp"
 #include "protocol/waits/trip_chain.hpp"
+#include "protocol/work/lane_log.hpp"
 
 #include <tuple>
 #include <utility>
@@ -80,7 +81,7 @@ void CriticalPath::complete(Trip& trip) {
 }
 
 void CriticalPath::add_assignment(const Trip& trip) {
-  add_trip(trip);
+  complete(trips_.add(trip));
   of_assignment_.begin(trip.sent);
   TripDivider{parts_, of_assignment_, trips_.back(), {}}.add_until(std::min(trip.returned, trip.ended));
   of_assignment_.extend({WaitKind::coordinator, trip.ended});
@@ -173,6 +174,7 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
   if (request.asks_for_updates) {
     const AssignedWork work = assigned_work(round.plan, round.assignments, target, parts_.workload);
     tally_.add_work(work.miner, work.shards, work.flops);
+    if (parts_.setup.lanes != nullptr) parts_.setup.lanes->note_awaited(work.miner);
   }
   std::vector<LinkWait> delays;
   const TripDivider::Options options{
@@ -204,11 +206,14 @@ void CriticalPath::follow_trips() {
   const TripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays};
   const bool may_be_absent = parts_.setup.real_time == nullptr || parts_.setup.availability != nullptr;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
+  const FailedShards failed{std::exchange(failures_, {})};
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
     const Trip trip = trips_[link.trip];
     if (may_be_absent) tally_.extend_without_miners(trip.sent);
     restore_pause(trip);
+    const Duration before = tally_.computing();
     TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
+    if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - before);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
   }
   if (!delays.empty()) {
@@ -233,9 +238,12 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   const std::uint64_t kind = request.tag & kStageTag;
   if (request.conversation != nullptr) {
     note_lag_of_last_trip();
+    if (parts_.setup.lanes != nullptr && !trips_.empty()) parts_.setup.lanes->note_awaited(trips_.back().miner);
     follow_trips();
   } else if (asks_miners_) {
+    const Duration before = tally_.computing();
     follow_target(round, responses, now);
+    if (request.asks_for_updates && parts_.exchange.is_reassigning()) tally_.count_retry(tally_.computing() - before);
     constexpr std::size_t kMostKeptVisits = 100'000;
     if (visits_.size() > kMostKeptVisits) visits_ = std::vector<Visit>();  // Other stages can use this memory.
   } else if (!request.targets.empty() || kind == kVoteTag || kind == kRatingTag) {

@@ -5,6 +5,7 @@
 
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/waits/failed_shards.hpp"
 #include "protocol/waits/trip_log.hpp"
 
 #include <algorithm>
@@ -42,7 +43,10 @@ class CriticalPath {
   /// From now on, a miner may have several trips at once. Call it in each round.
   void allow_several_trips();
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
-  void add_trip(const Trip& trip) { complete(trips_.add(trip)); }
+  void add_trip(const Trip& trip) {
+    if (!trip.has_arrived) failures_.push_back({trip.shards, trip.ended});
+    complete(trips_.add(trip));
+  }
   /// The same for an asynchronous assignment, which the observers also get as a whole.
   void add_assignment(const Trip& trip);
   /// The last of these trips has completed an asynchronous round.
@@ -80,6 +84,7 @@ class CriticalPath {
   WaitTally tally_, of_assignment_;
   Round round_ = 0;  // of the tally
   TripLog trips_;
+  std::vector<FailedShards::Failure> failures_;  // among the chunks in `trips_`
   bool has_several_trips_ = false;
   std::vector<Stretch> proposed_;
   std::vector<Duration> waits_for_threads_;  // [miners]; empty in virtual time

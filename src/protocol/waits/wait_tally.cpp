@@ -12,13 +12,14 @@ void WaitTally::begin(VirtualTime now) {
   waits_ = {};
   shares_.clear();
   links_.clear();
-  absent_ = longest_timeout_ = {};
+  absent_ = longest_timeout_ = computing_ = retries_ = {};
 }
 
 void WaitTally::extend(const Stretch& stretch) {
   if (stretch.until <= covered_) return;
   if (stretch.miner) add_lag(*stretch.miner, stretch.lag);
   const Share share{{stretch.kind, stretch.miner}, stretch.until - std::exchange(covered_, stretch.until)};
+  if (stretch.kind == WaitKind::compute) computing_ += share.time;
   if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
     longest_timeout_ = share.time;
     waits_.missing = stretch.missing;
@@ -77,6 +78,7 @@ RoundWaits WaitTally::finish(double factor) {
     part.miner_s = part.miner ? factor * seconds(time) : 0;
   }
   waits_.absent_s = factor * seconds(absent_);
+  waits_.retry_s = factor * seconds(retries_);
   if (!links_.empty())
     waits_.link = std::ranges::max_element(links_, {}, [](const auto& one) { return one.second; })->first;
   return std::exchange(waits_, {});

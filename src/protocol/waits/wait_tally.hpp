@@ -37,6 +37,10 @@ class WaitTally {
   void extend_on_link(std::string link, VirtualTime until);
   /// Gives its link to some time that extend() has added as `shared_link`.
   void name_link(std::string link, Duration time);
+  /// Of all computing so far.
+  [[nodiscard]] Duration computing() const { return computing_; }
+  /// So much of that computing was for retries.
+  void count_retry(Duration time) { retries_ += time; }
   /// Adds an assignment to the path. The last one has ended the collection.
   void add_work(MinerIndex miner, std::uint64_t shards, double flop);
   /// In one wait of the round, this miner has responded so long after all others.
@@ -56,7 +60,7 @@ class WaitTally {
   std::vector<Share> shares_;
   std::vector<std::pair<std::string, Duration>> links_;
   std::map<MinerIndex, Duration> lags_;
-  Duration absent_{}, longest_timeout_{};
+  Duration absent_{}, longest_timeout_{}, computing_{}, retries_{};
 };
 
 }  // namespace stakemine::protocol

@@ -72,6 +72,10 @@ class NodeFaults {
   [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const {
     return nodes_ == nullptr ? kNever : nodes_->fails_at(node, from);
   }
+  /// The end of the pause that the node is in; `time` if there is none.
+  [[nodiscard]] VirtualTime resumes_at(std::uint32_t node, VirtualTime time) const {
+    return nodes_ == nullptr ? time : nodes_->after_pauses(node, time, {});
+  }
 
   [[nodiscard]] bool spends_time() const { return spends_time_; }
 

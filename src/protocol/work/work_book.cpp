@@ -4,6 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/tree_sum.hpp"
 
+#include "protocol/work/lane_log.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -41,6 +43,7 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
     excuse(record.miner);
   }
   if (keeps_history()) records_.push_back(record);
+  if (lanes_ != nullptr) lanes_->add(round, record);
   if (downtime_ == nullptr) return;
   downtime_->count_asked(record.miner, shards);
   if (record.is_missed) downtime_->count_missed(record.miner, shards);
@@ -75,6 +78,7 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
   if (revision.outcome == WorkOutcome::lost || revision.outcome == WorkOutcome::not_needed) excuse(miner);
   if (revision.outcome == WorkOutcome::rejected) tell_rejection_(miner);
+  if (lanes_ != nullptr) lanes_->revise(miner, shards, revision);
   if (!keeps_history()) return;
   for (; indexed_ < records_.size(); ++indexed_)
     by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
@@ -85,10 +89,14 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   });
   STAKEMINE_ASSERT(found != last, "only counted work is revised");
   AssignmentRecord& record = records_[found->second];
-  record.outcome = revision.outcome;
   record.is_missed = is_missed;
-  record.arrived = std::max(record.done, revision.arrived.value_or(record.arrived));
-  record.ended = std::max(record.done, revision.ended.value_or(record.ended));
+  revision.apply_to(record);
+}
+
+void WorkBook::Revision::apply_to(AssignmentRecord& record) const {
+  record.outcome = outcome;
+  record.arrived = std::max(record.done, arrived.value_or(record.arrived));
+  record.ended = std::max(record.done, ended.value_or(record.ended));
 }
 
 void WorkBook::screen(const RoundState& round) {
@@ -101,6 +109,7 @@ void WorkBook::screen(const RoundState& round) {
   }
   std::sort(refused.begin(), refused.end());
   useful_.reject(refused);
+  if (lanes_ != nullptr && !refused.empty()) lanes_->screen(refused);
   for (AssignmentRecord& record : records_)
     if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
       record.outcome = WorkOutcome::rejected;
@@ -109,6 +118,7 @@ void WorkBook::screen(const RoundState& round) {
 void WorkBook::lose_round(RoundState& round) {
   screen(round);
   useful_.discard_round();
+  if (lanes_ != nullptr) lanes_->lose_round();
   of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
   std::ranges::fill(round.accepted_work, 0U);
   if (paid_lengths_) paid_lengths_->clear();

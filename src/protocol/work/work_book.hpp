@@ -17,6 +17,8 @@
 
 namespace stakemine::protocol {
 
+class LaneLog;
+
 /// The computing that an assignment asks of its miner.
 struct Effort {
   double compute_s = 0;
@@ -58,6 +60,9 @@ class WorkBook {
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr; }
   /// From here on, the scheduler gets the records too. It must outlive this.
   void show_to(HistoryObserver& scheduler) { scheduler_ = &scheduler; }
+  /// From here on, the log gets the records and their revisions. \param lanes may be null, and must outlive this.
+  void log_to(LaneLog* lanes) { lanes_ = lanes; }
+  [[nodiscard]] LaneLog* lanes() const { return lanes_; }
   /// From here on, this function learns whose work is rejected.
   void on_rejection(std::function<void(MinerIndex)> tell) { tell_rejection_ = std::move(tell); }
   /// From here on, a range that continues at shard 0 has two records in the history. \param shards of a round.
@@ -73,6 +78,8 @@ class WorkBook {
   struct Revision {
     WorkOutcome outcome = WorkOutcome::rejected;
     std::optional<VirtualTime> arrived{}, ended{};  ///< absent: as before
+
+    void apply_to(AssignmentRecord& record) const;
   };
   /// \param update in the round's plan, before the updates of a miner are merged.
   void revise(RoundState& round, std::size_t update, const Revision& revision);
@@ -102,6 +109,7 @@ class WorkBook {
   Downtime* downtime_;
   HistoryObserver* history_;
   HistoryObserver* scheduler_ = nullptr;
+  LaneLog* lanes_ = nullptr;
   std::function<void(MinerIndex)> tell_rejection_ = [](MinerIndex) {};
   std::optional<std::uint64_t> wraps_at_;
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end

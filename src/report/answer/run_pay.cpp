@@ -20,12 +20,14 @@ struct ShareHolder {
   std::size_t index = 0;
   std::uint64_t miners = 0;
   std::array<double, 3> amounts{};  // stake, work and pay
+  double slashed = 0;
 
   void add(const experiment::MinerTable& table, std::size_t miner) {
     const auto cell = [&](const auto& column) {
       return miner < column.size() ? static_cast<double>(column[miner]) : 0;
     };
     ++miners;
+    slashed += cell(table.slashed);
     amounts = {amounts[0] + cell(table.stake), amounts[1] + cell(table.shards_done), amounts[2] + cell(table.reward)};
   }
 };
@@ -42,6 +44,11 @@ std::vector<std::size_t> listed_holders(const std::vector<double>& stakes, std::
     if (!are_few && listed.size() > most) listed.pop_back();
   }
   return listed;
+}
+
+// The base is the row's initial stake. With compounded rewards, the share can exceed 100 %.
+std::string slashed_share(const ShareHolder& row) {
+  return row.amounts[0] > 0 ? format_percent(row.slashed / row.amounts[0]) : "";
 }
 
 ResultTable shares_table(const JudgedRun& run) {
@@ -105,6 +112,7 @@ ResultTable shares_table(const JudgedRun& run) {
                                 {figure_in_table("miners.csv", columns.at(column), own, 0, ""), mean});
         });
   }
+  if (all.slashed > 0) table.add_column("stake slashed", rows, slashed_share);
   return table;
 }
 

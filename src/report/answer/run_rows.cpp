@@ -3,6 +3,7 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/load_imbalance.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/answer/wait_words.hpp"
@@ -69,8 +70,8 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
   findings.add("time", of_time, run.at("parallel_efficiency"), "parallel efficiency");
   if (const auto& lost = summary.imbalance; lost && lost->mismatch + lost->rounding > 0)
     findings.add("imbalance", lost->mismatch + lost->rounding >= kNotableImbalance ? of_time : detail,
-                 say("mismatch of work and speed {}, rounding {} of the time", run.at("imbalance/mismatch"),
-                     run.at("imbalance/rounding")),
+                 say("mismatch of work and speed {}, {} {} of the time", run.at("imbalance/mismatch"),
+                     experiment::cause_of_inexact_shares(summary), run.at("imbalance/rounding")),
                  "load imbalance");
   if (constexpr double kLeastSpeedUp = 0.01; summary.speed_up)
     findings.add("speed-up", *summary.speed_up < kLeastSpeedUp ? detail : of_time,
@@ -168,8 +169,7 @@ void add_security_rows(const JudgedRun& run, Findings& findings) {
   // An update that was dropped without a check was not detected.
   const bool has_checks = run.number("verification/accepted") > 0.0 || run.number("metrics/checked_shards") != 0.0;
   findings.add("verification", line,
-               has_checks ? run.labelled("verification/", {"overhead", "wrong", "caught_share"},
-                                         {"error_rate", "right_rejected"})
+               has_checks ? run.labelled("verification/", {"overhead", "wrong", "caught_share"}, {"right_rejected"})
                           : run.labelled("verification/", {"overhead"}));
   findings.add("commits", line,
                run.labelled("quorum/", {"committed", "latency_median_s"},

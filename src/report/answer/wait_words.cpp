@@ -73,6 +73,7 @@ std::string cause_words(const WaitCause& cause, const experiment::MinerTable& mi
 std::vector<Activity> critical_path(const std::function<double(const std::string& column)>& waited_s) {
   std::vector<Activity> activities{{"download", "download_s"},
                                    {"computing", "compute_s"},
+                                   {"retries", "retry_s"},
                                    {"upload", "upload_s"},
                                    {"coordinator's link", "hub_s"},
                                    {"shared links", "shared_link_s"},
@@ -86,6 +87,7 @@ std::vector<Activity> critical_path(const std::function<double(const std::string
   for (Activity& activity : activities) {
     activity.share = waited_s(activity.column);
     if (activity.column == "shared_link_s") activity.share -= waited_s("hub_s");
+    if (activity.column == "compute_s") activity.share -= waited_s("retry_s");
     if (activity.column == "queue_s") activity.share -= waited_s("absent_s");
     total_s += activity.share;
   }

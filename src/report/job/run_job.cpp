@@ -119,6 +119,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   options.ranks = state.options.ranks;
   options.inputs = &state.inputs;
   options.wanted_rounds = state.options.wanted_rounds;
+  options.records_lanes = true;
   if (trace) {
     options.observers.push_back(&*trace);
     options.work_observers.push_back(&*trace);

@@ -67,7 +67,8 @@ std::vector<std::string> quality_columns(const ScaleStudy& study, const std::vec
   return columns;
 }
 
-// The columns of scale.csv: those that every study has, the key figures of its runs, and then the user's.
+// The columns of scale.csv: those that every study has, the key figures of its runs, the user's, and the rarer
+// causes of waits.
 std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::vector<TrialRecord>& records,
                                           const std::vector<std::string>& qualities) {
   std::vector<std::string> names(study::scale_measure_names().begin(), study::scale_measure_names().end());
@@ -83,6 +84,10 @@ std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::ve
       if (paths.insert(figure.path).second) names.push_back(figure.path);
   for (const std::string& name : study.options().metrics)
     if (std::ranges::count(names, name) == 0) names.push_back(name);
+  for (const char* name : {"wait_retry_s", "coordinator/utilisation"}) {
+    const auto has_it = [&](const TrialRecord& record) { return study::scale_figure(record, name) > 0.0; };
+    if (std::ranges::count(names, name) == 0 && std::ranges::any_of(records, has_it)) names.emplace_back(name);
+  }
   return names;
 }
 

@@ -136,6 +136,7 @@ struct Selection {
 struct GroupShares {
   std::uint64_t miners = 0;
   double stake = 0, work = 0, done = 0, rewards = 0;
+  double tokens = 0, slashed_tokens = 0;
 };
 
 std::vector<GroupShares> shares_of_groups(const MinerTable& miners, const Shares& shares) {
@@ -147,6 +148,8 @@ std::vector<GroupShares> shares_of_groups(const MinerTable& miners, const Shares
     group.work += shares.work[i];
     group.done += shares.done[i];
     group.rewards += shares.rewards[i];
+    group.tokens += miners.stake[i];
+    if (!miners.slashed.empty()) group.slashed_tokens += miners.slashed[i];
   }
   return groups;
 }
@@ -188,6 +191,7 @@ void write_groups(PageMembers& members, const MinerTable& miners, const std::vec
     members.number("work", groups[i].work);
     members.number("done", groups[i].done);
     members.number("rewards", groups[i].rewards);
+    members.number("slashed", groups[i].tokens > 0 ? groups[i].slashed_tokens / groups[i].tokens : 0);
   });
 }
 

@@ -27,6 +27,9 @@ void write_waits_data(config::JsonWriter& json, const experiment::RunResult& res
   members.object("waits", [&] {
     members.column("causes", result.summary.waits->causes,
                    [&](const experiment::WaitCause& cause) { return cause_words(cause, result.miners); });
+    if (result.timeline)
+      members.column("lanes", result.timeline->lanes,
+                     [&](const experiment::Lane& lane) { return miner_words(result.miners, lane.miner); });
     members.objects("rounds", shown, [&](const auto& entry) {
       const auto& [round, waits] = entry;
       members.count("round", round);

@@ -87,6 +87,7 @@ void add_miner_columns(FigureTable& table) {
           {"compute_s", "computing time", seconds, neither, "Over all rounds."},
           {"reward", "reward", money, neither, "Its pay over all rounds."},
           {"vesting", "locked pay", money, neither, "The part of its reward that has not been released."},
+          {"slashed", "slashed stake", number, neither, "In tokens, with that of its delegators."},
           {"shards_done", "shards worked on", number, neither,
            "In shards of the mean length. Lazy miners do less than was assigned; copies count."},
           {"profit", "profit", signed_number, neither, "Change of its money minus its costs, in units of money."},

@@ -99,7 +99,7 @@ void read_miners(const fs::path& file, MinerTable& miners) {
   const auto optional_column = [&](std::string_view name) {
     return static_cast<std::size_t>(std::ranges::find(header, name) - header.begin());
   };
-  const std::size_t name = optional_column("name"), done = optional_column("shards_done");
+  const std::size_t name = optional_column("name"), done = optional_column("shards_done"), slashed = optional_column("slashed");
   const auto number = [&](std::size_t place) {
     double value = 0;
     if (!config::parse_number(reader.row()[place], value) || !(value >= 0))
@@ -131,6 +131,7 @@ void read_miners(const fs::path& file, MinerTable& miners) {
     miners.results.push_back(count(results));
     miners.compute_s.push_back(number(compute));
     miners.reward.push_back(count(reward));
+    if (slashed < header.size()) miners.slashed.push_back(number(slashed));
   }
 }
 

@@ -56,7 +56,7 @@ void add_run_figures(FigureTable& table) {
           {"imbalance/mismatch", "time lost to mismatch", share, lower,
            "Share of the time that is lost because exact shares of the work do not follow the speeds."},
           {"imbalance/rounding", "time lost to rounding", share, lower,
-           "Share of the time that is lost because whole shards differ from exact shares."},
+           "Share of the time that is lost because whole shards, by number or length, differ from exact shares."},
       });
   table.add("stop_when/",
             {

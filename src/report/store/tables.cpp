@@ -89,6 +89,7 @@ std::vector<MinerColumn> miner_columns(const MinerTable& miners) {
   if (!miners.vesting.empty()) columns.push_back({"vesting", miners.vesting});
   if (!miners.upload_bps.empty()) columns.push_back({"upload_bps", miners.upload_bps});
   if (!miners.path_latency_s.empty()) columns.push_back({"path_latency_s", miners.path_latency_s});
+  if (!miners.slashed.empty()) columns.push_back({"slashed", miners.slashed});
   return columns;
 }
 

@@ -86,6 +86,7 @@ void add_wait_figures(FigureTable& table) {
   table.repeat("waits/", of_run, {"deepest_queue"});
   table.add("waits/",
             {
+                {"retry_s", "wait for retries", seconds, lower, "The part of `compute_s` for shards that had failed."},
                 {"absent_s", "wait for any miner", seconds, lower, "The part of `queue_s` without a miner for work."},
                 {"hub_s", "wait for the coordinator's link", seconds, lower, "That link's part of `shared_link_s`."},
             });
