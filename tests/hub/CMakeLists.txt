@@ -14,7 +14,9 @@ if(NOT STAKEMINE_SANITIZE)
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/proxy_test.mjs $<TARGET_FILE:stakemine>)
   stakemine_add_test_with_tools(NAME PagesWithoutCharts TOOLS ${tools}
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/no_charts_test.mjs $<TARGET_FILE:stakemine>)
-  set_tests_properties(HubPages HubBehindProxy SavedFigures PagesWithoutCharts PROPERTIES TIMEOUT 300)
+  stakemine_add_test_with_tools(NAME RunPage TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/lanes_test.mjs $<TARGET_FILE:stakemine>)
+  set_tests_properties(HubPages RunPage HubBehindProxy SavedFigures PagesWithoutCharts PROPERTIES TIMEOUT 300)
   # tools/test -C latex -L latex
   add_test(NAME LatexPaper COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/paper_test.sh $<TARGET_FILE:stakemine> paper CONFIGURATIONS latex)
   set_tests_properties(LatexPaper PROPERTIES LABELS latex SKIP_RETURN_CODE 77 TIMEOUT 600)

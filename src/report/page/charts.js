@@ -8,7 +8,7 @@ const kDashes = {solid: [], dashed: [7, 4], dotted: [2, 3], mixed: [9, 3, 2, 3],
 function palette() {
   const style = getComputedStyle(document.documentElement);
   const colours = {};
-  for (const name of ['paper', 'ink', 'soft', 'line', 'panel', 'run', 'bad', 'good', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth']) {
+  for (const name of ['paper', 'ink', 'soft', 'line', 'panel', 'run', 'bad', 'good', 'third', 'fourth', 'fifth', 'sixth', 'seventh', 'eighth', 'faint']) {
     colours[name] = style.getPropertyValue(`--${name}`).trim();
   }
   colours.label = colours.soft;
@@ -23,7 +23,8 @@ function shape(tag, attributes, ...children) {
   return made;
 }
 
-const kSymbolPaths = {triangle: 'M6 1L11 11L1 11Z', circle: 'M1 6a5 5 0 1 0 10 0a5 5 0 1 0 -10 0Z', rect: 'M1 1H11V11H1Z'};
+const kSymbolPaths = {triangle: 'M6 1L11 11L1 11Z', circle: 'M1 6a5 5 0 1 0 10 0a5 5 0 1 0 -10 0Z', rect: 'M1 1H11V11H1Z',
+  slim: 'M0 3H12V9H0Z', split: 'M0 1H12V5.5H0ZM0 6.5H12V11H0Z', hollow: 'M0 1H12V11H0ZM1 2V10H11V2Z', hatched: 'M0 1H5L1 11H0ZM6.2 1H10L6 11H2.2ZM11.2 1H12V11H7.2Z'};
 const strokeOf = ({colour, dash}, width) => ({fill: 'none', stroke: `var(--${colour})`, 'stroke-width': width, 'stroke-dasharray': kDashes[dash].join(' ') || 'none'});
 
 // The symbol or the piece of a line that stands for a series in a legend.
@@ -41,16 +42,17 @@ function addChartValues(parentId, {title, gist, values: [head, ...rows]}) {
   const limit = 12, part = rows.length > limit ? ` The table shows ${limit} of ${count(rows.length)} rows; its buttons copy all.` : '';
   const columns = head.map((name, i) => ({head: name, number: typeof rows[0]?.[i] === 'number',
                                           cell: (row) => (typeof row[i] === 'number' ? significant(row[i], 6) : row[i] ?? '')}));
-  byId(parentId).append(element('div', {}, element('h3', {}, title), element('p', {class: 'gist'}, `${gist ?? ''}${part}`),
+  byId(parentId).append(element('div', {class: 'chart-values'}, element('h3', {}, title), element('p', {class: 'gist'}, `${gist ?? ''}${part}`),
                                 table({label: title, columns, rows, limit})));
 }
 
 // Adds a figure. gist: a sentence that sums the chart up; key: the legend, [{name, colour, dash | symbol}]; option: palette => ECharts option.
 // rows: the height of the plot in rows of text, if it depends on the data. quantity: what the chart measures, if the title does not say it.
-// name: the title of the saved figure, which has no section around it.
-function addChart(parentId, {title, name = title, quantity = title[0].toLowerCase() + title.slice(1), gist, key = [], option, square = false, rows = 0}) {
+// name: the title of the saved figure, which has no section around it. paperRows: its rows. values: as in figures.js, if they are not those of the series.
+function addChart(parentId, {title, name = title, quantity = title[0].toLowerCase() + title.slice(1), gist, key = [], option, square = false, rows = 0, paperRows = rows, values}) {
   const id = `chart-${charts.length}`;
-  const figure = chartFigure({name, quantity, key, option, height: rows ? Math.round(60 + 15 * rows) : square ? 300 : kFigure.height});
+  const figure = chartFigure({name, quantity, key, option, height: rows ? Math.round(60 + 15 * paperRows) : square ? 300 : kFigure.height});
+  if (values) figure.values = values;
   if (typeof echarts === 'undefined') {
     addChartValues(parentId, {title, gist, values: figure.values()});
     return;

@@ -12,13 +12,13 @@ function nameOfPage(kind) {
 }
 
 // title: the description from the config; may be empty. kicker: the kind of the result, and facts about it.
-function fillHead({title, kicker: [kind, ...facts], story, notice = false}) {
+function fillHead({title, kicker: [kind, ...facts], story, notice = false, answer = data.answer, result = data.result}) {
   byId('name').textContent = nameOfPage(kind);
   document.title = `${nameOfPage(kind)} – stakemine`;
   byId('kicker').textContent = [`stakemine ${data.version}`.trim(), ...facts].join(' · ');
-  byId('answer').append(...withNames(data.answer));
+  byId('answer').append(...withNames(answer));
   // The stored conclusions of earlier releases have sentences in place of tables.
-  if (data.result) drawResult(byId('tables'), data.result);
+  if (result) drawResult(byId('tables'), result);
   if (!data.result || data.has_stored_answer) byId('basis').append(...withNames(data.answer_basis));
   byId('title').textContent = title;
   byId('story').textContent = story.join(' ');

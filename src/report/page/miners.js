@@ -72,9 +72,10 @@ function addGroups() {
                    {head: 'Stake', cell: (row) => shareBar(row.stake, colour(row))}, {head: 'Work', cell: (row) => shareBar(row.work, colour(row))}];
   if (data.groups.some((row) => Math.abs(row.done - row.work) > 0.005)) columns.push({head: 'Work done', cell: (row) => shareBar(row.done, colour(row))});
   if (isPaid) columns.push({head: 'Rewards', cell: (row) => shareBar(row.rewards, colour(row))});
+  if (data.groups.some((row) => row.slashed > 0)) columns.push({head: 'Stake slashed', cell: (row) => shareBar(row.slashed, 'bad')});
   const groups = data.groups_total > 30 ? [...data.groups].sort((a, b) => b.stake - a.stake).slice(0, 30) : data.groups;
   const caption = groups.length < data.groups_total ? `Groups of miners: the ${groups.length} with the most stake, of ${count(data.groups_total)}` : 'Groups of miners';
-  byId('work-charts').append(table({caption, columns, rows: groups}));
+  byId('tables').querySelector('.facts').after(table({caption, columns, rows: groups}));
 }
 
 function addMiners() {

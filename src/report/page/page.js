@@ -66,12 +66,14 @@ function addAxisSwitch() {
   });
 }
 
-function addAttack() {
+function addAttackShares() {
   const shares = [['stake', attack.stake_share], ['assigned work', attack.work_share], ['aggregation weight', attack.weight_share]];
   if (summary.rewards.nakamoto) shares.push(['rewards', attack.reward_share]);
-  byId('attack-tables').append(table({caption: 'The attackers’ shares', rows: shares,
+  moreFigures().append(table({caption: 'The attackers’ shares', rows: shares,
       columns: [{head: 'Share of', cell: (row) => row[0]}, {head: 'Attackers', cell: (row) => shareBar(row[1], 'bad')}]}));
-  if (attack.baselines.length < 2) return;
+}
+
+function addAttack() {
   const rows = attack.baselines.map((baseline, i) => ({...baseline, own: i === 0}));
   const columns = [{head: 'Run', cell: (row) => row.name},
                    {head: 'Aggregation rule', cell: (row) => row.aggregation, wide: true},
@@ -83,8 +85,7 @@ function addAttack() {
 function addRun() {
   const facts = [['Task', summary.task], ['Allocation of work', summary.allocation], ['Aggregation of updates', summary.aggregation],
                  ['Clock', isWall ? 'wall: real time, with real threads and queues' : 'virtual: the result depends only on configuration and seed'],
-                 ['Results table', data.results_columns ? `${plural(data.results_rows, 'row')} of ${plural(data.results_columns, 'column')}, in results.csv` : ''],
-                 ['Rounds', `${count(summary.rounds)} of ${count(summary.rounds_configured)}`]].filter(([, value]) => value);
+                 ['Results table', data.results_columns ? `${plural(data.results_rows, 'row')} of ${plural(data.results_columns, 'column')}, in results.csv` : '']].filter(([, value]) => value);
   byId('run-tables').append(table({caption: 'Settings', rows: facts, columns: [{head: 'Setting', cell: (row) => row[0]}, {head: 'Value', cell: (row) => row[1]}]}));
   byId('metrics').append(table({label: 'Metrics of the rounds', rows: data.metrics, columns: [
     {head: 'Column of rounds.csv', cell: (row) => element('code', {}, row.name)},
@@ -118,14 +119,16 @@ const kContents = [
   ['learning', () => !hasCurve('test_auc') && hasCurve('test_accuracy'), () => addCurve('Accuracy on test rows', 'test_accuracy', writeAccuracy, Math.max, 'best')],
   ['learning', () => hasCurve('train_loss'), () => addCurve('Training loss', 'train_loss', (x) => significant(x), Math.min, 'lowest')],
   ['learning', () => hasCurve('test_accuracy') || hasCurve('train_loss'), addAxisSwitch],
+  ['lanes', hasLanes, addLanes],
   ['own-work', () => data.work_metrics?.length > 0, addWorkMetrics],
   ['privacy', () => summary.privacy, () => addPrivacyCharts(summary.privacy)],
   ['privacy', () => summary.privacy, () => addPrivacyTables(summary.privacy)],
   ['classes', () => summary.scores?.roc, addRocCurve],
   ['classes', () => summary.scores?.risk_groups, addRiskGroups],
   ['classes', () => summary.scores || summary.data_by_miner, addClasses],
-  ['attack', () => attack, addAttack],
-  ['work', () => data.groups.length > 1, addGroups],
+  ['tables', () => attack, addAttackShares],
+  ['attack', () => attack?.baselines.length > 1, addAttack],
+  ['tables', () => data.groups.length > 1, addGroups],
   ['work', () => differ('stake', 'work'), () => addScatter('work-charts', {title: 'Work and stake', x: 'stake', y: 'work', idle: 'got no work'})],
   ['work', () => [summary.stake, summary.work_share, ...(data.is_about_pay || attack ? [summary.rewards] : [])].some(({gini}) => gini > 0.05), addLorenz],
   ['money', () => isPaid && agreements().some(([, {distance}]) => distance > 0.04), addAgreement],
@@ -143,7 +146,7 @@ const kContents = [
   ['time', () => summary.graph?.links.length, addGraph],
   ['time', () => summary.waits?.causes.length && summary.rounds > 1, addWaitsByRound],
   ['time', () => summary.messages > 0, addTimeTables],
-  ['time', () => (summary.waits ? summary.waits.causes.length : data.timeline && varies(data.timeline.rows.map((row) => row.arrived_s ?? 0), 0.05)), addTimeline],
+  ['time', () => !hasLanes() && (summary.waits ? summary.waits.causes.length : data.timeline && varies(data.timeline.rows.map((row) => row.arrived_s ?? 0), 0.05)), addTimeline],
   ['time', () => summary.messages > 0 && summary.round_time, addRoundTime],
   ['time', () => varies(rounds.duration_s) && data.waits?.rounds.length !== summary.rounds, addDurations],
   ['time', () => varies(rounds.bytes), addBytes],
@@ -151,8 +154,9 @@ const kContents = [
   ['miners', () => data.top.miner.length > 0, addMiners],
 ];
 
-fillHead({title: summary.description, story: data.story, notice: summary.interrupted,
-          kicker: ['run', `seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
+fillHead({title: summary.description, story: data.story, notice: summary.interrupted, result: resultOfRunPage(data.result),
+          answer: data.result.parts.some(({rank}) => rank === 'answer') ? data.answer : '',  // Without a verdict, it repeats the cards.
+          kicker: ['run', plural(summary.miners, 'miner'), `seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
 addCardsOfFindings();
 // The sections that answer the config's question come first.
@@ -164,5 +168,6 @@ for (const [section, isUseful, add] of kContents) {
   add();
 }
 addRun();
+arrangeRunPage();
 fillFoot();
 keepDrawn();

@@ -9,15 +9,13 @@ const kParts = [['assignment_s', 'receiving the assignment', 'fourth'], ['comput
 const factColumns = [{head: 'Quantity', cell: (row) => row[0]}, {head: 'Value', number: true, cell: (row) => row[1]}];
 
 function addTimeTables() {
-  const tables = element('div');
-  byId('time-charts').append(tables);
+  const tables = byId('time-charts');
   if (summary.waits?.causes.length) tables.append(causesTable());
   tables.append(table({caption: 'Traffic and load', rows: trafficFacts(), columns: factColumns}));
 }
 
 function addRoundTime() {
-  const tables = element('div'), time = summary.round_time;
-  byId('time-charts').append(tables);
+  const tables = byId('time-charts'), time = summary.round_time;
   const rows = kParts.filter(([key]) => time[key] > 0);
   const whole = rows.reduce((sum, [key]) => sum + time[key], 0);
   tables.append(table({caption: `How a miner spends the collection of updates (mean of ${plural(time.rounds, 'round')})`, rows, columns: [

@@ -55,7 +55,8 @@ function barOfMiner({miner, began_s: began, done_s: done, arrived_s: arrived, pa
           download_s: began, compute_s: worked - paused, paused_s: paused, ...rest};
 }
 
-// An old folder has only the miners' bars, and a very large or asynchronous run only the critical path.
+// This is for runs without lanes. An old folder has the bars of the first request, and a very large or asynchronous run
+// only the critical path.
 function addTimeline() {
   const {timeline} = data, slowest = summary.waits?.slowest;
   const rows = timeline?.rows.map((row) => barOfMiner(row, timeline.duration_s)) ?? [];
