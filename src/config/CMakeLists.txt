@@ -6,6 +6,7 @@ stakemine_module(NAME config
     distribution/uniform.cpp distribution/zipf.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
     table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/sheet.cpp table/table_reader.cpp
     table/quantity_cells.cpp table/text_file.cpp table/written_number.cpp value.cpp distribution/by_stake.cpp
+    struct_walk.cpp table/dates.cpp
   SETUP_SOURCES
     axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
     document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
@@ -15,7 +16,7 @@ stakemine_module(NAME config
           table/json_columns.cpp table/json_table.cpp table/row_filter.cpp
     graph/dictionary_edges.cpp table/column_roles.cpp table/task_times.cpp table/log_formats.cpp
     spellings.cpp table/nextflow_records.cpp table/slurm_rows.cpp
-    member_calls.cpp unlisted_choices.cpp
+    key_places.cpp member_calls.cpp unlisted_choices.cpp
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 

@@ -8,6 +8,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/spellings.hpp"
+#include "config/struct_walk.hpp"
 #include "config/unit_hints.hpp"
 
 #include <algorithm>
@@ -127,6 +128,7 @@ void read_number(double& out, const Value& value, const FieldOptions& options, R
 }
 
 void write_number(double value, const FieldOptions& options, JsonWriter& writer) {
+  if (StructWalk* const walk = StructWalk::of(writer)) return walk->quantity(value, options);
   if (options.dimension == Dimension::none || options.dimension == Dimension::share ||
       options.dimension == Dimension::inherited) {
     writer.number(value);

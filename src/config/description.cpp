@@ -5,8 +5,11 @@
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/interpreter.hpp"
+#include "config/key_places.hpp"
 #include "config/old_names.hpp"
 #include "config/required_text.hpp"
+#include "config/struct_walk.hpp"
 #include "config/synonyms.hpp"
 #include "config/unit_hints.hpp"
 
@@ -58,6 +61,9 @@ void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::strin
     const auto same = std::ranges::find_if(synonyms, [&](const std::string& name) { return is_listed(name, legal); });
     const auto near = same != synonyms.end() ? std::optional<std::string_view>{*same} : nearest_name(key, legal);
     std::string places = places_of(key);
+    if (section != nullptr && same == synonyms.end())
+      if (const auto adjacent = adjacent_places(key, *section, member, reader); !adjacent.empty())
+        places = quoted_list(std::vector<std::string_view>(adjacent.begin(), adjacent.end()));
     for (const std::string& name : synonyms)
       if (!near && places.empty()) places = places_of(name);
     return near ? fmt::format("\"{}\"{}{}", *near, places.empty() ? "" : ", or ", places) : places;
@@ -157,6 +163,7 @@ void ObjectDescription::read(void* object, const Value& value, Reader& reader) c
 }
 
 void ObjectDescription::read_own(void* object, const Value& value, Reader& reader) const {
+  const OpenSection open{*this, reader};
   for (const auto& field : fields_) {
     if (reader.was_read(field->name())) continue;
     if (const Entry* given = entry_of(*field, value)) {
@@ -212,15 +219,18 @@ void ObjectDescription::write(const void* object, JsonWriter& writer) const {
 }
 
 void ObjectDescription::write_own(const void* object, JsonWriter& writer) const {
+  if (StructWalk* const walk = StructWalk::of(writer)) return walk->visit(*this, object);
+  const ObjectDescription* sharing = nullptr;  // A user's member may have a key of its section, and then writes it.
   if (inline_.family != nullptr) {
     const ChosenMember chosen = inline_.chosen(object);
     writer.choice(chosen);
     writer.key("type");
     writer.string(chosen.member->name);
     chosen.member->options->write_own(chosen.options, writer);
+    if (!chosen.member->is_built_in && !Interpreter::omits_bound_arguments) sharing = chosen.member->options;
   }
   for (const auto& field : fields_) {
-    if (!is_written(*this, *field, object)) continue;
+    if (!is_written(*this, *field, object) || (sharing != nullptr && sharing->find(field->name()) != nullptr)) continue;
     writer.key(field->name());
     field->write(object, writer);
   }

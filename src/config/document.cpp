@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/key_places.hpp"
 #include "config/spellings.hpp"
 #include "config/stress_file.hpp"
 #include "config/unlisted_choices.hpp"
@@ -73,6 +74,7 @@ class ListReader final : public ElementSink {
     if (const auto changes = by_element_.find(index); changes != by_element_.end())
       for (const Override* change : changes->second)
         if (change->path[0] == root_key) apply_override(element, *change, 2);
+    const OpenSection open{description_, reader_};
     const auto step = reader_.enter(root_key);
     description_.find(root_key)->read_element(object_, index, element, reader_);
     sizes_[std::string{root_key}] = index + 1;

@@ -5,6 +5,7 @@
 #include "stakemine/config/description.hpp"
 
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,10 @@ struct Interpreter {
   std::atomic<std::shared_ptr<void> (*)(const UnlistedChoices& choices)> begin_run = nullptr;
   std::vector<InputFile> scripts{};  ///< take the place of the program among the inputs of a run
   std::string shipped_configs{};     ///< their folder
+  using Notify = std::function<void(const std::string& line)>;
+  /// Returns the hashes of a script's other code for a folder's manifest. If the folder is resumed, it warns of
+  /// changes.
+  std::function<std::vector<std::string>(const std::string& folder, bool resumes, const Notify& notify)> check_code{};
   /// Whether this thread writes a config without the arguments that are bound in Python objects.
   static inline thread_local bool omits_bound_arguments = false;
 };

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/json.hpp"
 
+#include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/config/text_file.hpp"
 #include "stakemine/core/byte_source.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/platform.hpp"
 
 #include "config/json_mistakes.hpp"
 #include "config/pointer_token.hpp"
 #include "config/quoted.hpp"
+#include "config/shipped_hint.hpp"
 #include "config/table/file_kinds.hpp"
 #include "core/text_stream.hpp"
 
@@ -275,7 +278,11 @@ Value parse_json_file(const std::string& path, ElementSink* sink) {
     return parse_stream(in, path, sink, Comments::skip);
   }
   if (std::filesystem::is_directory(path, ignored)) throw UserError(fmt::format("{}: is a folder, not a file", path));
-  if (::access(path.c_str(), R_OK) != 0) throw UserError(fmt::format("{}: no such file, or it can't be read", path));
+  if (::access(path.c_str(), R_OK) != 0) {
+    const bool may_be_shipped = path.find('.') == std::string::npos && !path.starts_with('/');
+    throw UserError(fmt::format("{}: no such file, or it can't be read{}", path,
+                                may_be_shipped ? shipped_hint(path, shipped_folder(platform::code_file())) : ""));
+  }
   FileBuffer buffer{path};
   std::istream in{&buffer};
   in.exceptions(std::ios::badbit);  // passes on the errors of the file

@@ -8,6 +8,7 @@
 
 #include "config/quoted.hpp"
 #include "config/spellings.hpp"
+#include "config/struct_walk.hpp"
 #include "config/table/quantity_column.hpp"
 
 #include <array>
@@ -47,7 +48,7 @@ std::shared_ptr<const Options> load_column(const void* options, const FieldOptio
 }  // namespace
 
 std::optional<std::uint64_t> Quantity::length() const {
-  return is_constant() ? std::nullopt : distribution().make()->length();
+  return is_constant() ? std::nullopt : make()->length();
 }
 
 void check_length(std::string_view field, const Quantity& quantity, std::uint64_t count, std::string_view members,
@@ -68,6 +69,9 @@ void refuse_list(std::string_view field, const Quantity& quantity, const ReportE
 
 std::unique_ptr<Distribution> Quantity::make() const {
   if (is_constant()) return std::make_unique<Constant>(Constant::Options{constant_});
+  const CsvColumn::Options* column = distribution().options_as<CsvColumn::Options>();
+  if (column == nullptr) column = distribution().options_as<Empirical::Options>();
+  STAKEMINE_ASSERT(column == nullptr || column->values != nullptr, "the file was not read");
   return distribution().make();
 }
 
@@ -124,7 +128,8 @@ void Codec<Quantity>::read(Quantity& out, const Value& value, const FieldOptions
 void Codec<Quantity>::write(const Quantity& value, const FieldOptions& options, JsonWriter& writer) {
   if (value.is_constant()) {
     write_number(value.constant(), options, writer);
-  } else if (ByStake::options_of(value) != nullptr && options.dimension != Dimension::none) {
+  } else if (ByStake::options_of(value) != nullptr && options.dimension != Dimension::none &&
+             StructWalk::of(writer) == nullptr) {
     // The value for one token may be tiny. Without its unit, the next reader would warn of it.
     ValueBuilder builder;
     write_choice(Codec<Choice<Distribution>>::chosen(value.distribution()), builder);

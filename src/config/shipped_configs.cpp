@@ -2,8 +2,10 @@
 #include "stakemine/config/shipped_configs.hpp"
 
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/nearest_name.hpp"
 
 #include "config/interpreter.hpp"
+#include "config/shipped_hint.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
@@ -60,6 +62,17 @@ std::vector<ShippedConfig> list_shipped_configs(const std::string& folder) {
   };
   std::ranges::sort(configs, {}, key);
   return configs;
+}
+
+std::string shipped_hint(std::string_view name, const std::string& folder) {
+  const auto last_part = [](std::string_view path) { return path.substr(path.rfind('/') + 1); };
+  const std::vector<ShippedConfig> configs = list_shipped_configs(folder);
+  std::vector<std::string_view> parts, meant;
+  for (const ShippedConfig& config : configs) parts.push_back(last_part(config.name));
+  const auto near = nearest_name(last_part(name), parts);
+  for (const ShippedConfig& config : configs)
+    if (last_part(config.name) == near && config.name != name) meant.emplace_back(config.name);
+  return meant.empty() ? "" : " (did you mean " + quoted_list(meant) + "?)";
 }
 
 }  // namespace stakemine::config

@@ -4,7 +4,6 @@ stakemine_module(NAME learning
     data/column_doubts.cpp
     data/csv_rows.cpp
     data/dataset.cpp
-    data/dates.cpp
     data/encode_columns.cpp
     data/idx_file.cpp
     data/kept_rows.cpp

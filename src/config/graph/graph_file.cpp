@@ -5,6 +5,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/config/table_units.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/interruption.hpp"
 
 #include "config/table/column_roles.hpp"
@@ -60,6 +61,11 @@ void read_edge_list(const TableFormat& format, GraphFile& graph) {
     graph.refuse(
         1, R"(is no topology; expected GraphML, GML, node-link JSON, or a table with the columns "from" and "to")");
   const auto [from, to] = end_columns(table.header()).value_or(EndColumns{0, 1});
+  if (!end_columns(table.header()) && table.header().size() > 2 && table.header()[1] != "column_2")
+    warn_of_input(graph.path,
+                  fmt::format(R"(the first two columns, "{}" and "{}", are taken for the ends of the links; to state )"
+                              R"(the ends, call their columns "from" and "to")",
+                              shown_text(table.header()[0]), shown_text(table.header()[1])));
   graph.is_directed = true;
   while (table.next()) {
     GraphItem& link = graph.add_link(table.line());

@@ -1,42 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Turns dates into numbers.
+/// The dates of config/table/dates.hpp, with the enum that this module has published for their order.
 #pragma once
 
 #include "stakemine/learning/features.hpp"
 
-#include <array>
-#include <cstdint>
-#include <string>
-#include <string_view>
+#include "config/table/dates.hpp"
 
 namespace stakemine::learning {
 
-/// Parses a date such as 2024-03-31, 31.3.24 14:05, "March 31, 2024 2:05 PM" or 2024-03-31T14:05:00.5+02:00. A date
-/// that begins with a year of four digits, or has the name of its month, is read in any order. Years of two digits are
-/// 1969 to 2068. \param[out] days since 1970-01-01; the time is a fraction, in UTC if it has a zone. \return false if
-/// the text is no date in this order, with a year from 1000 to 9999.
-[[nodiscard]] bool parse_date(std::string_view text, DateOrder order, double& days);
+[[nodiscard]] constexpr config::DateOrder order_in_table(DateOrder order) {
+  return static_cast<config::DateOrder>(order);
+}
+static_assert(order_in_table(DateOrder::day_first) == config::DateOrder::day_first &&
+              order_in_table(DateOrder::month_first) == config::DateOrder::month_first);
 
-/// The evidence in some texts about the order of their dates.
-class DateEvidence {
+[[nodiscard]] inline bool parse_date(std::string_view text, DateOrder order, double& days) {
+  return config::parse_date(text, order_in_table(order), days);
+}
+
+class DateEvidence : public config::DateEvidence {
  public:
-  /// \return whether the text is a date in some order.
-  bool add(std::string_view text);
-  void add(const DateEvidence& other);
-
-  [[nodiscard]] std::uint64_t dates_in(DateOrder order) const { return counts_[static_cast<std::size_t>(order)]; }
-  /// Whether some date has different readings in two orders.
-  [[nodiscard]] bool depends_on_order() const { return !with_two_readings_.empty(); }
-  /// The order that reads the most dates. In a tie: `preferred`, then day first, then month first.
-  [[nodiscard]] DateOrder best_order(DateOrder preferred) const;
-  /// A sentence if another order reads as many dates as this one, and reads them differently; else empty.
-  [[nodiscard]] std::string doubt_of_order(DateOrder order) const;
-  /// A sentence if years have two digits; else empty.
-  [[nodiscard]] std::string doubt_of_century() const;
+  [[nodiscard]] std::uint64_t dates_in(DateOrder order) const { return Base::dates_in(order_in_table(order)); }
+  [[nodiscard]] DateOrder best_order(DateOrder preferred) const {
+    return static_cast<DateOrder>(Base::best_order(order_in_table(preferred)));
+  }
+  [[nodiscard]] std::string doubt_of_order(DateOrder order) const {
+    return Base::doubt_of_order(order_in_table(order));
+  }
 
  private:
-  std::array<std::uint64_t, 3> counts_{};
-  std::string with_two_readings_, with_short_year_;  // the first such dates
+  using Base = config::DateEvidence;
 };
 
 }  // namespace stakemine::learning

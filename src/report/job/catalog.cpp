@@ -9,6 +9,7 @@
 #include "stakemine/stress/load.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "config/shipped_hint.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -63,7 +64,7 @@ std::filesystem::path shipped_file(std::string_view name, const std::string& fol
   if (std::ranges::find(names, name) != names.end())
     return std::filesystem::path{folder} / fmt::format("{}.json", name);
   throw UserError(fmt::format(R"(new: no config "{}" comes with the program{}; "stakemine list configs" shows all)",
-                              name, suggestion_for(name, names)));
+                              name, config::shipped_hint(name, folder)));
 }
 
 // The errors say how to get data that are missing.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "learning/data/dates.hpp"
+#include "config/table/dates.hpp"
 
 #include "stakemine/config/cell_text.hpp"
 
@@ -10,7 +10,7 @@
 
 #include <fmt/format.h>
 
-namespace stakemine::learning {
+namespace stakemine::config {
 namespace {
 
 // A number, or the name of a month.
@@ -69,7 +69,7 @@ class DateText {
   }
   // In small letters.
   std::string take_word() {
-    return config::spelling_key(take_any_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZä"));
+    return spelling_key(take_any_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZä"));
   }
 
   void skip_weekday() {
@@ -229,4 +229,4 @@ std::string DateEvidence::doubt_of_century() const {
   return fmt::format("years of two digits, as in \"{}\", are read as 1969 to 2068", with_short_year_);
 }
 
-}  // namespace stakemine::learning
+}  // namespace stakemine::config

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/key_places.hpp"
+
+#include "stakemine/config/quantity.hpp"
+
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::config {
+namespace {
+
+const OpenSection*& innermost_section() {
+  thread_local const OpenSection* innermost = nullptr;
+  return innermost;
+}
+
+bool has_current_key(const ObjectDescription& section, std::string_view key) {
+  const Field* const field = section.find(key);
+  return field != nullptr && !field->options().is_deprecated;
+}
+
+// The keys of distributions would fit in too many places.
+bool has_key_within(const Field& field, std::string_view key) {
+  const ObjectDescription* const nested = field.nested();
+  if (nested != nullptr && has_current_key(*nested, key)) return true;
+  const FamilyBase* const family = nested != nullptr ? nested->inline_choice().family : field.family();
+  if (family == nullptr || family == &Distribution::family()) return false;
+  for (std::size_t member = 0; member < family->size(); ++member)
+    if (has_current_key(*family->info(member).options, key)) return true;
+  return false;
+}
+
+}  // namespace
+
+OpenSection::OpenSection(const ObjectDescription& section, const Reader& reader)
+    : section_(section),
+      reader_(reader),
+      pointer_length_(reader.pointer().size()),
+      outer_(std::exchange(innermost_section(), this)) {}
+
+OpenSection::~OpenSection() {
+  innermost_section() = outer_;
+}
+
+std::string OpenSection::place_above(std::string_view key, const Reader& reader) {
+  const OpenSection* const open = innermost_section();
+  if (open == nullptr || &open->reader_ != &reader || !has_current_key(open->section_, key)) return {};
+  const std::string place = fmt::format("{}/{}", reader.pointer().substr(0, open->pointer_length_), key);
+  return (reader.pointer() + "/").starts_with(place + "/") ? "" : place;
+}
+
+std::vector<std::string> adjacent_places(std::string_view key, const ObjectDescription& section,
+                                         const MemberInfo* member, const Reader& reader) {
+  std::vector<std::string> places;
+  if (std::string above = OpenSection::place_above(key, reader); !above.empty()) places.push_back(std::move(above));
+  const auto add_below = [&](const ObjectDescription& description) {
+    for (const auto& field : description.fields())
+      if (!field->options().is_deprecated && has_key_within(*field, key))
+        places.push_back(fmt::format("{}/{}{}/{}", reader.pointer(), field->name(),
+                                     field->type_text().starts_with("list of") ? "/0" : "", key));
+  };
+  add_below(section);
+  if (member != nullptr) add_below(*member->options);
+  return places;
+}
+
+}  // namespace stakemine::config
