@@ -132,6 +132,51 @@ class Results(InFolder):
         self.warnings_of("run", SMALL | {"miners": [{"speed": 2}]}, "--quiet")
         self.assertEqual(self.printed.count("has no unit"), 1)
 
+    def test_the_guessed_ends_of_links_and_a_guessed_label_stay(self):
+        rows = [[link, link + 1, 0, 10, 100] for link in range(5)]
+        config = self.inspect(write_csv("a.csv", [["id", "u", "v", "latency_ms", "bandwidth_mbps"], *rows]), "--as=links")[0]
+        self.assert_shown_once(["taken for the ends of the links"], "run", config, "--rounds=1")
+        write_csv("b.csv", [["vote", "blocks", "productivity"], *([row * 7 % 31, row, row / 3] for row in range(40))])
+        self.assert_shown_once(["is to be predicted"], "run", self.inspect("b.csv")[0], "--rounds=1")
+        self.assertNotIn("predicted", str(self.inspect("b.csv", "--label=productivity")[0]))
+
+    def test_a_comparison_repeats_those_of_stress_tests(self):
+        for name, own in (("a", []), ("b", ["the links are guessed"])):
+            Path("c.json").write_text(json.dumps(SMALL | {"warnings": ["the stakes are old", *own]}))
+            self.command("stress", "c.json", "--messages=10", f"--out={name}")
+        printed = self.command("diff", "a", "b", status=1).stdout
+        self.assertRegex(printed, "warning.* the stakes are old")
+        self.assertRegex(printed, "warning.*b`?: the links are guessed")
+
+    def test_traces_read_all_spellings_of_dates_and_tell_their_guesses(self):
+        def run(spelling, last_day=13, name="Birch"):
+            days = [spelling.format(day) for day in (4, 5, 6, last_day)]
+            write_csv("t.csv", [["miner", "down_from", "up_at"], ["Alder", *days[:2]], [name, *days[2:]]])
+            trace = {"type": "trace", "path": "t.csv", "renumber": True, "shift_times": True, "effect": "pause"}
+            task = {"type": "synthetic", "shards": 2, "shard_time": "72 h"}
+            self.run_config(SMALL | {"task": task, "faults": {"churn": [trace]}})
+            return round(self.summary()["virtual_time_s"] / 86400, 3), str(self.summary().get("warnings"))
+
+        for spelling in ("2025-03-{:02}", "2025/03/{:02}", "{} Mar 2025", "3/{}/2025 2:05 PM", "{}.3.2025"):
+            days, warnings = run(spelling)
+            self.assertEqual((days, "t.csv" in warnings), (3 + 7, False), spelling)
+        self.assertIn("read with the day first", run("{}/3/2025", last_day=12)[1])
+        self.assertIn("differ only in case", run("{} Mar 2025", name="ALDER")[1])
+
+
+class Hints(InFolder):
+    def test_a_shipped_config_is_named_with_its_folder(self):
+        for command in ("stress", "new"):
+            self.assertIn('did you mean "stress/all-to-all"?', self.command(command, "all-to-all", status=2).stderr)
+
+    def test_a_key_is_named_one_level_up_or_down(self):
+        for change, place in (
+            ('/protocol/verification={"type": "audit", "coordinator_speed": 1}', "/protocol/coordinator_speed"),
+            ("/protocol/probability=0.1", "/protocol/verification/probability"),
+            ("/miners/0/stop_when=1", "/stop_when"),
+        ):
+            self.assertIn(f'"{place}"', self.run_config(SMALL, f"--set={change}", status=2).stderr)
+
 
 if __name__ == "__main__":
     unittest.main()

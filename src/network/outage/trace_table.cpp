@@ -7,9 +7,11 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_cells.hpp"
+#include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_words.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 #include <map>
 #include <set>
@@ -127,8 +129,9 @@ std::optional<TraceColumns> columns_of_periods(const config::TableReader& table,
   // The order of the times tells sessions from outages. Without one order, these are no periods: "repair_time" may be
   // a length, and "up" a bandwidth.
   std::size_t sessions = 0, outages = 0;
+  const TraceDates dates{table, columns};
   for (const auto& row : table.sample())
-    if (const auto from = config::sampled_time(row[columns.time]), until = config::sampled_time(row[columns.up_at]);
+    if (const auto from = dates.sampled_time(row[columns.time]), until = dates.sampled_time(row[columns.up_at]);
         from && until && from != until)
       ++(from < until ? outages : sessions);
   if (sessions == 0) return columns;
@@ -157,6 +160,20 @@ class TracedMiners {
                                           R"(0, a name from a "table" whose rows one group takes alone, or )"
                                           R"("renumber": true)",
                                           config::shown_text(text)));
+  }
+
+  void warn_of_namesakes(const std::string& path) const {
+    if (!renumbers_) return;
+    std::map<std::string, std::string_view> by_small_letters;
+    for (const auto& [name, miners] : by_name_) {
+      std::string small = name;
+      for (char& letter : small) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+      if (const auto [other, is_new] = by_small_letters.emplace(small, name); !is_new)
+        return warn_of_input(path,
+                             fmt::format(R"(names that differ only in case, such as "{}" and "{}", are taken for )"
+                                         "different miners; if they are one, spell them alike",
+                                         config::shown_text(other->second), config::shown_text(name)));
+    }
   }
 
   void count(Trace& trace) const {
@@ -189,10 +206,10 @@ struct TraceRow {
   bool is_paired = false;  // It is the start or the end of one fault, and faults may overlap.
 };
 
-double read_trace_time(const config::TableReader& table, config::QuantityCells& cells,
+double read_trace_time(const config::TableReader& table, config::QuantityCells& cells, const TraceDates& dates,
                        const TraceOutages::Options& options) {
   const std::string_view text = table.text(cells.column());
-  const std::optional<double> date_s = config::seconds_of_date(text), time_s = date_s ? date_s : cells.value();
+  const std::optional<double> date_s = dates.seconds_of(text), time_s = date_s ? date_s : cells.value();
   if (time_s && (options.shift_times == true || (!date_s && *time_s >= 0))) return *time_s;
   throw table.error(
       cells.column(),
@@ -243,9 +260,9 @@ class EventCells {
 };
 
 double read_end_of_period(const config::TableReader& table, const TraceColumns& columns, config::QuantityCells& ends,
-                          const TraceOutages::Options& options, double start_s) {
+                          const TraceDates& dates, const TraceOutages::Options& options, double start_s) {
   const bool is_length = columns.period == TraceColumns::Period::start_and_length;
-  const double end_s = read_trace_time(table, ends, options) + (is_length ? start_s : 0);
+  const double end_s = read_trace_time(table, ends, dates, options) + (is_length ? start_s : 0);
   if (end_s >= start_s) return end_s;
   throw table.error(columns.up_at, is_length
                                        ? "is negative; expected the length of the outage"
@@ -262,22 +279,25 @@ std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceCol
   config::QuantityCells ends{table, columns.event ? columns.time : columns.up_at, config::Dimension::duration,
                              has_own_unit ? std::nullopt : options.unit};
   EventCells events{columns};
+  TraceDates dates{table, columns};
+  dates.settle(table.path(), options.format.value_or(config::TableFormat{}));
   std::vector<TraceRow> rows;
   while (table.next()) {
     const std::vector<std::uint64_t> named = miners.of(table, columns.miner);
-    TraceRow row{.line = table.line(), .time_s = read_trace_time(table, times, options)};
+    TraceRow row{.line = table.line(), .time_s = read_trace_time(table, times, dates, options)};
     if (columns.event) {
       const TraceWord word = events.of(table);
       row.is_up = word.is_up;
       row.is_paired = word.kind != TraceWord::Kind::state;
     } else if (!table.text(columns.up_at).empty()) {
-      row.up_at_s = read_end_of_period(table, columns, ends, options, row.time_s);
+      row.up_at_s = read_end_of_period(table, columns, ends, dates, options, row.time_s);
     }
     trace.first_s = trace.rows++ == 0 ? row.time_s : std::min(trace.first_s, row.time_s);
     trace.last_s = std::max(trace.last_s, row.up_at_s.value_or(row.time_s));
     for (const std::uint64_t node : named) rows.emplace_back(row).node = node;
   }
   miners.count(trace);
+  miners.warn_of_namesakes(table.path());
   std::ranges::stable_sort(rows, {}, [](const TraceRow& row) { return std::pair{row.node, row.time_s}; });
   return rows;
 }

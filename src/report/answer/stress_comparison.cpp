@@ -94,6 +94,34 @@ ResultTable table_of_tests(std::span<const StoredStress> tests) {
   return table;
 }
 
+// The folders of early releases have no findings.
+std::vector<Finding> stored_warnings_of_test(const std::filesystem::path& file) {
+  std::vector<Finding> warnings;
+  const config::Value stored = std::filesystem::exists(file) ? config::parse_json_file(file.string()) : config::Value{};
+  if (!stored.is_array()) return warnings;
+  for (const config::Value& finding : stored.array()) {
+    const auto text = [&](std::string_view key) {
+      const config::Value* const value = finding.find(key);
+      return value != nullptr && value->is_string() ? printable(value->string()) : std::string{};
+    };
+    if (text("rank") == "warning" && finding.find("shown") == nullptr)
+      warnings.push_back({text("topic"), FindingRank::warning, text("clause"), text("kind")});
+  }
+  return warnings;
+}
+
+// A warning that all tests have is given once, and without a name.
+void repeat_warnings_of_tests(std::span<const StoredStress> tests, Findings& findings) {
+  for (const StoredStress& test : tests)
+    for (Finding warning : test.warnings) {
+      const auto is_same = [&](const Finding& other) { return other.clause.text == warning.clause.text; };
+      const bool is_common = std::ranges::all_of(
+          tests, [&](const StoredStress& other) { return std::ranges::any_of(other.warnings, is_same); });
+      if (!is_common) warning.clause.text = fmt::format("`{}`: {}", test.name, warning.clause.text);
+      if (!is_common || &test == tests.data()) findings.add(std::move(warning), Verbosity::brief);
+    }
+}
+
 }  // namespace
 
 StoredStress::StoredStress(const std::filesystem::path& folder) : name(printable(folder.string())) {
@@ -102,6 +130,7 @@ StoredStress::StoredStress(const std::filesystem::path& folder) : name(printable
   const std::string file = (folder / "summary.json").string();
   summary = config::parse_json_file(file);
   if (!is_stress_summary(summary)) throw UserError(fmt::format("{}: not a summary of `stakemine stress`", file));
+  warnings = stored_warnings_of_test(folder / "findings.json");
 }
 
 std::string StoredStress::verdict() const {
@@ -187,6 +216,7 @@ Findings findings_of(std::span<const StoredStress> tests) {
     }
     findings.add(std::move(table));
   }
+  repeat_warnings_of_tests(tests, findings);
   if (const auto failed = std::ranges::find(tests, "failed", &StoredStress::verdict); failed != tests.end())
     findings.add("invariants", FindingRank::answer, say("`{}` failed.", failed->name));
   findings.add("spread", FindingRank::answer, verdict);

@@ -21,6 +21,7 @@ struct StoredStress {
 
   std::string name;
   config::Value summary;
+  std::vector<Finding> warnings;
 
   [[nodiscard]] const config::Value::Array& cells() const { return summary.find("cells")->array(); }
   /// "passed", "failed", "interrupted" or "partly checked".

@@ -278,6 +278,10 @@ Inspection inspect_table_to_learn(const InspectOptions& options) {
                     "be too few, or a test row may have an extreme number",
                     proposal.profile.columns[proposal.label].name));
   std::string description = describe_columns(proposal, options);
+  if (proposal.is_label_by_place)
+    proposal.config_doubts.push_back(fmt::format(
+        R"(it is a guess that "{}" is to be predicted; `inspect` takes another column with --label{})",
+        proposal.profile.columns[proposal.label].name, options.kind ? "" : ", and another kind of table with --as"));
   std::string config = proposed_config(proposal, data_section(proposal, options));
   return {std::move(proposal), std::move(description), std::move(config)};
 }
