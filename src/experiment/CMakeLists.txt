@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME experiment
   SOURCES
+    config/changed_in_code.cpp
     config/check_allocation.cpp
     config/check_exchange.cpp
     config/check_faults.cpp

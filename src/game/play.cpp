@@ -9,7 +9,9 @@
 #include "stakemine/learning/config.hpp"
 #include "stakemine/learning/coordinator_placement.hpp"
 
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/run/simulate_as_is.hpp"
 #include "game/game_study.hpp"
 #include "game/run_forecast.hpp"
 
@@ -230,7 +232,7 @@ experiment::Summary run_as_configured(const experiment::ExperimentConfig& config
   experiment::ExperimentConfig threaded = config;
   threaded.runtime.threads = options.threads;
   experiment::Summary summary =
-      experiment::simulate(threaded, {.stop = options.stop, .data = options.data.get()}).summary;
+      experiment::simulate_as_is(threaded, {.stop = options.stop, .data = options.data.get()}).summary;
   if (summary.interrupted) throw Interrupted{};
   return summary;
 }
@@ -256,7 +258,8 @@ void check_pay(const experiment::ExperimentConfig& config, const PlayOptions& op
 }
 
 Report play(const experiment::ExperimentConfig& config, const PlayOptions& options) {
-  return Play{config, options}.run();
+  const experiment::ExperimentConfig whole = experiment::completed(config);
+  return Play{whole, options}.run();
 }
 
 std::vector<NamedHash> identity_of(const experiment::ExperimentConfig& config) {

@@ -10,6 +10,7 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"
 #include "study/batch/batch.hpp"
@@ -137,11 +138,12 @@ class StudyLoop {
       config.runtime.threads = threads_of(config, grant);
       std::optional<ProcessMeter> meter;
       if (grant.is_alone) meter.emplace();
-      const experiment::RunResult result = experiment::simulate(config, {.stop = options_.stop,
-                                                                         .wanted_rounds = wanted_rounds(config),
-                                                                         .target_accuracy = options_.target_accuracy,
-                                                                         .inputs = options_.inputs,
-                                                                         .data = is_measured ? nullptr : &data_});
+      const experiment::RunResult result =
+          experiment::simulate_as_is(config, {.stop = options_.stop,
+                                              .wanted_rounds = wanted_rounds(config),
+                                              .target_accuracy = options_.target_accuracy,
+                                              .inputs = options_.inputs,
+                                              .data = is_measured ? nullptr : &data_});
       record.cost.wall_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
       if (meter) {
         record.cost.cpu_s = meter->cpu_s();

@@ -9,6 +9,7 @@
 
 #include "config/stress_file.hpp"
 #include "config/value_like.hpp"
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "tasks/own/started_work.hpp"
 
@@ -181,7 +182,7 @@ std::vector<Round> Sweep::wanted_rounds() const {
 }
 
 experiment::ExperimentConfig Sweep::read_cell(const std::vector<std::size_t>& points) const {
-  if (make_cell_) return make_cell_(cell_at(axes_, points));
+  if (make_cell_) return experiment::completed(make_cell_(cell_at(axes_, points)));
   return config_with(axis_changes(cell_at(axes_, points)));
 }
 

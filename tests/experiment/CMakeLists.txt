@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_test(NAME experiment_test
-  SOURCES checkpoints_test.cpp config_test.cpp hosts_test.cpp memory_test.cpp money_test.cpp network_test.cpp
+  SOURCES changed_in_code_test.cpp
+          checkpoints_test.cpp config_test.cpp hosts_test.cpp memory_test.cpp money_test.cpp network_test.cpp
           population_test.cpp reputation_run_test.cpp round_spool_test.cpp sparse_task_test.cpp splitting_test.cpp
           variants_test.cpp yuma_guarantee_test.cpp exchange_test.cpp privacy_run_test.cpp profits_test.cpp
           download_compression_test.cpp joining_test.cpp pairs_test.cpp pay_by_weight_test.cpp presence_test.cpp

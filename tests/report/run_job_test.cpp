@@ -90,7 +90,18 @@ TEST(RunJob, RefusesADirectoryWithARunBeforeItStarts) {
   RunJobOptions again = options;
   again.start = RunStart::resume;
   config.runtime.threads = 3;  // no result depends on it
-  EXPECT_TRUE((RunJob{config, again}.run().was_complete));
+  const RunJobResult resumed = RunJob{config, again}.run();
+  EXPECT_TRUE(resumed.was_complete);
+  EXPECT_EQ(resumed.result.summary.rounds, 3U);
+}
+
+TEST(RunJob, CompletesItsOwnCopyOfTheConfig) {
+  experiment::ExperimentConfig config = network(1, 3);
+  const std::uint64_t miners = config.miner_count();
+  config.miners.emplace_back();
+  RunJob job{config, {}};
+  config = {};
+  EXPECT_EQ(job.run().result.summary.miners, miners + 1);
 }
 
 }  // namespace

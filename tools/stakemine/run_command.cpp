@@ -94,14 +94,14 @@ void print_left_out(const experiment::ExperimentConfig& config) {
 }
 
 // \param cost null for a single rank.
-int run_and_print(const RunArguments& arguments, const experiment::ExperimentConfig& config,
+int run_and_print(const RunArguments& arguments, experiment::ExperimentConfig network,
                   const std::stop_source& interrupt, Ranks& ranks, CostEstimate* cost) {
   report::ProgressStyle style = report::ProgressStyle::detect(STDERR_FILENO);
   if (arguments.quiet) style.form = report::ProgressStyle::Form::silent;
-  StatusLine status{style, config.rounds};
+  StatusLine status{style, network.rounds};
   ShowProgress observer{status};
   std::optional<StatusLine::Timer> timer{std::in_place, status};
-  report::RunJob job{config,
+  report::RunJob job{std::move(network),
                      {.out = std::filesystem::path{arguments.out},
                       .start = start_of(arguments),
                       .writes_trace = arguments.trace,
@@ -114,11 +114,12 @@ int run_and_print(const RunArguments& arguments, const experiment::ExperimentCon
                       .observers = std::vector<protocol::RoundObserver*>(cost != nullptr ? 1 : 0, cost),
                       .ranks = &ranks,
                       .writes_history = arguments.history}};
+  const experiment::ExperimentConfig& config = job.config();
   const engine::InterruptHandler handler{interrupt};
   const report::RunJobResult done = job.run(interrupt.get_token());
   timer.reset();
   if (done.was_complete) {
-    const std::string reason = report::dead_end(report::read_run_directory(done.directory).result.summary);
+    const std::string reason = report::dead_end(done.result.summary);
     print_note(done.directory.string() + ": the run " + (reason.empty() ? "is already complete" : reason) +
                "; nothing to resume");
     return kDone;
@@ -182,10 +183,10 @@ int run_command(const RunArguments& arguments) {
   const std::stop_source interrupt;
   MessagePort* const port = open_port_if_launched(Polling::yields_core);
   if (port == nullptr) {
-    const experiment::ExperimentConfig config = config_of(arguments);
+    experiment::ExperimentConfig config = config_of(arguments);
     prepare_heaps(config);
     if (std::getenv("STAKEMINE_MEASURE_PARALLEL_WORK") != nullptr) return run_and_measure(arguments, config, interrupt);
-    return run_and_print(arguments, config, interrupt, Ranks::single(), nullptr);
+    return run_and_print(arguments, std::move(config), interrupt, Ranks::single(), nullptr);
   }
 
   const engine::InterruptHandler handler{interrupt};
@@ -196,8 +197,8 @@ int run_command(const RunArguments& arguments) {
     if (chooses_threads) config.runtime.threads = ranks.cores();
     if (chooses_threads && ranks.is_first() && !arguments.quiet) std::fputs(ranks.describe_binding().c_str(), stderr);
     CostEstimate cost{ranks};
-    if (ranks.is_first()) return run_and_print(arguments, config, interrupt, ranks, &cost);
-    (void)report::RunJob{config, {.out = std::nullopt, .ranks = &ranks}}.run();
+    if (ranks.is_first()) return run_and_print(arguments, std::move(config), interrupt, ranks, &cost);
+    (void)report::RunJob{std::move(config), {.out = std::nullopt, .ranks = &ranks}}.run();
     return kDone;
   });
 }

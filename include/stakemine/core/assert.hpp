@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Assertions that are always enabled. A failed assertion is a bug in stakemine: it prints the expression, the place
-/// and what the thread was simulating (seed, virtual time, actor), then aborts.
+/// and what the thread was simulating (seed, virtual time, actor), then aborts. Only while a program runs a config that
+/// it has made illegal in code, it throws a UserError instead.
 #pragma once
 
 namespace stakemine {
 
 /// \param note explains the assertion; may be empty.
-[[noreturn]] void assertion_failed(const char* expression, const char* file, int line, const char* note) noexcept;
+[[noreturn]] void assertion_failed(const char* expression, const char* file, int line, const char* note);
 
 }  // namespace stakemine
 

@@ -151,6 +151,9 @@ struct ExperimentConfig {
   /// Not a field: each run of this config and of its variants calls it first, and holds the result until it ends. May
   /// be empty.
   std::function<std::shared_ptr<void>()> begin_run{};
+  /// Not a field: a hash of the values when they were last checked. If code has changed one since, simulate() and the
+  /// jobs complete and check a copy.
+  std::uint64_t checked_hash = 0;
 
   static const config::ObjectDescription& description();
   [[nodiscard]] stake::AllocationConfig allocation_or_default() const {

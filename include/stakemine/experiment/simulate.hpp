@@ -59,12 +59,17 @@ struct SimulateOptions {
   protocol::HistoryObserver* history = nullptr;  ///< main run only; its times are not scaled by delay_scale; may be null
   protocol::Recording* recording = nullptr;      ///< for stress::run_network(); main run only
   bool records_lanes = false;                    ///< whether the timeline gets its lanes; no effect on other results
+  /// Whether a mistake of a user's member always throws MemberError, instead of keeping the finished rounds.
+  bool throws_member_errors = false;
 };
 
 /// Runs the config. With the virtual clock, the result depends only on the config, except for measured real times. Uses
 /// config.runtime.threads threads; may be called from several threads at once. If it is interrupted, the summary says
 /// so, and the result contains the finished rounds; with a checkpoint the run can be resumed. \throws UserError for bad
 /// data or if the network needs too much memory. \throws RunError if the run fails.
+///
+/// A config that was changed in code gets the reader's defaults and checks. If it is illegal, it runs with a warning,
+/// or throws UserError if it cannot run.
 [[nodiscard]] RunResult simulate(const ExperimentConfig& config, const SimulateOptions& options = {});
 
 /// Does everything that a run does before its first round: loads the data, builds the population and gives the rows to

@@ -41,6 +41,7 @@ struct ValidatorGroupConfig {
   bool count_is_assumed = false;   ///< not a field of the document: whether it had no "count"
   std::shared_ptr<const NodeTable> table{};  ///< as in MinerGroup
   std::optional<AsLeaderConfig> as_leader{};  ///< absent: they lead and check honestly
+  std::optional<bool> shuffle{};              ///< as in MinerGroup
 
   static constexpr std::uint64_t kDefaultRows = 256;
   static const config::ObjectDescription& description();

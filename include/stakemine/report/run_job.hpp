@@ -48,17 +48,20 @@ struct RunJobResult {
   experiment::RunResult result;
   std::filesystem::path target;     ///< the requested run directory; empty: none
   std::filesystem::path directory;  ///< with the result; not `target` if something else took that name
-  bool was_complete = false;        ///< the run was already complete, and was not repeated
+  bool was_complete = false;        ///< the run was already complete; `result` is read from its directory
   bool has_checkpoints = false;     ///< whether the interrupted run can be resumed
 };
 
 /// A run with its directory. Several jobs may run at once in a process, each with its own threads.
 class RunJob {
  public:
-  /// Checks the options and locks the run directory. \param config must outlive the job. \throws UserError for options
-  /// that do not fit the config or the content of the directory; nothing is written then.
-  RunJob(const experiment::ExperimentConfig& config, RunJobOptions options);
+  /// Checks the options and locks the run directory. \throws UserError for options that
+  /// do not fit the config or the content of the directory; nothing is written then.
+  RunJob(experiment::ExperimentConfig network, RunJobOptions options);
   ~RunJob();
+
+  /// The job's own config, completed as experiment::simulate() does.
+  [[nodiscard]] const experiment::ExperimentConfig& config() const;
 
   /// Runs, and writes the run directory. If `stop` is requested, the finished rounds are kept. \throws UserError for
   /// bad data, RunError if the run or the disk fails.

@@ -11,6 +11,11 @@
 
 namespace stakemine::experiment {
 
+/// Sets the defaults that depend on several sections, and what follows from the groups' files.
+void complete(ExperimentConfig& config, config::Reader& reader);
+/// Makes all checks below, unless the reader has errors already.
+void check_sections(const ExperimentConfig& config, config::Reader& reader);
+
 /// Checks that compression has an effect, and that a grid has room for all miners.
 void check_exchange(const ExperimentConfig& config, config::Reader& reader);
 /// Checks that the sections "faults" and "protocol" fit together and to the rest of the config. Reads the files of

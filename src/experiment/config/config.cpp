@@ -9,6 +9,7 @@
 #include "stakemine/core/ids.hpp"
 
 #include "core/text_stream.hpp"
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/check_tree.hpp"
@@ -53,6 +54,10 @@ std::array<std::pair<const char*, config::Quantity>, 9> quantities_of(const Mine
            {"confirmed", group.confirmed.get().value_or(1)}}};
 }
 
+std::array<std::pair<const char*, config::Quantity>, 3> quantities_of(const ValidatorGroupConfig& group) {
+  return {{{"stake", group.stake}, {"latency", group.latency.value_or(0)}, {"bandwidth", group.bandwidth.value_or(0)}}};
+}
+
 // Number of miners in a group: as the config says, or the length of its first list (or its share of them), or one. If
 // other groups read the same file of stakes, divide_rows() determines it.
 std::uint64_t count_of(const MinerGroup& group) {
@@ -75,6 +80,17 @@ void check_group(const MinerGroup& group, const ReportError& report_error) {
     config::check_length(field, quantity, count, "miners", report_error);
 }
 
+void draw_rows_of(auto& group) {
+  std::uint64_t rows = group.table != nullptr && !group.table->draw ? group.table->rows : UINT64_MAX;
+  for (const auto& [field, quantity] : quantities_of(group)) rows = std::min(rows, quantity.length().value_or(rows));
+  if (!group.rows.is_shuffled && group.rows.first_place) return;  // It shares a file, and has drawn rows already.
+  group.rows.is_shuffled = rows != UINT64_MAX && rows > group.count;
+  group.rows.first_place = group.rows.is_shuffled ? std::optional<std::uint64_t>{0} : std::nullopt;
+  if (group.rows.is_shuffled) group.rows.total = rows;
+}
+
+}  // namespace
+
 void complete(ExperimentConfig& config, config::Reader& reader) {
   // Miners that hold the data count by stake if the config gives them stakes, else by rows.
   if (!config.aggregation.weighting && config.exchange.is_gossip())
@@ -95,6 +111,8 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     }
   for (std::size_t index = 0; index < config.validators.size(); ++index)
     if (config.validators[index].name.empty()) config.validators[index].name = fmt::format("validators{}", index);
+  for (ValidatorGroupConfig& group : config.validators)
+    if (group.shuffle.value_or(false)) draw_rows_of(group);
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     MinerGroup& group = config.miners[index];
     if (group.name.empty()) group.name = fmt::format("group{}", index);
@@ -143,6 +161,8 @@ void check_sections(const ExperimentConfig& config, config::Reader& reader) {
   check_validators(config, reader);
 }
 
+namespace {
+
 template <class Read>
 ExperimentConfig read_with(const std::string& name, const std::string& directory, const Read& read,
                            SectionCheck check = SectionCheck::by_reader,
@@ -164,6 +184,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
   config.files = std::move(reader.files);
   config.written = std::move(reader.written);
   config.input_warnings = with_input_warnings({}, warnings, config);
+  if (check == SectionCheck::by_reader) mark_as_checked(config);
   return config;
 }
 
@@ -174,12 +195,7 @@ bool are_regular(const std::vector<config::NamedFile>& files) {
 }  // namespace
 
 void shuffle_rows(MinerGroup& group) {
-  std::uint64_t rows = group.table != nullptr && !group.table->draw ? group.table->rows : UINT64_MAX;
-  for (const auto& [field, quantity] : quantities_of(group)) rows = std::min(rows, quantity.length().value_or(rows));
-  if (!group.rows.is_shuffled && group.rows.first_place) return;  // It shares a file, and has drawn rows already.
-  group.rows.is_shuffled = rows != UINT64_MAX && rows > group.count;
-  group.rows.first_place = group.rows.is_shuffled ? std::optional<std::uint64_t>{0} : std::nullopt;
-  if (group.rows.is_shuffled) group.rows.total = rows;
+  draw_rows_of(group);
 }
 
 std::span<const std::pair<std::string_view, Machines>> enum_names(Machines) {
@@ -459,6 +475,7 @@ ExperimentConfig edit_config(const ExperimentConfig& config, const std::vector<c
   // The reader has seen the resolved config, which names every field.
   edited.written = config.written;
   edited.input_warnings = input_warnings_after(edits, config, edited);
+  edited.checked_hash = 0;  // The sections that were not read again may have been changed in code.
   edited.begin_run = config.begin_run;
   for (const config::Override& edit : edits) edited.written.push_back(config::pointer_of(edit.path));
   return edited;

@@ -5,6 +5,7 @@
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/old_names.hpp"
+#include "config/struct_walk.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
 
@@ -137,7 +138,7 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
 
 void write_group(const config::ObjectDescription& description, const void* group, const NodeTable* table,
                  config::JsonWriter& writer) {
-  if (table == nullptr) return description.write(group, writer);
+  if (table == nullptr || config::StructWalk::of(writer) != nullptr) return description.write(group, writer);
   writer.begin_object();
   for (const auto& field : description.fields()) {
     if (!config::is_written(description, *field, group)) continue;

@@ -88,6 +88,9 @@ const config::ObjectDescription& ValidatorGroupConfig::description() {
           .field("count", &Self::count,
                  "Number of validators. If it is absent: the number of explicit or CSV values, or 1.",
                  {.range = config::between(1, kMostValidatorsInGroup)})
+          .field("shuffle", &Self::shuffle,
+                 "Whether a group with fewer validators than its lists have rows draws its rows by the seed. Default: "
+                 "only if other groups read the same column of stakes.")
           .field("table", &Self::table, kNodeTableText)
           .field("stake", &Self::stake, "Stake of each, in tokens. It determines the weight of its ratings and votes.",
                  {.range = config::at_least(0)})

@@ -166,7 +166,7 @@ void divide_rows(ExperimentConfig& config, config::Reader& reader) {
     column.has_new_groups = true;
     const auto [names, is_new] = identifiers.try_emplace(table_name(*options));
     if (is_new) names->second = read_identifiers(*options);
-    *taker.rows = {.total = options->values->size(), .first_place = std::nullopt, .names = names->second};
+    *taker.rows = {.total = *stake.length(), .first_place = std::nullopt, .names = names->second};
   };
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     MinerGroup& group = config.miners[index];
@@ -175,7 +175,8 @@ void divide_rows(ExperimentConfig& config, config::Reader& reader) {
   for (std::size_t index = 0; index < config.validators.size(); ++index) {
     ValidatorGroupConfig& group = config.validators[index];
     add(group.stake, {"validators", index, &group.rows, std::nullopt,
-                      group.count_is_assumed && group.rows.total == 0 ? std::nullopt : std::optional{group.count}});
+                      group.count_is_assumed && group.rows.total == 0 ? std::nullopt : std::optional{group.count},
+                      !group.shuffle.value_or(true)});
   }
   if (columns.empty()) return;
   for (auto& [key, column] : columns) {

@@ -43,6 +43,12 @@ class MemberMistakes {
     if (finished == 0) throw MemberError(run.failure);
   }
 
+  /// Call it after note().
+  void throw_if_any(const NetworkRun& run) const {
+    if (has_happened()) throw MemberError(run.failure);
+    if (!in_last_payment_.empty()) throw MemberError(in_last_payment_);
+  }
+
   /// An asynchronous run makes its last payment here. If the reward fails, the outcome lacks that payment.
   [[nodiscard]] protocol::RunOutcome outcome_of(const protocol::ProtocolRun& protocol) try {
     return protocol.outcome();

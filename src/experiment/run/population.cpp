@@ -3,6 +3,7 @@
 
 #include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/random.hpp"
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
@@ -390,6 +391,10 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
     owners.is_shuffled = group.rows.is_shuffled;
     draw(stakes, stake, owners, {config.seed, Purpose::stake});
     owners.stakes = std::span{stakes}.last(count * identities);
+    if (!stake.is_constant() && !stake.distribution().info().is_built_in &&
+        std::ranges::any_of(owners.stakes, [](double tokens) { return tokens < 0; }))
+      warn_of_input(config.file, fmt::format(R"(your distribution "{}" gave negative stakes; such miners take no part)",
+                                             stake.distribution().name()));
     owners.machines = machines;
     link_draws.draw_group(group, owners);
   };

@@ -394,6 +394,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   static_cast<protocol::RunOutcome&>(run) = mistakes.outcome_of(protocol);
   note_fault_of_work(*parts.workload, run);
   mistakes.note(config, run);
+  if (options.throws_member_errors) mistakes.throw_if_any(run);
   check_end(run, config.rounds);
   if (run.failure.empty()) run.failure = mistakes.in_last_payment();
   if (parts.tree != nullptr) {

@@ -10,6 +10,7 @@
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/run/carried_privacy.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/memory_watch.hpp"
@@ -17,6 +18,7 @@
 #include "experiment/run/own_work_run.hpp"
 #include "experiment/run/region_tally.hpp"
 #include "experiment/run/round_times.hpp"
+#include "experiment/run/simulate_as_is.hpp"
 #include "experiment/run/tested_model.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/default_notes.hpp"
@@ -243,19 +245,26 @@ void run_and_compare(const ExperimentConfig& config, SimulateOptions options, Ru
 void check_data(const ExperimentConfig& config) {
   const auto is_regular = [](const config::NamedFile& file) { return file.stamp.is_regular; };
   if (!std::ranges::all_of(config.files, is_regular)) return;
-  std::shared_ptr<tasks::Task> task = config.task.make();
-  refuse_if_too_large(config, *task);
-  check_run(build_network(config, std::move(task)));
+  if (!is_checked(config)) return check_data(completed(config));
+  despite_mistakes(config, [&] {
+    std::shared_ptr<tasks::Task> task = config.task.make();
+    refuse_if_too_large(config, *task);
+    check_run(build_network(config, std::move(task)));
+  });
 }
 
 RunResult simulate(const ExperimentConfig& config, const SimulateOptions& options) {
+  return is_checked(config) ? simulate_as_is(config, options) : simulate_as_is(completed(config), options);
+}
+
+RunResult simulate_as_is(const ExperimentConfig& config, const SimulateOptions& options) {
   SimulateOptions current = options;
   if (options.observer != nullptr) current.observers.push_back(options.observer);
   current.observer = nullptr;
   RunResult result;
   std::optional<MemoryWatch> watch;
   try {
-    run_and_compare(config, current, result, watch);
+    despite_mistakes(config, [&] { run_and_compare(config, current, result, watch); });
   } catch (const Interrupted&) {  // Interrupted while loading data.
     result.summary.interrupted = true;
   } catch (const std::bad_alloc&) {

@@ -7,6 +7,7 @@
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/run/listed_nodes.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/run_stop.hpp"
@@ -129,12 +130,14 @@ RunResult SeedRuns::run(ExperimentConfig& varied, const std::string& name) {
   varied.seed = seed_;
   const bool shares_data = has_data_of(config_, varied);
   const InputWarnings warnings;
-  if (shares_data && task_ == nullptr) {
-    task_ = load_task(config_, seed_, options_);
-    data_warnings_ = warnings_of_inputs(warnings, config_);
-  }
-  const Network network = build_network(varied, shares_data ? task_ : varied.task.make());
-  RunResult result = run_once(network, options_, name);
+  RunResult result;
+  despite_mistakes(varied, [&] {
+    if (shares_data && task_ == nullptr) {
+      task_ = load_task(config_, seed_, options_);
+      data_warnings_ = warnings_of_inputs(warnings, config_);
+    }
+    result = run_once(build_network(varied, shares_data ? task_ : varied.task.make()), options_, name);
+  });
   if (result.summary.interrupted) throw Interrupted{};
   Warnings of_inputs = warnings_of_inputs(warnings, varied);
   for (const RunNote& warning : data_warnings_)
@@ -170,8 +173,11 @@ void run_variants(const ExperimentConfig& config, std::span<const Variant> varia
   tasks::LoadedData data;
   SimulateOptions shared = options;
   if (shared.data == nullptr) shared.data = &data;
-  refuse_if_too_large(config, *config.task.make());
-  run_variants(config, nullptr, variants, seeds, shared, see);
+  const ExperimentConfig whole = completed(config);
+  despite_mistakes(whole, [&] {
+    refuse_if_too_large(whole, *whole.task.make());
+    run_variants(whole, nullptr, variants, seeds, shared, see);
+  });
 }
 
 }  // namespace stakemine::experiment

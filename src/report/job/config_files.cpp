@@ -10,6 +10,7 @@
 #include "stakemine/stress/config.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "experiment/config/changed_in_code.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/work_metric_names.hpp"
 
@@ -104,7 +105,7 @@ ConfigKind ConfigInput::kind() const {
 }
 
 experiment::ExperimentConfig ConfigInput::read_network() const {
-  if (network != nullptr) return experiment::edit_config(*network, overrides);
+  if (network != nullptr) return experiment::edit_config(experiment::completed(*network), overrides);
   return text.empty() ? experiment::read_config(file, overrides)
                       : experiment::read_config_text(text, file, ".", overrides);
 }

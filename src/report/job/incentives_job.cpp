@@ -8,6 +8,7 @@
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/config/changed_in_code.hpp"
 #include "report/job/study_session.hpp"
 #include "report/text/incentives_words.hpp"
 #include "report/text/table.hpp"
@@ -140,7 +141,7 @@ game::Report report_before_first_run(const experiment::ExperimentConfig& config)
 
 IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<std::uint32_t> threads,
                              StudyJobOptions options)
-    : config_(std::move(config)),
+    : config_(experiment::completed(std::move(config))),
       options_(std::move(options)),
       threads_(study::batch_threads(threads.value_or(config_.runtime.threads))),
       inputs_(config_.files) {

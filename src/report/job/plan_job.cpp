@@ -4,13 +4,16 @@
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/run_directory.hpp"
 
 #include "config/value_like.hpp"
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/equal_miners.hpp"
 #include "report/answer/assumed_work.hpp"
 #include "report/answer/goal.hpp"
@@ -81,6 +84,11 @@ study::PlanConfig checked_plan(const PlanQuestion& question) {
 config::Value document_of_network(const ConfigInput& network) {
   if (network.kind() != ConfigKind::network)
     throw UserError(fmt::format("{}: is a sweep or a stress test; expected the config of a network", network.file));
+  if (network.network != nullptr) {
+    config::ValueBuilder resolved;
+    experiment::write_config(network.read_network(), resolved);
+    return resolved.take();
+  }
   config::Value document =
       network.text.empty() ? config::parse_json_file(network.file) : config::parse_json(network.text, network.file);
   if (!document.is_object())
@@ -113,7 +121,7 @@ std::optional<study::PlanResult> other_answer_with_noise(const PlanReport& repor
   if (!answer) return std::nullopt;
   const experiment::ExperimentConfig exact = subject.config(answer->value);
   if (!experiment::may_stay_in_step(exact) ||
-      !experiment::shares_a_link(experiment::simulate(exact, {.stop = trials.stop}).summary))
+      !experiment::shares_a_link(experiment::simulate_as_is(exact, {.stop = trials.stop}).summary))
     return std::nullopt;
   subject.config = [without_noise = subject.config](const config::Value& value) {
     const experiment::ExperimentConfig config = without_noise(value);
@@ -177,7 +185,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
 }
 
 experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) const {
-  if (question_.make_config) return question_.make_config(value);
+  if (question_.make_config) return experiment::completed(question_.make_config(value));
   const ConfigInput& network = question_.network;
   config::Value document = document_;
   config::apply_override(document, {config::pointer_tokens(report_.plan.pointer), value});

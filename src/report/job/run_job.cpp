@@ -14,7 +14,10 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/trace.hpp"
 
+#include "config/interpreter.hpp"
+#include "experiment/config/changed_in_code.hpp"
 #include "experiment/run/memory_watch.hpp"
+#include "experiment/run/simulate_as_is.hpp"
 #include "experiment/run/slow_parts.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "report/job/failed_write.hpp"
@@ -57,7 +60,7 @@ void check_ranks(Ranks& ranks, const experiment::ExperimentConfig& config, const
 }  // namespace
 
 struct RunJob::State {
-  const experiment::ExperimentConfig& config;
+  experiment::ExperimentConfig config;
   RunJobOptions options;
   config::InputFiles inputs;
   std::optional<RunPlace> place;  // nullopt: no files are written
@@ -72,12 +75,14 @@ struct RunJob::State {
   void advise_resuming(const WriteError& error) const;
 };
 
-RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options)
-    : state_(new State{.config = config,
+RunJob::RunJob(experiment::ExperimentConfig network, RunJobOptions options)
+    : state_(new State{.config = experiment::completed(std::move(network)),
                        .options = std::move(options),
-                       .inputs = config::InputFiles{config.files},
+                       .inputs = {},
                        .place = std::nullopt,
                        .manifest = {}}) {
+  const experiment::ExperimentConfig& config = state_->config;
+  state_->inputs.add(config.files);
   const RunJobOptions& wanted = state_->options;
   if (wanted.writes_trace && config.runtime.clock == experiment::Clock::wall)
     throw UserError("--trace: is in simulated time; expected the clock \"virtual\"");
@@ -89,9 +94,15 @@ RunJob::RunJob(const experiment::ExperimentConfig& config, RunJobOptions options
   state_->manifest.inputs = state_->inputs.hashes();
   if (wanted.ranks->count() > 1) check_ranks(*wanted.ranks, config, state_->manifest);
   if (wanted.out) state_->place = place_run(config, *wanted.out, wanted.start, state_->inputs.hashes());
+  if (const auto& check = config::interpreter().check_code; check && state_->place)
+    state_->manifest.python_code = check(state_->place->target, wanted.start == RunStart::resume, wanted.notify);
 }
 
 RunJob::~RunJob() = default;
+
+const experiment::ExperimentConfig& RunJob::config() const {
+  return state_->config;
+}
 
 RunJobResult RunJob::run(std::stop_token stop) try {
   State& state = *state_;
@@ -101,12 +112,15 @@ RunJobResult RunJob::run(std::stop_token stop) try {
     if (state.options.writes_history && !std::filesystem::exists(job.target / "history.csv"))
       state.notify("--history: the complete run has no history; use --force instead of --resume to get one");
     job.was_complete = true;
+    job.result = read_run_directory(job.target).result;
     job.directory = job.target;
     return job;
   }
   if (state.options.notify)
-    for (const std::string& line : experiment::slow_parts_of_run(state.config, *state.options.ranks))
-      state.notify("note: " + line);
+    experiment::despite_mistakes(state.config, [&] {
+      for (const std::string& line : experiment::slow_parts_of_run(state.config, *state.options.ranks))
+        state.notify("note: " + line);
+    });
   const StopOrTimeout interruption{std::move(stop), state.options.time_limit_s};
   std::optional<OutputFile> trace_file;
   std::optional<Trace> trace;
@@ -128,7 +142,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   if (!state.place) {
     const auto in_memory = state.options.writes_history ? std::make_shared<HistoryFile>(nullptr, time_factor) : nullptr;
     options.history = in_memory.get();
-    job.result = experiment::simulate(state.config, options);
+    job.result = experiment::simulate_as_is(state.config, options);
     if (in_memory) job.result.history = [in_memory](std::ostream& out) { in_memory->write(out); };
     return job;
   }
@@ -146,7 +160,7 @@ RunJobResult RunJob::run(std::stop_token stop) try {
     if (writes_history) options.history = &history.emplace(&checkpoints, time_factor);
     if (state.config.rounds > protocol::RoundHistory::kMaximum) options.spool = &spool.emplace(checkpoints, "run");
     try {
-      return experiment::simulate(state.config, options);
+      return experiment::simulate_as_is(state.config, options);
     } catch (const experiment::MemoryLimitExceeded& error) {
       excess_of_memory = error.what();
       return error.take_result();

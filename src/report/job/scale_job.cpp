@@ -8,6 +8,7 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "experiment/config/changed_in_code.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/scale_extension.hpp"
@@ -132,11 +133,17 @@ void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEs
     study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
 }
 
+study::ScaleStudy study_of(experiment::ExperimentConfig config, const study::ScaleOptions& scale,
+                           const StudyJobOptions& job) {
+  study::ScaleOptions checked = checked_options(scale, config, job);
+  return {std::move(config), std::move(checked)};
+}
+
 }  // namespace
 
 ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options)
     : options_(std::move(options)),
-      study_(config, checked_options(scale, config, options_)),
+      study_(study_of(experiment::completed(config), scale, options_)),
       inputs_(config.files),
       estimates_(study::check_cells(study_)) {
   note_program_of_figures(figures_of_study(std::move(scale.figures), scale.metrics), options_, inputs_);

@@ -6,6 +6,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "experiment/run/simulate_as_is.hpp"
 #include "report/store/count_cell.hpp"
 
 #include <algorithm>
@@ -59,10 +60,10 @@ bool simulate_history(experiment::ExperimentConfig config, const experiment::Run
   const RoundRecord& checked =
       *std::ranges::upper_bound(stored.rounds.begin(), stored.rounds.end() - 1, last, {}, &RoundRecord::round);
   if (checked.round == stored.summary.rounds && !stored.summary.interrupted)
-    return experiment::simulate(config, options).summary.digest == stored.summary.digest;
+    return experiment::simulate_as_is(config, options).summary.digest == stored.summary.digest;
   options.wanted_rounds = {checked.round};
   options.last_round = checked.round + 1;  // A final round also settles what is still open.
-  const std::vector<RoundRecord> rounds = experiment::simulate(config, options).rounds;
+  const std::vector<RoundRecord> rounds = experiment::simulate_as_is(config, options).rounds;
   return std::ranges::count(rounds, checked.digest, &RoundRecord::digest) > 0;
 }
 
@@ -83,7 +84,9 @@ void replay_history(const StoredRun& run, Round last, protocol::HistoryObserver&
     return read_history_csv(run.directory / "history.csv", last, observer);
   try {
     if (run.result.summary.clock == "wall") throw UserError("it ran on the wall clock");
-    if (!run.manifest.python_code.empty()) throw UserError("it ran Python code");
+    // The lines with "your" list code that was only present.
+    const auto was_used = [](const std::string& line) { return line.find(" your ") == std::string::npos; };
+    if (std::ranges::any_of(run.manifest.python_code, was_used)) throw UserError("it ran Python code");
     const experiment::ExperimentConfig config = repeatable_config(run);
     notify("The folder has no history.csv, so the run is simulated again.");
     if (!simulate_history(config, run.result, last, observer)) throw UserError("its config now gives another digest");

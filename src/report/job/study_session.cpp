@@ -4,6 +4,7 @@
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/interpreter.hpp"
 #include "report/job/failed_write.hpp"
 #include "report/job/same_ranks.hpp"
 #include "report/store/stored_summary.hpp"
@@ -59,6 +60,8 @@ StudySession::StudySession(const StudyJobOptions& options, const StudyPlace& pla
       journal_(open_journal(directory_, place, identity_)) {
   if (study::ranks_of_study().count() > 1) study::copy_journal_from_first_rank(journal_);
   manifest_.python_code = options.python_code;
+  if (const auto& check = config::interpreter().check_code; check && options.out)
+    manifest_.python_code = check(directory_.path(), options.start == StudyStart::resume, options.notify);
   manifest_.inputs = inputs.hashes();
   if (options.notify && !directory_.set_aside().empty()) options.notify(directory_.set_aside());
 }
