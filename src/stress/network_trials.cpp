@@ -7,6 +7,7 @@
 #include "stress/delivery_check.hpp"
 #include "stress/random_faults.hpp"
 #include "stress/result_checks.hpp"
+#include "stress/simulate_trial.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,10 +55,10 @@ NetworkTrials::NetworkTrials(experiment::ExperimentConfig config, const StressOp
     if (budget.is_spent()) last_step_ = budget.steps();
     return last_step_.has_value();
   };
-  simulated_ = experiment::simulate(alone, {.stop = options.stop,
-                                            .data = &data_,
-                                            .storage = protocol::UpdateStorage::stored,
-                                            .recording = timing_decides_ && !is_limited ? nullptr : &expected_});
+  simulated_ = simulate_trial(alone, {.stop = options.stop,
+                                      .data = &data_,
+                                      .storage = protocol::UpdateStorage::stored,
+                                      .recording = timing_decides_ && !is_limited ? nullptr : &expected_});
   config_.runtime.clock = experiment::Clock::wall;
   for (const protocol::RoundRecord& round : simulated_.rounds)
     longest_round_s_ = std::max(longest_round_s_, round["duration_s"].value_or(0));
@@ -106,7 +107,9 @@ NetworkTrials::Ending NetworkTrials::play(const experiment::ExperimentConfig& co
   options.data = &data_;
   options.recording = &recording_;
   try {
-    return {.result = experiment::simulate(config, options)};
+    return {.result = simulate_trial(config, options)};
+  } catch (const MemberError&) {
+    throw;
   } catch (const RunError& error) {
     return {.error = error.what()};
   }
@@ -167,7 +170,13 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
     recording_.has_enough = end_of_recorded_run(history, longest_s);
   }
   const NodeWatch watch{recording_, pauses_of(variation), verdicts_};
-  const Ending real = play(config, options);
+  Ending real;
+  try {
+    real = play(config, options);
+  } catch (const MemberError&) {
+    cell.failed_run = {recording_text(variation, recording_), history.records()};
+    throw;
+  }
   recording_.has_enough = nullptr;
   if (options.stop.stop_requested()) return;
   const protocol::ProvokedEvents provoked = recording_.provoked;

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/core/error.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/stress/stress.hpp"
@@ -11,6 +12,7 @@
 #include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"
 #include "stress/random_faults.hpp"
+#include "stress/simulate_trial.hpp"
 #include "stress/time_limit.hpp"
 #include "stress/usage.hpp"
 #include "stress/watchdog.hpp"
@@ -87,7 +89,7 @@ void check_first_rounds(experiment::ExperimentConfig config, experiment::Simulat
   config.runtime.clock = experiment::Clock::simulated;
   CheckedHistory history;
   history.follow(config, options, verdicts);
-  history.check(config, experiment::simulate(config, options), verdicts);
+  history.check(config, simulate_trial(config, options), verdicts);
 }
 
 // Runs the network with random faults in virtual time. The results must agree with the delivered messages and must not
@@ -104,9 +106,9 @@ void check_under_faults(experiment::ExperimentConfig config, double longest_roun
   CheckedHistory history;
   history.follow(config, recorded, verdicts);
   config.runtime.threads = 1;
-  const experiment::RunResult alone = experiment::simulate(config, recorded);
+  const experiment::RunResult alone = simulate_trial(config, recorded);
   config.runtime.threads = threads;
-  const experiment::RunResult together = experiment::simulate(config, options);
+  const experiment::RunResult together = simulate_trial(config, options);
   if (alone.summary.interrupted || together.summary.interrupted) return;
   history.check(config, alone, verdicts);
   if (has_one_exchange_per_round(config)) deliveries.compare_with(alone, verdicts);
@@ -135,9 +137,7 @@ bool loses_most_shards(const experiment::ExperimentConfig& config, const experim
   return lost > (config.protocol.is_asynchronous() ? shards : shards - lost);
 }
 
-}  // namespace
-
-StressCell run_network(const NetworkStress& network, const StressOptions& options) {
+void test_network(const NetworkStress& network, const StressOptions& options, Verdicts& verdicts, StressCell& cell) {
   // A simulation is followed by a run on threads, its replay and a batched run, which each take about as long.
   constexpr double kShareOfSimulation = 0.15, kSimulationsPerCheck = 2;
   experiment::ExperimentConfig whole = network.config;
@@ -146,7 +146,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   whole.report.privacy_costs = false;
   whole.report.split_pairs = 0;
   whole.stop_when.reset();  // Runs under both clocks must have the same rounds.
-  Verdicts verdicts, of_simulations;
+  Verdicts of_simulations;
   const TimeLimit limit{options.stop, network.replay.empty() ? network.duration_s : std::nullopt};
   StressOptions limited = options;
   limited.stop = limit.stop();
@@ -161,12 +161,6 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
     preparing.emplace(kTick, [&, waited = Duration{}]() mutable { tick(0, seconds(waited += kTick)); });
   NetworkTrials trials{without_simulated_time(whole), limited, verdicts, kShareOfSimulation * limit.left_s()};
   whole.rounds = std::max<Round>(1, trials.most_rounds());
-  StressCell cell;
-  cell.nodes = whole.miner_count();
-  cell.threads = network.replay.empty() ? engine::worker_count(whole.runtime.threads) : 1;
-  cell.left_out = left_out_of(network.config);
-  cell.asked_messages = network.messages;
-  cell.asked_s = network.duration_s;
   // On threads, such a network has another queue than its config describes.
   const bool simulates_queue =
       !cell.left_out.empty() || (whole.protocol.message_time_s > 0 && whole.runtime.delay_scale == 0);
@@ -180,7 +174,7 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
     cell.outcomes = verdicts.outcomes();
     cell.unchecked = {"the network on threads, since your code does not repeat"};
     blame_work(cell, fault->invariant, fault->sentence);
-    return cell;
+    return;
   }
   preparing.reset();
 
@@ -236,6 +230,27 @@ StressCell run_network(const NetworkStress& network, const StressOptions& option
   cell.outcomes = verdicts.outcomes();
   // Any other violation may also explain why two runs differ.
   if (verdicts.clean() && fault) blame_work(cell, fault->invariant, fault->sentence);
+}
+
+}  // namespace
+
+StressCell run_network(const NetworkStress& network, const StressOptions& options) {
+  StressCell cell;
+  cell.nodes = network.config.miner_count();
+  cell.threads = network.replay.empty() ? engine::worker_count(network.config.runtime.threads) : 1;
+  cell.left_out = left_out_of(network.config);
+  cell.asked_messages = network.messages;
+  cell.asked_s = network.duration_s;
+  Verdicts verdicts;
+  try {
+    test_network(network, options, verdicts, cell);
+  } catch (const MemberError& mistake) {
+    if (!network.replay.empty()) cell.failed_run = FailedRun{network.replay, {}};
+    cell.outcomes = verdicts.outcomes();
+    cell.unchecked = {"the network after the mistake in your code"};
+    blame_work(cell, Invariant::work_returns,
+               fmt::format("A run {} ended: {}", cell.failed_run ? "on threads" : "of the network", mistake.what()));
+  }
   return cell;
 }
 

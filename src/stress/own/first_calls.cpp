@@ -6,6 +6,7 @@
 #include "stakemine/experiment/simulate.hpp"
 
 #include "core/platform/interleaving.hpp"
+#include "experiment/run/simulate_as_is.hpp"
 #include "tasks/own/stand_in.hpp"
 #include "tasks/own/users_call.hpp"
 
@@ -54,7 +55,7 @@ FirstRound::FirstRound(experiment::ExperimentConfig config) {
                         const tasks::ShardResult&) { parts = few_parts(accepted); };
   config.task = tasks::following(tasks::OwnWorkTask::choose(task), outline);
   config.stop_when.reset();
-  (void)experiment::simulate(config, {.stop = {}, .last_round = 1});
+  (void)experiment::simulate_as_is(config, {.stop = {}, .last_round = 1});
 }
 
 // A thread goes on calling until each has finished its first call. So it reads a cache that another one replaces.

@@ -5,6 +5,7 @@
 #include "stakemine/core/now_ns.hpp"
 
 #include "config/unlisted_choices.hpp"
+#include "stress/simulate_trial.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -50,7 +51,7 @@ experiment::Summary simulate_with_stops(const experiment::ExperimentConfig& conf
     const std::stop_callback forward{options.stop, [&] { planned.source.request_stop(); }};
     const experiment::SimulateOptions resuming{
         .stop = planned.source.get_token(), .observers = {&planned}, .checkpoints = &checkpoints, .data = options.data};
-    summary = experiment::simulate(config, resuming).summary;
+    summary = simulate_trial(config, resuming).summary;
     if (!summary.interrupted) break;
   }
   return summary;
@@ -66,7 +67,7 @@ std::optional<MemberFault> find_fault_of_members(experiment::ExperimentConfig co
   config.rounds = std::min(config.rounds, kMostResumedRounds);
   config.runtime.clock = experiment::Clock::simulated;
   config.runtime.threads = 1;
-  const experiment::Summary straight = experiment::simulate(config, options).summary;
+  const experiment::Summary straight = simulate_trial(config, options).summary;
   // The last payment of an asynchronous run comes after the digest.
   const auto differs = [&](const experiment::Summary& other) {
     return !options.stop.stop_requested() && !other.interrupted &&
@@ -78,7 +79,7 @@ std::optional<MemberFault> find_fault_of_members(experiment::ExperimentConfig co
   } catch (const std::runtime_error& failure) {
     error = fmt::format(". That run failed: {}", failure.what());
   }
-  if (differs(experiment::simulate(config, options).summary))
+  if (differs(simulate_trial(config, options).summary))
     return MemberFault{Invariant::work_repeats,
                        fmt::format("Your {} gave two results for one seed. It must use only the random numbers that "
                                    "it is given, and keep nothing from an earlier run",

@@ -155,9 +155,10 @@ StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, co
   cell.elapsed_s += check.elapsed_s;
   cell.is_out_of_time = cell.is_out_of_time || check.is_out_of_time;
   cell.rounding = check.rounding.empty() ? first.notes.rounding() : check.rounding;
-  // The mistake of a policy has already added empty rows for these.
+  // The mistake of a policy has already added rows for these, and must stay.
   cell.outcomes.resize(std::max(cell.outcomes.size(), kInvariants + check.outcomes.size()));
-  std::ranges::copy(check.outcomes, cell.outcomes.begin() + kInvariants);
+  for (std::size_t row = 0; row < check.outcomes.size(); ++row)
+    if (Outcome& outcome = cell.outcomes[kInvariants + row]; outcome.broken == 0) outcome = check.outcomes[row];
   if (!exception.empty()) blame_work(cell, Invariant::work_returns, exception);
   // The test holds results of its own, so a lack of memory is no verdict on the user's code.
   for (const Outcome& outcome : cell.outcomes)

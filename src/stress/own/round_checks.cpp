@@ -3,6 +3,7 @@
 
 #include "stakemine/experiment/simulate.hpp"
 
+#include "experiment/run/simulate_as_is.hpp"
 #include "stress/own/first_calls.hpp"
 #include "stress/own/work_guard.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -191,7 +192,7 @@ WorkVerdict check_rounds_of_work(experiment::ExperimentConfig config, const std:
   };
   config.task = tasks::OwnWorkTask::choose(task);
   try {
-    const experiment::Summary summary = experiment::simulate(config, {.stop = stop}).summary;
+    const experiment::Summary summary = experiment::simulate_as_is(config, {.stop = stop}).summary;
     verdict.is_complete = !summary.interrupted;
     verdict.rounds = summary.rounds;
   } catch (const RunError&) {
