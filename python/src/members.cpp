@@ -29,11 +29,13 @@ class ParameterField final : public config::Field {
   // \param option an Option of `_rule.py`.
   explicit ParameterField(py::handle option)
       : Field(option.attr("name").cast<std::string>(), "A parameter of your rule.",
-              {.required = option.attr("is_required").cast<bool>()}),
+              {.dimension = option.attr("kind").cast<std::string>() == "shared" ? config::Dimension::share
+                                                                                : config::Dimension::none,
+               .required = option.attr("is_required").cast<bool>()}),
         usual_(config::parse_json(option.attr("default_text").cast<std::string>(), name())) {}
 
   void read(void* object, const config::Value& value, config::Reader& reader) const override {
-    if (value.is_null() && !options().required) return;
+    if (value.is_null() && !options().required) return static_cast<RuleOptions*>(object)->given.set(name(), {});
     T checked{};
     config::Codec<T>::read(checked, value, options(), reader);
     static_cast<RuleOptions*>(object)->given.set(name(), std::move(checked));
@@ -41,7 +43,8 @@ class ParameterField final : public config::Field {
   void write(const void* object, config::JsonWriter& writer) const override { writer.value(value_in(object)); }
   [[nodiscard]] bool present(const void* object) const override {
     const config::Value& value = value_in(object);
-    return !value.is_null() && (!config::Interpreter::omits_bound_arguments || &value != &usual_);
+    const bool is_shared = options().dimension == config::Dimension::share;  // The section has this key too.
+    return !value.is_null() && (!config::Interpreter::omits_bound_arguments || (&value != &usual_ && !is_shared));
   }
   [[nodiscard]] config::Value schema(config::SchemaBuilder& builder) const override {
     return config::Codec<T>::schema(options(), builder);
@@ -63,7 +66,7 @@ class ParameterField final : public config::Field {
  private:
   [[nodiscard]] const config::Value& value_in(const void* object) const {
     const config::Value* const given = static_cast<const RuleOptions*>(object)->given.find(name());
-    return given != nullptr ? *given : usual_;
+    return given != nullptr && !given->is_null() ? *given : usual_;
   }
 
   config::Value usual_;
@@ -73,7 +76,7 @@ std::unique_ptr<config::Field> field_of(py::handle option) {
   const auto kind = option.attr("kind").cast<std::string>();
   if (kind == "bool") return std::make_unique<ParameterField<bool>>(option);
   if (kind == "int") return std::make_unique<ParameterField<std::int64_t>>(option);
-  if (kind == "float") return std::make_unique<ParameterField<double>>(option);
+  if (kind == "float" || kind == "shared") return std::make_unique<ParameterField<double>>(option);
   if (kind == "str") return std::make_unique<ParameterField<std::string>>(option);
   return std::make_unique<ParameterField<config::Value>>(option);
 }
@@ -142,12 +145,24 @@ std::optional<config::UnlistedChoice> find_rule(const config::FamilyBase& family
 // \param scripts paths, by their names in messages. \param package the path of a file of this package.
 int run_script(std::vector<std::string> words, const py::object& rules,
                const std::map<std::string, std::string>& scripts, const std::string& package,
-               const std::string& mpi_plug_in) {
+               const std::string& mpi_plug_in, const py::object& check_code) {
   const Calls calls{rules};
   (void)zeros(1, 1);  // Calls::allow_concurrent_calls() has the reason.
   for (const auto& [name, path] : scripts) config::interpreter().scripts.push_back({name, path});
   config::interpreter().shipped_configs = config::shipped_folder(package);
-  const std::shared_ptr<void> ending{nullptr, [](void*) { config::interpreter().scripts.clear(); }};
+  config::interpreter().check_code = [&](const std::string& folder, bool resumes, const auto& notify) {
+    const py::gil_scoped_acquire locked;
+    using Lines = std::vector<std::string>;
+    const auto [hashes, warnings] = check_code(py::bytes(folder), resumes).template cast<std::pair<Lines, Lines>>();
+    for (const std::string& warning : warnings)
+      if (notify) notify("warning: " + folder + ": " + warning);
+    return hashes;
+  };
+  const auto end = [](void*) {
+    config::interpreter().scripts.clear();
+    config::interpreter().check_code = nullptr;
+  };
+  const std::shared_ptr<void> ending{nullptr, end};
   std::vector<char*> argv;
   for (std::string& word : words) argv.push_back(word.data());
   const py::gil_scoped_release unlocked;

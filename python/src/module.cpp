@@ -177,12 +177,13 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
   put_functions(config, functions, calls);
   Watcher watcher{on_round, show, calls};
   std::vector<std::string> notes;
-  report::RunJob job{config,
+  const Round rounds = config.rounds;
+  report::RunJob job{std::move(config),
                      {.out = out ? std::optional<std::filesystem::path>{*out} : std::nullopt,
                       .start = start == "resume"  ? report::RunStart::resume
                                : start == "force" ? report::RunStart::replace
                                                   : report::RunStart::fresh,
-                      .wanted_rounds = all_rounds(config.rounds),
+                      .wanted_rounds = all_rounds(rounds),
                       .command_line = {"python", "run"},
                       .progress = &watcher,
                       .notify = [&](const std::string& line) { notes.push_back(printable(line)); },
@@ -192,7 +193,8 @@ py::dict run(const std::string& text, const std::string& file, const std::vector
   calls.serve([&] { result = job.run(calls.stop_token()); }, [&] { watcher.show(); });
   const bool is_interrupt = calls.error() != nullptr && calls.error()->matches(PyExc_KeyboardInterrupt);
   if (calls.error() != nullptr && !is_interrupt) throw py::error_already_set{*calls.error()};
-  py::dict made = describe(std::move(result), config);
+  if (result.was_complete) result.result = {};  // Python opens the folder itself.
+  py::dict made = describe(std::move(result), job.config());
   made["is_interrupt"] = is_interrupt;
   listener.reset();
   notes.insert(notes.begin(), input_notes.begin(), input_notes.end());

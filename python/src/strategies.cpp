@@ -12,6 +12,7 @@
 #include "array_source.hpp"
 #include "arrays.hpp"
 #include "config/interpreter.hpp"
+#include "experiment/config/changed_in_code.hpp"
 #include "members.hpp"
 #include "own_task.hpp"
 #include "python_work.hpp"
@@ -459,6 +460,7 @@ void put_functions(experiment::ExperimentConfig& config, const py::dict& functio
     config.task = make_own_task(py::reinterpret_borrow<py::dict>(task.callable), config, calls);
   if (const Function work = at("/task/work")) put_work(config.task, work);
   experiment::check_lists(config);
+  experiment::mark_as_checked(config);
 }
 
 }  // namespace stakemine::python

@@ -12,10 +12,11 @@ import re
 import signal
 import sys
 import threading
+import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar
 
-from . import _core
+from . import _core, _resuming
 from ._errors import ConfigError, RunError
 from ._spellings import usual_key
 
@@ -48,6 +49,9 @@ def add_member(
     if not isinstance(family, str) or usual_key(family) not in _PLACES:
         raise ConfigError([f"add_member: {family!r} is not legal; expected {', '.join(map(repr, _PLACES))}"])
     usual = usual_key(family)
+    if name is not None and not isinstance(name, str):
+        problem = f"add_member: nothing is added, because the name {name!r} is no text"
+        warnings.warn(f"{problem}; write add_member({family!r})(rule)", RuntimeWarning, stacklevel=2)
 
     def add(code: Code) -> Code:
         from ._rule import Rule
@@ -83,20 +87,28 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
     plug_in = next(filter(os.path.exists, (f"{folder}/stakemine_mpi.so" for folder in folders)), "")
     rules = Rules()
     rules.memory.is_resumed = words[1:2] == ["run"] and "--resume" in words
+    hashes = _resuming.hashes_of_present(added_code(), scripts.values())
+    check_code = functools.partial(_resuming.check_for_script, hashes)
     sys.stdout.flush()
     handler = signal.signal(signal.SIGINT, signal.SIG_DFL)  # Python could not act on it before the command ends.
     try:
         with rules.in_study():
-            sys.exit(_core.main(list(map(os.fsencode, words)), rules, scripts, __file__, plug_in))
+            sys.exit(_core.main(list(map(os.fsencode, words)), rules, scripts, __file__, plug_in, check_code))
     finally:
         signal.signal(signal.SIGINT, handler)
+
+
+def added_code() -> dict[str, Any]:
+    """All added members, by names such as "reward capped"."""
+    return {f"{family} {name}": rule.code for (family, name), rule in _added.items()}
 
 
 class Rules:
     """The rules that one call of this module can choose: the added members, and the functions in its arguments."""
 
     def __init__(self) -> None:
-        self.by_name = dict(_added)
+        self.by_name = {key: rule.as_it_is_now() for key, rule in _added.items()}
+        self.nulls: set[tuple[str | None, str]] = set()  # the family and the key of each option that is set to None
         self.unnamed: list[str] = []  # the pointers of functions that add_member() has not named
         self.is_in_study = False
         self._names = {(rule.family, id(rule.code)): rule.name for rule in _added.values()}
@@ -117,6 +129,9 @@ class Rules:
 
     def with_names(self, value: Any, pointer: str = "") -> Any:
         """A part of a config or of a sweep file, in which names replace the rules."""
+        if value is None:
+            section, _, key = pointer.rpartition("/")
+            self.nulls.add((_family_at(section), key))
         if isinstance(value, (str, int, float)) or value is None or pointer.startswith("/task"):
             return value
         if isinstance(value, Mapping):
@@ -126,15 +141,17 @@ class Rules:
             return named
         if isinstance(value, (list, tuple)):
             return [self.with_names(item, f"{pointer}/{index}") for index, item in enumerate(value)]
-        usual = "/".join(map(usual_key, f"/{pointer}".replace("~1", "/").split("/"))).removesuffix("/type")
-        family = next((family for family, end in _PLACES.items() if re.search(f"{end}$", usual)), None)
+        family = _family_at(pointer)
         if family == "policy" and not any(hasattr(value, method) for method in ("__call__", "weigh", "chunk")):
             problem = f"{type(value).__name__} has no method `weigh` or `chunk`"
             raise ConfigError([f"{pointer}: {problem}; expected one, or a function"])
         return self._name(family, value, pointer) if family == "policy" or family and callable(value) else value
 
     def objects_of(self, parts: Mapping[str, Any], *texts: str, file: str = "") -> dict[str, Any]:
-        """The code that a call uses, for its hashes: `parts` of its config, and the members that these texts name."""
+        """The code that a call is known to use: `parts` of its config, and the members that these texts name.
+
+        It may use other added members too, which get one hash each (`_resuming.hashes_of_present`).
+        """
         if _added and os.path.isfile(file):
             texts = (*texts, pathlib.Path(file).read_text(errors="replace"))
         named = (rule for rule in _added.values() if any(f'"{rule.name}"' in text for text in texts))
@@ -154,6 +171,11 @@ class Rules:
                 self.by_name.setdefault((family, "partial (Python)"), rule)
             self.unnamed.append(pointer)
         return self._names[family, id(code)]
+
+
+def _family_at(pointer: str) -> str | None:
+    usual = "/".join(map(usual_key, f"/{pointer}".replace("~1", "/").split("/"))).removesuffix("/type")
+    return next((family for family, end in _PLACES.items() if re.search(f"{end}$", usual)), None)
 
 
 def _name_of(code: Any) -> str:

@@ -45,7 +45,8 @@ class Session(_session.Session):
         numpy.add.at(known.last_shards, ended.miner[counted], ended.shards[counted])
         numpy.add.at(known.last_time_s, ended.miner[counted], ended.time_s[counted])
         self._known, self._chunks = known, 0
-        weigh = getattr(self.code, "weigh", self.code)
+        code = self.code(known)
+        weigh = getattr(code, "weigh", code)
         weights = self.call(weigh, known) if callable(weigh) else known.weights
         self.state = known.state
         return weights
@@ -59,7 +60,7 @@ class Session(_session.Session):
         known.last_shards[ended.miner[counted]] = ended.shards[counted]
         known.last_time_s[ended.miner[counted]] = ended.time_s[counted]
         self._chunks += 1
-        shards = self.call(self.code.chunk, known, self._chunks)
+        shards = self.call(self.code(known).chunk, known, self._chunks)
         self.state = known.state
         try:
             if shards == int(shards):

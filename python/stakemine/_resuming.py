@@ -4,14 +4,17 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import json
 import os
 import pathlib
+import sys
 import warnings
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 _MOST_NAMED = 3
+_PRESENT = "your "  # The names of code that may not have been used begin with it.
 _MIXED = "changed"  # It replaces a hash once the folder may have results of several versions of that part.
 
 # The hashes after the latest run in each folder. What a run itself changes in an object is no change of the user's.
@@ -19,9 +22,33 @@ _left: dict[str, dict[str, str]] = {}
 
 
 def _hashes(objects: Mapping[str, Any]) -> dict[str, str]:
+    from ._members import added_code
     from ._state.hashes import hashes_of
 
-    return hashes_of(objects)
+    others = {name: code for name, code in added_code().items() if f"the {name}" not in objects}
+    return hashes_of(objects) | hashes_of_present(others)
+
+
+def hashes_of_present(members: Mapping[str, Any], inputs: Collection[str] = ()) -> dict[str, str]:
+    """A hash for each member, and for each of the user's imported files other than `inputs`.
+
+    The main script is left out, since it changes with `resume=True`.
+    """
+    from ._state import hashes, source
+
+    contents = {name: repr(hashes.hashes_of({"": code})).encode() for name, code in members.items()}
+    for name, module in list(sys.modules.items()):
+        file = _file_of(module)
+        is_wanted = file.endswith(".py") and file != _file_of(sys.modules.get("__main__")) and file not in inputs
+        if is_wanted and source.is_own_file(file) and source.is_own(module):
+            with contextlib.suppress(OSError):
+                contents[f"module {name}"] = pathlib.Path(file).read_bytes()
+    return {_PRESENT + name: hashlib.sha256(content).hexdigest()[:16] for name, content in contents.items()}
+
+
+def _file_of(module: object) -> str:
+    """Another type of module may import itself when it is asked."""
+    return str(vars(module).get("__file__")) if type(module) is type(sys) else ""
 
 
 def _stored_lines(folder: str) -> list[str] | None:
@@ -31,15 +58,36 @@ def _stored_lines(folder: str) -> list[str] | None:
     return None
 
 
-def _warn_of_changes(folder: str, lines: Sequence[str], now: Mapping[str, str]) -> list[str]:
-    """Returns the names of the changed parts."""
-    stored = {name: digest for digest, _, name in (line.partition(" ") for line in lines)}
+def _compare(folder: str, lines: Sequence[str] | None, now: Mapping[str, str]) -> tuple[list[str], str]:
+    """Returns the lines for the manifest, and the problem, which is empty if nothing has changed."""
+    stored = dict(now) if lines is None else {name: one for one, _, name in (line.partition(" ") for line in lines)}
     left = {**_left.get(folder, stored), **{name: _MIXED for name in stored if stored[name] == _MIXED}}
-    changed = [name for name in {**now, **stored} if now.get(name) not in (stored.get(name), left.get(name))]
-    if changed:
-        named = ", ".join(changed[:_MOST_NAMED]) + (" and more" if len(changed) > _MOST_NAMED else "")
-        _warn(f"{folder}: what is stored was computed before a change of {named}")
-    return changed
+    # Present code is compared only if both sides have it.
+    now = {**now, **{name: stored[name] for name in stored if name.startswith(_PRESENT) and name not in now}}
+    names = [name for name in {**now, **stored} if name in stored or not name.startswith(_PRESENT)]
+    changed = [name for name in names if now.get(name) not in (stored.get(name), left.get(name))]
+    named = ", ".join(changed[:_MOST_NAMED]) + (" and more" if len(changed) > _MOST_NAMED else "")
+    problem = f"what is stored was computed before a change of {named}" if changed else ""
+    return [f"{digest} {name}" for name, digest in (now | dict.fromkeys(changed, _MIXED)).items()], problem
+
+
+def _warn_of_changes(folder: str, stored: Sequence[str] | None, now: Mapping[str, str]) -> list[str]:
+    """Returns the lines for the manifest."""
+    lines, problem = _compare(folder, stored, now)
+    if problem:
+        _warn(f"{folder}: {problem}")
+    return lines
+
+
+def check_for_script(now: Mapping[str, str], out: bytes, resumes: bool) -> tuple[list[str], list[str]]:
+    """The lines for the manifest of a command of `main`, and the warnings."""
+    folder = os.path.abspath(os.fsdecode(out))
+    stored = _stored_lines(folder) if resumes else None
+    lines, problem = _compare(folder, stored, now)
+    has_modules = any(name.startswith(f"{_PRESENT}module ") for name in now)
+    if resumes and stored is None and has_modules and os.path.isdir(f"{folder}.checkpoints"):
+        problem = "the run has stored no hashes of your other modules, so a change of them is not noticed"
+    return lines, [f"{problem}; to compute everything again, use --force"] if problem else []
 
 
 def _warn(problem: str) -> None:
@@ -52,15 +100,16 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
 
     A killed run has no manifest, but a task object has the same lines in its checkpoints.
     """
-    if out is None or not objects:
+    from ._members import added_code
+
+    if out is None or not (objects or added_code()):
         yield []
         return
     folder, now = os.path.abspath(out), _hashes(objects)
     stored = _stored_lines(folder) if start == "resume" else None
     was_killed = start == "resume" and stored is None and os.path.isdir(f"{folder}.checkpoints")
-    changed = [] if stored is None else _warn_of_changes(folder, stored, now)
-    lines = [f"{digest} {name}" for name, digest in (now | dict.fromkeys(changed, _MIXED)).items()]
-    if was_killed and task is None and now:
+    lines = _warn_of_changes(folder, stored, now)
+    if was_killed and task is None and any(not name.startswith(_PRESENT) for name in now):
         _warn(f"{folder}: the run was killed before it stored hashes of your code, so a change of it is not noticed")
     if task is not None:
         task.hashes = lines

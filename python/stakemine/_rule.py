@@ -13,18 +13,20 @@ import traceback
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from . import _core, _policy, _session
+from . import _core, _policy, _session, _varying
 from ._errors import ConfigError
 from ._state import source
-from ._state.memory import given_attributes
+from ._state.memory import Memory, given_attributes, given_items, logs_of
 
 _KEYS_OF_SECTION = {"aggregation": _core.aggregation_keys, "behavior": ["type", "knowledge"]}
+_SHARED_KEYS = ("byzantine_share", "byzantine_weight")  # The section and the rule both get what the user has written.
 _NO_DEFAULT = inspect.Parameter.empty
+_MOST_ITEMS = 100  # A longer list counts as data.
 
 
 class Option(NamedTuple):
     name: str
-    kind: str  # "bool", "int", "float", "str" or "any"
+    kind: str  # "bool", "int", "float", "str", "list", "shared" or "any"
     default: Any
 
     @property
@@ -35,6 +37,8 @@ class Option(NamedTuple):
     def default_text(self) -> str:
         """As JSON; null for a value that JSON cannot hold exactly, such as infinity."""
         value = self.default
+        if self.kind == "shared" or self.kind == "list" and not value:  # An empty list is mostly a log.
+            return "null"
         if self.kind in ("int", "float") and value is not None and not self.is_required:
             is_exact = abs(value) < (2**52 if isinstance(value, numbers.Integral) else float("inf"))
             value = (int if self.kind == "int" else float)(value) if is_exact else None
@@ -42,8 +46,8 @@ class Option(NamedTuple):
 
     def argument(self, value: Any) -> Any:
         """A whole value of a parameter such as `k=3` stays an int."""
-        if self.kind != "float":
-            return value
+        if self.kind not in ("float", "shared"):
+            return tuple(value) if isinstance(self.default, tuple) and isinstance(value, list) else value
         return int(value) if isinstance(self.default, numbers.Integral) and value == int(value) else float(value)
 
 
@@ -65,20 +69,30 @@ class Rule:
             self._defaults = {key: held[one] for key in self._defaults for one in (f"_{key}", key) if one in held}
         self.options = list(self._find_options())
 
+    def as_it_is_now(self) -> Rule:
+        """The user may have changed the attributes or the lists that are the defaults of the options."""
+        may_change = self._is_object or any(option.kind == "list" for option in self.options)
+        return Rule(self.family, self.name, self.code) if may_change else self
+
     def begin(self, given: str, place: str, rules: Any) -> _session.Session | _session.MinerSessions:
         """Starts a run. `given` has the options of the config, as JSON."""
         values = json.loads(given)
-        changed = {
-            option.name: option.argument(values[option.name])
-            for option in self.options
-            if values.get(option.name) not in (None, option.default)
-        }
-        kind = _policy.Session if self.family == "policy" else _session.Session
         is_class, memory = isinstance(self.code, type), rules.memory
+        changed = {}
+        for option in self.options:
+            usual = json.loads(option.default_text) if option.kind == "list" else option.default
+            if values.get(option.name) is not None:
+                if values[option.name] != usual:
+                    changed[option.name] = option.argument(values[option.name])
+            elif option.default is not None and (option.name in values or (self.family, option.name) in rules.nulls):
+                problem = f"null stands for the default of `{option.name}`, {option.default!r}"
+                memory.warn(place, f"{problem}; to pass None, make it the default, as functools.partial does")
+        kind = _policy.Session if self.family == "policy" else _session.Session
+        make = functools.partial(self._with_options, changed, place, memory)
+        logs = logs_of(self.code) if is_class else frozenset()
 
         def session() -> _session.Session:
-            code = self._with_options(changed, place)
-            return kind(code, place, memory, is_ours=is_class, may_draw=id(self) in memory.drawing)
+            return kind(make, place, memory, is_ours=is_class, may_draw=id(self) in memory.drawing, logs=logs)
 
         return _session.MinerSessions(session) if is_class and self.family == "behavior" else session()
 
@@ -96,13 +110,22 @@ class Rule:
     def _find_options(self) -> Iterator[Option]:
         taken = _KEYS_OF_SECTION.get(self.family, ["type"])
         for one in self._parameters:
-            if one.name in self._defaults and one.name not in taken and not one.name.startswith("_"):
-                if kind := _kind_of(one.annotation, self._defaults[one.name]):
-                    yield Option(one.name, kind, self._defaults[one.name])
+            if one.name not in self._defaults or one.name.startswith("_"):
+                continue
+            default = self._defaults[one.name]
+            default = given_items(default) if type(default) is list else default
+            if one.name in taken:
+                if one.name in _SHARED_KEYS:
+                    yield Option(one.name, "shared", default)
+            elif kind := _kind_of(one.annotation, default):
+                yield Option(one.name, kind, default)
 
-    def _with_options(self, changed: Mapping[str, Any], place: str) -> Any:
+    def _with_options(self, changed: Mapping[str, Any], place: str, memory: Memory) -> Any:
+        changed = copy.deepcopy(changed)  # Each object gets lists of its own.
         if isinstance(self.code, type):
-            return self.code(**changed)
+            made = self.code(**changed)
+            memory.doubt_generators(place, made)
+            return made
         if not changed:
             return self.code
         if not self._is_object:
@@ -110,9 +133,7 @@ class Rule:
         if lacking := [one.name for one in self._parameters if one.name not in self._defaults]:
             problem = f"cannot be constructed with other options, because it has no attribute `{lacking[0]}`"
             raise ConfigError([f"{place}: the object {problem}; register its class with stakemine.add_member"])
-        other = copy.copy(self.code)
-        other.__init__(**{**self._defaults, **changed})
-        return other
+        return _varying.with_options(self.code, self._defaults, changed, functools.partial(memory.warn, place))
 
 
 def _parameters_of(code: Any) -> list[inspect.Parameter]:
@@ -138,4 +159,15 @@ def _kind_of(annotation: Any, default: Any) -> str | None:
         return type(default).__name__
     if isinstance(default, numbers.Real):
         return "int" if stated == "int" and isinstance(default, numbers.Integral) else "float"
-    return None
+    return "list" if _is_plain_list(default, depth=2) else None
+
+
+def _is_plain_list(value: Any, depth: int) -> bool:
+    """Whether it is a short list or tuple that JSON holds exactly."""
+
+    def is_plain(item: Any) -> bool:
+        if type(item) in (bool, int) or isinstance(item, float):
+            return bool(abs(item) < 2**52)
+        return item is None or type(item) is str and item.isprintable() or _is_plain_list(item, depth - 1)
+
+    return depth > 0 and type(value) in (list, tuple) and len(value) <= _MOST_ITEMS and all(map(is_plain, value))

@@ -5,7 +5,11 @@ import collections
 import concurrent.futures
 import dataclasses
 import functools
+import json
 import os
+import pathlib
+import subprocess
+import sys
 import tempfile
 import threading
 import types
@@ -66,7 +70,7 @@ class Options(InFolder):
     def test_have_the_types_of_their_parameters(self):
         seen = []
 
-        def rule(r, needed, count: int = 1, whole=2, cap=np.inf, name="a", flag=False, data=(1,)):
+        def rule(r, needed, count: int = 1, whole=2, cap=np.inf, name="a", flag=False, data=range(3)):
             seen.append((needed, count, whole, cap, name, flag))
             return r.shards
 
@@ -209,10 +213,12 @@ class Contracts(InFolder):
 
     def test_all_miners_continue_from_a_checkpoint_with_one_object(self):
         def begin(exponent=0):
-            return _session.Session(Power(exponent), BEHAVIOR, None, is_ours=True, may_draw=False)
+            return _session.Session(lambda: Power(exponent), BEHAVIOR, None, is_ours=True, may_draw=False)
 
         first, second = _session.MinerSessions(begin), _session.MinerSessions(begin)
-        first.load(begin(3).save())
+        old = begin(3)
+        old.code(None)
+        first.load(old.save())
         self.assertEqual(first(types.SimpleNamespace(miner=0, tokens=2)), 8)
         second.load(first.save())
         self.assertEqual(second(types.SimpleNamespace(miner=1, tokens=2)), 8)
@@ -230,6 +236,182 @@ class Contracts(InFolder):
 
         with self.assertWarnsRegex(RuntimeWarning, "several nodes"):
             sm.run(LEARNING, set={"/aggregation": momentum, "/exchange": {"type": "tree", "aggregators": 2}})
+
+
+def pay(run):
+    return (100 * run.miners.reward / run.miners.reward.sum()).round().tolist()
+
+
+class Arguments(InFolder):
+    def test_varying_an_option_keeps_what_the_constructor_did_not_set(self):
+        class Blend:
+            def __init__(self, alpha=0.5, percent=100, **more):
+                self.alpha, self.percent, self.floor, self.fitted = alpha, percent / 100, more.get("floor", 0), np.ones(3)
+
+            def __call__(self, r):
+                return self.alpha * self.percent * self.fitted + self.floor
+
+        rule = Blend(0.75, percent=50, floor=10)
+        rule.fitted = np.array([50, 20, 0])
+        with self.assertWarnsRegex(RuntimeWarning, "`fitted`, so it is kept; if it depends on `alpha`"):
+            self.assertEqual(pay(sm.run(THREE, set={REWARD: {"type": rule, "alpha": 2}})), [60, 30, 10])
+        with self.assertWarnsRegex(RuntimeWarning, "`percent`, and sets it anew"):
+            sm.run(THREE, set={REWARD: {"type": rule, "percent": 2}})
+        warnings.simplefilter("error")
+        self.assertEqual(pay(sm.run(THREE, set={REWARD: {"type": Power(2), "exponent": 1}})), [11, 33, 56])
+
+    def test_an_added_object_is_stored_as_it_runs(self):
+        rule = sm.add_member("reward", "later")(Power(1))
+        rule.exponent = 0
+        self.assertEqual(pay(sm.run(THREE, set={REWARD: {"type": "later", "exponent": 1}})), [11, 33, 56])
+        self.assertEqual(sm.run(THREE, set={REWARD: "later"}).config["incentives"]["reward"]["exponent"], 0)
+        with self.assertWarnsRegex(RuntimeWarning, "is no text"):
+            sm.add_member("reward", power)
+
+    def test_none_gets_a_warning(self):
+        for changes in ({REWARD: {"type": power, "exponent": None}}, {REWARD: power, f"{REWARD}/exponent": None}):
+            with self.assertWarnsRegex(RuntimeWarning, "null stands for the default of `exponent`, 1"):
+                sm.run(THREE, set=changes)
+
+    def test_a_list_is_an_option(self):
+        def tiers(r, limits=(200, 400)):
+            return 1 + np.digitize(r.shards, limits)
+
+        for rule in (functools.partial(tiers, limits=(50, 200)), {"type": tiers, "limits": [50, 200]}):
+            run = sm.run(THREE, set={REWARD: rule})
+            self.assertEqual((pay(run), run.config["incentives"]["reward"]["limits"]), ([25, 38, 38], [50, 200]))
+
+    def test_a_written_byzantine_share_reaches_the_rule_also_from_the_stored_config(self):
+        seen = []
+        sm.add_member("aggregation", "shared")(lambda r, byzantine_share=0.1: seen.append(byzantine_share) or r.updates[0])
+        for written, expected in (({}, 0.1), ({"byzantine_share": "30 %"}, 0.3)):
+            seen.clear()
+            sm.run(sm.run(LEARNING, set={"/aggregation": {"type": "shared", **written}}).config)
+            self.assertEqual(seen, [expected] * 12)
+
+
+class Classes(InFolder):
+    def assert_resumes(self, config, changes):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        sm.run(config, set=changes, out=folder, on_round=stop)
+        resumed, straight = sm.run(config, set=changes, out=folder, resume=True), sm.run(config, set=changes)
+        self.assertEqual((resumed.digest, pay(resumed)), (straight.digest, pay(straight)))
+
+    def test_draws_of_a_constructor_follow_the_seed(self):
+        class Drawn:
+            def __init__(self):
+                self.scale = np.random.uniform(1, 2)
+
+            def __call__(self, r):
+                return r.tokens**self.scale if hasattr(r, "tokens") else self.scale * r.updates[0]
+
+        for family, place in (("policy", POLICY), ("reward", REWARD), ("aggregation", "/aggregation")):
+            sm.add_member(family)(Drawn)
+            self.assert_resumes(LEARNING, {place: "Drawn"})
+        self.assertNotEqual(*(pay(sm.run(THREE, seed=seed, set={REWARD: "Drawn"})) for seed in (1, 2)))
+
+    def test_a_generator_gets_a_warning(self):
+        @sm.add_member("policy")
+        class Lottery:
+            def __init__(self):
+                self.rng = np.random.default_rng(0)
+
+            def weigh(self, r):
+                return self.rng.random(3)
+
+        with self.assertWarnsRegex(RuntimeWarning, "generator of its own"):
+            sm.run(THREE, set={POLICY: "Lottery"})
+
+    def test_checkpoints_keep_slots_and_methods(self):
+        @sm.add_member("reward")
+        class Phases:
+            __slots__ = ("phase", "power")
+
+            def __init__(self):
+                self.power, self.phase = 0, self.first
+
+            def first(self):
+                self.phase = self.rising
+
+            def rising(self):
+                self.power += 1
+
+            def __call__(self, r):
+                self.phase()
+                return r.tokens**self.power
+
+        self.assert_resumes(THREE, {REWARD: "Phases"})
+
+    def test_an_aggregation_writes_to_the_users_log(self):
+        rounds = []
+
+        @sm.add_member("aggregation")
+        class Logging:
+            def __init__(self):
+                self.log = rounds
+
+            def __call__(self, r):
+                self.log.append(r.round)
+                return r.updates[0]
+
+        sm.run(LEARNING, set={"/aggregation": "Logging"})
+        self.assertEqual(rounds, [1, 2, 3, 4, 5, 6])
+
+
+class Mistakes(InFolder):
+    def write_sweep(self, name):
+        sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [2]}], "repetitions": 1}
+        pathlib.Path(self.folder, "base.json").write_text(json.dumps({**THREE, "incentives": {"reward": name}}))
+        pathlib.Path(self.folder, "sweep.json").write_text(json.dumps(sweep))
+        return f"{self.folder}/sweep.json"
+
+    def test_resuming_notices_a_member_that_the_base_names(self):
+        file, out = self.write_sweep("in_base"), f"{self.folder}/out"
+        sm.add_member("reward", "in_base")(lambda r: r.shards)
+        sm.sweep(file, out=out)
+        sm.add_member("reward", "in_base")(lambda r: r.shards**0)
+        with self.assertWarnsRegex(RuntimeWarning, "a change of your reward in_base;"):
+            sm.sweep(file, seeds=2, out=out, resume=True)
+
+    def test_resuming_a_script_notices_its_other_modules(self):
+        script = "import stakemine as sm, settings\nsm.add_member('reward', 'mine')(lambda r: r.tokens**settings.POWER)"
+        pathlib.Path(self.folder, "rules.py").write_text(f"{script}\nsm.main()")
+        words = [sys.executable, "-B", "rules.py", "sweep", self.write_sweep("mine"), "--out", "out", "--resume"]
+        warned = []
+        for exponent in (1, 1, 0):
+            pathlib.Path(self.folder, "settings.py").write_text(f"POWER = {exponent}")
+            done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=True)
+            warned.append("your module settings" in done.stderr)
+        self.assertEqual(warned, [False, False, True])
+
+    def test_stress_blames_the_rule(self):
+        for last in (1, 3):
+            stress = sm.stress(THREE, set={POLICY: lambda r, last=last: r.weights * (r.round < last)}, messages=100)
+            self.assertFalse(stress.passed)
+            self.assertRegex(stress.answer, f"^The fault is in your code.*in round {last}, your policy")
+
+    def test_stress_blames_a_rule_that_fails_only_on_threads_also_in_the_replay(self):
+        rule = "lambda r: r.weights * (r.round < 3 or r.now_s > 900)"  # A simulated round takes 500 s.
+        script = f"import stakemine as sm\nsm.add_member('policy', 'mine')({rule})\nsm.main()"
+        pathlib.Path(self.folder, "rules.py").write_text(script)
+        pathlib.Path(self.folder, "c.json").write_text(json.dumps({**THREE, "allocation": {"policy": "mine"}}))
+        for more in (["--out=out", "--messages=100"], ["--replay=out/recording.csv"]):
+            words = [sys.executable, "rules.py", "stress", "c.json", *more]
+            done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 1, done.stderr)
+            self.assertIn("The fault is in your code. A run on threads ended: in round 3", done.stdout)
+
+    def test_an_exception_tells_of_memory_from_an_earlier_call(self):
+        memory = {"score": 0}
+
+        def average(r):
+            memory["score"] = memory["score"] + r.work
+            return memory["score"]
+
+        sm.run(THREE, set={REWARD: average})
+        with self.assertRaises(ValueError) as caught:
+            sm.run(THREE, set={REWARD: average, "/miners/0/count": 2})
+        self.assertIn("an earlier call left in `memory`", str(caught.exception.__notes__))
 
 
 if __name__ == "__main__":

@@ -68,6 +68,26 @@ def given_attributes(value: Any) -> dict[str, Any]:
     return {name: one for name, one in given.items() if one is not Missing.VALUE}
 
 
+def given_items(items: list[Any]) -> list[Any]:
+    """A copy of a list, without the changes that runs have made."""
+    with _lock:
+        changes = _traces[id(items)].untouched() if id(items) in _traces else {}
+    return list(next((change.given for change in changes.values()), items))
+
+
+def logs_of(code: Any) -> frozenset[str]:
+    """The variables and attributes that the code only appends to."""
+    return frozenset(name for name, uses in _uses_by_name(Reach([code])).items() if uses == {"append"})
+
+
+def _uses_by_name(reach: Reach) -> dict[str, set[str]]:
+    uses = collections.defaultdict(set)
+    for function in reach.functions:
+        for name, use in source.uses_in(function.__code__):
+            uses[name].add(use)
+    return uses
+
+
 def owner_of(code: Any) -> Any:
     """The object whose attributes a checkpoint keeps for a rule; None for a function."""
     if isinstance(code, functools.partial):
@@ -200,14 +220,30 @@ class Memory:
         self.is_resumed = False  # whether the next run continues from a checkpoint
         self.drawing: set[int] = set()  # the ids of the rules that may use global generators
         self.repeated: set[str] = set()  # the pointers of aggregations that were called twice in a round
+        self.first_warnings: dict[str, list[str]] = {}  # those of begin_run() by pointer, which may explain an exception
+        self._searched: set[str] = set()  # the pointers that doubt_generators() has had in this run
         self._call = object()
         self._notes: dict[tuple[str, str], None] = {}
         self._saved: set[int] = set()  # the objects that the checkpoint has
         self._watched: dict[int, dict[int, str]] = {}  # by thread: the objects with memory, and who reaches each
 
-    def note(self, pointer: str, problem: str) -> None:
+    def warn(self, pointer: str, text: str) -> None:
         """Adds a warning to those of end_run()."""
-        self._notes[pointer, f"{problem}; {_REMEDY}"] = None
+        self._notes[pointer, text] = None
+
+    def note(self, pointer: str, problem: str) -> None:
+        """The same for a problem that `state` avoids."""
+        self.warn(pointer, f"{problem}; {_REMEDY}")
+
+    def doubt_generators(self, pointer: str, made: Any) -> None:
+        """For an object that the run has constructed."""
+        if pointer in self._searched:
+            return
+        self._searched.add(pointer)
+        reach = Reach([made])
+        if any(isinstance(place, Generator) for place in reach.places[: len(reach.owners)]):
+            problem = "the class has a generator of its own, so all seeds may repeat the same draws, or no run may repeat"
+            self.warn(pointer, f"{problem}; use `r.rng` instead")
 
     def begin_run(self, functions: Mapping[str, Any]) -> Warnings:
         """`functions` are by JSON pointer."""
@@ -216,9 +252,9 @@ class Memory:
             watched = self._watched[threading.get_ident()] = {}
             places = [place for place, one in functions.items() if getattr(one, "is_isolated", False) is not True]
             places.sort(key=lambda place: place != _POLICY)  # It begins fresh, even with objects that it shares.
-            warnings = [(place, text) for place in places for text in self._watch(place, functions[place], watched)]
+            self.first_warnings = {place: list(self._watch(place, functions[place], watched)) for place in places}
             _period.users.update(watched.keys())
-            return warnings
+            return [(place, text) for place, texts in self.first_warnings.items() for text in texts]
 
     def end_run(self, functions: Mapping[str, Any]) -> Warnings:
         global _period
@@ -226,7 +262,7 @@ class Memory:
             try:
                 return [*self._doubts(self._watched.pop(threading.get_ident(), {})), *self._notes]
             finally:
-                self.is_resumed, self._notes = False, {}
+                self.is_resumed, self._notes, self._searched = False, {}, set()
                 self.repeated.difference_update(functions)
                 _period.runs -= 1
                 if _period.runs == 0:
@@ -243,10 +279,7 @@ class Memory:
             self.drawing.add(id(rule))
         if self.is_resumed and not pointer.startswith(("/aggregation", "/task")):
             self._saved.update(map(id, Reach([owner_of(_code_of(rule))]).attributes))
-        uses = collections.defaultdict(set)
-        for function in reach.functions:
-            for name, use in source.uses_in(function.__code__):
-                uses[name].add(use)
+        uses = _uses_by_name(reach)
         logs: set[int] = set()
         counted, iterators, names = set(), {}, {}
         for name, value in _named_values(reach):
