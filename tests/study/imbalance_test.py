@@ -48,6 +48,19 @@ class Runs(Case):
         self.assertAlmostEqual(odd["rounding"], (3 - 7 / 3) / 3, places=6)
         self.assertAlmostEqual(odd["mismatch"], (7 / 3 - 7 / 4) / 3, places=6)
 
+    def test_rounding_counts_the_rows_of_the_shards(self):
+        # Each miner has one shard. Some shards have two rows, but an exact share is 1.2 rows.
+        data = {"type": "make_classification", "n_samples": 12, "test_share": 0}
+        task = {"type": "learning", "data": data, "placement": {"type": "coordinator", "shards": 10}}
+        config = network(10, {"count": 10, "speed": "1 flop/s"}) | {"task": task}
+        said, summary = self.run_of(config)
+        self.assertAlmostEqual(summary["imbalance"]["rounding"], (2 - 1.2) / 2, places=4)
+        self.assertIn("rounding to whole shards costs 40 %", said)
+        # Each miner computes a whole batch, which is no loss by rounding.
+        batches = ("/task/data/n_samples=100", "/task/placement/shards=100")
+        training = '/task/training={"type": "distributed_gradient", "batch_size": 4}'
+        self.assertEqual(self.run_of(config, *batches, training)[1]["imbalance"]["rounding"], 0)
+
     def test_rounding_is_named_with_a_remedy_that_works(self):
         config = network(10000, {"count": 200, "stake": SKEWED, "speed": BY_STAKE}, rounds=10)
         said, summary = self.run_of(config)

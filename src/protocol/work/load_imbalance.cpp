@@ -31,6 +31,14 @@ ImbalanceTimes imbalance_of_unequal_shards(const Population& population, const W
           .rounding_s = excess_time(slowest_s, total_flop.value() * shares.by_weight_s)};
 }
 
+// Whether the work of the updates adds up to that of all shards. With batches of a fixed size, it does not.
+bool divides_work(const Workload& workload, const WorkPlan& plan, double work_flop) {
+  RunningSum sum;
+  for (std::size_t update = 0; update < plan.size(); ++update)
+    sum.add(workload.flops(plan.miner[update], plan.shards[update]));
+  return excess_time(sum.value(), work_flop) == 0 && excess_time(work_flop, sum.value()) == 0;
+}
+
 }  // namespace
 
 ExactShares exact_shares(const Population& population, std::span<const std::uint64_t> weights) {
@@ -53,15 +61,20 @@ ImbalanceTimes imbalance_of(const Population& population, const Workload& worklo
   const double work_flop = workload.flops(0, {.first = 0, .count = workload.shards()});
   // A fixed number of steps takes as long on one shard as on all, so that no weight changes its time.
   if (work_flop == 0 || (workload.shards() > 1 && work_flop <= workload.flops(0, {.first = 0, .count = 1}))) return {};
-  double slowest = 0;  // the most shards per speed
+  // Shards of data have whole rows, so they differ in their work. Tasks without updates have no data.
+  const bool counts_rows = workload.update_size() > 0 && divides_work(workload, plan, work_flop);
+  const double mean_shard_flop = work_flop / static_cast<double>(workload.shards());
+  double slowest = 0;  // the most shards of mean work per speed
   for (std::size_t update = 0; update < plan.size(); ++update) {
     const MinerIndex miner = plan.miner[update];
     auto shards = static_cast<double>(plan.shards[update].count);
+    const double length =
+        counts_rows && shards > 0 ? workload.flops(miner, plan.shards[update]) / (shards * mean_shard_flop) : 1;
     if (!population.has_plain_hosts) {  // A core without a shard waits for the others.
       const double cores = population.groups[population.group[miner]].host.cores;
       shards = cores * std::ceil(shards / cores);
     }
-    slowest = std::max(slowest, shards / population.nominal_speed_flops(miner));
+    slowest = std::max(slowest, length * shards / population.nominal_speed_flops(miner));
   }
   return {.mismatch_s = work_flop * excess_time(shares.by_weight_s, shares.by_speed_s),
           .rounding_s = work_flop * excess_time(slowest / static_cast<double>(workload.shards()), shares.by_weight_s)};
