@@ -142,8 +142,10 @@ class Certification {
     for (const Candidate* candidate : all) log_search(*candidate, tried_);
     for (Members& members : members_) {
       const Candidate* const leader = &*std::ranges::max_element(members.candidates, {}, gain_of);
+      const bool many_may_gain = is_profitable(*members.of);
       for (Candidate& candidate : members.candidates)
-        if (is_profitable(candidate) || (&candidate == leader && is_undecided(candidate))) chosen.push_back(&candidate);
+        if (is_profitable(candidate) || (is_undecided(candidate) && (many_may_gain || &candidate == leader)))
+          chosen.push_back(&candidate);
     }
     return chosen;
   }

@@ -202,8 +202,23 @@ class Cases(unittest.TestCase):
         row = study["summary.json"]["deviations"][0]
         self.assertEqual(row["gaining_members"], ["member 2"])
         self.assertAlmostEqual(row["gain"], 210 * 4_000_000 / 250_000_000 - 1)
-        self.assertIn("1 of 4 miners gains alone", words(study))
+        self.assertIn("least 1 of 4 miners gains alone", words(study))
         self.assertIn("all miners play honest, except that member 2 plays ride", words(study))
+
+    def test_all_members_are_measured_if_a_random_one_gains(self):
+        # Pay, cost and slashes all follow stake, so each member gains the same share. 16 pairs cannot show that.
+        config = {
+            "seed": 2,
+            "rounds": 10,
+            "task": {"type": "synthetic", "shards": 1000},
+            "miners": [{"name": "miners", "count": 4, "stake": listed(1, 2, 3, 4), "work_cost": 400_000}],
+            "protocol": {"verification": {"type": "audit", "probability": 0.25}},
+            "incentives": {"slashing": {"wrong_result": 0.02}},
+            "game": {"deviations": [RIDE], "coalitions": False, "dynamics": False, "repairs": []},
+        }
+        study = play(config)
+        self.assertEqual(len(study["summary.json"]["deviations"][0]["gaining_members"]), 4)
+        self.assertIn("profitable for 4 of 4", words(study))
 
     def test_a_large_group_is_tried_in_strata(self):
         config = one_costly_miner()
@@ -223,7 +238,7 @@ class Cases(unittest.TestCase):
         text = words(play(config))
         self.assertNotIn("of 8 miners", text)
         self.assertIn("the largest holder of miners gains", text)
-        self.assertIn("ride pays for ranks 1 to 10 by stake", text)
+        self.assertIn("ride pays at least for ranks 1 to 10 by stake", text)
 
     # With four identities instead of one, a miner gets 4/7 of the token instead of 1/4, and registers three more.
     def test_a_repair_is_as_exact_with_large_stakes_as_with_small_ones(self):

@@ -10,7 +10,7 @@ const measure = data.figures[data.measure] ?? {label: 'score'};
 const measureName = capitalised(measure.label), scoreText = writerOf(measure);
 // The single members get fewer pairs than the row itself, so they can all stay undecided beside a certain gain.
 const gainersText = (row) => !row.members_tried ? '–' :
-  `${row.gaining_members.length || (row.verdict === 'profitable' ? 'at least 1' : 0)} of ${row.members_tried}${/^(ranks|members) /.test(row.gaining_members[0] ?? '') ? ' strata' : ''}`;
+  `${row.verdict === 'profitable' && row.gaining_members.length < row.members_tried ? `at least ${row.gaining_members.length || 1}` : row.gaining_members.length} of ${row.members_tried}${/^(ranks|members) /.test(row.gaining_members[0] ?? '') ? ' strata' : ''}`;
 const memberText = ({member}) => member === 'random' ? 'a random member' : member === 'largest' ? 'the largest holder' : member;
 const kGain = 'gain, as a share of honest pay';
 const zeroPoints = (xs) => ({name: 'honest work', colour: 'soft', dash: 'dashed', symbol: 'none', points: xs.map((x) => ({x, y: 0}))});

@@ -49,11 +49,17 @@ bool is_stratum(const std::string& member) {
   return member.starts_with("ranks ") || member.starts_with("members ");
 }
 
-// "profitable for 2 of 11"
+// "at least 2 of 11": the runs may have left the other members undecided.
+std::string gaining_count_text(const GainRow& row) {
+  const std::size_t count = row.gaining_members.size();
+  return fmt::format("{}{} of {}", count < row.members_tried ? "at least " : "", count, row.members_tried);
+}
+
+// "profitable for at least 2 of 11"
 std::string row_verdict_text(const GainRow& row) {
   if (row.gaining_members.empty() || row.members_tried == 0 || row.member == "random") return gain_verdict_text(row.gain.verdict);
-  return fmt::format("{} for {} of {}{}", gain_verdict_text(row.gain.verdict), row.gaining_members.size(),
-                     row.members_tried, is_stratum(row.gaining_members.front()) ? " strata" : "");
+  return fmt::format("{} for {}{}", gain_verdict_text(row.gain.verdict), gaining_count_text(row),
+                     is_stratum(row.gaining_members.front()) ? " strata" : "");
 }
 
 std::string largest_gain_text(const GainRow& row, const std::vector<GainRow>& all) {
@@ -68,8 +74,8 @@ std::string largest_gain_text(const GainRow& row, const std::vector<GainRow>& al
                                                               : "the one of " + row.member;
   if (row.gaining_members.empty() || row.members_tried == 0 || is_stratum(row.gaining_members.front()))
     return fmt::format("with {}, {} of {} {}", row.strategy.text(), who, row.group, gain);
-  return fmt::format("{} of {} {} gain{} alone with {}; {} {}", row.gaining_members.size(), row.members_tried,
-                     row.group, row.gaining_members.size() == 1 ? "s" : "", row.strategy.text(), who, gain);
+  return fmt::format("{} {} gain{} alone with {}; {} {}", gaining_count_text(row), row.group,
+                     row.gaining_members.size() == 1 ? "s" : "", row.strategy.text(), who, gain);
 }
 
 std::string rule_value_text(const config::Value& value) {
@@ -407,7 +413,7 @@ std::string deviations_text(const game::Report& report) {
         row.gaining_members.size() < row.members_tried)
       text += wrapped_lines(
           "  ",
-          fmt::format("Among {}, {} pays for {}.", row.group, row.strategy.text(), listed_words(row.gaining_members)), 2);
+          fmt::format("Among {}, {} pays at least for {}.", row.group, row.strategy.text(), listed_words(row.gaining_members)), 2);
   if (std::ranges::any_of(report.deviations, &GainRow::is_of_mean_pay))
     text += wrapped_lines("  ", "If a member earns almost nothing by honest work, its gain is a share of its group's mean pay.", 2);
   if (std::ranges::any_of(report.deviations, &GainRow::is_best_attack))
