@@ -50,6 +50,21 @@ class Approximations(InFolder):
         done = subprocess.run(words, input=json.dumps(request), capture_output=True, text=True, check=True)
         self.assertIn("trims nothing", done.stderr)
 
+    def test_no_buffer_hides_that_the_data_of_a_slow_miner_count_less(self):
+        def said(speed, buffer, rounds):
+            miners = [{"count": 4, "speed": 600}, {"speed": speed, "stake": 6}]
+            protocol = {"mode": "asynchronous", "asynchronous": {"buffer": buffer}} if buffer else {}
+            rule = {"type": "mean", "weighting": "stake"}
+            return self.warnings(task=LEARNING, miners=miners, protocol=protocol, rounds=rounds, aggregation=rule)
+
+        # The slow miner sends one of 25 updates, which has the weight of six.
+        for buffer, share in ((1, r"(3\.[6-9]|4\.0)"), (50, r"(1[89]\.\d|20\.0)")):
+            expected = f"1 miner have {share} % of the aggregation weight instead of 60.0 %.*synchronous"
+            self.assertRegex(said(100, buffer, 1000 // buffer), expected)
+        self.assertNotIn("aggregation weight", said(100, None, 5))
+        self.assertNotIn("aggregation weight", said(600, 5, 20))
+        self.assertIn("raise /protocol/asynchronous/buffer", said(600, 1, 100))
+
     def test_many_retransmissions(self):
         for rate, is_notable in ((0.3, True), (0.01, False)):
             said = self.warnings(100, faults={"loss": {"rate": rate, "retransmit": {}}}, protocol={"deadline": 1e4})

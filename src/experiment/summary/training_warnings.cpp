@@ -83,6 +83,30 @@ std::string weights_against_stakes(const Network& network, const NetworkRun& run
                          : R"(and the drawn updates are weighted again; try "equal" for /aggregation/weighting)");
 }
 
+// The shares of all miners that have less than was promised. The width is the total variation distance.
+WeightGap shortfall_of(std::span<const double> measured, std::span<const double> promised) {
+  const double all_measured = tree_sum(measured), all_promised = tree_sum(promised);
+  WeightGap gap;
+  for (MinerIndex miner = 0; miner < measured.size(); ++miner)
+    if (const double has = measured[miner] / all_measured, due = promised[miner] / all_promised; has < due)
+      gap = {gap.miners + 1, gap.measured + has, gap.promised + due};
+  return gap;
+}
+
+// The shortfall that equally fast miners may have: a run ends between their turns, and drawn clients vary in luck.
+double shortfall_by_chance(const NetworkRun& run, const protocol::Workload& workload) {
+  const auto miners = std::ranges::count_if(run.weights.given, [](double weight) { return weight > 0; });
+  const double turns = static_cast<double>(run.totals["results"].count()) / static_cast<double>(miners);
+  return workload.clients() ? 0.5 / std::sqrt(turns) : 0.25 / turns;
+}
+
+std::string seldom_updates_text(const WeightGap& gap) {
+  return fmt::format(
+      "the data of {} miner{} have {:.1f} % of the aggregation weight instead of {:.1f} %, because others send updates "
+      R"(more often; to wait for slow miners, use the /protocol/mode "synchronous")",
+      gap.miners, gap.miners == 1 ? "" : "s", 100 * gap.measured, 100 * gap.promised);
+}
+
 }  // namespace
 
 std::string shifted_weights(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
@@ -100,6 +124,13 @@ std::string shifted_weights(const Network& network, const NetworkRun& run, const
   for (MinerIndex miner = 0; miner < of_an_update.size(); ++miner)
     of_an_update[miner] /= std::max(1.0, static_cast<double>(run.results[miner]));
   const WeightGap gap = widest_gap(measured, weights.given, of_an_update);
+  if (rules.is_asynchronous() && !workload.shards_of_miners().empty()) {
+    // The largest buffer would give the shares of `given`, so it is advised only if these are right.
+    const double by_chance = shortfall_by_chance(run, workload);
+    const bool buffer_helps = gap.is_wide(0) && !shortfall_of(weights.given, of_an_update).is_wide(by_chance);
+    if (const WeightGap shortfall = shortfall_of(measured, of_an_update); !buffer_helps)
+      return shortfall.is_wide(by_chance) ? seldom_updates_text(shortfall) : "";
+  }
   if (!gap.is_wide(0)) return {};
   return fmt::format("{} by the updates that arrived, because weights count only among those {}", gap.text(),
                      rules.is_asynchronous() ? "of one buffer; raise /protocol/asynchronous/buffer"
