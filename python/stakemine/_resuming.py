@@ -51,6 +51,11 @@ def _file_of(module: object) -> str:
     return str(vars(module).get("__file__")) if type(module) is type(sys) else ""
 
 
+def has_checkpoints(folder: str) -> bool:
+    """They are beside the run's folder, or inside it if it is a mount point."""
+    return os.path.isdir(f"{folder}.checkpoints") or os.path.isdir(f"{folder}/stakemine-run.checkpoints")
+
+
 def _stored_lines(folder: str) -> list[str] | None:
     for file in (pathlib.Path(folder, "manifest.json"), *pathlib.Path(folder).glob("parts/*/manifest.json")):
         with contextlib.suppress(OSError, ValueError, LookupError, TypeError):  # The compiled half reports damage.
@@ -85,7 +90,7 @@ def check_for_script(now: Mapping[str, str], out: bytes, resumes: bool) -> tuple
     stored = _stored_lines(folder) if resumes else None
     lines, problem = _compare(folder, stored, now)
     has_modules = any(name.startswith(f"{_PRESENT}module ") for name in now)
-    if resumes and stored is None and has_modules and os.path.isdir(f"{folder}.checkpoints"):
+    if resumes and stored is None and has_modules and has_checkpoints(folder):
         problem = "the run has stored no hashes of your other modules, so a change of them is not noticed"
     return lines, [f"{problem}; to compute everything again, use --force"] if problem else []
 
@@ -107,7 +112,7 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
         return
     folder, now = os.path.abspath(out), _hashes(objects)
     stored = _stored_lines(folder) if start == "resume" else None
-    was_killed = start == "resume" and stored is None and os.path.isdir(f"{folder}.checkpoints")
+    was_killed = start == "resume" and stored is None and has_checkpoints(folder)
     lines = _warn_of_changes(folder, stored, now)
     if was_killed and task is None and any(not name.startswith(_PRESENT) for name in now):
         _warn(f"{folder}: the run was killed before it stored hashes of your code, so a change of it is not noticed")

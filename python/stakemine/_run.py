@@ -203,7 +203,7 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
         raise ConfigError([f"out: {out!r} is not legal; expected the folder of the run"])
     start = "force" if force else "resume" if resume else "fresh"
     request = _config.Request(config, changes)
-    if request.objects and resume and os.path.isdir(f"{os.path.abspath(out)}.checkpoints"):
+    if request.objects and resume and _resuming.has_checkpoints(os.path.abspath(out)):
         request.rules.memory.is_resumed = True
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
         with _own_code.with_true_remedies(request.functions):

@@ -95,7 +95,7 @@ bool OwnedFolder::is_marked(const fs::path& path) {
 OwnedFolder::Claim OwnedFolder::claim_folder(const fs::path& path, Unmarked unmarked) {
   release();
   while (true) {  // tries again if another process removes or replaces the folder at the same time
-    const bool made = ::mkdir(path.c_str(), 0777 | kCreationFlag) == 0;
+    const bool made = ::mkdir(path.c_str(), unmarked == Unmarked::is_foreign ? 0777 | kCreationFlag : 0777) == 0;
     if (!made && errno != EEXIST) throw_errno("create", path);
     FileDescriptor folder = open_folder(path);
     if (!folder.is_open() && errno == ENOENT) continue;
@@ -127,10 +127,7 @@ OwnedFolder::Claim OwnedFolder::claim_folder(const fs::path& path, Unmarked unma
     folder_ = std::move(folder);
     mark_ = std::move(mark);
     keeps_mark_ = unmarked == Unmarked::is_foreign;
-    // The folder is also new if another process created it, but was killed or overtaken before it locked the mark.
-    const bool is_new = made || ((status_of(folder_).st_mode & kCreationFlag) != 0 && is_empty(path_));
-    is_created_ = is_new || keeps_mark_;
-    if (is_new && !keeps_mark_) clear_sticky_bit(folder_);
+    is_created_ = made || keeps_mark_;  // An adopted folder may have the sticky bit from its user, and keeps it.
     // Otherwise, a loss of power could remove the folder with all that will be saved in it.
     const fs::path above = path.has_parent_path() ? path.parent_path() : ".";
     if (const auto parent = FileDescriptor::try_open(above, O_RDONLY | O_DIRECTORY); parent.is_open())

@@ -109,6 +109,7 @@ stakemine_module(NAME report
     store/csv_writer.cpp
     store/difference.cpp
     store/exported_files.cpp
+    store/fill_folder.cpp
     store/graph_files.cpp
     store/history_file.cpp
     store/joining_columns.cpp
@@ -135,6 +136,7 @@ stakemine_module(NAME report
     store/tables.cpp
     store/trace.cpp
     store/trace_events.cpp
+    store/unfinished_run.cpp
     store/waits_file.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp

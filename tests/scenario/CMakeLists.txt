@@ -35,6 +35,9 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   set_tests_properties(Findings.OfHundreds PROPERTIES LABELS long TIMEOUT 1800)
   add_test(NAME ResultTables COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/result_tables_test.py $<TARGET_FILE:stakemine>)
   set_tests_properties(ResultTables PROPERTIES TIMEOUT 600)
+  add_test(NAME KeptFolders COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/kept_folders_test.py $<TARGET_FILE:stakemine>
+    $<TARGET_FILE:faulty_disk>)
+  set_tests_properties(KeptFolders PROPERTIES TIMEOUT 300)
   add_test(NAME Waits COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/waits_test.py $<TARGET_FILE:stakemine>)
   set_tests_properties(Waits PROPERTIES TIMEOUT 300)
   add_test(NAME Sizing COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/sizing_test.py $<TARGET_FILE:stakemine>)

@@ -10,6 +10,8 @@
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "core/platform/folder_access.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -180,6 +182,9 @@ void Checkpoints::lock() {
   if (claim == OwnedFolder::Claim::foreign) throw foreign_folder(folder_);
   if (claim == OwnedFolder::Claim::in_use)
     throw InUseError(fmt::format("{}: another process is working on this run", folder_.string()));
+  // RUN.checkpoints contains the model, so it must be as private as the folder RUN.
+  if (folder_.extension() == ".checkpoints")
+    platform::copy_folder_access(fs::path{folder_}.replace_extension().c_str(), folder_.c_str());
 }
 
 fs::path Checkpoints::file(std::string_view run, int slot) const {

@@ -15,6 +15,7 @@
 #include "stakemine/report/trace.hpp"
 
 #include "config/interpreter.hpp"
+#include "core/platform/folder_access.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/run/memory_watch.hpp"
 #include "experiment/run/simulate_as_is.hpp"
@@ -22,6 +23,7 @@
 #include "experiment/run/wall_run.hpp"
 #include "report/job/failed_write.hpp"
 #include "report/job/same_ranks.hpp"
+#include "report/store/fill_folder.hpp"
 #include "report/store/history_file.hpp"
 #include "report/store/library_command.hpp"
 #include "tasks/own/started_work.hpp"
@@ -219,12 +221,14 @@ void RunJob::State::advise_resuming(const WriteError& error) const {
                                        options.writes_trace ? " and without --trace" : ""));
 }
 
-// Keeps the checkpoints and the interrupted run under another name.
+// Keeps the checkpoints and a copy of the interrupted run under another name.
 void RunJob::State::set_aside(experiment::Checkpoints& checkpoints, std::string_view reason) const {
   const std::filesystem::path old = place_for_old_run(place->target), old_checkpoints = old.string() + ".checkpoints";
   std::string kept;
   if (is_run_directory(place->target)) {
-    std::filesystem::rename(place->directory->target(), old);
+    std::filesystem::create_directory(old);
+    platform::copy_folder_access(place->target.c_str(), old.c_str());
+    fill_with_run(old, place->target);
     kept = old.string();
   }
   if (experiment::Checkpoints::exist_in(checkpoints.folder())) {

@@ -164,9 +164,8 @@ fs::path publish(const RunPlace& place, const std::function<void(const std::stri
 }
 
 fs::path place_for_old_run(const fs::path& target) {
-  const fs::path name = target.has_filename() ? target : target.parent_path();
   for (std::uint64_t number = 1;; ++number)
-    if (fs::path old = fmt::format("{}.old-{}", name.string(), number);
+    if (fs::path old = working_folder_of(target, fmt::format(".old-{}", number));
         !path_exists(old) && !path_exists(checkpoints_of(old)))
       return old;
 }

@@ -10,7 +10,9 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "core/lock_file.hpp"
 #include "report/store/findings_name.hpp"
+#include "report/store/unfinished_run.hpp"
 
 #include <algorithm>
 #include <array>
@@ -128,6 +130,17 @@ bool is_kept_run(const fs::path& folder) {
 bool is_emptied_kept_run(const fs::path& folder) {
   const auto is_of_run = [](const std::string& name) { return is_file_of(FolderKind::run, name); };
   return is_kept_run(folder) && std::ranges::none_of(names_in_folder(folder), is_of_run);
+}
+
+// A new file system has the folder lost+found.
+bool counts_as_empty(const fs::path& folder) {
+  std::error_code error;
+  for (fs::directory_iterator entry{folder, error}, end; !error && entry != end; entry.increment(error)) {
+    const std::string name = entry->path().filename().string();
+    if (name != OwnedFolder::kMark && name != kLockFile && name != "lost+found" && !is_working_folder(name))
+      return false;
+  }
+  return !error;
 }
 
 bool is_removed_with(const fs::path& folder, FolderKind kind, const fs::path& file) {
@@ -264,7 +277,8 @@ FolderKind kind_of_folder(const fs::path& folder) {
   if (contains_study(folder)) return kind_of_study(folder);
   if (fs::is_regular_file(folder / "summary.json", ignored) && is_manifest(folder / "manifest.json"))
     return FolderKind::run;
-  return OwnedFolder::is_empty(folder) || is_emptied_kept_run(folder) ? FolderKind::free : FolderKind::foreign;
+  if (is_partly_filled(folder)) return FolderKind::run;
+  return counts_as_empty(folder) || is_emptied_kept_run(folder) ? FolderKind::free : FolderKind::foreign;
 }
 
 bool is_study(FolderKind kind) {

@@ -8,13 +8,18 @@
 #include "stakemine/report/output_file.hpp"
 
 #include "core/lock_file.hpp"
+#include "core/platform/folder_access.hpp"
 #include "report/store/create_parents.hpp"
+#include "report/store/fill_folder.hpp"
 #include "report/store/replacing.hpp"
+#include "report/store/unfinished_run.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <functional>
+#include <new>
 #include <stdexcept>
 #include <string>
 #include <system_error>
@@ -28,7 +33,7 @@ namespace {
 namespace fs = std::filesystem;
 
 bool is_run_file(std::string_view name) {
-  return is_file_of(FolderKind::run, name);
+  return is_file_of(FolderKind::run, name) || name.starts_with(kUnfinishedMark);
 }
 
 // Returns an absolute path, which does not depend on later changes of the working directory, without a trailing slash.
@@ -67,36 +72,24 @@ int rename_to_free_name(const fs::path& from, const fs::path& to) {
   return is_name_taken(to) ? EEXIST : platform::rename(from.c_str(), to.c_str(), platform::Rename::replace);
 }
 
-struct SwappedFolders {
-  int reason = 0;  // an error number if nothing was changed
-  fs::path aside;  // the new path of the old folder
-};
-
-// Replaces `old` by `fresh`.
-SwappedFolders swap_folders(const fs::path& fresh, const fs::path& old) {
-  int reason = platform::rename(fresh.c_str(), old.c_str(), platform::Rename::exchange);
-  if (reason != ENOTSUP) return {reason, fresh};
-  fs::path aside;
-  for (int number = 1; aside.empty() || is_name_taken(aside); ++number)
-    aside = old.string() + fmt::format(".replaced-{}", number);
-  reason = rename_to_free_name(old, aside);
-  if (reason != 0) return {reason, aside};
-  reason = rename_to_free_name(fresh, old);
-  if (reason != 0) rename_to_free_name(aside, old);
-  return {reason, aside};
-}
-
+// If both folders have a file of one name, the two change places.
 void move_user_files(const fs::path& from, const fs::path& to) {
   for (const std::string& name : names_in_folder(from))
-    if (name != OwnedFolder::kMark && name != kLockFile && !is_run_file(name))
-      rename_to_free_name(from / name, to / name);
+    if (name != OwnedFolder::kMark && name != kLockFile && !is_run_file(name) &&
+        rename_to_free_name(from / name, to / name) == EEXIST)
+      (void)platform::rename((from / name).c_str(), (to / name).c_str(), platform::Rename::exchange);
 }
 
-// An empty folder may give way to a result, unless this process works in it.
+// Such a folder takes a result without --force.
 bool is_unused_folder(const fs::path& path) {
-  std::error_code ignored;
-  return fs::is_directory(fs::symlink_status(path, ignored)) && fs::is_empty(path, ignored) &&
-         !fs::equivalent(path, ".", ignored);
+  return may_be_replaced(path) && (kind_of_folder(path) == FolderKind::free || is_partly_filled(path));
+}
+
+bool takes_result(const fs::path& target, const fs::path& partial, Overwrite overwrite) {
+  if (overwrite == Overwrite::replace ? may_be_replaced(target) : is_unused_folder(target)) return true;
+  // The user has added files during the run, but the result cannot get another name outside the target.
+  return partial.parent_path() == target && !is_study(kind_of_folder(target)) &&
+         std::ranges::none_of(names_in_folder(target), is_run_file);
 }
 
 }  // namespace
@@ -108,12 +101,13 @@ RunDirectory::RunDirectory(const fs::path& target) : target_(normal_path(target)
     created_parents_ = create_parents(target_);
     // If the user has a folder of that name, every run to this target uses the next number.
     for (int number = 1; claim == OwnedFolder::Claim::foreign; ++number)
-      claim = partial_.claim(target_.string() + fmt::format(".partial-{}", number));
+      claim = partial_.claim(working_folder_of(target_, fmt::format(".partial-{}", number)));
   } catch (const RunError& failure) {
     reason = failure.what();
   }
   if (claim == OwnedFolder::Claim::taken) {
     partial_.remove_files(is_run_file);  // a killed run may have left some
+    platform::copy_folder_access(target_.c_str(), partial().c_str());
     return;
   }
   for (const fs::path& parent : created_parents_) ::rmdir(parent.c_str());
@@ -137,21 +131,22 @@ RunDirectory::~RunDirectory() {
 void RunDirectory::check_target(Overwrite overwrite) {
   overwrite_ = overwrite;
   if (!is_name_taken(target_)) return;
-  if (overwrite == Overwrite::refuse && is_unused_folder(target_)) return refuse_other_owner(target_);
-  if (overwrite == Overwrite::refuse)
+  if (overwrite == Overwrite::refuse && !is_unused_folder(target_))
     throw UserError(fmt::format("{}: exists already{}", target_.string(),
                                 may_be_replaced(target_) ? "; name another --out, or replace it with --force"
                                                          : ", and is not the folder of a run; name another --out"));
   check_replacement(target_, FolderKind::run);
   refuse_other_owner(target_);
+  if (::access(target_.c_str(), W_OK | X_OK) != 0)
+    throw UserError(fmt::format("{}: the run directory cannot be written: {}; name another --out", target_.native(),
+                                std::strerror(errno)));
 }
 
 fs::path RunDirectory::publish() {
   STAKEMINE_ASSERT(partial_.is_held());
   sync_directory(partial());
   fs::path place = target_;
-  if (overwrite_ == Overwrite::refuse && is_unused_folder(target_)) ::rmdir(target_.c_str());
-  if (overwrite_ == Overwrite::refuse || !may_be_replaced(target_) || !replace_target()) {
+  if (!takes_result(target_, partial(), overwrite_) || !replace_target()) {
     const auto take_first_free_name = [&] {
       place = target_;
       for (int number = 2;; ++number) {
@@ -174,28 +169,23 @@ fs::path RunDirectory::publish() {
 }
 
 bool RunDirectory::replace_target() {
-  // The mark on the old folder lets the next run finish the replacement if this process is killed.
-  OwnedFolder old;
+  OwnedFolder kept;
   try {
-    if (old.adopt(target_) != OwnedFolder::Claim::taken) return false;
-  } catch (const std::runtime_error&) {
-    return false;
-  }
-  SwappedFolders swapped = swap_folders(partial(), target_);
-  if (may_be_caused_by_open_file(swapped.reason)) {
-    old.give_to_user();
+    if (kept.adopt(target_) != OwnedFolder::Claim::taken) return false;
+    fill_with_run(target_, partial());
+  } catch (const std::exception& failure) {
     partial_.give_to_user();
-    swapped = swap_folders(partial(), target_);
+    const bool lacks_memory = dynamic_cast<const std::bad_alloc*>(&failure) != nullptr;
+    throw RunError(
+        fmt::format("{}; the result is in {}", lacks_memory ? "out of memory" : failure.what(), partial().string()));
   }
-  if (swapped.reason != 0) return false;
-  const fs::path& aside = swapped.aside;
-  old.set_path(aside);
-  partial_.give_to_user();
-  sync_directory(target_.parent_path());
-  move_user_files(aside, target_);
-  old.remove_files(is_run_file);
-  old.release();
-  if (::rmdir(aside.c_str()) != 0) left_behind_ = aside;
+  ::unlink((partial() / "summary.json").c_str());  // It goes first, so that a rest does not look like a result.
+  move_user_files(partial(), target_);
+  if (!partial_.remove_files(is_run_file)) {
+    left_behind_ = partial();
+    partial_.give_to_user();
+  }
+  partial_.release();
   return true;
 }
 

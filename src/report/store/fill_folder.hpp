@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Puts the result of a run into a folder that exists.
+#pragma once
+
+#include <filesystem>
+
+namespace stakemine::report {
+
+/// Replaces the files of a run in `folder` by those in `run`, which stays complete. Other files are left alone.
+/// summary.json is removed first and added last, so a folder that has it has one whole result, also after a loss of
+/// power. The caller must have checked that the folder's result may be replaced. \throws RunError
+void fill_with_run(const std::filesystem::path& folder, const std::filesystem::path& run);
+
+}  // namespace stakemine::report
