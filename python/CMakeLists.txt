@@ -10,6 +10,7 @@ if(NOT DEFINED Python_EXECUTABLE AND STAKEMINE_CONDA_PREFIX)
 elseif(NOT DEFINED Python_EXECUTABLE AND EXISTS /usr/bin/python3)
   set(Python_EXECUTABLE /usr/bin/python3)  # Debian's packages belong to this one, and not to others in the path.
 endif()
+list(REMOVE_ITEM CMAKE_IGNORE_PREFIX_PATH ${STAKEMINE_IGNORED_CONDA})  # pip may run in such an environment.
 find_package(Python 3.9 COMPONENTS Interpreter Development.Module QUIET)
 find_package(pybind11 2.10 QUIET)
 if(NOT Python_FOUND OR NOT pybind11_FOUND)
@@ -19,6 +20,15 @@ if(NOT Python_FOUND OR NOT pybind11_FOUND)
   endif()
   message(STATUS "The Python module is left out: it needs python3-dev and pybind11-dev")
   return()
+endif()
+cmake_path(GET pybind11_INCLUDE_DIR PARENT_PATH pybind11_prefix)
+if(IS_DIRECTORY "${pybind11_prefix}/conda-meta" AND NOT STAKEMINE_CONDA_PREFIX)
+  # The environment's other headers, such as fmt's, must not hide those of the libraries that are linked.
+  set(only_pybind11 ${CMAKE_CURRENT_BINARY_DIR}/include)
+  file(MAKE_DIRECTORY ${only_pybind11})
+  file(CREATE_LINK ${pybind11_INCLUDE_DIR}/pybind11 ${only_pybind11}/pybind11 SYMBOLIC)
+  set_target_properties(pybind11::pybind11_headers PROPERTIES
+    INTERFACE_INCLUDE_DIRECTORIES ${only_pybind11} INTERFACE_SYSTEM_INCLUDE_DIRECTORIES ${only_pybind11})
 endif()
 
 pybind11_add_module(stakemine_python MODULE NO_EXTRAS

@@ -20,16 +20,11 @@ stakemine_module(NAME config
   DEPENDS core
   PRIVATE_LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB)
 
-# glibc contains iconv. A conda environment has another iconv.h, which needs a library of its own.
-find_library(STAKEMINE_ICONV_LIBRARY iconv DOC "The library iconv, if it is not a part of the C library")
 if(STAKEMINE_ICONV_LIBRARY)
   target_link_libraries(stakemine_config PRIVATE ${STAKEMINE_ICONV_LIBRARY})
 endif()
 
 # Workbooks need two more libraries. Without them, the program says how to make CSV of a workbook.
-find_package(EXPAT QUIET)
-find_path(STAKEMINE_MINIZIP_INCLUDE_DIR minizip/unzip.h DOC "Folder with minizip/unzip.h")
-find_library(STAKEMINE_MINIZIP_LIBRARY minizip DOC "The library minizip")
 if(EXPAT_FOUND AND STAKEMINE_MINIZIP_INCLUDE_DIR AND STAKEMINE_MINIZIP_LIBRARY)
   target_sources(stakemine_config PRIVATE
     table/stored_values.cpp table/workbook.cpp table/workbook_parts.cpp table/zip_archive.cpp)

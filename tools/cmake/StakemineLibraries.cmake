@@ -1,17 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds the libraries. If some are missing, one error names their versions and packages.
 
-# A compiler of conda has its own C library, and cannot use the headers and libraries of the system.
-cmake_path(GET CMAKE_CXX_COMPILER PARENT_PATH compiler_prefix)
-cmake_path(GET compiler_prefix PARENT_PATH compiler_prefix)
-if(IS_DIRECTORY "${compiler_prefix}/conda-meta")
-  set(STAKEMINE_CONDA_PREFIX "${compiler_prefix}")
-  list(APPEND CMAKE_PREFIX_PATH "${compiler_prefix}")
-  list(APPEND CMAKE_IGNORE_PREFIX_PATH / /usr /usr/local)
-  if(NOT EXISTS "${compiler_prefix}/bin/mpicxx" AND (NOT STAKEMINE_MPI OR STAKEMINE_MPI STREQUAL "AUTO"))
-    set(STAKEMINE_MPI OFF)
-  endif()
-endif()
+include(StakemineConda)
 if(POLICY CMP0167)
   cmake_policy(SET CMP0167 OLD)  # CMake's own search also finds Boost's headers without a package file.
 endif()
@@ -62,10 +52,22 @@ if(problems)
   elseif(STAKEMINE_APT AND NOT has_old_library)  # apt would bring the same version again.
     string(APPEND remedies "  sudo apt-get install${missing_debian}\n")
   endif()
+  if(has_old_library AND STAKEMINE_IGNORED_CONDA)
+    list(GET STAKEMINE_IGNORED_CONDA 0 active)
+    string(APPEND remedies "  export CMAKE_PREFIX_PATH=${active}   # if this environment has newer ones\n")
+  endif()
   message(FATAL_ERROR "stakemine cannot be built with these libraries:\n${problems}"
     "Install them in one of these ways. After a change to conda, plain CMake needs the option --fresh.\n"
     "${remedies}  conda env create --file ${PROJECT_SOURCE_DIR}/environment.yml && conda activate stakemine")
 endif()
+
+# glibc contains iconv. A conda environment has another iconv.h, which needs a library of its own.
+find_library(STAKEMINE_ICONV_LIBRARY iconv DOC "The library iconv, if it is not a part of the C library")
+# These two libraries are optional.
+find_package(EXPAT QUIET)
+find_path(STAKEMINE_MINIZIP_INCLUDE_DIR minizip/unzip.h DOC "Folder with minizip/unzip.h")
+find_library(STAKEMINE_MINIZIP_LIBRARY minizip DOC "The library minizip")
+include(StakemineLinkCheck)
 
 if(BUILD_TESTING)
   find_package(GTest QUIET)
