@@ -6,7 +6,7 @@ set -euo pipefail
 trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
 [[ $EUID -eq 0 ]] && hash debootstrap lintian || exit 77
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 scratch=$(mktemp -d)
 trap 'rm -rf --one-file-system "$scratch"' EXIT
 system=$scratch/system

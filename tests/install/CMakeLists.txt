@@ -11,10 +11,10 @@ set_tests_properties(long.subproject PROPERTIES LABELS long)
 stakemine_add_test_with_tools(NAME install.compiler_cache TOOLS ccache ninja
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compiler_cache_test.sh)
 set_tests_properties(install.compiler_cache PROPERTIES ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
-foreach(name bootstrap scripts users build_jobs configure ci_stages)
+foreach(name bootstrap scripts users used_machine build_jobs configure libraries ci_stages)
   add_test(NAME install.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
-set_tests_properties(install.configure PROPERTIES TIMEOUT 600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
+set_tests_properties(install.configure install.libraries PROPERTIES TIMEOUT 600 ENVIRONMENT CXX=${CMAKE_CXX_COMPILER})
 add_test(NAME install.processor COMMAND ${CMAKE_COMMAND} -P ${CMAKE_CURRENT_SOURCE_DIR}/processor_test.cmake)
 if(TARGET stakemine_python)
   add_test(NAME install.older_systems

@@ -6,7 +6,7 @@
 # are. CMAKE_BUILD_PARALLEL_LEVEL sets the number of compilers.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 mkdir -p "$1"
 folder=$(realpath "$1")
 shift

@@ -83,7 +83,7 @@ class Bootstrap(unittest.TestCase):
         message = self.expect(1, machine, "--best-effort")
         for name in ("g++ 11.2.0", "CMake 3.22.1", "fmt 8.1.1", "nlohmann/json 3.10.5", "Python 3.10.6"):
             self.assertIn(f"{name} is too old", message)
-        self.assertIn(f"conda env create --file {machine.source}/environment.yml && conda activate stakemine", message)
+        self.assertIn("Install micromamba or Miniforge", message)
         self.assertNotIn("apt-get", message)
         self.assertEqual(machine.installed(), set())
 

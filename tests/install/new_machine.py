@@ -8,9 +8,9 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SCRIPTS = ("bootstrap", "build_jobs", "build_steps", "conda_environment", "requirements", "run", "test")
-REAL_COMMANDS = """bash cat cksum cmp cp cut dirname env grep ln mkdir mktemp printf realpath rm sed sleep sort tail tee
-                   touch tr uname xargs""".split()
+SCRIPTS = ("bootstrap", "build_jobs", "build_lock", "build_steps", "conda_environment", "requirements", "run", "test")
+REAL_COMMANDS = """bash cat cksum cmp cp cut dirname env flock grep ln mkdir mktemp printf realpath rm sed sleep sort
+                   tail tee touch tr uname xargs""".split()
 STAND_INS = {
     # A package brings its program.
     "apt-get": """[[ $(id -u) == 0 ]] || exit 100

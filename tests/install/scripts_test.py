@@ -8,7 +8,7 @@ from new_machine import NewMachine
 
 RUN = ("tools/run", "quickstart")
 TEST = ("tools/test",)
-CONDA_LINE = r"conda env create --file \S+/environment.yml && conda activate stakemine"
+CONDA_LINE = "Install micromamba or Miniforge .*, then repeat your command"
 
 
 class Scripts(unittest.TestCase):

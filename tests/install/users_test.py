@@ -54,7 +54,7 @@ class Users(unittest.TestCase):
 
     def test_a_password_is_asked_for_only_on_a_terminal(self):
         self.machine.remove("micromamba")
-        self.assertRegex(self.expect(1, RUN, RIGHTS="password"), "(?s)sudo apt-get install.*conda env create")
+        self.assertRegex(self.expect(1, RUN, RIGHTS="password"), "(?s)sudo apt-get install.*Install micromamba")
         self.assertFalse(self.was_asked())
         self.assertRegex(self.run_on_terminal("password"), r"\Abootstrap: installing .*libtbb-dev.*\nPassword:")
         self.assertIn("libtbb-dev", self.machine.installed())

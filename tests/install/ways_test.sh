@@ -7,7 +7,7 @@
 set -Eeuo pipefail
 trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 way=$1
 program=$(realpath "$2")
 scratch=$(mktemp -d)
