@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME study
-  SOURCES cell_summary.cpp check_cells.cpp estimate.cpp figure_estimate.cpp journal.cpp process_meter.cpp scale.cpp
-          scale_fits.cpp
-          limits.cpp study.cpp sweep.cpp sweep_config.cpp candidates.cpp change_judge.cpp limit_search.cpp probes.cpp
-          design_search.cpp levelling.cpp relief_search.cpp
-          old_formats.cpp plan.cpp plan_check.cpp plan_config.cpp time_limits.cpp
-          design_guide.cpp design_runs.cpp design_space.cpp goal.cpp sizing_search.cpp surrogate.cpp sweep_goal.cpp
-          graph_candidates.cpp
-          useful_work.cpp
-          balance_designs.cpp dispatch_designs.cpp scaled_values.cpp
-          sweep_check.cpp advice_check.cpp design_check.cpp judge.cpp search_runs.cpp random_draws.cpp
+  SOURCES cell_summary.cpp check_cells.cpp estimate.cpp journal.cpp limits.cpp old_formats.cpp process_meter.cpp
+          scale.cpp scale_fits.cpp search_runs.cpp study.cpp sweep.cpp sweep_config.cpp
           batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
+          judge/figure_estimate.cpp judge/judge.cpp judge/random_draws.cpp judge/sweep_check.cpp judge/time_limits.cpp
+          judge/useful_work.cpp
+          plan/design_check.cpp plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/goal.cpp
+          plan/plan.cpp plan/plan_check.cpp plan/plan_config.cpp plan/sizing_search.cpp plan/surrogate.cpp
+          plan/sweep_goal.cpp
+          scale/advice_check.cpp scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp
+          scale/design_search.cpp scale/dispatch_designs.cpp scale/graph_candidates.cpp scale/levelling.cpp
+          scale/limit_search.cpp scale/probes.cpp scale/relief_search.cpp scale/scaled_values.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

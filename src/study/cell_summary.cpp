@@ -3,7 +3,7 @@
 
 #include "stakemine/engine/workers.hpp"
 
-#include "study/figure_estimate.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -7,8 +7,8 @@
 #include "stakemine/study/scale.hpp"
 
 #include "experiment/config/usable_cores.hpp"
-#include "study/candidates.hpp"
-#include "study/graph_candidates.hpp"
+#include "study/scale/candidates.hpp"
+#include "study/scale/graph_candidates.hpp"
 
 #include <algorithm>
 #include <array>

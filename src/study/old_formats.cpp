@@ -3,7 +3,7 @@
 
 #include "stakemine/study/limit_search.hpp"
 
-#include "study/probes.hpp"
+#include "study/scale/probes.hpp"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 /// What the journals of earlier releases lack, as named facts.
 #pragma once
 
-#include "study/judge.hpp"
+#include "study/judge/judge.hpp"
 
 #include <cstdint>
 #include <span>

@@ -15,9 +15,9 @@
 #include "experiment/config/node_table.hpp"
 #include "experiment/run/listed_nodes.hpp"
 #include "experiment/summary/median_miner.hpp"
-#include "study/candidates.hpp"
 #include "study/own_work_trials.hpp"
-#include "study/probes.hpp"
+#include "study/scale/candidates.hpp"
+#include "study/scale/probes.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -15,7 +15,7 @@
 #include "experiment/summary/result_warnings.hpp"
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
-#include "study/figure_estimate.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
 #include "study/search_trials.hpp"

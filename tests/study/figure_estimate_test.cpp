@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/figure_estimate.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <gtest/gtest.h>
 

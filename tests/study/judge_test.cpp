@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/judge.hpp"
+#include "study/judge/judge.hpp"
 
 #include <cmath>
 #include <utility>

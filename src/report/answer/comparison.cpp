@@ -15,7 +15,7 @@
 #include "report/answer/run_topics.hpp"
 #include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/useful_work.hpp"
+#include "study/judge/useful_work.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -107,7 +107,7 @@ std::vector<Judgement> common_judgements(const std::vector<StoredRun>& runs) {
   return judgements;
 }
 
-// [groups] whether a group does too little useful work to be the fastest (study/useful_work.hpp).
+// [groups] whether a group does too little useful work to be the fastest (study/judge/useful_work.hpp).
 std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, const std::vector<SeedGroup>& groups) {
   std::vector<std::vector<std::string>> paths;
   for (const ConfigDifference& one : effective_differences(runs)) paths.push_back(config::pointer_tokens(one.pointer));

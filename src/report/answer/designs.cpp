@@ -8,7 +8,7 @@
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/sweep_check.hpp"
+#include "study/judge/sweep_check.hpp"
 
 #include <algorithm>
 #include <cmath>

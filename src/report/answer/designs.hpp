@@ -5,8 +5,8 @@
 #include "stakemine/report/sweep_report.hpp"
 
 #include "report/answer/finding.hpp"
-#include "study/goal.hpp"
-#include "study/sizing_search.hpp"
+#include "study/plan/goal.hpp"
+#include "study/plan/sizing_search.hpp"
 
 #include <cstdint>
 #include <optional>

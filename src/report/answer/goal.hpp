@@ -4,7 +4,7 @@
 
 #include "stakemine/study/sweep.hpp"
 
-#include "study/goal.hpp"
+#include "study/plan/goal.hpp"
 
 #include <string>
 

@@ -5,7 +5,7 @@
 #include "stakemine/study/study.hpp"
 
 #include "report/answer/finding.hpp"
-#include "study/figure_estimate.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <span>
 #include <string>

@@ -10,10 +10,10 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/plan_check.hpp"
-#include "study/plan_endings.hpp"
-#include "study/plan_figures.hpp"
-#include "study/useful_work.hpp"
+#include "study/judge/useful_work.hpp"
+#include "study/plan/plan_check.hpp"
+#include "study/plan/plan_endings.hpp"
+#include "study/plan/plan_figures.hpp"
 
 #include <algorithm>
 #include <cmath>

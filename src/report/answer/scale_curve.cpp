@@ -8,8 +8,8 @@
 #include "report/answer/wait_words.hpp"
 #include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/probes.hpp"
-#include "study/useful_work.hpp"
+#include "study/judge/useful_work.hpp"
+#include "study/scale/probes.hpp"
 
 #include <algorithm>
 #include <array>

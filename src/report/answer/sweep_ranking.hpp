@@ -7,8 +7,8 @@
 #include "stakemine/report/sweep_report.hpp"
 
 #include "report/answer/key_columns.hpp"
-#include "study/judge.hpp"
-#include "study/useful_work.hpp"
+#include "study/judge/judge.hpp"
+#include "study/judge/useful_work.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -28,7 +28,7 @@ class JudgedSweep {
   struct Trial {
     bool has_record = false;
     bool is_failed = false;       ///< it is not usable, it did not reach the target, or it loses too much
-    bool loses_too_much = false;  ///< its cell does too little useful work (study/useful_work.hpp)
+    bool loses_too_much = false;  ///< its cell does too little useful work (study/judge/useful_work.hpp)
     double shortfall = 0;         ///< of that work
     std::uint64_t row = 0;        ///< in sweep.csv, from 0
     TrialJudgement judgement;

@@ -11,7 +11,7 @@
 #include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
-#include "study/useful_work.hpp"
+#include "study/judge/useful_work.hpp"
 
 #include <algorithm>
 #include <array>

@@ -5,13 +5,13 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "report/answer/key_columns.hpp"
-#include "study/judge.hpp"
+#include "study/judge/judge.hpp"
 
 #include <list>
 
 namespace stakemine::report {
 
-// These name the implied conditions (study/useful_work.hpp, study/plan_endings.hpp), and how to lift them.
+// These name the implied conditions (study/judge/useful_work.hpp, study/plan/plan_endings.hpp), and how to lift them.
 [[nodiscard]] std::string work_rule();
 inline constexpr const char* kStopRule = "`stop_when/reached >= 1` (to drop this, require `stop_when/reached >= 0`)";
 inline constexpr const char* kStartWarning = "the start of the run decides its time and cost; set more `/rounds`";

@@ -21,7 +21,7 @@
 #include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/work_metric_names.hpp"
-#include "study/candidates.hpp"
+#include "study/scale/candidates.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>

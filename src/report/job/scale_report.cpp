@@ -17,7 +17,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
-#include "study/probes.hpp"
+#include "study/scale/probes.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>

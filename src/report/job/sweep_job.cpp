@@ -22,8 +22,8 @@
 #include "report/job/work_metric_names.hpp"
 #include "report/page_data/learning_curves.hpp"
 #include "study/batch/study_ranks.hpp"
+#include "study/judge/sweep_check.hpp"
 #include "study/search_trials.hpp"
-#include "study/sweep_check.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>

@@ -15,7 +15,7 @@
 #include "report/page_data/learning_curves.hpp"
 #include "report/store/figure_table.hpp"
 #include "report/store/program_name.hpp"
-#include "study/sweep_check.hpp"
+#include "study/judge/sweep_check.hpp"
 
 #include <algorithm>
 #include <filesystem>

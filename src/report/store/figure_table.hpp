@@ -6,7 +6,7 @@
 
 #include "stakemine/report/result_figures.hpp"
 
-#include "study/figure_estimate.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <initializer_list>
 #include <string>

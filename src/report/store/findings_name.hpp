@@ -7,6 +7,6 @@ namespace stakemine::report {
 inline constexpr const char* kFindingsName = "findings.json";        ///< answer/finding.hpp
 inline constexpr const char* kConclusionsName = "conclusions.json";  ///< job/conclusions.hpp
 inline constexpr const char* kStoredBaseName = "stored-base.json";   ///< job/stored_base.hpp
-inline constexpr const char* kNewSeedsName = "new_seeds.csv";        ///< study/sweep_check.hpp
+inline constexpr const char* kNewSeedsName = "new_seeds.csv";        ///< study/judge/sweep_check.hpp
 
 }  // namespace stakemine::report

@@ -12,8 +12,8 @@
 #include "report/store/old_formats.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
+#include "study/judge/useful_work.hpp"
 #include "study/search_trials.hpp"
-#include "study/useful_work.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/judge/figure_estimate.hpp"
+
+#include "experiment/summary/chance_faults.hpp"
+#include "study/judge/random_draws.hpp"
+#include "study/judge/useful_work.hpp"
+#include "study/old_formats.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+// The last words of the paths of figures. All others are plain means.
+constexpr auto kRateFigures = std::to_array<std::string_view>(
+    {"useful_rate", "useful_flop_rate", "speed_up", "efficiency", "parallel_efficiency", "compute_utilisation",
+     "utilisation", "utilisation_to_nodes", "utilisation_to_hub", "utilisation_to_children",
+     "utilisation_from_children", "messages_per_second", "busy_share"});
+constexpr auto kLossFigures = std::to_array<std::string_view>({"lost_share", "destroyed_work"});
+
+// Their slash keeps these names apart from those of users' figures.
+constexpr const char *kDrawsFact = "/random_draws", *kRiskFact = "/assignments_at_risk";
+constexpr const char* kSparedFact = "/spared_faults";
+
+std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
+  const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
+  return found == figures.end() ? std::nullopt : std::optional{found->value};
+}
+
+std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Observation> runs) {
+  std::map<std::uint64_t, std::vector<Observation>> settings;
+  for (const Observation& one : runs) settings[one.setting].push_back(one);
+  return settings;
+}
+
+// Returns how much the jackknife adds to the linearised deviation of a run, as a multiple of that. The run's leverage
+// is its share of the time for the rate, and its share of the work for the inverse of the rate. The smaller one is
+// taken, because with equal times or equal work one of the two is a plain mean.
+double jackknife_excess(double weight, double relative_value, double runs) {
+  const double leverage = weight * std::min(1.0, relative_value);  // 1 for an average run
+  return leverage > 1 && leverage < runs ? (leverage - 1) / (runs - leverage) : 0;
+}
+
+// A rate's interval is symmetric on a logarithmic scale, and so is the upper end of a loss's. If no run has lost much,
+// the rule of three still allows 3 of n assignments to be lost (Hanley and Lippman-Hand 1983).
+std::optional<statistics::Interval> interval_of_sample(const Estimator& estimator, std::span<const double> sample,
+                                                       double assignments_at_risk) {
+  std::optional<statistics::Interval> interval = statistics::student_interval(sample, estimator.range);
+  if (!interval || estimator.pooling == Pooling::mean) return interval;
+  const double middle = statistics::mean(sample);
+  if (middle > 0) {
+    const double factor = std::exp(statistics::student_interval(sample).value_or(*interval).high / middle - 1);
+    interval->high = middle * factor;
+    if (estimator.pooling == Pooling::rate) interval->low = middle / factor;
+  }
+  if (estimator.pooling == Pooling::loss && assignments_at_risk > 0)
+    interval->high = std::max(interval->high, 3 / assignments_at_risk);
+  interval->high = std::min(interval->high, std::max(middle, estimator.range.high));
+  return interval;
+}
+
+bool is_clearly_positive(std::span<const double> sample) {
+  const auto interval = statistics::student_interval(sample);
+  return interval && interval->low > 0;
+}
+
+// Wilcoxon's rank-sum test for samples that do not overlap. By chance, one of (n + m choose n) orders puts all of the
+// first above the second, so it needs four seeds on each side.
+bool is_above_in_all_runs(const FigureEstimate& more, const FigureEstimate& less) {
+  double orders = 1;
+  for (std::size_t i = 1; i <= less.by_seed.size(); ++i)
+    orders *= static_cast<double>(more.by_seed.size() + i) / static_cast<double>(i);
+  const auto value = [](const auto& entry) { return entry.second; };
+  const double least = std::ranges::min_element(more.by_seed, {}, value)->second;
+  const double rival = std::ranges::max_element(less.by_seed, {}, value)->second;
+  return 2 / orders <= 1 - statistics::kConfidence && least - rival > kLeastDifference * std::abs(least);
+}
+
+// Whether a single run lies beyond the other's 95 % prediction interval, on a logarithmic scale. Its own spread is
+// unknown, so it must do that by a factor of two. A fault can put a run anywhere.
+bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several) {
+  std::vector<double> logarithms;
+  for (const auto& [seed, value] : several.by_seed) logarithms.push_back(std::log(value / single.value));
+  const double mean = statistics::mean(logarithms);
+  if (logarithms.size() < 3 || single.has_chance_faults || !std::isfinite(mean)) return false;
+  const double error = statistics::student_interval(logarithms)->high - mean;
+  return std::abs(mean) > std::log(2) + error * std::sqrt(static_cast<double>(logarithms.size() + 1));
+}
+
+}  // namespace
+
+bool may_hide_rare_fault(std::span<const RunFacts> runs) {
+  unsigned spared_by_all = ~0U;
+  for (const RunFacts& run : runs) spared_by_all &= run.spared_faults.value_or(0);
+  return spared_by_all != 0 && runs.size() < kSeedsWithoutLoss;
+}
+
+Pooling pooling_of(std::string_view path) {
+  // A column describes a single round or miner, and a user's own figure may have any name.
+  if (path.find(".csv/") != std::string_view::npos || path.starts_with("own/")) return Pooling::mean;
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  if (std::ranges::count(kRateFigures, name) > 0) return Pooling::rate;
+  return std::ranges::count(kLossFigures, name) > 0 ? Pooling::loss : Pooling::mean;
+}
+
+std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const experiment::ExperimentConfig& config,
+                                                  const experiment::RunResult& result) {
+  // The question is as slow as writing the config, so it is asked only where an estimate needs the answer.
+  const bool has_chance_faults = experiment::chance_faults_of(config) != 0;
+  if ((trial.repetition > 0 && !config.faults.any() && !has_chance_faults) || !has_random_draws(config)) return {};
+  std::vector<experiment::KeyFigure> facts{{kDrawsFact, 1}};
+  if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
+  if (has_chance_faults)
+    facts.push_back({kSparedFact, static_cast<double>(experiment::spared_faults_of(config, result))});
+  return facts;
+}
+
+RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures, std::span<const std::optional<double>> values,
+                  std::span<const experiment::KeyFigure> stored_facts) {
+  const std::optional<double> round_s = named_value(key_figures, "round_s");
+  const std::optional<double> spared = named_value(stored_facts, kSparedFact);
+  return {.time_s = round_s ? *round_s * work_in(values).value_or(RunWork{.rounds = 1}).rounds : 1,
+          .assignments_at_risk = named_value(stored_facts, kRiskFact).value_or(0),
+          .has_random_draws = named_value(stored_facts, kDrawsFact).has_value(),
+          .spared_faults = spared ? static_cast<unsigned>(std::lround(*spared)) : old_spared_faults(stored_facts)};
+}
+
+double pooled_value(Pooling pooling, std::span<const Observation> runs) {
+  // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
+  if (std::ranges::count(runs, runs.front().value, &Observation::value) == std::ssize(runs)) return runs.front().value;
+  const std::vector<double> weights = weights_of(pooling, runs);
+  double sum = 0;
+  for (std::size_t i = 0; i < runs.size(); ++i) sum += weights[i] * runs[i].value;
+  return sum / static_cast<double>(runs.size());
+}
+
+std::vector<double> weights_of(Pooling pooling, std::span<const Observation> runs) {
+  std::vector<double> weights(runs.size(), 1);
+  if (pooling != Pooling::rate) return weights;
+  std::map<std::uint64_t, double> total_s, counts;
+  for (const Observation& one : runs) {
+    total_s[one.setting] += one.run.time_s;
+    ++counts[one.setting];
+  }
+  for (std::size_t i = 0; i < runs.size(); ++i)
+    if (const std::uint64_t setting = runs[i].setting; total_s[setting] > 0)
+      weights[i] = runs[i].run.time_s * counts[setting] / total_s[setting];
+  return weights;
+}
+
+std::vector<double> linearised(Pooling pooling, std::span<const Observation> runs) {
+  std::vector<double> values(runs.size());
+  std::ranges::transform(runs, values.begin(), &Observation::value);
+  if (pooling != Pooling::rate) return values;
+  struct Pool {
+    double rate = 0, runs = 0, added = 0;
+  };
+  std::map<std::uint64_t, Pool> pools;
+  for (const auto& [setting, own] : by_setting(runs))
+    pools[setting] = {pooled_value(pooling, own), static_cast<double>(own.size())};
+  const std::vector<double> weights = weights_of(pooling, runs);
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    Pool& pool = pools[runs[i].setting];
+    const double deviation = weights[i] * (values[i] - pool.rate);
+    const double added = pool.rate > 0 ? deviation * jackknife_excess(weights[i], values[i] / pool.rate, pool.runs) : 0;
+    values[i] = pool.rate + deviation + added;
+    pool.added += added;
+  }
+  for (std::size_t i = 0; i < runs.size(); ++i)  // Their mean must stay the estimate.
+    values[i] -= pools[runs[i].setting].added / pools[runs[i].setting].runs;
+  return values;
+}
+
+FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Observation> runs) {
+  FigureEstimate found;
+  if (runs.empty()) return found;
+  const std::vector<double> values = linearised(estimator.pooling, runs);
+  std::map<std::uint64_t, std::vector<double>> of_seeds;
+  std::map<std::uint64_t, std::vector<RunFacts>> of_settings;
+  double at_risk = 0;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    of_seeds[runs[i].seed].push_back(values[i]);
+    at_risk += runs[i].run.assignments_at_risk;
+    found.has_random_draws = found.has_random_draws || runs[i].run.has_random_draws;
+    found.has_chance_faults = found.has_chance_faults || runs[i].run.spared_faults;
+    of_settings[runs[i].setting].push_back(runs[i].run);
+  }
+  std::vector<double> sample;  // Only the seeds are a sample, and the settings are not.
+  for (const auto& [seed, own] : of_seeds) found.by_seed[seed] = sample.emplace_back(statistics::mean(own));
+  found.value = statistics::mean(sample);
+  found.interval = interval_of_sample(estimator, sample, at_risk);
+  for (const auto& [setting, own] : of_settings)  // One seed is left to rests_on_one_seed().
+    if (own.size() > 1 && may_hide_rare_fault(own)) found.may_hide_rare_fault = true;
+  return found;
+}
+
+// Runs that depend little on their seed would prove differences of a single test row without the least difference.
+// Ratios show a difference of positive values also if some are huge, which makes the interval of differences useless.
+bool is_clearly_more(const FigureEstimate& more, const FigureEstimate& less) {
+  const double least = kLeastDifference * std::abs(more.value);
+  if (more.by_seed.empty() || less.by_seed.empty() || more.value - less.value <= least) return false;
+  std::vector<double> differences, logarithms;
+  for (const auto& [seed, value] : more.by_seed) {
+    const auto other = less.by_seed.find(seed);
+    if (other == less.by_seed.end()) continue;
+    differences.push_back(value - other->second);
+    if (value > 0 && other->second > 0) logarithms.push_back(std::log(value) - std::log(other->second));
+  }
+  if (is_above_in_all_runs(more, less)) return true;
+  if (differences.empty() || statistics::mean(differences) <= least) return false;
+  if (differences.size() == 1)
+    return (!more.has_random_draws && !less.has_random_draws) || is_far_outside(more, less) ||
+           is_far_outside(less, more);
+  return is_clearly_positive(differences) ||
+         (logarithms.size() == differences.size() && is_clearly_positive(logarithms));
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/judge/random_draws.hpp"
+
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/network/star.hpp"
+#include "stakemine/stake/weighting.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <string_view>
+
+namespace stakemine::study {
+namespace {
+
+// The members of families that draw nothing themselves. The rules of allocation are judged separately.
+constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
+    {"synthetic",  "timing", "constant",      "zipf",          "by_stake",   "explicit", "csv",        "none",
+     "honest",     "star",   "regions",       "graph",         "full_mesh",  "drawn",    "window",     "trace",
+     "polynomial", "hinge",  "hub",           "all_gather",    "all_reduce", "tree",     "top_k",      "quantize",
+     "sign",       "cast",   "stake",         "power",         "capped",     "equal",    "collateral", "mean",
+     "work",       "weight", "nominal_speed", "measured_speed"});
+
+// Looks at each member of a family that a config names, and at the scatter of "by_stake".
+class RandomMemberFinder final : public config::JsonWriter {
+ public:
+  explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
+  [[nodiscard]] bool has_found() const { return has_found_; }
+  [[nodiscard]] bool has_own_rule() const { return has_own_rule_; }
+
+  void choice(const config::ChosenMember& chosen) override {
+    if (chosen.family != &tasks::Task::family() && !chosen.member->is_built_in) has_own_rule_ = true;
+  }
+  void key(std::string_view name) override {
+    is_at_type_ = name == "type";
+    is_at_scatter_ = name == "sigma";
+  }
+  void string(std::string_view name) override {
+    if (is_at_type_ && name != allocation_rule_ && std::ranges::count(kMembersWithoutDraws, name) == 0)
+      has_found_ = true;
+  }
+  void begin_object() override {}
+  void end_object() override {}
+  void begin_array() override {}
+  void end_array() override {}
+  void null() override {}
+  void boolean(bool /*value*/) override {}
+  void integer(std::int64_t value) override { number(static_cast<double>(value)); }
+  void unsigned_integer(std::uint64_t value) override { number(static_cast<double>(value)); }
+  void number(double value) override { has_found_ = has_found_ || (is_at_scatter_ && value > 0); }
+
+ private:
+  std::string_view allocation_rule_;
+  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false, has_own_rule_ = false;
+};
+
+bool draws_faults(const network::FaultsConfig& faults) {
+  const auto is_uncertain = [](double rate) { return rate > 0 && rate < 1; };
+  const auto strikes_by_chance = [&](const auto& fault) {
+    return is_uncertain(fault.rate) || std::ranges::any_of(fault.windows, is_uncertain, &network::FaultWindow::rate);
+  };
+  return strikes_by_chance(faults.loss) || strikes_by_chance(faults.duplicates) || faults.reordering.rate > 0 ||
+         !faults.reordering.windows.empty() ||
+         std::ranges::any_of(faults.churn, is_uncertain, &network::ChurnConfig::share);
+}
+
+bool has_identical_miners(const experiment::ExperimentConfig& config) {
+  if (config.miners.size() != 1 || !config.network.is<network::Star>() || config.faults.any()) return false;
+  const experiment::MinerGroup& group = config.miners.front();
+  return group.speed.is_constant() &&
+         std::ranges::all_of(std::array{&group.stake, &group.latency, &group.bandwidth, &group.upload, &group.download},
+                             [](const auto* quantity) { return !*quantity || (*quantity)->is_constant(); });
+}
+
+// These protocols choose by lot among equal stakes or simultaneous arrivals.
+bool draws_among_ties(const protocol::ProtocolConfig& protocol) {
+  return protocol.is_asynchronous() || protocol.quorum || protocol.over_provisioning > 0 ||
+         protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch;
+}
+
+// A random rule of allocation has nothing to draw if each miner's quota is a whole number of shards.
+bool has_whole_quotas(const experiment::ExperimentConfig& config, const tasks::SyntheticTask::Options& task) {
+  const stake::AllocationConfig allocation = config.allocation_or_default();
+  const bool by_stake = allocation.weighting.is<stake::StakeWeighting>();
+  if ((!by_stake && !allocation.weighting.is<stake::EqualWeighting>()) ||
+      allocation.speed != stake::SpeedSource::none || !config.faults.churn.empty() || config.incentives.compound)
+    return false;
+  const auto weight_of = [&](const experiment::MinerGroup& group) -> double {
+    if (!by_stake) return 1;
+    const config::Quantity stake = group.stake.value_or(1.0);
+    return stake.is_constant() ? stake.constant() / static_cast<double>(group.identities) : NAN;
+  };
+  double total = 0;
+  for (const experiment::MinerGroup& group : config.miners)
+    total += static_cast<double>(group.nodes()) * weight_of(group);
+  const auto shards =
+      static_cast<double>(task.shards.value_or(task.shards_per_miner.value_or(4) * config.miner_count()));
+  return std::ranges::all_of(config.miners, [&](const experiment::MinerGroup& group) {
+    const double quota = shards * weight_of(group) / total;
+    return quota == std::floor(quota);
+  });
+}
+
+}  // namespace
+
+bool has_own_rule(const experiment::ExperimentConfig& config) {
+  RandomMemberFinder members{""};
+  experiment::write_config(config, members);
+  return members.has_own_rule();
+}
+
+bool has_random_draws(const experiment::ExperimentConfig& config) {
+  const stake::AllocationConfig allocation = config.allocation_or_default();
+  const auto takes_random_rows = [](const experiment::MinerGroup& group) { return group.rows.first_place.has_value(); };
+  if (config.runtime.clock == experiment::Clock::wall || config.privacy || !config.validators.empty() ||
+      draws_faults(config.faults) || std::ranges::any_of(config.miners, takes_random_rows))
+    return true;
+  RandomMemberFinder members{allocation.rule.name()};
+  experiment::write_config(config, members);
+  if (members.has_found()) return true;
+
+  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (task != nullptr && (task->work_distribution || task->size_distribution ||
+                          (task->shard_time_s && !task->shard_time_s->is_constant())))
+    return true;  // Miners get unequal shards in a random order.
+  if (has_identical_miners(config)) return false;
+  return draws_among_ties(config.protocol) ||
+         (task != nullptr && allocation.rule.make()->is_random() && !has_whole_quotas(config, *task));
+}
+
+}  // namespace stakemine::study

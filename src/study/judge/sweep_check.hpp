@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Repeats trials of a sweep under seeds that it has not used, because the best of many cells looks better than it is.
+#pragma once
+
+#include "stakemine/study/limit_search.hpp"
+
+#include "study/judge/judge.hpp"
+#include "study/search_runs.hpp"
+
+namespace stakemine::study {
+
+/// The runs of a cell under these repetitions, which lie beyond the sweep's own. Trials that shared a seed share the
+/// new ones too.
+[[nodiscard]] RunRequest check_request(const Sweep& sweep, std::uint64_t cell, SeedRange seeds,
+                                       Hardware hardware = Hardware::as_described);
+
+/// Returns the records of a check on the hardware of the config, numbered by their places in `trials`.
+/// \param trials those of the sweep. Each gets its first new seed, and a goal's further ones are appended.
+[[nodiscard]] std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const TrialRecord> records,
+                                                       std::vector<Trial>& trials);
+
+}  // namespace stakemine::study

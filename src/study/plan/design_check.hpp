@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Brings the best design of a sweep file before the judge, and then the next best ones until one holds.
+#pragma once
+
+#include "study/judge/judge.hpp"
+#include "study/plan/goal.hpp"
+
+namespace stakemine::study {
+
+/// A design under seeds that the study has not used.
+struct DesignCheck {
+  std::size_t index = 0;                     ///< among the designs of the study
+  Design design{}, slower{}, long_limits{};  ///< on each kind of Hardware; without runs if it was not needed
+  Ruling ruling = Ruling::untested;
+};
+
+struct SearchResult {
+  PlanOutcome outcome = PlanOutcome::unfinished;
+  std::vector<Design> designs{};  ///< in the order of the search
+  /// The answer, or the closest design, or the best so far. Absent if none has a result.
+  std::optional<std::size_t> chosen{};
+  std::vector<DesignCheck> checks{};
+  std::vector<std::size_t> axes_at_end{};  ///< the ranges at whose end the chosen design lies
+
+  /// Null if the design has had none.
+  [[nodiscard]] const DesignCheck* check_of(std::optional<std::size_t> index) const;
+};
+
+/// The services of a study. Designs are named by their indices.
+struct DesignTools {
+  std::function<experiment::ExperimentConfig(std::size_t)> config;
+  /// Appends the runs of a design to this one. Returns false if some are missing.
+  std::function<bool(std::size_t, Design&, SeedRange, Hardware)> fill;
+  /// May add designs, and name one that avoids the failure of this check.
+  std::function<std::optional<std::size_t>(const DesignCheck&)> propose{};
+  std::optional<JudgeRules> old_rules{};
+};
+
+/// Has a claim for each requirement, and then the one that the design has a result.
+[[nodiscard]] Sample sample_of(const Goal& goal, const Design& design);
+
+/// Adds the checks, and makes the design to use the chosen one. \param seeds the first new ones; all earlier ones are
+/// the study's own. \return false if a run is missing.
+[[nodiscard]] bool check_designs(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result);
+
+}  // namespace stakemine::study

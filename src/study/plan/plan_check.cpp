@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/plan/plan_check.hpp"
+
+#include "study/plan/plan_figures.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::study {
+namespace {
+
+class ValueCandidacy final : public Candidacy {
+ public:
+  ValueCandidacy(const JudgeRules& rules, CheckTools tools, PlanResult& result)
+      : rules_(rules), tools_(std::move(tools)), result_(&result) {}
+
+  bool run(const PlanConfig& plan) && {
+    // A miss tells the size of a rare loss only at a value that is about as safe.
+    const double edge = result_->fails.value_or(answer()).number;
+    for (const PlanAttempt& one : result_->attempts) {
+      const bool is_near = plan.goal == PlanGoal::least ? one.number >= edge : one.number <= edge;
+      is_near ? judge_.learn_misses(sample_of(tools_.conditions, one))
+              : judge_.learn_spread(sample_of(tools_.conditions, one));
+    }
+    if (std::ranges::any_of(sample_of(tools_.conditions, answer()).claims, &Claim::varies)) rules_.has_draws = true;
+    const bool is_complete = judge_.decide(*this, rules_.has_draws ? SeedRange{plan.seeds, plan.seeds} : SeedRange{});
+    result_->ruling = tests_.front().ruling;
+    result_->is_confirmed = result_->ruling == Ruling::confirmed;
+    result_->slower = tests_.front().slower;
+    if (rules_.has_draws) result_->check = tests_.front().described;
+    const Test* const best = best_tested(tests_);
+    if (best == nullptr || result_->is_confirmed) return is_complete;
+    const bool is_other = best != tests_.data();
+    (is_other && best->ruling >= Ruling::same_draws ? result_->safer : result_->unconfirmed) = best->judged();
+    result_->lacks_seeds = best->ruling == Ruling::rare_fault;
+    result_->advised_ruling = best->ruling;
+    if (is_other) result_->advised = best->described.value_or(best->judged());
+    return is_complete;
+  }
+
+ private:
+  struct Test {
+    std::optional<PlanAttempt> described, slower;
+    Ruling ruling = Ruling::untested;
+
+    [[nodiscard]] const PlanAttempt& judged() const { return slower ? *slower : *described; }
+  };
+
+  [[nodiscard]] const PlanAttempt& answer() const { return *result_->meets; }
+  JudgeRules rules() override { return rules_; }
+  void record(Ruling ruling) override { tests_.back().ruling = ruling; }
+
+  std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
+    const std::optional<PlanAttempt> made = tools_.measure(tools_.values.back(), seeds, hardware);
+    if (!made) return std::nullopt;
+    if (hardware == Hardware::as_described) tests_.back().described = made;
+    if (hardware == Hardware::slower) tests_.back().slower = made;
+    return sample_of(tools_.conditions, *made);
+  }
+
+  bool retreat() override {
+    if (tools_.values.size() == 1 && !step_back()) return false;
+    tools_.values.pop_back();
+    tests_.emplace_back();
+    return true;
+  }
+
+  // A step may have jumped over the safe values, as from a deadline that waits too long to one that loses the work.
+  bool step_back() {
+    constexpr int kMostStepsBack = 3;
+    if (++steps_back_ > kMostStepsBack) return false;
+    std::vector<PlanAttempt> rejected;
+    for (const Test& test : tests_) rejected.push_back(test.judged());
+    std::ranges::sort(rejected, {}, [this](const PlanAttempt& one) { return std::abs(one.number - answer().number); });
+    for (std::size_t i = rejected.size() - 1; i > 0; --i)
+      if (const std::vector<config::Value> middle = tools_.between(rejected[i - 1], rejected[i]); !middle.empty()) {
+        tools_.values.insert(tools_.values.begin(), middle.front());
+        // A lost message costs ten minutes under a deadline of ten minutes, which says nothing about a short one.
+        judge_.prefer_misses(sample_of(tools_.conditions, rejected[i - 1]));
+        return true;
+      }
+    return false;
+  }
+
+  JudgeRules rules_;
+  CheckTools tools_;
+  PlanResult* result_;
+  Judge judge_;
+  std::vector<Test> tests_{1};  // the answer's first
+  int steps_back_ = 0;
+};
+
+}  // namespace
+
+Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt) {
+  Sample sample;
+  for (std::size_t i = 0; i < conditions.size(); ++i)
+    sample.claims.push_back(mean_of(attempt, i) ? Claim::of(conditions[i], observations_of(attempt, i))
+                                                : kClaimWithoutResult);
+  sample.claims.push_back({!attempt.loses_too_much && !attempt.misses_stop, -attempt.lost_share()});
+  for (const PlanRun& run : attempt.runs)
+    sample.runs.push_back(facts_in(run.key_figures, run.further_figures, run.facts));
+  return sample;
+}
+
+double with_digits(double number, std::uint64_t digits) {
+  return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);
+}
+
+double with_margin(PlanGoal goal, double limit_s) {
+  const double exact = goal == PlanGoal::least ? limit_s / kSlowerSpeed : limit_s * kSlowerSpeed;
+  const double step = std::pow(10, std::floor(std::log10(exact)) - 1);
+  return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
+}
+
+bool check_answer(const PlanConfig& plan, const JudgeRules& rules, CheckTools tools, PlanResult& result) {
+  return ValueCandidacy{rules, std::move(tools), result}.run(plan);
+}
+
+}  // namespace stakemine::study

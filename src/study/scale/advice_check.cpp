@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/advice_check.hpp"
+
+#include "study/judge/useful_work.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+
+namespace stakemine::study {
+namespace {
+
+// Absent if a run lacks the figure.
+std::optional<BeforeAndAfter> paired_mean(std::span<const ProbePair> pairs,
+                                          const std::function<std::optional<double>(const Probe&)>& figure) {
+  BeforeAndAfter mean;
+  for (const auto& [before, after] : pairs) {
+    if (!figure(before) || !figure(after)) return std::nullopt;
+    mean.before += *figure(before) / static_cast<double>(pairs.size());
+    mean.after += *figure(after) / static_cast<double>(pairs.size());
+  }
+  return mean;
+}
+
+// Geometric means have the factor as their quotient.
+std::optional<BeforeAndAfter> geometric_mean(std::span<const ProbePair> pairs, std::optional<double> Probe::*figure) {
+  const auto mean = paired_mean(pairs, [&](const Probe& one) { return std::log((one.*figure).value_or(NAN)); });
+  if (std::isnan(mean->before + mean->after)) return std::nullopt;
+  return BeforeAndAfter{std::exp(mean->before), std::exp(mean->after)};
+}
+
+// All key figures but the quality are better if they are less.
+std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
+  constexpr double kClearlyMore = 1.05, kLeastRise = 0.01;
+  const std::string quality{experiment::path_of(pairs.front().first.measure)};
+  std::vector<Harm> harms;
+  if (const auto mean = paired_mean(pairs, &Probe::quality); mean && learns_less(pairs))
+    harms.push_back({quality, *mean});
+  std::map<std::string, BeforeAndAfter> means;
+  for (const auto& [before, after] : pairs) {
+    for (const auto& [path, value] : before.key_figures)
+      means[path].before += value / static_cast<double>(pairs.size());
+    for (const auto& [path, value] : after.key_figures) means[path].after += value / static_cast<double>(pairs.size());
+  }
+  for (const auto& [path, mean] : means)
+    if (path != quality && path != "round_s" && path != "lost_share" &&
+        mean.after > std::max(kClearlyMore * mean.before, mean.before + kLeastRise))
+      harms.push_back({path, mean});
+  return harms;
+}
+
+}  // namespace
+
+// The times tell the gain if the work stays. The speed-up tells it only if its unit, the median speed, and the share of
+// committed rounds stay.
+ComparedFigure compare(const Probe& before, const Probe& after) {
+  // Faults and quorums hit other updates if the timing changes, so the work of two runs differs by chance.
+  constexpr double kSameWork = 0.05, kStalledRate = 1e-12;
+  const auto rate = [&](std::string_view metric, double without, double with) {
+    return ComparedFigure{metric, without, with, with / std::max(without, kStalledRate)};
+  };
+  const auto unit = [](const Probe& one) { return one.speed_up.value_or(0) * one.time_s / one.work; };
+  if (!before.time_to_target_s && after.work > 0 && std::abs(after.work - before.work) > kSameWork * before.work) {
+    if (before.speed_up && after.speed_up &&
+        (before.work > 0 ? std::abs(unit(after) / unit(before) - 1) < kSameWork : *before.speed_up <= 0))
+      return rate("speed_up", *before.speed_up, *after.speed_up);
+    if (before.useful_rate && after.useful_rate) return rate("useful_rate", *before.useful_rate, *after.useful_rate);
+  }
+  const bool has_gain = after.time_s > 0 && after.work > 0 && (after.time_to_target_s || !before.time_to_target_s);
+  return {"virtual_time_s", before.time_s, after.time_s, has_gain ? before.time_s / after.time_s : 0};
+}
+
+SpeedFactor mean_of_factors(std::vector<double> factors) {
+  for (double& times : factors) times = std::log(times);
+  SpeedFactor mean{std::exp(statistics::mean(factors)), statistics::student_interval(factors)};
+  if (mean.interval) mean.interval = {std::exp(mean.interval->low), std::exp(mean.interval->high)};
+  return mean;
+}
+
+std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs) {
+  std::vector<double> factors;
+  for (const auto& [before, after] : pairs)
+    if (const double gain = compare(before, after).gain; before.work > 0 && gain > 0) factors.push_back(gain);
+  if (factors.empty()) return std::nullopt;
+  return factors.size() == 1 ? SpeedFactor{factors.front()} : mean_of_factors(std::move(factors));
+}
+
+// The time to a target already tells what less work costs in the mean.
+bool loses_work(std::span<const ProbePair> pairs) {
+  const double useful = paired_mean(pairs, &Probe::useful_share)->after;
+  const BeforeAndAfter work = *paired_mean(pairs, &Probe::work);
+  if (!paired_mean(pairs, &Probe::time_to_target_s) && shortfall_of(work.after, work.before) > kToleratedShortfall)
+    return true;
+  return std::ranges::any_of(pairs, [&](const ProbePair& pair) {
+    return pair.second.useful_share < std::min(useful, pair.first.useful_share) - kToleratedShortfall;
+  });
+}
+
+// A model may lose one point of accuracy or AUC, or 1 % of its error. One that reaches the target is good enough.
+bool learns_less(std::span<const ProbePair> pairs) {
+  constexpr double kSameQuality = 0.01 + 1e-9;
+  using enum experiment::Measure;
+  const Probe& first = pairs.front().first;
+  if (first.measure == time || !first.quality ||
+      std::ranges::all_of(pairs, [](const ProbePair& pair) { return pair.second.time_to_target_s.has_value(); }))
+    return false;
+  const std::optional<BeforeAndAfter> mean = paired_mean(pairs, &Probe::quality);
+  if (!mean) return true;
+  if (first.measure == accuracy || first.measure == auc) return mean->before - mean->after > kSameQuality;
+  return mean->after - mean->before > kSameQuality * std::abs(mean->before);
+}
+
+std::pair<AdviceAim, Claim> best_aim(std::span<const ProbePair> pairs) {
+  constexpr double kLeastRescued = 0.1;  // of the seeds
+  std::vector<double> target, speed, lost_work;
+  for (const auto& [before, after] : pairs) {
+    const double gain = compare(before, after).gain;
+    if (before.work > 0 && gain <= 0) return {AdviceAim::speed, kClaimWithoutResult};
+    if (before.work > 0) speed.push_back(std::log(gain / kLeastGain));
+    target.push_back((after.time_to_target_s && !before.time_to_target_s ? 1 : 0) - kLeastRescued);
+    const double saved = before.lost_share - after.lost_share - std::max(before.lost_share, kNotableLoss) / 2;
+    lost_work.push_back(before.work <= 0 && after.work > 0 ? after.useful_share : saved);
+  }
+  const auto claim = [](AdviceAim aim, const std::vector<double>& margins) {
+    const bool holds = ruling_on(margins) != Ruling::refuted;
+    return std::pair{aim, holds ? Claim{true, statistics::mean(margins), margins} : kClaimWithoutResult};
+  };
+  return std::ranges::max(
+      {claim(AdviceAim::target, target), claim(AdviceAim::speed, speed), claim(AdviceAim::lost_work, lost_work)}, {},
+      [](const auto& one) { return one.second.ruling(); });
+}
+
+Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
+  AdviceCheck check{.aim = best_aim(pairs).first,
+                    .lost_share = *paired_mean(pairs, &Probe::lost_share),
+                    .pay_moved = paired_mean(pairs, &Probe::pay_moved),
+                    .harms = harms_of(pairs),
+                    .round_s = paired_mean(pairs, &Probe::round_s)};
+  std::vector<double> times_s;
+  for (const auto& [before, after] : pairs) {
+    check.worst_lost_share = std::max(check.worst_lost_share, after.lost_share);
+    if (after.time_to_target_s) times_s.push_back(*after.time_to_target_s);
+  }
+  check.idle_share = paired_mean(pairs, [&](const Probe& one) {
+    return std::max(0.0, 1 - one.participants.value_or(0) / static_cast<double>(nodes));
+  });
+  check.reached = times_s.size();
+  if (check.reached == pairs.size()) check.time_to_target_s = statistics::mean(times_s);
+  Remedy remedy;
+  remedy.factor = mean_factor(pairs);
+  remedy.mean_round_s = geometric_mean(pairs, &Probe::round_s);
+  remedy.mean_cost = geometric_mean(pairs, &Probe::cost);
+  remedy.check = std::move(check);
+  return remedy;
+}
+
+}  // namespace stakemine::study

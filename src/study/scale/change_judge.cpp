@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/change_judge.hpp"
+
+#include "stakemine/core/error.hpp"
+
+#include "study/judge/useful_work.hpp"
+#include "study/plan/plan_check.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+// A few rounds may be too few to learn anything. That is no reason against a change which does not cause it.
+bool has_not_failed(const Probe& before, const Probe& after) {
+  using experiment::Outcome;
+  if (after.outcome == Outcome::not_learned) return before.outcome != Outcome::learned;
+  return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
+}
+
+// The number of rounds in which the search screens its changes. A model travels whole in the first round, whatever
+// the compression, so it needs several. A search with cheap runs takes only seconds, and leaves out no round.
+std::uint64_t screening_rounds(const experiment::ExperimentConfig& config) try {
+  constexpr double kCheapRunS = 0.04, kScreenedRunS = 0.005, kFewestWithModel = 5;
+  const double whole_s = estimate(config).seconds;
+  if (whole_s < kCheapRunS) return config.rounds;
+  const auto rounds = static_cast<double>(config.rounds);
+  const double fewest = config.task.make()->miners_hold_data() ? kFewestWithModel : 1;
+  return static_cast<std::uint64_t>(std::max(fewest, std::ceil(rounds * kScreenedRunS / whole_s)));
+} catch (const UserError&) {  // The data of a stored study may be gone.
+  return config.rounds;
+}
+
+bool changes_design(const Candidates& change) {
+  return std::ranges::any_of(change, [](const Candidate& one) {
+    return advice_kind_of({&one, 1}) == AdviceKind::design;
+  });
+}
+
+// A run that stops at a target may have fewer rounds.
+bool keeps_everything(const Probe& before, const Probe& after) {
+  constexpr double kAll = 1 - 1e-9;
+  const auto decisions = [](const Probe& one) { return one.decisions / one.rounds.value_or(1); };
+  return after.work >= kAll * before.work && decisions(after) >= kAll * decisions(before);
+}
+
+// A network that loses more of its job may be faster only because it gives up sooner.
+bool gives_up_sooner(std::span<const ProbePair> pairs) {
+  double before = 0, after = 0;
+  for (const ProbePair& pair : pairs) {
+    before += 1 - pair.first.lost_share;
+    after += 1 - pair.second.lost_share;
+  }
+  return after < (1 - experiment::kToleratedLoss) * before;
+}
+
+constexpr double kLossOnSlowerHardware = 0.01;
+
+// The share of its useful work and of its decisions that a changed network keeps on other hardware.
+double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other) {
+  const auto totals = [](std::span<const ProbePair> pairs) {
+    std::pair sums{1e-12, 1e-12};
+    for (const auto& [before, after] : pairs)
+      sums = {sums.first + after.useful_share, sums.second + after.decisions / after.rounds.value_or(1)};
+    return sums;
+  };
+  return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
+}
+
+bool is_time_limit(const Candidate& one) {
+  return one.kind() == config::Relief::Kind::shortens || one.path.back() == "deadline";
+}
+
+}  // namespace
+
+std::optional<ChangeJudge> ChangeJudge::screening(const experiment::ExperimentConfig& config) {
+  constexpr double kSameRound = 1.25, kSameUsefulShare = 0.02;
+  // The first updates of an asynchronous run are those of the fastest miners.
+  if (is_stalled() || config.protocol.is_asynchronous()) return std::nullopt;
+  ChangeJudge quick{probes_, nodes_, base_, 1};
+  quick.whole_ = this;
+  quick.rounds_ = screening_rounds(config);
+  if (2 * static_cast<double>(quick.rounds_) > base_.rounds.value_or(0)) return std::nullopt;
+  const std::optional<Probe> start = quick.run({}, 0);
+  if (!start || !start->round_s || !base_.round_s || start->work <= 0) return std::nullopt;
+  const auto [shorter, longer] = std::minmax(*start->round_s, *base_.round_s);
+  if (longer > kSameRound * shorter || std::abs(start->useful_share - base_.useful_share) > kSameUsefulShare)
+    return std::nullopt;
+  quick.base_ = *start;
+  return quick;
+}
+
+ProbeRequest ChangeJudge::request(const Candidates& change, std::uint64_t seed, Hardware hardware) const {
+  ProbeRequest wanted{nodes_, seed, overrides_of(change), hardware};
+  if (screens()) wanted.set.push_back({{"rounds"}, rounds_});
+  return wanted;
+}
+
+std::optional<Probe> ChangeJudge::run(const Candidates& change, std::uint64_t seed) {
+  return probes_.run(request(change, seed));
+}
+
+void ChangeJudge::prepare(std::span<const Candidates> changes) {
+  std::vector<ProbeRequest> batch;
+  for (const Candidates& change : changes) batch.push_back(request(change, 0));
+  probes_.prepare(batch);
+}
+
+std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange seeds, Hardware hardware) {
+  std::vector<ProbeRequest> batch;
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
+    batch.insert(batch.end(), {request({}, seed), request(change, seed, hardware)});
+  probes_.prepare(batch);
+  Probe failed;  // A run without a result has lost all its work.
+  failed.lost_share = 1;
+  failed.useful_share = 0;
+  std::vector<ProbePair> found;
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
+    if (const std::optional<Probe> before = run({}, seed))
+      found.emplace_back(*before, probes_.run(request(change, seed, hardware)).value_or(failed));
+  return found;
+}
+
+double ChangeJudge::gain(const Candidates& change) {
+  const std::optional<Probe> after = run(change, 0);
+  if (!after || !has_not_failed(base_, *after)) return 0;
+  const std::array pair{ProbePair{base_, *after}};
+  if (loses_work(pair) || (!screens() && changes_design(change) && learns_less(pair))) return 0;
+  const bool moves_time_limit = std::ranges::count(change, config::Relief::Kind::shortens, &Candidate::kind) > 0;
+  return !moves_time_limit || keeps_everything(base_, *after) ? compare(base_, *after).gain : 0;
+}
+
+std::optional<AdviceAim> ChangeJudge::aim(const Candidates& change) {
+  if (gain(change) <= 0) return std::nullopt;
+  const auto [best, claim] = best_aim(pairs(change, {}));
+  return claim.holds ? std::optional{best} : std::nullopt;
+}
+
+std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
+  if (screens()) return whole_->factor(change);
+  if (is_stalled()) return std::nullopt;
+  const std::vector<ProbePair> tested = pairs(change, {0, seeds_});
+  return gives_up_sooner(tested) ? std::nullopt : mean_factor(tested);
+}
+
+double ChangeJudge::saved_share(const Candidates& change, const Candidates& complete) {
+  const Probe after = run(change, 0).value_or(base_);
+  return 1 - std::min(after.time_s, run(complete, 0).value_or(after).time_s) / base_.time_s;
+}
+
+bool ChangeJudge::loses_nothing(const Candidate& time_limit, std::uint64_t seed) {
+  const std::optional<Probe> before = run({}, seed);
+  if (!before) return true;
+  const std::optional<Probe> after = run({time_limit}, seed);
+  return after && keeps_everything(*before, *after);
+}
+
+std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
+  constexpr int kMostSteps = 64;                     // of round_number()
+  if (time_limit.current <= 0) return std::nullopt;  // No factor changes it.
+  if (screens()) return whole_->tuned(std::move(time_limit));
+  if (is_stalled()) return lengthened(std::move(time_limit));
+  const auto at = [&](int step) -> const Candidate& {
+    time_limit.target = round_number(step);
+    return time_limit;
+  };
+  const int first = step_at_most(0.9 * time_limit.current);
+  if (gain({at(first)}) <= 1) return std::nullopt;
+  int safe = first;
+  for (int unsafe = first - kMostSteps; safe - unsafe > 1;) {
+    const int middle = unsafe + (safe - unsafe) / 2;
+    (gain({at(middle)}) > 1 ? safe : unsafe) = middle;
+  }
+  for (std::uint64_t seed = 1; seed < seeds_; ++seed)
+    while (!loses_nothing(at(safe), seed))
+      if (++safe > first) return std::nullopt;
+  return at(safe);
+}
+
+// No update is in time. Finds the shortest of a few longer limits under which as many arrive as under the longest.
+std::optional<Candidate> ChangeJudge::lengthened(Candidate time_limit) {
+  const int now = step_at_most(time_limit.current);
+  time_limit.target = round_number(now + 40);
+  const std::optional<Probe> most = run({time_limit}, 0);
+  if (!most || most->work <= 0) return std::nullopt;
+  for (const int steps : {3, 7, 10, 15, 20, 30, 40}) {
+    time_limit.target = round_number(now + steps);
+    if (const std::optional<Probe> after = run({time_limit}, 0); after && keeps_everything(*most, *after)) break;
+  }
+  return time_limit;
+}
+
+// Claims that the change achieves an aim, does no harm, and keeps its work on other hardware.
+class ChangeJudge::ChangeCandidacy final : public Candidacy {
+ public:
+  ChangeCandidacy(ChangeJudge& judge, Candidates& change, const JudgeRules& rules)
+      : judge_(judge), change_(change), rules_(rules) {}
+
+  std::vector<ProbePair> tested;  // on the hardware of the config
+  Ruling last_ruling = Ruling::untested;
+
+ private:
+  JudgeRules rules() override { return rules_; }
+  void record(Ruling ruling) override { last_ruling = ruling; }
+
+  std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
+    const std::uint64_t missing = judge_.probes_.missing();
+    const std::vector<ProbePair> made = judge_.pairs(change_, judge_.seeds_ == 1 ? SeedRange{} : seeds, hardware);
+    if (hardware == Hardware::as_described) tested = made;
+    if (judge_.probes_.missing() > missing || made.empty()) return std::nullopt;
+    // A time limit or a quorum may cut off much work only under a rare seed.
+    const auto added_loss = [](const ProbePair& pair) { return pair.second.lost_share - pair.first.lost_share; };
+    const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
+    // A tuned limit has no room to spare, so a smaller loss is enough to lengthen it once.
+    is_tight_ = loses_work(tested) || (rules_.tests_margin && steps_ == 0 && added_loss(most) > kNotableLoss);
+    const bool does_harm = changes_design(change_) ? is_tight_ || learns_less(tested) : gives_up_sooner(tested);
+    const double room = kept_share(tested, made) - (1 - kLossOnSlowerHardware);
+    Sample sample{{best_aim(tested).second, {!does_harm}, {room >= 0, room}}};
+    for (const ProbePair& pair : tested) sample.runs.push_back(pair.second.facts);
+    if (added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2) sample.fewest_seeds = kMostNewSeeds;
+    return sample;
+  }
+
+  bool retreat() override {
+    constexpr int kMostSteps = 4;
+    if (std::ranges::none_of(change_, is_time_limit) || ++steps_ > kMostSteps) return false;
+    if (!is_tight_ && last_ruling != Ruling::no_margin) return false;
+    for (Candidate& one : change_)
+      if (is_time_limit(one))
+        one.target = is_tight_ ? round_number(step_at_most(2 * one.target)) : with_margin(PlanGoal::least, one.target);
+    return judge_.aim(change_).has_value();
+  }
+
+  ChangeJudge& judge_;
+  Candidates& change_;
+  JudgeRules rules_;
+  int steps_ = 0;
+  bool is_tight_ = false;
+};
+
+std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experiment::ExperimentConfig& config) {
+  constexpr double kAffordableRun = 1e6;  // miners times rounds
+  const bool is_dear = seeds_ == 1 || static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
+  const JudgeRules rules{.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(config),
+                         .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
+                         .is_at_boundary = false};
+  ChangeCandidacy candidacy{*this, change, rules};
+  // Time limits were tuned under all seeds of the study, and other changes under the first.
+  if (!Judge{}.decide(candidacy, {std::ranges::any_of(change, is_time_limit) ? seeds_ : 1, seeds_}) ||
+      candidacy.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
+    return std::nullopt;
+
+  Remedy remedy = remedy_of_means(candidacy.tested, nodes_);
+  remedy.check->new_seeds = seeds_ == 1 ? 0 : candidacy.tested.size();
+  remedy.check->is_confirmed = seeds_ > 1 && candidacy.last_ruling == Ruling::confirmed;
+  remedy.set = overrides_of(change);
+  const Probe after = run(change, 0).value_or(base_);
+  remedy.lost_share = after.lost_share;
+  if (base_.round_s && after.round_s) remedy.round_s = BeforeAndAfter{*base_.round_s, *after.round_s};
+  if (base_.cost && after.cost) remedy.cost = BeforeAndAfter{*base_.cost, *after.cost};
+  const ComparedFigure figure = compare(base_, after);
+  remedy.metric = figure.metric;
+  remedy.before = figure.before;
+  remedy.after = figure.after;
+  return remedy;
+}
+
+}  // namespace stakemine::study

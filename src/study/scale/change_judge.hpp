@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Compares a network of one size with the same network after a change.
+#pragma once
+
+#include "study/scale/advice_check.hpp"
+#include "study/scale/candidates.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::study {
+
+class ChangeJudge {
+ public:
+  /// \param base the unchanged network under the first seed. \param seeds number of seeds for factors and time limits.
+  ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds)
+      : probes_(probes), nodes_(nodes), seeds_(seeds), base_(base) {}
+
+  /// A judge that simulates only the first few rounds under the first seed, and does not look at what is learned. It
+  /// leaves factors and time limits to this judge, which must outlive it. Absent if whole runs are cheap, or if the
+  /// first rounds are unlike the others.
+  [[nodiscard]] std::optional<ChangeJudge> screening(const experiment::ExperimentConfig& config);
+  [[nodiscard]] bool screens() const { return whole_ != nullptr; }
+  /// Simulates these changes together, under the first seed. It only saves time: gain() alone gives the same.
+  void prepare(std::span<const Candidates> changes);
+
+  /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
+  [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
+
+  /// Returns the factor that the change gains under the first seed; 0 if it must not be advised.
+  [[nodiscard]] double gain(const Candidates& change);
+  /// The mean gain over the study's seeds; absent if no run has a result, or if the network is stalled.
+  [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
+  [[nodiscard]] const Probe& base() const { return base_; }
+  /// Says what the change achieves under the first seed.
+  [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
+  /// The share of the shards that the changed network loses under the first seed.
+  [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
+  /// The share of them that is useful.
+  [[nodiscard]] double useful_share(const Candidates& change) { return run(change, 0).value_or(base_).useful_share; }
+  /// The share of the time that the better of the two changes saves.
+  [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
+  /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
+  /// one loses everything; absent if it does not matter.
+  [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
+  /// Brings a change that has an aim before the judge, and lengthens its time limits if they are too tight. Returns its
+  /// figures; absent if it does not hold. \param config of the unchanged network.
+  [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change, const experiment::ExperimentConfig& config);
+
+ private:
+  class ChangeCandidacy;
+
+  /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
+  [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds,
+                                             Hardware hardware = Hardware::as_described);
+  [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed,
+                                     Hardware hardware = Hardware::as_described) const;
+  [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
+  [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
+  [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);
+
+  Probes& probes_;
+  std::uint64_t nodes_, seeds_;
+  Probe base_;
+  ChangeJudge* whole_ = nullptr;  ///< null unless this one screens
+  std::uint64_t rounds_ = 0;      ///< if it screens
+};
+
+}  // namespace stakemine::study

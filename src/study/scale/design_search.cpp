@@ -1,0 +1,462 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/design_search.hpp"
+
+#include "stakemine/core/error.hpp"
+
+#include "study/scale/dispatch_designs.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <iterator>
+#include <limits>
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+
+namespace stakemine::study {
+namespace {
+
+Candidates with_addition(Candidates change, const Candidates& addition) {
+  for (const Candidate& field : addition)
+    if (std::ranges::count(change, field.path, &Candidate::path) == 0) change.push_back(field);
+  return change;
+}
+
+// A number of a tree's shape with the round value near nodes^(twelfths / 12). With √nodes, no parent of two levels has
+// many children.
+Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
+  const double value = std::pow(static_cast<double>(nodes), twelfths / 12.0);
+  number.target = std::max(number.field->range.minimum, std::round(round_number(step_at_most(1.1 * value))));
+  return number;
+}
+
+class DesignSearch {
+ public:
+  DesignSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge, ReliefSearch& reliefs)
+      : config_(config), judge_(judge), reliefs_(reliefs) {
+    prepare_limits();
+    add_settings();
+    add_servers();
+    add_tree();
+    add_wait();
+    add_compression();
+    add_quorum();
+  }
+
+  std::vector<Change> run() {
+    std::vector<Change> found;
+    std::size_t best = 0, best_option = 0;
+    // Of two changes that gain about the same, the one that loses less is combined with others.
+    const auto merit = [&](const Change& one) { return one.gain * (1 - judge_.lost_share(one.moderate)); };
+    std::vector<DesignOption> promising = options_;
+    std::erase_if(promising, [this](const DesignOption& option) { return !may_help(option); });
+    prepare(promising, {}, 1);
+    for (std::size_t index = 0; index < options_.size(); ++index) {
+      const std::optional<Change> alone = try_alone(options_[index]);
+      if (!alone) continue;
+      found.push_back(*alone);
+      if (found.size() > 1 && merit(*alone) <= merit(found[best])) continue;
+      best = found.size() - 1;
+      best_option = index;
+    }
+    if (found.empty()) return found;
+    options_.erase(options_.begin() + static_cast<std::ptrdiff_t>(best_option));
+    Change together = found[best];
+    for (int parts = 2; parts <= 3 && add_best_option(together); ++parts) found.push_back(together);
+    return found;
+  }
+
+  // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
+  void try_chunks(double most_chunks, std::vector<Change>& found, SizeLimits& size) {
+    std::vector<DesignOption> options =
+        dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks, size);
+    std::erase_if(options, [this](const DesignOption& one) { return !(judge_.gain(one.relieves) >= kLeastGain); });
+    prepare(options, {}, 1);
+    for (const DesignOption& one : options) offer(one, found);
+  }
+
+  // A ring leaves the sum with the miners, so it suits only those that train a model on their own data. It has no use
+  // for servers or aggregators, and is not combined with other changes.
+  void try_ring(std::vector<Change>& found) {
+    static const config::FieldOptions kRing{
+        .relief = config::becomes("all_reduce", name_of(Limit::hub),
+                                  "Miners must reach and trust each other, and one that fails breaks the ring.")};
+    const Candidates ring{Candidate{.path = {"exchange", "type"}, .field = &kRing}};
+    // Pieces in a ring take no `message_time`, so the ring would gain that for nothing.
+    if (!averages_at_hub() || !config_.task.make()->miners_hold_data() || config_.protocol.message_time_s > 0) return;
+    const DesignOption option{.variants = {ring}, .relieves = limit_named(name_of(Limit::hub))};
+    if (!option.relieves.empty() && may_help(option)) offer(option, found);
+  }
+
+  // The steps of a ring grow with its members, and the slowest link delays each of them.
+  void try_tree_instead_of_ring(std::vector<Change>& found) {
+    constexpr std::string_view kLimit = "the ring";
+    static const config::FieldOptions kType{
+        .relief = config::becomes("tree", kLimit, "Further machines act as trusted coordinator and aggregators.")};
+    static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
+                                            .relief = config::balances(kLimit)};
+    if (!config_.exchange.is_all_reduce() || !config_.aggregation.make()->is_weighted_mean()) return;
+    // A ring does not use the hub's link, so the aggregators get that of the miners.
+    const config::Quantity link_bps =
+        config_.miners.front().bandwidth.value_or(config_.network.make()->link().bandwidth_bps);
+    if (!link_bps.is_constant()) return;
+    const Candidates tree{{.path = {"exchange", "type"}, .field = &kType},
+                          {.path = {"exchange", "bandwidth"}, .field = &kLink, .target = link_bps.constant()}};
+    if (!is_legal(tree)) return;
+    DesignOption option;
+    for (const Candidate& number : balanced_numbers_of(with_overrides(config_, overrides_of(tree))))
+      for (const int twelfths : {6, 4})
+        option.variants.push_back(with_addition(tree, {balanced(number, config_.miner_count(), twelfths)}));
+    offer(option, found);
+  }
+
+  // Under a long deadline, `reassign` alone only adds another wait, and a shorter deadline alone leaves the work lost.
+  void try_early_reassignment(std::vector<Change>& found) {
+    constexpr std::string_view kLimit = "the wait for lost work";
+    static const config::FieldOptions kDeadline{.dimension = config::Dimension::duration,
+                                                .relief = config::falls(kLimit)};
+    static const config::FieldOptions kTimes{
+        .relief = config::becomes("3", kLimit, "Fewer nodes may need a longer deadline.")};
+    const std::optional<double> deadline_s = config_.protocol.deadline_s;
+    const double lost = judge_.base().lost_share;
+    if (!deadline_s || config_.protocol.reassign > 0 || lost == 0 || judge_.is_stalled()) return;
+    DesignOption option;
+    for (const int steps : {4, 7, 10, 13, 16, 20}) {
+      Candidates both{{.path = {"protocol", "deadline"},
+                       .field = &kDeadline,
+                       .target = round_number(step_at_most(*deadline_s) - steps)},
+                      {.path = {"protocol", "reassign"}, .field = &kTimes}};
+      if (!is_legal(both) || 4 * judge_.lost_share(both) > lost) break;
+      option.variants.push_back(std::move(both));
+    }
+    offer(option, found);
+  }
+
+ private:
+  void offer(const DesignOption& option, std::vector<Change>& found) {
+    if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1)) {
+      const Candidates& complete = option.relieves.empty() ? *chosen : option.relieves;
+      found.push_back({complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()});
+    }
+  }
+
+  // Reading a config takes as long as a small run, and no other thread helps with it. So each answer is kept.
+  [[nodiscard]] bool is_legal(const Candidates& change) {
+    const std::vector<config::Override> set = overrides_of(change);
+    const auto [known, is_new] = is_legal_.try_emplace(text_of_changes(set), true);
+    try {
+      if (is_new) (void)with_overrides(config_, set);
+    } catch (const UserError&) {
+      known->second = false;
+    }
+    return known->second;
+  }
+  [[nodiscard]] double gain_of(const Candidates& change) { return is_legal(change) ? judge_.gain(change) : 0; }
+
+  // Any other rule would give other results in a tree or a ring.
+  [[nodiscard]] bool averages_at_hub() const {
+    return config_.exchange.is_hub() && config_.aggregation.make()->is_weighted_mean();
+  }
+
+  [[nodiscard]] Candidates limit_named(std::string_view name) const {
+    return of_limit(joined_changes(reliefs_.limits()), name);
+  }
+
+  // The options depend on the gains of these limits.
+  void prepare_limits() {
+    std::vector<Candidates> limits = reliefs_.limits();
+    std::erase_if(limits, [](const Candidates& one) {
+      return advice_kind_of(one) != AdviceKind::design && one.front().field->dimension != config::Dimension::bandwidth;
+    });
+    judge_.prepare(limits);
+  }
+
+  void add_settings() {
+    const auto is_switch = [](const Candidate& one) { return one.kind() == config::Relief::Kind::becomes; };
+    for (const Candidates& limit : reliefs_.limits()) {
+      if (advice_kind_of(limit) != AdviceKind::design) continue;
+      if (judge_.gain(limit) >= kLeastGain) {
+        options_.push_back({.variants = {reliefs_.smallest(limit, std::numeric_limits<double>::infinity()).moderate},
+                            .relieves = limit});
+      } else if (std::ranges::all_of(limit, is_switch)) {
+        options_.push_back({.variants = {limit}});  // Another limit may hide this one.
+      }
+    }
+    std::ranges::move(balance_designs(config_, judge_.base()), std::back_inserter(options_));
+  }
+
+  void add_servers() {
+    for (Candidate parts : multipliers_of(config_)) {
+      DesignOption option{.variants = {}, .sample = 2, .relieves = limit_named(parts.limit())};
+      for (const double factor : {2, 4, 10}) {
+        parts.target = std::min(factor * parts.current, parts.field->range.maximum);
+        option.variants.push_back({parts});
+      }
+      options_.push_back(std::move(option));
+    }
+  }
+
+  // New aggregators get the link of the coordinator or of a miner, whichever is faster. With their default, a tree
+  // would hide a purchase in a slow network, and be useless in a fast one.
+  [[nodiscard]] Candidates new_tree() const {
+    static const config::FieldOptions kType{
+        .relief = config::becomes("tree", name_of(Limit::hub), "Further machines act as trusted aggregators.")};
+    static const config::FieldOptions kLink{.dimension = config::Dimension::bandwidth,
+                                            .relief = config::balances(name_of(Limit::hub))};
+    std::map<std::string, double> of_hub;
+    for (const Candidate& one : limit_named(name_of(Limit::hub))) of_hub[one.path.back()] = one.current;
+    const Candidate tree{.path = {"exchange", "type"}, .field = &kType};
+    if (of_hub.empty()) return {tree};
+    Candidate link{.path = {"exchange", "bandwidth"}, .field = &kLink};
+    for (const char* const way : {"upload", "download"})
+      link.target = std::max(link.target, of_hub[of_hub.contains(way) ? way : "bandwidth"]);
+    for (const Candidate& one : limit_named(name_of(Limit::links)))
+      if (one.path == std::vector<std::string>{"network", "link", "bandwidth"})
+        link.target = std::max(link.target, one.current);
+    return {tree, link};
+  }
+
+  // Lists of stakes are often sorted, and then a few aggregators would get all the miners that work.
+  [[nodiscard]] Candidates miners_in_turn() const {
+    static const config::FieldOptions kAssignment{.relief = config::becomes("round_robin", "the shape of the tree")};
+    const auto is_listed = [](const experiment::MinerGroup& group) { return group.stake.value_or(1).length() > 1U; };
+    if (std::ranges::none_of(config_.miners, is_listed)) return {};
+    return {{.path = {"exchange", "assignment"}, .field = &kAssignment}};
+  }
+
+  void add_tree() {
+    constexpr int kFewest = 3, kUsual = 6, kMost = 9;
+    DesignOption option;
+    Candidates type;
+    if (averages_at_hub() && is_legal(new_tree())) {
+      type = with_addition(new_tree(), miners_in_turn());
+      option.sample = kUsual - kFewest;
+      option.relieves =
+          strongest_of({name_of(Limit::hub), name_of(Limit::messages)}, joined_changes(reliefs_.limits()), judge_);
+    }
+    const Candidates numbers =
+        balanced_numbers_of(type.empty() ? config_ : with_overrides(config_, overrides_of(type)));
+    for (const Candidate& number : numbers)
+      // Few aggregators are the mildest change, and a large fan-in gives few.
+      for (int step = 0; step <= kMost - kFewest; ++step) {
+        const int twelfths = number.path.back() == "fan_in" ? kMost - step : kFewest + step;
+        option.variants.push_back(with_addition(type, {balanced(number, config_.miner_count(), twelfths)}));
+      }
+    // If a tree states its aggregators, a further level needs both numbers.
+    if (config_.exchange.is_tree())
+      for (const int twelfths : {kFewest + 1, kFewest}) {
+        Candidates& both = option.variants.emplace_back();
+        for (const Candidate& number : numbers)
+          both.push_back(
+              balanced(number, config_.miner_count(), number.path.back() == "fan_in" ? twelfths : 12 - twelfths));
+      }
+    if (!option.variants.empty()) options_.push_back(std::move(option));
+    if (config_.exchange.is_tree() && !miners_in_turn().empty()) options_.push_back({.variants = {miners_in_turn()}});
+  }
+
+  // Without a wait, one lost message holds back all updates of its aggregator until the deadline.
+  void add_wait() {
+    static const config::FieldOptions kWait{.dimension = config::Dimension::duration,
+                                            .relief = config::shortens("time limits")};
+    const Candidate wait{.path = {"exchange", "wait"}, .field = &kWait, .current = judge_.base().round_s.value_or(0)};
+    if (!config_.exchange.is_tree() || judge_.base().lost_share == 0 || judge_.is_stalled() || wait.current <= 0 ||
+        std::ranges::count(candidates_of(config_), wait.path, &Candidate::path) > 0)
+      return;
+    // Shorter waits are faster until they lose work, so the longest is the mildest.
+    constexpr int kSteps = 16;
+    DesignOption option;
+    for (int step = 0; step < kSteps; ++step) {
+      option.variants.push_back({wait});
+      option.variants.back().front().target = round_number(step_at_most(wait.current) - step);
+    }
+    options_.push_back(std::move(option));
+  }
+
+  void add_compression() {
+    constexpr std::string_view kLimit = "large messages";
+    constexpr std::string_view kCaution = "Rounding changes what a model learns; only a task that learns shows how.";
+    static const std::array kRoundings{
+        config::FieldOptions{.relief = config::becomes(R"([{"type": "quantize", "bits": 16}])", kLimit, kCaution)},
+        config::FieldOptions{.relief = config::becomes(R"([{"type": "quantize", "bits": 8}])", kLimit, kCaution)}};
+    DesignOption option{.variants = {}, .sample = 1};
+    for (const config::FieldOptions& rounding : kRoundings) {
+      Candidates& both = option.variants.emplace_back();
+      const Candidate up{.path = {"exchange", "compression"}, .field = &rounding};
+      const Candidate down{.path = {"exchange", "download_compression"}, .field = &rounding};
+      if (config_.exchange.compression.empty() && is_legal({up})) both.push_back(up);
+      if (!config_.exchange.compresses_downloads() && is_legal({down})) both.push_back(down);
+      if (both.empty()) return;
+    }
+    // Smaller messages relieve the link that holds them back most.
+    double most = kLeastGain;
+    for (const Candidates& limit : reliefs_.limits())
+      if (limit.front().field->dimension == config::Dimension::bandwidth && judge_.gain(limit) > most) {
+        most = judge_.gain(limit);
+        option.relieves = limit;
+      }
+    options_.push_back(std::move(option));
+  }
+
+  void add_quorum() {
+    constexpr std::string_view kLimit = "the last miners";
+    constexpr std::string_view kCaution = "The work of the slowest miners is lost, with any data that only they hold.";
+    static const config::FieldOptions kQuorum{.relief = config::becomes("1", kLimit, kCaution)};
+    if (judge_.is_stalled()) return;
+    DesignOption option{.variants = {}, .sample = 2};
+    for (const double share : {0.99, 0.95, 0.9})
+      option.variants.push_back({Candidate{.path = {"protocol", "quorum"}, .field = &kQuorum, .target = share}});
+    options_.push_back(std::move(option));
+  }
+
+  bool may_help(const DesignOption& option) {
+    return option.relieves.empty() || judge_.is_stalled() || judge_.gain(option.relieves) >= kLeastGain;
+  }
+
+  // A sample without any gain may only have gone too far.
+  bool fails_in_sample(const DesignOption& option, const Candidates& change, double gain) {
+    const double sampled = option.sample ? gain_of(with_addition(change, option.variants[*option.sample])) : 0;
+    return sampled > 0 && sampled < kLeastGain * gain;
+  }
+
+  // Makes the runs that choose() needs for these options in two batches: the samples, and all others.
+  void prepare(std::span<const DesignOption> options, const Candidates& change, double gain) {
+    std::vector<Candidates> batch;
+    const auto add = [&](const Candidates& variant) {
+      if (Candidates both = with_addition(change, variant); is_legal(both)) batch.push_back(std::move(both));
+    };
+    for (const DesignOption& option : options) add(option.variants[option.sample.value_or(0)]);
+    judge_.prepare(std::exchange(batch, {}));
+    for (const DesignOption& option : options)
+      if (!fails_in_sample(option, change, gain)) std::ranges::for_each(option.variants, add);
+    judge_.prepare(batch);
+  }
+
+  // Returns the variant to add to a change, which has this gain; null if none helps.
+  const Candidates* choose(const DesignOption& option, const Candidates& change, double gain) {
+    constexpr double kKeptByMilder = 0.9;
+    const auto gain_with = [&](const Candidates& variant) { return gain_of(with_addition(change, variant)); };
+    if (fails_in_sample(option, change, gain)) return nullptr;
+    std::vector<double> gains;
+    for (const Candidates& variant : option.variants) gains.push_back(gain_with(variant));
+    const double wanted = std::max(kLeastGain * gain, part_of_gain(std::ranges::max(gains), kKeptByMilder));
+    const auto mildest = std::ranges::find_if(gains, [&](double one) { return one >= wanted; });
+    return mildest == gains.end() ? nullptr : &option.variants[static_cast<std::size_t>(mildest - gains.begin())];
+  }
+
+  // Smaller messages can gain more than the end of any one link's limit, since they relieve all links.
+  bool is_own_limit(const Candidates& change, const Candidates& relieved) {
+    if (relieved.empty()) return true;
+    return change.front().limit() != relieved.front().limit() && !judge_.is_stalled() &&
+           judge_.gain(change) >= kLeastGain * judge_.gain(relieved);
+  }
+
+  std::optional<Change> try_alone(DesignOption& option) {
+    constexpr std::size_t kFewVariants = 3;
+    std::optional<Change> alone;
+    if (const Candidates* const chosen = may_help(option) ? choose(option, {}, 1) : nullptr) {
+      const Candidates& complete = is_own_limit(*chosen, option.relieves) ? *chosen : option.relieves;
+      alone = Change{complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()};
+    }
+    // Beside other changes, only one of many variants is worth a run.
+    if (option.variants.size() > kFewVariants) {
+      Candidates kept = alone ? alone->moderate : option.variants[option.sample.value_or(kFewVariants)];
+      option = {.variants = {std::move(kept)}};
+    }
+    return alone;
+  }
+
+  bool add_best_option(Change& together) {
+    constexpr double kWorthAnotherChange = 1.5;
+    auto best_option = options_.end();
+    Candidates best;
+    double best_gain = kWorthAnotherChange * together.gain;
+    prepare(options_, together.moderate, together.gain);
+    for (auto option = options_.begin(); option != options_.end(); ++option) {
+      const Candidates* const chosen = choose(*option, together.moderate, together.gain);
+      if (chosen == nullptr) continue;
+      Candidates change = with_addition(together.moderate, *chosen);
+      if (judge_.gain(change) < best_gain) continue;
+      best_gain = judge_.gain(change);
+      best = std::move(change);
+      best_option = option;
+    }
+    if (best_option == options_.end()) return false;
+    options_.erase(best_option);
+    together.moderate = std::move(best);
+    together.gain = best_gain;
+    return true;
+  }
+
+  const experiment::ExperimentConfig& config_;
+  ChangeJudge& judge_;
+  ReliefSearch& reliefs_;
+  std::vector<DesignOption> options_;
+  std::map<std::string, bool> is_legal_;
+};
+
+}  // namespace
+
+std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                                   ReliefSearch& reliefs, double most_chunks, SizeLimits& size) {
+  DesignSearch search{config, judge, reliefs};
+  std::vector<Change> found = search.run();
+  search.try_chunks(most_chunks, found, size);
+  search.try_ring(found);
+  search.try_tree_instead_of_ring(found);
+  search.try_early_reassignment(found);
+  return found;
+}
+
+std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                                    double most_chunks) {
+  static const config::FieldOptions kLostWork{.relief = config::becomes("{}", "lost work")};
+  const auto setting = [](std::vector<std::string> path, double number) {
+    return Candidates{{.path = std::move(path), .field = &kLostWork, .target = number}};
+  };
+  std::vector<Change> found;
+  // A later variant wins only with a better aim, with clearly more work, or with as much work in much less time.
+  const auto try_variants = [&](const std::vector<Candidates>& variants) {
+    constexpr double kMuchFaster = 1.25;
+    const auto is_better = [&](const Candidates& one, const Candidates& other) {
+      const double more = judge.useful_share(one) - judge.useful_share(other);
+      if (judge.aim(one) != judge.aim(other)) return judge.aim(one) < judge.aim(other);
+      return more > kNotableLoss || (more >= 0 && judge.gain(one) > kMuchFaster * judge.gain(other));
+    };
+    judge.prepare(variants);
+    Candidates best;
+    for (const Candidates& one : variants)
+      if (judge.aim(one) && (best.empty() || is_better(one, best))) best = one;
+    if (!best.empty()) found.push_back({best, best, judge.gain(best), AdviceKind::design});
+  };
+  const bool misses_target = judge.base().target_figure && !judge.base().time_to_target_s;
+  const bool loses = 1 - judge.base().useful_share > (misses_target ? 0 : kNotableLoss);
+  const auto times = static_cast<double>(config.protocol.reassign);
+  const Candidates pieces = in_pieces(config), retries = setting({"protocol", "reassign"}, times + 3);
+  const bool has_extra_work = times > 0 || checks_by_copies(config);
+  if (config.faults.can_lose_messages() && !config.faults.loss.retransmit)
+    try_variants({setting({"faults", "loss", "retransmit"}, 0)});
+  if (has_extra_work && !pieces.empty()) try_variants({pieces});
+  if (Candidates guided = guided_with_backups(config); (loses || has_extra_work || config.faults.any()) &&
+                                                       !guided.empty() &&
+                                                       affords_guided(config, judge.base(), most_chunks)) {
+    if (judge.lost_share(guided) > 0) guided = with_addition(guided, retries);
+    try_variants({guided, checks_by_copies(config) ? with_addition(guided, pieces) : guided});
+  }
+  if (judge.is_stalled() || !loses) return found;
+  try_variants({setting({"protocol", "reassign"}, times + 1), retries, with_addition(retries, pieces)});
+  if (config.protocol.quorum && misses_target) try_variants({setting({"protocol", "quorum"}, 1)});
+  for (Candidate limit : of_limit(candidates_of(config), "time limits")) {
+    if (limit.current <= 0) continue;
+    std::vector<Candidates> longer;
+    for (const int steps : {1, 2, 3, 5, 7, 10}) {
+      limit.target = round_number(step_at_most(limit.current) + steps);
+      longer.push_back({limit});
+    }
+    if (judge.useful_share(longer.back()) > judge.base().useful_share) try_variants(longer);
+  }
+  return found;
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/graph_candidates.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+
+#include "network/whole_graph.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace stakemine::study {
+
+void state_bounds_of_topology(experiment::ExperimentConfig& config) {
+  const auto* const typed = config.network.options_as<network::Graph::Options>();
+  if (typed == nullptr || !typed->topology) return;
+  const network::WholeGraph graph{*typed};
+  const std::vector<bool> used = graph.used_links();
+  network::TopologyConfig topology = *typed->topology;
+  topology.minimum_bandwidth_bps = topology.maximum_latency_s = std::nullopt;
+  for (std::size_t index = typed->links.size(); index < used.size(); ++index) {
+    if (!used[index]) continue;
+    const network::GraphLinkConfig& link = graph.options.links[index];
+    topology.minimum_bandwidth_bps =
+        std::min(link.bandwidth_bps, topology.minimum_bandwidth_bps.value_or(link.bandwidth_bps));
+    topology.maximum_latency_s = std::max(link.latency_s, topology.maximum_latency_s.value_or(0));
+  }
+  auto stated = std::make_shared<network::Graph::Options>(*typed);
+  stated->topology = std::move(topology);
+  config.network = config.network.with_options(std::move(stated));
+}
+
+Candidates without_unused_links(Candidates candidates, const experiment::ExperimentConfig& config) {
+  const auto* const typed = config.network.options_as<network::Graph::Options>();
+  if (typed == nullptr) return candidates;
+  const std::vector<bool> used = network::WholeGraph{*typed}.used_links();
+  std::erase_if(candidates, [&](const Candidate& one) {
+    return one.path[0] == "network" && one.path[1] == "links" && !used[std::stoul(one.path[2])];
+  });
+  return candidates;
+}
+
+Limit limit_of_link(const Candidate& candidate) {
+  const std::vector<std::string>& path = candidate.path;
+  if (path[0] != "network" || path[1] == "link") return Limit::links;
+  return path[1] == "links" || path[1] == "topology" ? Limit::graph : Limit::regions;
+}
+
+std::string name_of_links(Limit limit, const Candidates& candidates, const experiment::ExperimentConfig& config) {
+  const auto* const typed = config.network.options_as<network::Graph::Options>();
+  if (limit != Limit::graph || typed == nullptr || std::ranges::count(candidates, limit, limit_of_link) != 1)
+    return std::string{name_of(limit)};
+  const std::vector<std::string>& path = std::ranges::find(candidates, limit, limit_of_link)->path;
+  if (path[1] != "links") return std::string{name_of(limit)};
+  return fmt::format(R"(the link "{}")", config::shown_text(typed->links[std::stoul(path[2])].name));
+}
+
+}  // namespace stakemine::study

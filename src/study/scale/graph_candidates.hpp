@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the search for limits must know about graphs and regions.
+#pragma once
+
+#include "stakemine/study/limits.hpp"
+
+#include "study/scale/candidates.hpp"
+
+#include <string>
+
+namespace stakemine::study {
+
+/// The links of a topology are no fields. This sets its two bounds to the values that its routes have, so that they
+/// become candidates.
+void state_bounds_of_topology(experiment::ExperimentConfig& config);
+
+/// Removes the links that no route has. With a lower latency they would draw the routes, perhaps onto a narrow link.
+[[nodiscard]] Candidates without_unused_links(Candidates candidates, const experiment::ExperimentConfig& config);
+
+/// Limit::links, graph or regions, for a candidate whose relief names the nodes' links.
+[[nodiscard]] Limit limit_of_link(const Candidate& candidate);
+
+/// The name of that limit; or such as `the link "cable"`, if the candidates change only one link of a graph.
+[[nodiscard]] std::string name_of_links(Limit limit, const Candidates& candidates,
+                                        const experiment::ExperimentConfig& config);
+
+}  // namespace stakemine::study

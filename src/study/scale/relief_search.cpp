@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/relief_search.hpp"
+
+#include "study/scale/balance_designs.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+
+namespace stakemine::study {
+namespace {
+
+// These are shares of another gain.
+constexpr double kKeptByFewerFields = 0.9, kKeptByModerateValues = 0.95, kSecondaryGain = 0.25;
+
+// Finds few of the parts that together still reach a gain, by halving (QuickXplain; Junker 2004). One part among n
+// takes at most 2 log n runs. After its last run, it keeps the parts that it has not examined.
+class Narrowing {
+ public:
+  Narrowing(ChangeJudge& judge, const std::vector<Candidates>& parts, double wanted_gain)
+      : judge_(judge), parts_(parts), wanted_gain_(wanted_gain), is_kept_(parts.size(), true) {}
+
+  Candidates run() {
+    narrow(0, parts_.size());
+    return kept();
+  }
+
+ private:
+  [[nodiscard]] Candidates kept() const {
+    Candidates change;
+    for (std::size_t part = 0; part < parts_.size(); ++part)
+      if (is_kept_[part]) change.insert(change.end(), parts_[part].begin(), parts_[part].end());
+    return change;
+  }
+
+  bool try_without(std::size_t begin, std::size_t end) {
+    const auto keep = [&](bool is_kept) {
+      for (std::size_t part = begin; part < end; ++part) is_kept_[part] = is_kept;
+    };
+    --runs_left_;
+    keep(false);
+    if (judge_.gain(kept()) >= wanted_gain_) return true;
+    keep(true);
+    return false;
+  }
+
+  // At least one part of the range is needed.
+  void narrow(std::size_t begin, std::size_t end) {
+    if (end - begin < 2 || runs_left_ <= 0) return;
+    const std::size_t middle = begin + (end - begin) / 2;
+    if (!try_without(middle, end)) {
+      narrow(middle, end);
+      if (try_without(begin, middle)) return;
+    }
+    narrow(begin, middle);
+  }
+
+  ChangeJudge& judge_;
+  const std::vector<Candidates>& parts_;
+  double wanted_gain_;
+  std::vector<bool> is_kept_;
+  int runs_left_ = 48;
+};
+
+}  // namespace
+
+Candidates joined_changes(std::span<const Candidates> changes) {
+  Candidates all;
+  for (const Candidates& change : changes) all.insert(all.end(), change.begin(), change.end());
+  return all;
+}
+
+ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge)
+    : config_(config), judge_(judge) {
+  // If speeds multiply the weights, equal weights are work by speed, which is a design of its own.
+  const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0 &&
+                               config.allocation_or_default().speed == stake::SpeedSource::none;
+  for (Candidate& candidate : candidates_of(config)) {
+    if (candidate.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
+    if (candidate.kind() == config::Relief::Kind::shortens) {
+      std::optional<Candidate> tuned = judge.tuned(candidate);
+      if (!tuned) continue;
+      candidate = std::move(*tuned);
+    }
+    const auto same = std::ranges::find(limits_, candidate.limit(), [](const auto& all) { return all[0].limit(); });
+    (same == limits_.end() ? limits_.emplace_back() : *same).push_back(std::move(candidate));
+  }
+}
+
+std::vector<LimitGain> ReliefSearch::measure_limits() {
+  const std::vector<Limit> released = limits_of(config_);
+  std::vector<LimitGain> gains;
+  for (const Candidates& limit : limits_) {
+    const std::string_view name = limit.front().limit();
+    if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
+    if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
+  }
+  auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
+  // Finer shards give more miners work, and their results may cost more than the better balance gains.
+  if (rounding.size() > 1 && judge_.gain({rounding.front()}) > judge_.gain(rounding)) rounding.resize(1);
+  Candidates slowdowns = joined_changes(limits_);
+  std::erase_if(slowdowns, [](const Candidate& one) { return one.path.back() != "slowdown"; });
+  for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding},
+                                    std::pair{kStragglerLimit, slowdowns}})
+    if (const auto factor = limit.empty() ? std::nullopt : judge_.factor(limit))
+      gains.push_back({std::string{name}, *factor, overrides_of(limit)});
+  return gains;
+}
+
+// One field may make the change of a whole limit illegal or harmful. Then its halves are tried.
+Change ReliefSearch::best_part(const Candidates& change, int depth) {
+  const double gain = judge_.gain(change);
+  if (gain > 0 || change.size() < 2 || depth == 0 || judge_.is_stalled()) return {change, change, gain};
+  const auto middle = change.begin() + std::ssize(change) / 2;
+  const Change first = best_part({change.begin(), middle}, depth - 1);
+  const Change second = best_part({middle, change.end()}, depth - 1);
+  return first.gain >= second.gain ? first : second;
+}
+
+std::vector<Change> ReliefSearch::search(bool is_largest) {
+  constexpr std::size_t kMostLimits = 3;
+  const double least_share = is_largest ? kSecondaryGain : kAlikeGain;
+  std::vector<Candidates> advisable = limits_;  // Nobody can choose to have no faults.
+  std::erase_if(advisable, [](const Candidates& one) { return one.front().limit() == "faults"; });
+  std::vector<Change> tried;
+  judge_.prepare(advisable);
+  for (const Candidates& limit : advisable) tried.push_back(best_part(limit, 2));
+  std::ranges::stable_sort(tried, std::greater<>{}, &Change::gain);
+  // More shards are another job, so their gain must not hide the limits of this one.
+  double best_gain = 0;
+  for (const Change& change : tried)
+    if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
+  std::vector<Change> changes;
+  for (const Change& change : tried)
+    if (changes.size() < kMostLimits && change.gain >= std::max(kLeastGain, part_of_gain(best_gain, least_share)))
+      changes.push_back(smallest(change.complete, kLargestPurchase));
+
+  // Limits that hide each other gain only together.
+  constexpr double kLeastCombinedGain = 1.25;
+  if (best_gain >= kClearGain || advisable.size() < 2) return changes;
+  const double gain = judge_.gain(joined_changes(advisable));
+  if (gain < (changes.empty() ? kLeastCombinedGain : kClearGain * best_gain)) return changes;
+  changes.push_back(
+      smallest(Narrowing{judge_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
+  return changes;
+}
+
+Change ReliefSearch::smallest(const Candidates& all, double most_factor) {
+  std::vector<Candidates> fields;
+  for (const Candidate& candidate : all) fields.push_back({candidate});
+  const auto wanted = [&](const Candidates& change, double share) {
+    return std::max(kLeastGain, part_of_gain(judge_.gain(change), share));
+  };
+  Change change;
+  change.complete = Narrowing{judge_, fields, wanted(all, kKeptByFewerFields)}.run();
+  change.moderate = within_factor(change.complete, most_factor);
+  // A field that takes all the time must change by the gain, and one that takes a part of it by much more.
+  const double least_factor = judge_.is_stalled() ? 4 : std::max(1.0, judge_.gain(change.moderate));
+  const double wanted_gain = wanted(change.moderate, kKeptByModerateValues);
+  for (const double more : {1, 4, 20, 100, 1000}) {
+    Candidates moderate = moderated(change.moderate, least_factor * more);
+    if (judge_.gain(moderate) < wanted_gain) continue;
+    change.moderate = std::move(moderate);
+    break;
+  }
+  change.gain = judge_.gain(change.moderate);
+  change.kind = advice_kind_of(change.moderate);
+  return change;
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the fields that hold a network of one size back, by relieving them (config/relief.hpp).
+#pragma once
+
+#include "study/scale/change_judge.hpp"
+
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::study {
+
+inline constexpr double kLargestPurchase = 10;  ///< times today's value
+inline constexpr std::string_view kStragglerLimit = "stragglers";
+inline constexpr double kClearGain = 2;
+/// Changes gain alike if the weaker one has this share of the gain of the other.
+inline constexpr double kAlikeGain = 0.75;
+
+/// The gain of a change is measured from 1, which is none.
+[[nodiscard]] inline double part_of_gain(double gain, double share) {
+  return 1 + share * (gain - 1);
+}
+[[nodiscard]] Candidates joined_changes(std::span<const Candidates> changes);
+
+struct Change {
+  Candidates complete;  ///< the limit, relieved as far as possible
+  Candidates moderate;  ///< what is advised
+  double gain = 0;      ///< of `moderate`
+  AdviceKind kind = AdviceKind::purchase;
+  std::string_view limit{};        ///< if the fields of `moderate` do not tell it
+  std::optional<Remedy> remedy{};  ///< once it is confirmed
+};
+
+class ReliefSearch {
+ public:
+  ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge);
+
+  /// The candidates, grouped by their limits. Unequal stake is a limit only if the stakes differ.
+  [[nodiscard]] const std::vector<Candidates>& limits() const { return limits_; }
+  /// The gains of the limits that the study's own trials do not lift.
+  [[nodiscard]] std::vector<LimitGain> measure_limits();
+
+  /// Finds changes for the largest limits, or for limits that hide each other. \param is_largest whether it also adds
+  /// those that gain much less than the best one.
+  [[nodiscard]] std::vector<Change> search(bool is_largest);
+
+  /// Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.
+  /// \param most_factor by which a purchase may change a number; may be infinite.
+  [[nodiscard]] Change smallest(const Candidates& all, double most_factor);
+
+ private:
+  [[nodiscard]] Change best_part(const Candidates& change, int depth);
+
+  const experiment::ExperimentConfig& config_;
+  ChangeJudge& judge_;
+  std::vector<Candidates> limits_;
+};
+
+}  // namespace stakemine::study
