@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/core/input_notes.hpp"
 
+#include "core/input_transcript.hpp"
 #include "core/input_warnings.hpp"
 #include "core/printable.hpp"
 
@@ -26,6 +27,11 @@ InputWarnings*& innermost_warnings() {
   return innermost;
 }
 
+InputTranscript*& open_transcript() {
+  thread_local InputTranscript* transcript = nullptr;
+  return transcript;
+}
+
 // Texts of the file must not break the line or steer the terminal.
 std::string input_line(std::string_view kind, std::string_view file, std::string_view what) {
   std::string line{kind};
@@ -35,7 +41,19 @@ std::string input_line(std::string_view kind, std::string_view file, std::string
 
 }  // namespace
 
+InputTranscript transcribe_input(const std::function<void()>& read) {
+  struct Scope {
+    InputTranscript lines{};
+    InputTranscript* outer = std::exchange(open_transcript(), &lines);
+    ~Scope() { open_transcript() = outer; }
+  } scope;
+  read();
+  return std::move(scope.lines);
+}
+
 void note_input(std::string_view file, std::string_view what) {
+  if (InputTranscript* const lines = open_transcript())
+    lines->emplace_back(std::bind_front(note_input, std::string{file}, std::string{what}));
   InputListener::tell_all(input_line("note", file, what));
 }
 
@@ -44,6 +62,8 @@ void warn_of_input(std::string_view file, std::string_view what) {
 }
 
 void warn_with_kind(std::string_view file, std::string_view what, std::string_view kind) {
+  if (InputTranscript* const lines = open_transcript())
+    lines->emplace_back(std::bind_front(warn_with_kind, std::string{file}, std::string{what}, std::string{kind}));
   if (InputWarnings* const scope = InputWarnings::current()) scope->add(file, what, kind);
   InputListener::tell_all(input_line("warning", file, what));
 }

@@ -5,6 +5,7 @@
 
 #include "config/quoted.hpp"
 #include "config/table/file_kinds.hpp"
+#include "config/table/layout_cache.hpp"
 #include "config/table/sheet.hpp"
 #include "config/table/table_header.hpp"
 #include "config/table/text_in_memory.hpp"
@@ -241,10 +242,10 @@ std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& requ
   }
 }
 
-TableLayout find_layout(const ByteSource& text, const TableRequest& request) {
-  const std::string& path = text.path();
+namespace {
+
+TableLayout layout_of_head(const std::string& path, std::string head_text, const TableRequest& request) {
   const TableFormat& format = request.text.format;
-  std::string head_text = head_of(text);
   refuse_other_text(path, std::string_view{head_text}.substr(0, std::size_t{1} << 14));
   const std::optional<TableSeparator> stated = separator_in_first_line(head_text);
   const std::uint64_t first_line = std::max<std::uint64_t>(format.header_line.value_or(0), stated ? 2 : 1);
@@ -259,6 +260,12 @@ TableLayout find_layout(const ByteSource& text, const TableRequest& request) {
   const std::size_t least_gap = probe.least_gap;
   return layout_of(path, request, std::move(probe), nullptr,
                    [&] { return read_head(head, separator, kSampledRecords, first_line, least_gap); });
+}
+
+}  // namespace
+
+TableLayout find_layout(const ByteSource& text, const TableRequest& request) {
+  return cached_layout(text.path(), head_of(text), request, layout_of_head);
 }
 
 TableLayout find_layout(const std::shared_ptr<const Sheet>& sheet, const TableRequest& request) {
