@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/faulty_transport.hpp"
 
-#include "stakemine/core/assert.hpp"
 #include "stakemine/engine/scatter_gather.hpp"
 #include "stakemine/network/availability.hpp"
 #include "stakemine/protocol/messages.hpp"
@@ -19,6 +18,8 @@ const MetricId kDuplicates{"duplicates"}, kLostMessages{"lost_messages"}, kRetra
 
 using Way = engine::Batch::Way;
 
+constexpr std::size_t kPrefetchedMessages = 4;
+
 
 network::Direction direction_of(Way way) {
   return way == Way::to_nodes ? network::Direction::to_node : network::Direction::to_hub;
@@ -34,6 +35,11 @@ engine::ActorId node_of(const engine::Message& message) {
 
 bool comes_later(const engine::Message& a, const engine::Message& b) {
   return engine::CommitOrder{}(b, a);
+}
+
+// Few messages are delayed, so most lists are in order already.
+void sort_messages(std::span<engine::Message> messages) {
+  if (!std::ranges::is_sorted(messages, engine::CommitOrder{})) std::ranges::sort(messages, engine::CommitOrder{});
 }
 
 // Returns the positions of the messages to the hub whose senders fail before they have arrived, ascending.
@@ -165,7 +171,9 @@ void FaultyTransport::note(const network::MessageFate& fate, std::uint64_t tag) 
 
 void FaultyTransport::send(std::span<const engine::Message> departures) {
   departing_.clear();
-  for (engine::Message message : departures) {
+  for (std::size_t ahead = kPrefetchedMessages; engine::Message message : departures) {
+    if (++ahead < departures.size() && way_of(departures[ahead]) == Way::to_hub)
+      changed_.prefetch({departures[ahead].source, departures[ahead].sequence});
     const Way way = way_of(message);
     const std::uint64_t tag = message.body.as<engine::ScatterItem>().tag;
     Changed sent = depart(way, node_of(message), tag, message.time);
@@ -175,12 +183,12 @@ void FaultyTransport::send(std::span<const engine::Message> departures) {
     if (fate.lost && way == Way::to_hub) continue;
     if (!fate.plain() || sent.sender_fails != kNever ||
         faults_.first_cut(faults_.hop_of(miner_of(node_of(message))), message.time).time != kNever)
-      changed_[{message.source, message.sequence}] = sent;
+      changed_.insert({message.source, message.sequence}, sent);
     message.bytes *= fate.copies();
     message.time = fate.start_on_links(direction_of(way), message.time);
     departing_.push_back(message);
   }
-  std::ranges::sort(departing_, engine::CommitOrder{});
+  sort_messages(departing_);
   inner_.send(departing_);
 }
 
@@ -193,13 +201,17 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
   arriving_.clear();
   inner_.advance(until, arriving_);
   const std::size_t before = arrivals.size();
-  for (engine::Message message : arriving_) {
-    if (const auto found = changed_.find({message.source, message.sequence}); found != changed_.end()) {
-      message.bytes = found->second.bytes;
+  for (std::size_t ahead = kPrefetchedMessages; engine::Message message : arriving_) {
+    if (++ahead < arriving_.size()) changed_.prefetch({arriving_[ahead].source, arriving_[ahead].sequence});
+    if (const std::optional<Changed> found = changed_.take({message.source, message.sequence})) {
+      message.bytes = found->bytes;
       const std::uint64_t tag = message.body.as<engine::ScatterItem>().tag;
-      message.time = arrive(way_of(message), node_of(message), found->second, tag, message.time);
-      changed_.erase(found);
+      message.time = arrive(way_of(message), node_of(message), *found, tag, message.time);
       if (message.time == kNever) continue;
+    }
+    if (message.time < until) {
+      arrivals.push_back(message);
+      continue;
     }
     held_.push_back(message);
     std::ranges::push_heap(held_, comes_later);
@@ -209,8 +221,7 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
     arrivals.push_back(held_.back());
     held_.pop_back();
   }
-  STAKEMINE_ASSERT(
-      std::is_sorted(arrivals.begin() + static_cast<std::ptrdiff_t>(before), arrivals.end(), engine::CommitOrder{}));
+  sort_messages(std::span{arrivals}.subspan(before));
 }
 
 bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {

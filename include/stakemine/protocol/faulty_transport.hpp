@@ -11,6 +11,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -79,6 +80,31 @@ class FaultyTransport final : public engine::Transport {
     void serialize(Archive& archive) { archive(bytes, fate, departure, sender_fails); }
   };
 
+  /// A hash table with linear probing. Under churn, every upload passes through it.
+  class ChangedTable {
+   public:
+    [[nodiscard]] bool empty() const { return size_ == 0; }
+    void insert(const Key& key, const Changed& value);
+    /// Removes the entry and returns it; absent if there is none.
+    [[nodiscard]] std::optional<Changed> take(const Key& key);
+    /// Only for speed: the key will be needed soon.
+    void prefetch(const Key& key) const;
+    void serialize(Archive& archive);
+
+   private:
+    static constexpr std::uint64_t kNoSource = ~std::uint64_t{0};
+    struct Slot {
+      Key key{kNoSource, 0};
+      Changed value{};
+      [[nodiscard]] bool is_used() const { return key[0] != kNoSource; }
+    };
+    [[nodiscard]] std::size_t home_of(const Key& key) const;
+    /// The slot that has the key, or else the free slot that would get it.
+    [[nodiscard]] std::size_t find(const Key& key) const;
+
+    std::vector<Slot> slots_;  // none, or a power of two
+    std::size_t size_ = 0;
+  };
   /// An upload that breaks or is duplicated. The inner transport counts all its copies as if they had gone on.
   struct Upload {
     VirtualTime start{}, end{}, breaks = kNever;
@@ -102,7 +128,7 @@ class FaultyTransport final : public engine::Transport {
   MessageTally total_;
   const network::Availability* nodes_ = nullptr;
   std::uint64_t broken_ = 0;           // messages that have failed with their senders
-  std::map<Key, Changed> changed_;     // messages with faults that are in transit
+  ChangedTable changed_;               // messages with faults that are in transit
   std::vector<engine::Message> held_;  // heap: messages that the inner transport has delivered and faults still delay
   std::vector<engine::Message> departing_, arriving_;
   std::vector<VirtualTime> departures_;  // [batch], like the next two

@@ -82,6 +82,7 @@ void TripLog::pack_latest() {
     if (width == 0) continue;
     for (const TripWords& row : rows) write(row[column] - least[column], width);
   }
+  write(0, kWordBytes);  // The reader loads whole words, also for the last value.
   blocks_.push_back({latest_.back().ended, std::ranges::all_of(latest_, &Trip::has_arrived), {bytes.data(), end}});
   latest_.clear();
 }
@@ -92,8 +93,8 @@ const std::vector<Trip>& TripLog::trips_of(std::size_t block) const {
   const std::uint8_t* next = blocks_[block].bytes.data();
   const auto read = [&next](std::size_t width) {
     std::uint64_t word = 0;
-    for (std::size_t byte = 0; byte < width; ++byte) word |= std::uint64_t{*next++} << (8 * byte);
-    return word;
+    std::memcpy(&word, std::exchange(next, next + width), kWordBytes);
+    return width == kWordBytes ? word : word & ((std::uint64_t{1} << (8 * width)) - 1);
   };
   std::array<TripWords, kTripsInBlock> rows;
   for (std::size_t column = 0; column < rows.front().size(); ++column) {
