@@ -13,6 +13,7 @@
 
 #include <fmt/core.h>
 
+#include "config/value_like.hpp"
 #include "experiment/config/leaders.hpp"
 #include "game/members.hpp"
 
@@ -177,6 +178,15 @@ void begin_at_present_value(const Value& document, AxisConfig& rule) {
   }
 }
 
+void infer_whole_numbers(const ExperimentConfig& config, AxisConfig& rule) {
+  if (!rule.range || rule.range->whole || !rule.range->from.is_number() || !rule.range->to.is_number()) return;
+  const auto read = [&](const Value& value) {
+    (void)experiment::edit_config(config, {{config::pointer_tokens(rule.pointer), value}});
+  };
+  const auto [low, high] = std::ranges::minmax(rule.range->from, rule.range->to, {}, &Value::number);
+  rule.range->whole = config::is_range_of_whole_numbers(low, high, read).value_or(false);
+}
+
 }  // namespace
 
 std::vector<std::string> cheating_groups(const ExperimentConfig& config) {
@@ -209,6 +219,7 @@ std::vector<AxisConfig> repairs_of(const ExperimentConfig& config, const RuleLim
   if (config.game.repairs) {
     const Value document = config::parse_json(experiment::resolved_text(config), config.file);
     for (const AxisConfig& rule : *config.game.repairs) begin_at_present_value(document, repairs.emplace_back(rule));
+    for (AxisConfig& rule : repairs) infer_whole_numbers(config, rule);
     return repairs;
   }
   const auto& verification = config.protocol.verification;

@@ -13,6 +13,7 @@
 #include "experiment/config/identity_text.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "game/game_study.hpp"
+#include "game/long_run_gain.hpp"
 #include "game/run_forecast.hpp"
 
 #include <algorithm>
@@ -192,6 +193,11 @@ class Play {
     if (report_.honesty == Honesty::best_response && !impossible.empty() &&
         !runs_.pays_miners(*study_.honest, kFirstCertifyingSeed))
       report_.honesty = Honesty::undecided;
+    if (report_.honesty == Honesty::best_response) {
+      std::vector<Candidate> nearest = best_;
+      sort_by_gain(nearest);
+      report_.long_run = gain_in_long_run(study_, rules_, *report_.honest_run, nearest);
+    }
     const std::uint64_t last = kFirstCertifyingSeed + kSeedsOfMeans;
     report_.test_accuracy = runs_.test_accuracy(*study_.honest, kFirstCertifyingSeed, last);
     report_.score = runs_.score(*study_.honest, study_.measure, kFirstCertifyingSeed, last);

@@ -3,6 +3,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "game/game_study.hpp"
+#include "game/long_run_gain.hpp"
 #include "game/repair_search.hpp"
 
 #include <algorithm>
@@ -99,7 +100,7 @@ class Repairs {
     RepairSearch bisection{study_, rule, with, known, against, report_.tried};
     RepairReport repair = bisection.run();
     known = bisection.known();
-    if (repair.high) judge_network(repair);
+    if (repair.high) judge_network(repair, known);
     if (repair.price) repair.coalitions = bisection.coalitions_after(behaviors_);
     return repair;
   }
@@ -194,7 +195,7 @@ class Repairs {
   }
 
   // Runs the honest network with the repair, as a user would who follows the advice.
-  void judge_network(RepairReport& repair) const {
+  void judge_network(RepairReport& repair, std::span<const Candidate> known) const {
     std::optional<Summary> after;
     experiment::Judgement judgement;
     judgement.outcome = experiment::Outcome::cut_short;
@@ -208,6 +209,8 @@ class Repairs {
     }
     if (judgement.is_usable()) {
       repair.price = price_of(*report_.honest_run, *after);
+      repair.long_run =
+          gain_in_long_run(study_, experiment::edit_config(study_.rules, repair.changes()), *after, known);
       return;
     }
     repair.failed_run = judgement;

@@ -4,6 +4,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/random.hpp"
 
+#include "network/fault_strikes.hpp"
+
 #include <algorithm>
 #include <array>
 #include <memory>
@@ -64,7 +66,7 @@ bool is_cursor_at(const auto& cursor, VirtualTime time) {
 
 }  // namespace
 
-Availability::Availability(const std::vector<ChurnConfig>& churn, const FaultyNodes& nodes) {
+Availability::Availability(const std::vector<ChurnConfig>& churn, const FaultyNodes& nodes) : strikes_(nodes.strikes) {
   for (const ChurnConfig& config : churn) {
     const auto stream = static_cast<std::uint64_t>(&config - churn.data());
     if (config.aggregators) continue;
@@ -205,6 +207,14 @@ VirtualTime Availability::down_until(std::uint32_t node, VirtualTime time) const
   for (const Part& part : parts_)
     if (const Outage outage = part.find(node, time).outage; outage.from <= time) until = std::max(until, outage.until);
   return until;
+}
+
+void Availability::note_strikes(std::uint32_t node, WhenDown effect, const Outage& period) const {
+  if (strikes_ == nullptr) return;
+  for (const Part& part : parts_) {
+    StrikeFlag& flag = strikes_->churn[part.stream];
+    if (part.effect == effect && !flag.is_set() && part.find(node, period.from).outage.from < period.until) flag.set();
+  }
 }
 
 VirtualTime Availability::done(std::uint32_t node, VirtualTime begins, Duration takes) {

@@ -5,6 +5,8 @@
 #include "stakemine/core/random.hpp"
 #include "stakemine/network/availability.hpp"
 
+#include "network/fault_strikes.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -26,6 +28,13 @@ VirtualTime at_s(double time_s) {
 
 bool hits(double rate, KeyedRandom& random) {
   return rate >= 1 || (rate > 0 && random.uniform() < rate);
+}
+
+// A window that loses all messages must not stand for a usual rate of loss, which may be far rarer.
+void note_cut(FaultStrikes* strikes, const FirstCut& cut, double usual_loss_rate) {
+  if (strikes == nullptr) return;
+  if (cut.entry) return strikes->cuts[*cut.entry].set();
+  if (usual_loss_rate == 0) strikes->loss.set();
 }
 
 }  // namespace
@@ -222,9 +231,12 @@ VirtualTime MessageFaults::arrival(MessageFate& fate, VirtualTime departure, Dur
 VirtualTime MessageFaults::arrival_on(const MessageHop& hop, MessageFate& fate, VirtualTime departure, Duration takes) {
   departure = later(departure, fate.held);
   while (!fate.lost) {
-    const VirtualTime sent = later(departure, fate.retransmission_delay), fails = first_cut(hop, sent).time;
+    const VirtualTime sent = later(departure, fate.retransmission_delay);
+    const FirstCut cut = first_cut(hop, sent);
+    const VirtualTime fails = cut.time;
     const VirtualTime arrives = later(later(sent, takes), fate.reordering_delay + fate.jitter);
     if (fails >= arrives) return arrives;
+    note_cut(nodes_.strikes, cut, loss_.usual);
     VirtualTime again = kNever;
     if (retransmit_ && fate.retransmissions + 1 < retransmit_->attempts)
       again = later(
@@ -271,8 +283,11 @@ MessageFate MessageFaults::draw(const MessageHop& hop, Peer peer, Direction dire
   double timeout_s = retransmit_ ? retransmit_->timeout_s : 0;
   for (std::uint32_t sent = 1;; ++sent) {
     const VirtualTime at = later(departure, fate.retransmission_delay);
-    const bool has_way = at == kNever || first_cut(peer == Peer::leader ? with_leader(hop) : hop, at).time > at;
+    const FirstCut cut = first_cut(peer == Peer::leader ? with_leader(hop) : hop, at);
+    const bool has_way = at == kNever || cut.time > at;
     if (has_way && !(loss_.ever() && hits(loss_.at(at, hop), random))) break;
+    if (!has_way) note_cut(nodes_.strikes, cut, loss_.usual);
+    if (has_way && nodes_.strikes != nullptr) nodes_.strikes->loss.set();
     fate.lost = !retransmit_ || sent == retransmit_->attempts;
     if (fate.lost) return fate;
     const Duration timeout = duration_from_seconds(timeout_s);
@@ -288,6 +303,8 @@ MessageFate MessageFaults::draw(const MessageHop& hop, Peer peer, Direction dire
   fate.duplicated = duplicates_.ever() && hits(duplicates_.at(at, hop), random);
   if (reordering_.ever() && hits(reordering_.at(at, hop), random))
     fate.reordering_delay = std::max(Duration{1}, duration_from_seconds(reordering_delay_s_ * random.exponential()));
+  if (nodes_.strikes != nullptr && fate.duplicated) nodes_.strikes->duplicates.set();
+  if (nodes_.strikes != nullptr && fate.reordering_delay.count() > 0) nodes_.strikes->reordering.set();
   if (jitter_s_ != nullptr) {
     KeyedRandom own{nodes_.seed, Purpose::latency, hop.key, kFirstJitterRound + stream};
     fate.jitter = duration_from_seconds(std::max(0.0, jitter_s_->sample(0, own)));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The draw of a slowdown, which a run and the count of its stragglers share.
+/// The draw of a slowdown for one miner and round.
 #pragma once
 
 #include "stakemine/network/slowdown.hpp"

@@ -21,6 +21,7 @@ stakemine_module(NAME report
     answer/goal.cpp
     answer/incentives.cpp
     answer/key_columns.cpp
+    answer/long_run_words.cpp
     answer/plan.cpp
     answer/rules.cpp
     answer/run.cpp
@@ -32,6 +33,7 @@ stakemine_module(NAME report
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
+    answer/sweep_long_runs.cpp
     answer/sweep_ranking.cpp
     answer/verdicts.cpp
     answer/wait_words.cpp
@@ -138,6 +140,7 @@ stakemine_module(NAME report
     store/trace_events.cpp
     store/unfinished_run.cpp
     store/waits_file.cpp
+    text/advised_repairs.cpp
     text/closing_summary.cpp
     text/incentives_words.cpp
     text/journal_damage.cpp

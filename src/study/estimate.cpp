@@ -4,12 +4,25 @@
 #include "stakemine/experiment/memory.hpp"
 
 #include "experiment/run/slow_parts.hpp"
+#include "tasks/draw_lengths.hpp"
+
+#include <algorithm>
 
 namespace stakemine::study {
 namespace {
 
 // Approximate times on one core: fixed cost of a run, per message, per byte of training data, and per random draw.
 constexpr double kRunS = 1e-3, kMessageS = 0.25e-6, kDataByteS = 1e-9, kDrawS = 0.2e-6;
+
+// A chunk costs about four times as much as an assignment of a plain round. A miner gets about a dozen guided ones.
+double plain_assignments_of_round(const experiment::ExperimentConfig& config) {
+  constexpr double kCostOfChunk = 4, kChunksOfMiner = 12;
+  const auto miners = static_cast<double>(config.miner_count());
+  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (task == nullptr || !config.protocol.dispatch) return miners;
+  const auto shards = static_cast<double>(tasks::shards_of(*task, config.miner_count()));
+  return std::max(miners, kCostOfChunk * std::min(shards, kChunksOfMiner * miners));
+}
 
 }  // namespace
 
@@ -21,8 +34,9 @@ CellEstimate estimate(const experiment::ExperimentConfig& config) {
   for (const tasks::MemoryNeed& need : task.data) data_bytes += need.bytes;
   const auto miners = static_cast<double>(config.miner_count());
   const auto rounds = static_cast<double>(config.rounds);
+  const double messages = 2 * plain_assignments_of_round(config);
   cell.seconds =
-      kRunS + miners * kDrawS + data_bytes * kDataByteS + rounds * (2 * miners * kMessageS + data_bytes * kDataByteS);
+      kRunS + miners * kDrawS + data_bytes * kDataByteS + rounds * (messages * kMessageS + data_bytes * kDataByteS);
   if (const auto slow = experiment::slow_parts(config, task); !slow.empty()) cell.slow_part = slow.front();
   return cell;
 }

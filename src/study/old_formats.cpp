@@ -6,8 +6,42 @@
 #include "study/scale/probes.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace stakemine::study {
+namespace {
+
+// Hides from the judge what the releases before 0.10.0 did not consider. They ignored which faults had struck, never
+// tried longer time limits, tested safer limits only on slower hardware, and gave the last candidate no further seeds.
+class OldJournalSource final : public CandidateSource {
+ public:
+  explicit OldJournalSource(CandidateSource& inner) : inner_(&inner) {}
+
+  [[nodiscard]] bool has_ended() const { return has_ended_; }
+
+  JudgeRules rules() override { return inner_->rules(); }
+  void record(Ruling ruling) override { inner_->record(ruling); }
+
+  bool fall_back() override {
+    has_ended_ = !inner_->fall_back();
+    return !has_ended_;
+  }
+
+  std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
+    if (has_ended_) return std::nullopt;
+    if (hardware == Hardware::slower_with_long_limits) return Sample{};
+    std::optional<Sample> sample = inner_->measure(seeds, hardware);
+    if (!sample) return hardware == Hardware::as_described && rules().tests_margin ? Sample{} : sample;
+    for (RunFacts& run : sample->runs) run.unobserved_faults.reset();
+    return sample;
+  }
+
+ private:
+  CandidateSource* inner_;
+  bool has_ended_ = false;
+};
+
+}  // namespace
 
 bool has_head_checksum(std::uint64_t format) {
   return format != 1;
@@ -30,34 +64,41 @@ bool has_limit_search(std::span<const TrialRecord> records) {
   return std::ranges::any_of(records, has_probe_values);
 }
 
-std::optional<unsigned> old_spared_faults(std::span<const experiment::KeyFigure> facts) {
+std::optional<std::uint64_t> old_unobserved_faults(std::span<const experiment::KeyFigure> facts) {
   constexpr double kEscaped = 2;
+  if (const auto kinds = std::ranges::find(facts, "/spared_faults", &experiment::KeyFigure::path); kinds != facts.end())
+    return static_cast<std::uint64_t>(std::lround(kinds->value));
   const auto found = std::ranges::find(facts, "/chance_faults", &experiment::KeyFigure::path);
   return found == facts.end() ? std::nullopt : std::optional{found->value == kEscaped ? 1U : 0U};
 }
 
+bool decide_as_old_judge(Judge& judge, CandidateSource& source, SeedRange seeds) {
+  OldJournalSource old{source};
+  return judge.decide(old, seeds) || old.has_ended();
+}
+
 // A plan has digits since 0.9.0, whose record has only the first three values.
-JudgeRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
-  if (stored == nullptr) return {.is_at_boundary = plan.digits.has_value(), .is_current = false};
+StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored) {
+  if (stored == nullptr) return {{.is_at_boundary = plan.digits.has_value()}, true};
   std::vector<std::optional<double>> values = stored->values;
   values.resize(5);
   const double seeds = values[2] > 0.0 ? std::min(*values[2], double{kMostPlanSeeds}) : kMostNewSeeds;
-  return {.has_draws = values[0] != 0.0,
-          .has_rare_faults = values[1] == 1.0,
-          .has_own_rule = values[3] == 1.0,
-          .tests_margin = values[4] != 0.0 && is_time_limit_field(plan.pointer),
-          .most_seeds = static_cast<std::uint64_t>(seeds),
-          .is_current = values[4].has_value()};
+  return {{.is_stochastic = values[0] != 0.0,
+           .has_rare_faults = values[1] == 1.0,
+           .has_own_rule = values[3] == 1.0,
+           .tests_margin = values[4] != 0.0 && is_time_limit_field(plan.pointer),
+           .most_seeds = static_cast<std::uint64_t>(seeds)},
+          !values[4]};
 }
 
 std::vector<std::optional<double>> values_to_store(const JudgeRules& rules) {
-  return {rules.has_draws, rules.has_rare_faults, rules.most_seeds, rules.has_own_rule, rules.tests_margin};
+  return {rules.is_stochastic, rules.has_rare_faults, rules.most_seeds, rules.has_own_rule, rules.tests_margin};
 }
 
 // Before 0.10.0, the means of the first new seeds decided.
 std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format) {
   if (format >= 10) return std::nullopt;
-  return JudgeRules{.most_seeds = 0, .is_at_boundary = false, .is_current = false};
+  return JudgeRules{.most_seeds = 0, .is_at_boundary = false};
 }
 
 // 0.1.0 ran only the grid.

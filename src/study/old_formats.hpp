@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the journals of earlier releases lack, as named facts.
+/// Lets today's code read the journals of earlier releases, by supplying what they lack.
 #pragma once
 
 #include "study/judge/judge.hpp"
@@ -15,12 +15,17 @@ namespace stakemine::study {
 [[nodiscard]] bool has_limit_search(std::span<const TrialRecord> records);
 /// The kind of a note that was stored without one. Only here is a warning recognised by its words.
 [[nodiscard]] std::string kind_of_old_note(std::string_view topic, std::string_view text);
-/// RunFacts::spared_faults from the facts of 0.9.0, which did not tell the kinds of faults apart.
-[[nodiscard]] std::optional<unsigned> old_spared_faults(std::span<const experiment::KeyFigure> facts);
+/// RunFacts::unobserved_faults from older facts. 0.9.0 had one flag for all faults, and 0.10.0 one for each kind.
+[[nodiscard]] std::optional<std::uint64_t> old_unobserved_faults(std::span<const experiment::KeyFigure> facts);
 
+struct StoredRules : JudgeRules {
+  bool has_old_judge = false;  ///< the journal is from before 0.10.0, and needs decide_as_old_judge()
+};
+/// As Judge::decide(), but it asks only for the runs that the releases before 0.10.0 have made.
+[[nodiscard]] bool decide_as_old_judge(Judge& judge, CandidateSource& source, SeedRange seeds);
 /// A journal has only the runs that the judge of its release has asked for, so it is followed by those rules.
 /// \param stored the record that a plan of one field has of them since 0.9.0; may be null.
-[[nodiscard]] JudgeRules stored_rules(const PlanConfig& plan, const TrialRecord* stored);
+[[nodiscard]] StoredRules stored_rules(const PlanConfig& plan, const TrialRecord* stored);
 [[nodiscard]] std::vector<std::optional<double>> values_to_store(const JudgeRules& rules);
 /// The same for the plan of a sweep file whose journal has this format. Absent if today's rules apply.
 [[nodiscard]] std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format);

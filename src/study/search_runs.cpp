@@ -5,6 +5,7 @@
 
 #include "study/batch/study_ranks.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -70,6 +71,7 @@ bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellE
   StudyOptions options = simulator_.options;
   options.observer = &batch;
   options.part = {};
+  if (std::ranges::all_of(requests, &RunRequest::may_fail)) options.failures = StudyOptions::Failures::record;
   if (estimates.empty()) {
     const bool may_overlap =
         numbers.size() > 1 && (options.order == StudyOptions::Order::concurrent || ranks_of_study().count() > 1);

@@ -16,13 +16,14 @@ namespace stakemine::study {
 /// A config under some seeds.
 struct RunRequest {
   struct Run {
-    std::uint64_t number = 0;  ///< in the journal; is_search_trial() holds for it
+    std::uint64_t number = 0;  ///< in the journal
     Trial trial;               ///< its cell means something only to the search
   };
   std::function<experiment::ExperimentConfig()> config;  ///< is called from several threads at once
   std::vector<Run> runs{};
   /// Such runs only fill free threads. They count when the search wants them, so no journal depends on the threads.
   bool is_ahead = false;
+  bool may_fail = false;  ///< an error is recorded, even if StudyOptions::failures would let it end the study
 };
 
 class SearchRuns {

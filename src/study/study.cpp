@@ -11,11 +11,13 @@
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include "experiment/run/simulate_as_is.hpp"
+#include "experiment/summary/chance_faults.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "study/judge/run_length.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
 #include "study/search_trials.hpp"
@@ -23,6 +25,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <iterator>
 #include <new>
 #include <numeric>
 #include <utility>
@@ -138,12 +141,14 @@ class StudyLoop {
       config.runtime.threads = threads_of(config, grant);
       std::optional<ProcessMeter> meter;
       if (grant.is_alone) meter.emplace();
+      network::FaultStrikes strikes = experiment::no_strikes(config);
       const experiment::RunResult result =
           experiment::simulate_as_is(config, {.stop = options_.stop,
                                               .wanted_rounds = wanted_rounds(config),
                                               .target_accuracy = options_.target_accuracy,
                                               .inputs = options_.inputs,
-                                              .data = is_measured ? nullptr : &data_});
+                                              .data = is_measured ? nullptr : &data_,
+                                              .strikes = &strikes});
       record.cost.wall_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
       if (meter) {
         record.cost.cpu_s = meter->cpu_s();
@@ -158,7 +163,10 @@ class StudyLoop {
       record.key_figures = experiment::key_figures_of(summary);
       record.notes = experiment::notes_of(result);
       record.figures = study_.figures(trial, config, result);
-      for (experiment::KeyFigure& fact : facts_to_store(trial, config, result)) record.figures.push_back(std::move(fact));
+      std::ranges::move(facts_to_store(trial, config, result, strikes), std::back_inserter(record.figures));
+      // A target describes one episode, and only a user's own figures need all rounds.
+      if (trial.repetition == 0 && !options_.target_accuracy && !options_.keeps_rounds)
+        store_lengths(config, result, record.figures);
     } catch (const UserError& error) {
       if (!records_failures) throw;
       record.failure = error.lines().front();

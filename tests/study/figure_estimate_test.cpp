@@ -33,7 +33,7 @@ TEST(FigureEstimate, OneSeedDecidesFarOutsideTheSpreadOfSeveral) {
   EXPECT_TRUE(is_clearly_more(of_seeds({610}), several));
   EXPECT_TRUE(is_clearly_more(several, of_seeds({6})));
   EXPECT_FALSE(is_clearly_more(of_seeds({100}), several));
-  EXPECT_FALSE(is_clearly_more(of_seeds({610}, {.has_random_draws = true, .spared_faults = 0}), several));
+  EXPECT_FALSE(is_clearly_more(of_seeds({610}, {.has_random_draws = true, .unobserved_faults = 0}), several));
 }
 
 TEST(FigureEstimate, SamplesThatDoNotOverlapNeedFourSeeds) {

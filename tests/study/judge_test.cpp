@@ -13,26 +13,26 @@ namespace {
 using Ranges = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
 
 // A candidate whose margin and faults are functions of the seed.
-struct Scripted final : Candidacy {
+struct Scripted final : CandidateSource {
   JudgeRules given{.has_rare_faults = true, .most_seeds = 320};
   std::function<double(std::uint64_t)> margin = [](std::uint64_t seed) { return seed % 2 == 0 ? 1.0 : 1.1; };
-  std::function<unsigned(std::uint64_t)> spared = [](std::uint64_t) { return 1U; };
+  std::function<unsigned(std::uint64_t)> unobserved = [](std::uint64_t) { return 1U; };
   int safer_ones = 0;
   Ranges tested;
   Ruling last = Ruling::untested;
 
   JudgeRules rules() override { return given; }
   void record(Ruling ruling) override { last = ruling; }
-  bool retreat() override { return safer_ones-- > 0; }
+  bool fall_back() override { return safer_ones-- > 0; }
   std::optional<Sample> measure(SeedRange seeds, Hardware /*hardware*/) override {
     tested.emplace_back(seeds.first, seeds.count);
     Sample sample;
     std::vector<Observation> runs;
     for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
       runs.push_back({margin(seed)});
-      sample.runs.push_back({.spared_faults = spared(seed)});
+      sample.runs.push_back({.unobserved_faults = unobserved(seed)});
     }
-    sample.claims = {Claim::of({"margin", config::Condition::Comparison::at_least, 0}, runs)};
+    sample.constraints = {Constraint::of({"margin", config::Condition::Comparison::at_least, 0}, runs)};
     return sample;
   }
 
@@ -53,17 +53,17 @@ TEST(Judge, CountsEverySeed) {
 
 TEST(Judge, WaitsForEachKindOfFaultHoweverNoisyTheSeedsAre) {
   Scripted noisy;
-  noisy.spared = [](std::uint64_t seed) { return seed == 7 ? 1U : 3U; };
+  noisy.unobserved = [](std::uint64_t seed) { return seed == 7 ? 1U : 3U; };
   noisy.expect(Ruling::confirmed, 320);
   noisy.given.most_seeds = 80;
   noisy.expect(Ruling::rare_fault, 80);
-  noisy.spared = [](std::uint64_t seed) { return seed == 7 ? 1U : 2U; };
+  noisy.unobserved = [](std::uint64_t seed) { return seed == 7 ? 1U : 2U; };
   noisy.expect(Ruling::confirmed, 40);
 }
 
 TEST(Judge, NeedsManySeedsToRuleOutAKnownLoss) {
   Judge judge;
-  judge.learn_misses({{{.margins = {0.001, -0.019}}}, {{.spared_faults = 1}, {.spared_faults = 0}}});
+  judge.learn_misses({{{.margins = {0.001, -0.019}}}, {{.unobserved_faults = 1}, {.unobserved_faults = 0}}});
   // A fault loses 2 %, and the limit is 0.1 %. By the rule of three, 60 seeds without a fault are enough.
   Scripted steady;
   steady.margin = [](std::uint64_t) { return 0.001; };
@@ -84,7 +84,7 @@ TEST(Judge, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
   Scripted close;
   close.given = {.is_at_boundary = false};
   close.margin = [](std::uint64_t seed) { return seed < 25 && seed % 2 == 0 ? -1.0 : 1.1; };
-  close.spared = [](std::uint64_t) { return 0U; };
+  close.unobserved = [](std::uint64_t) { return 0U; };
   close.safer_ones = 1;
   close.expect(Ruling::confirmed, 5);
   EXPECT_EQ(close.tested, (Ranges{{5, 5}, {5, 10}, {5, 20}, {25, 5}}));
@@ -93,7 +93,7 @@ TEST(Judge, AddsSeedsInDoubtAndGivesASaferCandidateNewOnes) {
 TEST(Judge, DoubtsAnOwnRuleWhoseSeedsAllAgree) {
   Scripted own;
   own.given = {.has_own_rule = true};
-  own.spared = [](std::uint64_t) { return 0U; };
+  own.unobserved = [](std::uint64_t) { return 0U; };
   own.expect(Ruling::confirmed, 10);
   own.margin = [](std::uint64_t) { return 1.0; };
   own.expect(Ruling::same_draws, 5);

@@ -61,6 +61,7 @@ struct SimulateOptions {
   bool records_lanes = false;                    ///< whether the timeline gets its lanes; no effect on other results
   /// Whether a mistake of a user's member always throws MemberError, instead of keeping the finished rounds.
   bool throws_member_errors = false;
+  network::FaultStrikes* strikes = nullptr;  ///< for studies: learns which faults strike the main run
 };
 
 /// Runs the config. With the virtual clock, the result depends only on the config, except for measured real times. Uses

@@ -45,6 +45,12 @@ struct GainRow {
   std::vector<std::string> gaining_members{};
 };
 
+/// A strategy that does not gain in the configured rounds, but certainly gains in more.
+struct LongRunGain {
+  std::uint64_t rounds = 0;
+  GainRow row{};
+};
+
 /// Something that a study has not tried.
 struct Untried {
   std::string group;  ///< empty if it concerns all
@@ -174,6 +180,7 @@ struct RepairReport {
   std::optional<StrategyReport> undecided{};
   /// The honest miners whose stake is enough now, and below the new minimum, under one seed.
   std::uint64_t shut_out = 0;
+  std::optional<LongRunGain> long_run{};  ///< present if `high` is enough only for the configured rounds
 
   /// All changes of the config that make this repair. \pre `high` is present.
   [[nodiscard]] std::vector<config::Override> changes() const;
@@ -212,6 +219,7 @@ struct Report {
   std::vector<RepairReport> partial_repairs{};
   std::vector<Untried> not_tried{};
   std::vector<PayWithoutWork> pay_without_work{};
+  std::optional<LongRunGain> long_run{};  ///< present if honest work is best only for the configured rounds
 };
 
 }  // namespace stakemine::game

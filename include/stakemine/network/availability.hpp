@@ -20,6 +20,8 @@ class Availability {
   /// The same for the aggregators of a tree, from the entries that list some. Numbers from `count` on have no effect.
   [[nodiscard]] static Availability of_aggregators(const std::vector<ChurnConfig>& churn, std::uint32_t count,
                                                    std::uint64_t seed);
+  /// Replaces FaultyNodes::strikes.
+  void report_strikes_to(FaultStrikes* strikes) { strikes_ = strikes; }
 
   /// Time at which a node finishes a task that starts at `begins` and takes `takes`. kNever if the work is lost,
   /// because the node is down or fails before it finishes.
@@ -48,6 +50,8 @@ class Availability {
   [[nodiscard]] Duration time_down(std::uint32_t node, WhenDown effect, const Outage& period) const;
   /// The latest end of the outages that contain `time`, or `time` if there is none.
   [[nodiscard]] VirtualTime down_until(std::uint32_t node, VirtualTime time) const;
+  /// Tells FaultyNodes::strikes which churn entries with this effect have the node down at some time of the period.
+  void note_strikes(std::uint32_t node, WhenDown effect, const Outage& period) const;
 
  private:
   /// Position in a node's sequence of outages; earlier ones are no longer needed.
@@ -78,6 +82,7 @@ class Availability {
   void walk(std::uint32_t node, WhenDown effect, VirtualTime from, Visit visit) const;
 
   std::vector<Part> parts_;
+  FaultStrikes* strikes_ = nullptr;
 };
 
 }  // namespace stakemine::network

@@ -15,6 +15,7 @@
 namespace stakemine::network {
 
 class Availability;
+struct FaultStrikes;
 
 /// A process may never have a long outage, so a search for one ends after so many.
 inline constexpr int kOutagesAhead = 1000;
@@ -27,6 +28,7 @@ struct FaultyNodes {
   std::span<const std::uint32_t> place{};      ///< [nodes] index into place_names; empty: the model has no places
   std::span<const std::string> place_names{};  ///< of the network model
   std::size_t validators = 0;  ///< so many of the last nodes; churn concerns them only if it names their group
+  FaultStrikes* strikes = nullptr;  ///< learns which faults strike; may be null
 };
 
 /// Returns for each group whether it is in `wanted`; all are if `wanted` is empty. \throws UserError for an unknown

@@ -22,6 +22,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -29,6 +30,8 @@
 #include <vector>
 
 namespace stakemine::study {
+
+struct LongRun;
 
 /// A change that makes a network this many times as fast is worth an advice.
 inline constexpr double kLeastGain = 1.1;
@@ -70,7 +73,7 @@ struct Harm {
 struct AdviceCheck {
   AdviceAim aim = AdviceAim::speed;
   std::uint64_t new_seeds = 0;                 ///< 0: the figures are those of the search's own seed
-  bool is_confirmed = false;                   ///< false if there were too few new seeds
+  bool is_confirmed = false;                   ///< false with too few new seeds, or if the warm-up decides the gain
   BeforeAndAfter lost_share{};                 ///< means
   double worst_lost_share = 0;                 ///< of any seed, with the change
   std::optional<BeforeAndAfter> pay_moved{};   ///< the mean share of the pay that goes to other miners than by stake
@@ -80,6 +83,7 @@ struct AdviceCheck {
   std::optional<BeforeAndAfter> idle_share{};  ///< the mean share of the miners without work in a round
   std::optional<BeforeAndAfter> round_s{};     ///< arithmetic means
   bool lacks_price = false;                    ///< it adds machines for which the config's prices have none
+  std::optional<double> long_run_gain{};       ///< the factor in longer runs, if it differs from Remedy::factor
 };
 
 /// A change of a config that was simulated.
@@ -139,10 +143,20 @@ struct SizeLimits {
   /// A round without and with 5 % of noise in the speeds, if exactly equal miners change it by over a tenth.
   std::optional<BeforeAndAfter> round_s_with_noise{};
   std::vector<std::vector<config::Override>> skipped{};  ///< the changes that would take too long to simulate
+  std::shared_ptr<const LongRun> long_run{};             ///< for the report: this size in longer runs; may be null
+};
+
+/// A size between those of the study, at which the fitted curve peaks, and which has beaten them all.
+struct PeakSize {
+  std::uint64_t nodes = 0;
+  double round_s = 0;                              ///< the mean over its seeds
+  std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
+  double gain = 1;                                 ///< its useful work per second, divided by that of the best size
 };
 
 struct LimitSearch {
   std::vector<SizeLimits> sizes;  ///< the largest first; empty for a stored study without this search
+  std::optional<PeakSize> peak{};
   [[nodiscard]] bool is_complete() const;
   /// That of the unchanged network of this size; 0 if it is unknown.
   [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;

@@ -15,6 +15,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,6 +24,8 @@
 #include <vector>
 
 namespace stakemine::study {
+
+struct LongRun;
 
 inline constexpr std::uint64_t kMostPlanSeeds = 10'000;
 
@@ -102,6 +105,7 @@ enum class Ruling : std::uint8_t {
   refuted,     ///< a mean misses a condition
   no_margin,   ///< a time limit is too tight for slower hardware
   by_chance,   ///< a 95 % interval reaches beyond a limit
+  transient,   ///< it holds for the configured rounds, but not in longer runs
   rare_fault,  ///< the seeds are too few to rule out a rare fault
   same_draws,  ///< all seeds agree, so a rule of the user may ignore the seed
   confirmed,
@@ -121,7 +125,8 @@ struct PlanResult {
   std::optional<PlanAttempt> check{};  ///< the value of `meets` under the next seeds, which the search has not used
   bool implies_stop = false;           ///< whether the runs must reach their `stop_when`, though no condition says so
   /// Whether `meets` holds under new seeds, with its 95 % interval and with an allowance for rare losses. A config
-  /// without random draws needs no new seeds. A time limit must also hold on slower hardware.
+  /// without random draws needs no new seeds. A time limit must also hold on slower hardware. Longer runs must not
+  /// break a condition.
   bool is_confirmed = false;
   /// Otherwise the nearest value that passed the same test, with the runs of that test; absent if none was found.
   std::optional<PlanAttempt> safer{};
@@ -133,6 +138,7 @@ struct PlanResult {
   /// The value to use instead of `meets`: that of `safer` or `unconfirmed`, on the hardware of the config.
   std::optional<PlanAttempt> advised{};
   Ruling ruling = Ruling::untested, advised_ruling = Ruling::untested;  ///< on `meets`, and on `advised`
+  std::shared_ptr<const LongRun> long_run{};  ///< for the report: the value to use in longer runs; may be null
 };
 
 /// The nine values, from the preferred end on. They are fewer if whole numbers repeat.

@@ -34,7 +34,7 @@ bool has_hub_inside(const network::PartitionConfig& partition, const ExperimentC
 }
 
 FaultyNetwork::FaultyNetwork(const ExperimentConfig& config, const network::NetworkModel& model,
-                             const protocol::Population& population)
+                             const protocol::Population& population, network::FaultStrikes* strikes)
     : population_(population), faults_(config.faults) {
   const network::FaultsConfig& faults = config.faults;
   if (const auto& jitter = model.link().jitter_s) jitter_s_ = jitter->make();
@@ -50,6 +50,7 @@ FaultyNetwork::FaultyNetwork(const ExperimentConfig& config, const network::Netw
   place_names_ = model.places();
   nodes_ = {.seed = population.seed, .group = group_, .names = names_, .place = place_, .place_names = place_names_};
   nodes_.validators = group_.size() - population.size();
+  nodes_.strikes = strikes;
   messages_.emplace(faults, nodes_, jitter_s_);
   for (std::size_t index = 0; index < faults.partitions.size(); ++index)
     if (has_hub_inside(faults.partitions[index], config, population, place_, place_names_))
@@ -128,6 +129,18 @@ protocol::MessageTally FaultyNetwork::tally() const {
   protocol::MessageTally total;
   for (const auto& request : faults_by_request_) total.add(request.second);
   return total;
+}
+
+void FaultyNetwork::note_absences(VirtualTime end, std::uint32_t aggregators) const {
+  using enum network::WhenDown;
+  if (!miners_ || nodes_.strikes == nullptr) return;
+  network::Availability of_tree = network::Availability::of_aggregators(faults_.churn, aggregators, nodes_.seed);
+  of_tree.report_strikes_to(nodes_.strikes);
+  for (const network::WhenDown effect : {crash, pause, leave}) {
+    for (std::uint32_t node = effect == leave ? 0 : population_.size(); node < group_.size(); ++node)
+      miners_->note_strikes(node, effect, {{}, end});
+    for (std::uint32_t node = 0; node < aggregators; ++node) of_tree.note_strikes(node, effect, {{}, end});
+  }
 }
 
 double FaultyNetwork::absent_s(VirtualTime end) const {

@@ -34,9 +34,9 @@ class FaultyNetwork {
  public:
   using Wrapper = std::function<engine::Transport&(engine::Transport&)>;
 
-  /// \param population, model must outlive this.
+  /// \param population, model must outlive this. \param strikes may be null.
   FaultyNetwork(const ExperimentConfig& config, const network::NetworkModel& model,
-                const protocol::Population& population);
+                const protocol::Population& population, network::FaultStrikes* strikes = nullptr);
 
   /// Returns a transport that adds the message faults to `proper`, or `proper` itself if there are none. \param proper
   /// must outlive the run.
@@ -52,6 +52,9 @@ class FaultyNetwork {
   [[nodiscard]] network::MessageFaults* of_messages() { return messages_ ? &*messages_ : nullptr; }
   /// The sum of the times for which miners had left, up to `end`.
   [[nodiscard]] double absent_s(VirtualTime end) const;
+  /// Notes the outages that strike without hitting an assignment: miners that leave, and validators and aggregators,
+  /// which are on duty all the time. Call it at the end of the run.
+  void note_absences(VirtualTime end, std::uint32_t aggregators) const;
 
   /// As in FaultyTransport.
   [[nodiscard]] double take_broken_bytes(VirtualTime now) {

@@ -324,7 +324,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   const Interruptible interruptible{stop.abandoned()};
   const Parts parts = build_parts(network, options);
   prepare_own_work(config, *parts.workload);
-  FaultyNetwork faulty{config, *network.model, population};
+  FaultyNetwork faulty{config, *network.model, population, options.strikes};
   protocol::RunInfo info = faulty.run_info();
   info.is_synchronous = !config.protocol.is_asynchronous() && !config.protocol.dispatch;
   for (protocol::WorkObserver* observer : options.work_observers) observer->run_begins(info);
@@ -408,6 +408,8 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
     evaluate_last_round(*parts.workload, run.rounds.back().metrics);
   if (config.prices)
     run.absent_s = faulty.absent_s(VirtualTime{duration_from_seconds(run.totals["virtual_time_s"].last)});
+  faulty.note_absences(VirtualTime{duration_from_seconds(run.totals["virtual_time_s"].last)},
+                       parts.tree != nullptr ? parts.tree->shape().aggregators() : 0);
   run.messages = faulty.tally();
   run.faults_by_request = faulty.faults_by_request();
   for (RoundRecord& round : run.rounds) protocol::note(run.faults_by_request, round);

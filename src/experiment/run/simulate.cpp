@@ -21,6 +21,7 @@
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/run/tested_model.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "experiment/summary/chance_faults.hpp"
 #include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
 #include "experiment/summary/load_imbalance.hpp"
@@ -205,7 +206,8 @@ void run_and_compare(const ExperimentConfig& config, SimulateOptions options, Ru
   std::shared_ptr<tasks::Task> task = config.task.make();
   const MemoryBudget budget = memory_budget_for(*options.ranks, config, *task);
   if (options.ranks->is_first()) options.stop = watch.emplace(budget, options.stop).token();
-  const Network network = build_network(config, std::move(task));
+  Network network = build_network(config, std::move(task));
+  if (options.strikes != nullptr) watch_stragglers(config, network.population, *options.strikes);
   const double build_s = seconds_since(began);
 
   tasks::LoadedData own_data;  // Runs with other seeds read the same files.

@@ -2,75 +2,94 @@
 #include "experiment/summary/chance_faults.hpp"
 
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/experiment/result.hpp"
 #include "stakemine/network/slowdowns.hpp"
-
-#include "network/slowdown_draw.hpp"
+#include "stakemine/protocol/population.hpp"
 
 #include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <fmt/core.h>
 
 namespace stakemine::experiment {
 namespace {
 
-constexpr unsigned kLossBit = 1, kDuplicateBit = 2, kReorderingBit = 4, kOutageBit = 8, kStragglerBit = 16;
-
 bool has_stragglers(const MinerGroup& group) {
   const auto* const options = group.slowdown.options_as<network::ShareOfRounds::Options>();
-  return options != nullptr && options->share > 0 && options->factor > 1;
+  return options != nullptr && options->share > 0 && options->factor > 1 && group.nodes() > 0;
 }
 
-// Repeats the run's draws. A miner that has not worked in every round is taken to have worked in the first ones.
-bool had_straggler(const ExperimentConfig& config, const RunResult& result) {
-  std::vector<std::unique_ptr<network::Slowdown>> slowdowns;
-  for (const MinerGroup& group : config.miners)
-    slowdowns.push_back(has_stragglers(group) ? group.slowdown.make() : nullptr);
-  const MinerTable& miners = result.miners;
-  for (std::size_t miner = 0; miner < miners.results.size(); ++miner) {
-    if (miners.group[miner] >= slowdowns.size() || !slowdowns[miners.group[miner]]) continue;
-    const std::uint64_t turns = config.protocol.is_asynchronous() ? miners.results[miner] : miners.shards[miner];
-    for (std::uint64_t round = 1; round <= std::min<std::uint64_t>(turns, result.summary.rounds); ++round)
-      if (network::slowdown_in_round(*slowdowns[miners.group[miner]], config.seed, miner, round) > 1) return true;
+bool has_drawn_outages(const config::Choice<network::OutageProcess>& process) {
+  return !process.is<network::WindowOutage>() && !process.is<network::TraceOutages>();
+}
+
+// A small size of a scaling study may leave a group without a miner.
+bool names_only_empty_groups(const network::ChurnConfig& churn, const ExperimentConfig& config) {
+  return !churn.groups.empty() && std::ranges::all_of(churn.groups, [&](const std::string& name) {
+    const auto group = std::ranges::find(config.miners, name, &MinerGroup::name);
+    return group != config.miners.end() && group->nodes() == 0;
+  });
+}
+
+class WatchedSlowdown final : public network::Slowdown {
+ public:
+  WatchedSlowdown(std::shared_ptr<const Slowdown> inner, network::StrikeFlag& flag)
+      : inner_(std::move(inner)), flag_(&flag) {}
+
+ private:
+  [[nodiscard]] double do_factor(KeyedRandom& random) const override {
+    const double drawn = inner_->factor(random);
+    if (drawn > 1) flag_->set();
+    return drawn;
   }
-  return false;
-}
 
-// A pause counts only if a round has waited for it.
-bool had_outage(const ExperimentConfig& config, const Summary& summary) {
-  const auto hits_aggregators = [](const network::ChurnConfig& churn) { return churn.aggregators.has_value(); };
-  return (summary.outcomes && (*summary.outcomes)[protocol::WorkOutcome::down] > 0) ||
-         (summary.waits && summary.waits->times_s[static_cast<std::size_t>(protocol::WaitKind::paused)] > 0) ||
-         (summary.lost_messages > 0 &&
-          (!config.faults.can_lose_messages() || std::ranges::any_of(config.faults.churn, hits_aggregators)));
-}
+  std::shared_ptr<const Slowdown> inner_;
+  network::StrikeFlag* flag_;
+};
 
 }  // namespace
 
-unsigned chance_faults_of(const ExperimentConfig& config) {
-  const network::FaultsConfig& faults = config.faults;
-  const auto has_rate = [](const auto& fault) { return fault.rate > 0 || !fault.windows.empty(); };
-  const auto any_is_drawn = [](const auto& list) {
-    return std::ranges::any_of(list, [](const auto& one) {
-      return !one.process.template is<network::WindowOutage>() && !one.process.template is<network::TraceOutages>();
-    });
-  };
-  unsigned kinds = 0;
-  if (has_rate(faults.loss) || any_is_drawn(faults.partitions) || any_is_drawn(faults.hub_outage)) kinds |= kLossBit;
-  if (has_rate(faults.duplicates)) kinds |= kDuplicateBit;
-  if (has_rate(faults.reordering)) kinds |= kReorderingBit;
-  if (any_is_drawn(faults.churn)) kinds |= kOutageBit;
-  if (std::ranges::any_of(config.miners, has_stragglers)) kinds |= kStragglerBit;
-  return kinds;
+network::FaultStrikes no_strikes(const ExperimentConfig& config) {
+  using Flags = std::vector<network::StrikeFlag>;
+  return {.churn = Flags(config.faults.churn.size()),
+          .cuts = Flags(config.faults.hub_outage.size() + config.faults.partitions.size()),
+          .stragglers = Flags(config.miners.size())};
 }
 
-unsigned spared_faults_of(const ExperimentConfig& config, const RunResult& result) {
-  const FaultReport counts = result.summary.faults.value_or(FaultReport{});
-  unsigned spared = chance_faults_of(config);
-  if (result.summary.lost_messages + counts.retransmissions > 0) spared &= ~kLossBit;
-  if (counts.duplicates > 0) spared &= ~kDuplicateBit;
-  if (counts.reordered > 0) spared &= ~kReorderingBit;
-  if (had_outage(config, result.summary)) spared &= ~kOutageBit;
-  if (had_straggler(config, result)) spared &= ~kStragglerBit;
-  return spared;
+void watch_stragglers(const ExperimentConfig& config, protocol::Population& population,
+                      network::FaultStrikes& strikes) {
+  for (std::size_t group = 0; group < config.miners.size(); ++group)
+    if (auto& slowdown = population.groups[group].host.slowdown; has_stragglers(config.miners[group]))
+      slowdown = std::make_shared<WatchedSlowdown>(slowdown, strikes.stragglers[group]);
+}
+
+std::vector<ChanceFault> chance_faults_of(const ExperimentConfig& config, const network::FaultStrikes& strikes) {
+  const network::FaultsConfig& faults = config.faults;
+  std::vector<ChanceFault> found;
+  const auto add_rate = [&](const char* pointer, const auto& fault, const network::StrikeFlag& flag) {
+    if (fault.rate > 0 || !fault.windows.empty()) found.push_back({pointer, flag.is_set()});
+  };
+  const auto add_cuts = [&](const char* key, const auto& list, std::size_t first) {
+    for (std::size_t i = 0; i < list.size(); ++i)
+      if (has_drawn_outages(list[i].process))
+        found.push_back({fmt::format("/faults/{}/{}", key, i), strikes.cuts[first + i].is_set()});
+  };
+  add_rate("/faults/loss", faults.loss, strikes.loss);
+  add_rate("/faults/duplicates", faults.duplicates, strikes.duplicates);
+  add_rate("/faults/reordering", faults.reordering, strikes.reordering);
+  add_cuts("hub_outage", faults.hub_outage, 0);
+  add_cuts("partitions", faults.partitions, faults.hub_outage.size());
+  for (std::size_t i = 0; i < faults.churn.size(); ++i)
+    if (has_drawn_outages(faults.churn[i].process) && !names_only_empty_groups(faults.churn[i], config))
+      found.push_back({fmt::format("/faults/churn/{}", i), strikes.churn[i].is_set()});
+  for (std::size_t i = 0; i < config.miners.size(); ++i)
+    if (has_stragglers(config.miners[i]))
+      found.push_back({fmt::format("/miners/{}/slowdown", i), strikes.stragglers[i].is_set()});
+  return found;
+}
+
+bool has_chance_faults(const ExperimentConfig& config) {
+  return !chance_faults_of(config, no_strikes(config)).empty();
 }
 
 }  // namespace stakemine::experiment

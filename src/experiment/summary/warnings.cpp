@@ -40,6 +40,19 @@ std::string late_trace(const config::Choice<network::OutageProcess>& process, do
       seconds(begin), end_s);
 }
 
+// The beginning of a trace may be much calmer or rougher than the rest.
+std::string unused_trace(const config::Choice<network::OutageProcess>& process, double end_s) {
+  const auto* options = process.options_as<network::TraceOutages::Options>();
+  if (options == nullptr) return {};
+  const network::TraceOutages trace{*options};
+  const std::vector<network::Outage>& all = trace.outages();
+  const auto used = std::ranges::count_if(all, [&](const network::Outage& one) { return seconds(one.from) <= end_s; });
+  if (used == 0 || 2 * used >= std::ssize(all)) return {};
+  return fmt::format(
+      "the run ends at {:.4g} s, after only {} of the trace's {} outages; to see them all, set more /rounds", end_s,
+      used, all.size());
+}
+
 // A Weibull process begins with a new uptime, so a short run has other outages than a network that has long been
 // running. A sample of processes with a fixed seed tells by how much.
 std::string unsettled_outages(const config::Choice<network::OutageProcess>& process, double end_s) {
@@ -61,7 +74,7 @@ std::string unsettled_outages(const config::Choice<network::OutageProcess>& proc
   if (std::abs(found - usual) <= std::max(kNotableShare * usual, kStandardErrors * std::sqrt(found + usual))) return {};
   return fmt::format(
       R"(every "weibull" uptime begins with the run, so outages are about {:.1f} times as frequent as in the long )"
-      R"(term; for a network that is already running, set more /rounds, or "up_shape" to 1)",
+      R"(term; for a network that is already running, set more /rounds)",
       found / usual);
 }
 
@@ -70,7 +83,7 @@ void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& 
   const double end_s = run.rounds.back()["virtual_time_s"].value_or(0);
   const auto check = [&](std::string_view key, const auto& list) {
     for (std::size_t index = 0; index < list.size(); ++index)
-      for (const auto find : {late_trace, unsettled_outages})
+      for (const auto find : {late_trace, unused_trace, unsettled_outages})
         if (const std::string warning = find(list[index].process, end_s); !warning.empty())
           add_warning(warnings, "unusual_outages", fmt::format("/faults/{}/{}: {}", key, index, warning));
   };

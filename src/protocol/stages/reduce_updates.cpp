@@ -170,6 +170,8 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
     member.ready = std::max(member.ready, again);
     if (member.noticed == again) {
       const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
+      if (is_down)
+        parts_.setup.availability->note_strikes(member.miner, network::WhenDown::crash, {member.fails, again});
       parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
       if (is_down) parts_.exchange.count_destroyed(round, member.update);
       waits_.push_back({is_down ? WaitKind::timeout : WaitKind::paused, again, member.miner, WorkOutcome::down});

@@ -17,6 +17,7 @@ WorkTimes NodeFaults::work_with_outages(std::uint32_t node, VirtualTime sent, Vi
   const VirtualTime fails = nodes_->fails_at(node, sent), began = nodes_->after_pauses(node, arrival, {});
   if (fails <= began) return {};
   const VirtualTime done = nodes_->after_pauses(node, began, takes);
+  if (done > later(arrival, takes)) nodes_->note_strikes(node, network::WhenDown::pause, {arrival, done});
   return {began, fails < done ? kNever : done};
 }
 
@@ -97,6 +98,7 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
   if (record.done > wait.ended) record.done = kNever;
   if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
   const bool is_down = fails_at(wait.node, record.sent) < wait.ended;
+  if (is_down) nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
   record.outcome = is_down ? WorkOutcome::down : wait.otherwise;
   record.is_missed = record.outcome != WorkOutcome::not_needed;
   if (!is_down && leader_fails_ <= wait.ended) {

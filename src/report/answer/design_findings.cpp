@@ -6,6 +6,7 @@
 
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
+#include "report/answer/long_run_words.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
@@ -197,7 +198,7 @@ class DesignFindings {
       reasons = {say("{} {}", head_of_figure(goal_->objective.path), mean(check.design, goal_->objective.metric).text)};
     const study::Sample sample = study::sample_of(*goal_, check.design);
     for (std::size_t i = 0; check.ruling == by_chance && i < goal_->requirements.size(); ++i)
-      if (sample.claims[i].ruling() == by_chance)
+      if (sample.constraints[i].ruling() == by_chance)
         reasons.push_back(say("`{}` may hold only by chance", goal_->requirements[i].text));
     const std::string slower_miss = check.slower.runs.empty() ? "" : study_->fault_of(check.slower);
     return ruling_text(check.ruling, check.design.runs.size(),
@@ -275,6 +276,9 @@ class DesignFindings {
     if (const auto rounds = study_->metric_of("rounds");
         rounds && chosen().mean(*rounds) < static_cast<double>(study_->due_rounds))
       findings_.add_warning("early_end", say(kEarlyEndWarning, std::to_string(study_->due_rounds)));
+    const study::DesignCheck* const check = study_->result.check_of(study_->result.chosen);
+    const auto longer = check != nullptr ? check->long_run : nullptr;
+    if (add_long_runs(findings_, {{"", longer}}, kRoundsInFile) || study::has_tested_warm_up(longer)) return;
     if (std::ranges::all_of(chosen().runs, study::has_decisive_start, &study::DesignRun::values))
       findings_.add_warning("warm_up", kStartWarning);
   }

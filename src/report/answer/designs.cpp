@@ -39,7 +39,9 @@ void check_cells_of_goal(const SweepReport& report, study::SearchRuns& runs, Des
   };
   const auto config = [&](std::size_t cell) { return report.sweep->config(cell); };
   const std::uint64_t seeds = report.sweep->sweep_config().repetitions;
-  (void)study::check_designs(designs.goal, {seeds, seeds}, {config, fill}, designs.result);
+  const study::DesignTools tools{
+      .config = config, .fill = fill, .long_runs = study::varies_rounds(report.sweep->axes()) ? nullptr : &runs};
+  (void)study::check_designs(designs.goal, {seeds, seeds}, tools, designs.result);
 }
 
 std::vector<study::Design> designs_of_cells(const SweepReport& report) {

@@ -111,7 +111,10 @@ void add_implied_requirements(const study::Sweep& sweep, study::Goal& goal) {
                                  .is_implied = true});
     figures.push_back({stop.path, stop.metric});
   }
-  for (const study::WorkMeasure& measure : study::implied_measures(figures, study::problem_size_of(sweep.axes()))) {
+  const bool adds_spares = study::adds_only_miners(study::varied_paths(sweep.axes())) &&
+                           sweep.config(sweep.valid_cell()).protocol.quorum > 1.0;
+  const study::ProblemSize size = adds_spares ? study::ProblemSize::fixed : study::problem_size_of(sweep.axes());
+  for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) {
     // The missing work is written like a lost share.
     study::GoalFigure figure = goal_figure_of(sweep.sweep_config(), "lost_share");
     figure.name = measure.region.empty() ? "missing work" : "missing work in " + measure.region;

@@ -106,6 +106,7 @@ std::string remedy_text(const game::Report& report) {
   for (const game::RepairReport* repair : advised)
     text += (text.empty() ? "No single member gains with " : ", or with ") + set_arguments(repair->changes()) +
             (repair->undecided ? " (as far as these runs can tell)" : "") +
+            (repair->long_run ? " (but only in a short run)" : "") +
             (causes_losses(*repair) ? " (but honest members then lose money)" : "");
   return text + ".";
 }

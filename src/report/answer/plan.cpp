@@ -8,6 +8,7 @@
 #include "experiment/summary/equal_miners.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/long_run_words.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/useful_work.hpp"
@@ -51,7 +52,8 @@ bool depends_on_start(const study::PlanResult& result) {
   const auto is_short = [](const std::optional<PlanAttempt>& attempt) {
     return attempt && std::ranges::all_of(attempt->runs, study::has_decisive_start, &study::PlanRun::further_figures);
   };
-  return is_short(result.meets) || is_short(result.fails);
+  if (is_short(result.meets)) return !study::has_tested_warm_up(result.long_run) || result.long_run->misleads();
+  return is_short(result.fails);
 }
 
 bool warns_of_lost_packets(const PlanAttempt& attempt) {
@@ -84,6 +86,7 @@ class PlanFindings {
     if (result_->meets && result_->outcome != study::PlanOutcome::unfinished) add_check();
     if (result_->implies_stop) findings_.add("implied", FindingRank::line, kStopRule);
     if (result_->compares_work) findings_.add("loss", FindingRank::line, work_rule(), "implied");
+    add_warm_up();
     add_notes(findings_, rows_of(attempts_).rows());
     add_warnings();
     if (shown.size() < attempts_.size()) findings_.add(table(attempts_), FindingRank::detail);
@@ -228,6 +231,13 @@ class PlanFindings {
                     "rejected");
   }
 
+  void add_warm_up() {
+    if (add_long_runs(findings_, {{"", result_->long_run}}, kRoundsByFlag)) return;
+    const auto& noisy = report_->with_noise;
+    if (depends_on_start(*result_) || (noisy && depends_on_start(*noisy)))
+      findings_.add_warning("warm_up", kStartWarning);
+  }
+
   void add_warnings() {
     const auto& noisy = report_->with_noise;
     findings_.add_warning("caveat", report_->caveat);
@@ -236,8 +246,6 @@ class PlanFindings {
           "noise", say("{} With 5 % of noise in their speed, {}. {}", experiment::kEqualMinersInStep,
                        noisy->meets ? "the answer is " + value_of_attempt(noisy->meets->value) : "no value suffices",
                        experiment::kHowToAddNoise));
-    if (depends_on_start(*result_) || (noisy && depends_on_start(*noisy)))
-      findings_.add_warning("warm_up", kStartWarning);
     if (result_->gave_up || (!result_->monotonic && turns_near_limit(*report_)))
       findings_.add_warning(
           "not_monotonic",

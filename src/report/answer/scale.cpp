@@ -98,6 +98,9 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   if (!has_one_size)
     table.add_column("nodes", rows, [](const SizedRemedy& row) { return format_count(row.nodes); });
   add("gain", [](const study::Remedy& one) { return one.factor ? factor_with_interval(*one.factor) : "–"; });
+  add_checked("in longer runs", [](const AdviceCheck& check) {
+    return check.long_run_gain ? factor_text(*check.long_run_gain) : "";
+  });
   if (report.target)
     add_checked("time to " + target_words(report), [](const AdviceCheck& check) {
       if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
@@ -144,6 +147,17 @@ std::string bottleneck_name(const study::LimitGain& gain, std::span<const study:
   return is_mismatch ? "load imbalance from " + gain.limit : limit_name(gain);
 }
 
+void add_peak(const ScaleReport& report, Findings& findings) {
+  const std::optional<study::PeakSize>& peak = report.search.peak;
+  if (!peak) return;
+  const std::string figure = report.fits.kind == study::ScalingKind::strong
+                                 ? number_cell("round_s", peak->round_s, peak->interval).text
+                                 : factor_text(peak->gain) + " that throughput";
+  findings.add("curve", FindingRank::answer,
+               say("Better still: {}, {} (simulated at the peak of the fitted curve).", plural(peak->nodes, "node"),
+                   figure));
+}
+
 void add_bottleneck(const ScaleReport& report, Findings& findings) {
   const std::string nodes = plural(std::stoull(report.network.cells.back()[0]), "node");
   const auto gain_of = [](const study::LimitGain& gain, std::string text) -> Clause {
@@ -155,7 +169,7 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
                  say("Bottleneck at {}: {} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
                      gain_of(*most, factor_text(most->factor.value))));
   }
-  ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed, under the seeds of the curve"};
+  ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed (small gains: first seed only)"};
   table.add_words("without", report.limits,
                    [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
   table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
@@ -212,6 +226,7 @@ std::string limit_name(const study::LimitGain& gain) {
 
 Findings with_advice(const ScaleReport& report, Findings findings) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
+  add_peak(report, findings);
   add_bottleneck(report, findings);
   if (report.search.sizes.empty()) {
     findings.add("limit", FindingRank::basis, "No advice was simulated.");

@@ -5,10 +5,12 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/long_run_words.hpp"
 #include "report/answer/wait_words.hpp"
 #include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/useful_work.hpp"
+#include "study/scale/curve_checks.hpp"
 #include "study/scale/probes.hpp"
 
 #include <algorithm>
@@ -151,6 +153,11 @@ ResultTable curve_table(const ScaleReport& report) {
   return table;
 }
 
+std::shared_ptr<const study::LongRun> long_run_of(const ScaleReport& report, const ScaleSize& size) {
+  const auto found = std::ranges::find(report.search.sizes, size.nodes(), &study::SizeLimits::nodes);
+  return found == report.search.sizes.end() ? nullptr : found->long_run;
+}
+
 // Names the best size by the measure that fits the study.
 class CurveVerdict {
  public:
@@ -166,7 +173,8 @@ class CurveVerdict {
     if (working_.empty()) return "No size has a usable result.";
     const ScaleSize& last = working_.back();
     if (working_.size() > 1 && report_.fits.kind == study::ScalingKind::strong) return shortest_round();
-    if (working_.size() > 1 && last.mean("speed_up")) return best_of(working_, "speed_up", "Highest throughput");
+    if (working_.size() > 1 && last.mean("speed_up"))
+      return best_of(working_, "speed_up", "Highest throughput" + scope());
     return say("Round time at {}: {}.", nodes_of({last}), mean_of_size(last, kRoundColumn));
   }
 
@@ -177,6 +185,26 @@ class CurveVerdict {
     const auto found = std::ranges::find(report_.search.sizes, size.nodes(), &study::SizeLimits::nodes);
     return found != report_.search.sizes.end() &&
            (found->outcome == no_updates || found->outcome == diverged || found->outcome == cut_short);
+  }
+
+  // A better size may lie between those of the study.
+  [[nodiscard]] std::string scope() const {
+    std::vector<std::uint64_t> nodes;
+    for (const ScaleSize& size : working_) nodes.push_back(size.nodes());
+    return study::fitted_peak(report_.fits, nodes) ? " of these sizes" : "";
+  }
+
+  // Names the size that overtakes the best one in longer runs; empty if none does.
+  // \param speed of a size in the study's own runs.
+  [[nodiscard]] std::string long_run_winner(const ScaleSizes& sizes, const ScaleSize& best,
+                                            const std::function<double(const ScaleSize&)>& speed) const {
+    const auto later = [&](const ScaleSize& size) {
+      const auto run = long_run_of(report_, size);
+      return run != nullptr && !run->lacks_runs && run->failure.empty() ? speed(size) * run->throughput_factor() : 0;
+    };
+    const ScaleSize winner = std::ranges::max(sizes, {}, later);
+    if (later(best) <= 0 || later(winner) <= (1 + study::kNotableDrift) * later(best)) return {};
+    return "but in longer runs, the best size is " + nodes_of({winner});
   }
 
   // A round that loses much of the job is short for that reason.
@@ -192,7 +220,7 @@ class CurveVerdict {
     // A model may need more of the shorter rounds, so they are not called faster.
     const std::string measure = report_.quality.empty() ? "Fastest" : "Shortest round";
     return best_of(whole, kRoundColumn,
-                   measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : ""));
+                   measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : scope()));
   }
 
   // All miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
@@ -200,6 +228,7 @@ class CurveVerdict {
   [[nodiscard]] bool may_be_slower_by_start(const ScaleSize& size, const ScaleSize& best, double ratio) const {
     const double lost_turns = queues_on_link(size) ? study::kTurnsOnSharedLink / 10 : 3;
     if (!report_.is_asynchronous || report_.target || size.nodes() <= best.nodes()) return false;
+    if (study::has_tested_warm_up(long_run_of(report_, size))) return false;
     const double turns =
         size.mean("participants").value_or(0) * size.mean("rounds").value_or(0) / static_cast<double>(size.nodes());
     return turns > 0 && ratio * turns / (turns + lost_turns) < 1;
@@ -238,7 +267,10 @@ class CurveVerdict {
                      nodes_of(few_seeds));
     if (!few_rounds.empty()) verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));
     const auto may_hide_fault = [&](const ScaleSize& size) { return size.estimate(column).may_hide_rare_fault; };
-    return join_clauses({verdict, rare_fault_doubt(nodes_of(sizes_where(sizes, may_hide_fault)))}, "; ") += ".";
+    const auto speed = [&](const ScaleSize& size) { return std::pow(mean(size), is_time ? -1 : 1); };
+    return join_clauses({verdict, long_run_winner(sizes, best, speed),
+                         rare_fault_doubt(nodes_of(sizes_where(sizes, may_hide_fault)))},
+                        "; ") += ".";
   }
 
   const ScaleReport& report_;
@@ -254,6 +286,13 @@ std::string start_warning(const ScaleReport& report, const ScaleSize& largest) {
   const double turns = queues_on_link(largest) ? study::kTurnsOnSharedLink : kEnoughTurns;
   const double rounds = std::ceil(turns * static_cast<double>(largest.nodes()) / updates);
   return fmt::format("{}; use `--rounds {:.0f}`", fact, std::max(rounds, 2 * static_cast<double>(report.rounds)));
+}
+
+void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& findings) {
+  std::vector<NamedLongRun> runs;  // the largest size first
+  for (const ScaleSize& size : sizes) runs.insert(runs.begin(), {nodes_of({size}), long_run_of(report, size)});
+  if (!add_long_runs(findings, runs, kRoundsByFlag) && !study::has_tested_warm_up(runs.front().run))
+    findings.add_warning("warm_up", start_warning(report, sizes.back()));
 }
 
 }  // namespace
@@ -360,7 +399,7 @@ Findings curve_findings(const ScaleReport& report) {
                  format_duration(*report.longest_shard_s) + " on the fastest core, in the mean of the seeds",
                  "longest shard");
   add_notes(findings, runs_of_sizes(all_sizes(report)));
-  if (!sizes.empty()) findings.add_warning("warm_up", start_warning(report, sizes.back()));
+  if (!sizes.empty()) add_warm_up(report, sizes, findings);
   const ScaleSize largest{report.network, report.network.cells.size() - 1};
   if (const auto shards = largest.mean("shards"); shards && *shards < report.cores && !report.is_asynchronous)
     findings.add_warning(

@@ -6,6 +6,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/sweep_long_runs.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
@@ -47,7 +48,10 @@ class SweepFindings {
     if (ranking_ && ranking_->is_averaged) findings.add(table_of_choices(*ranking_));
     findings.add("measure", FindingRank::basis, judged_.replacement());
     findings.add(ranking_ ? "choice" : "range", FindingRank::answer, verdict);
-    if (ranking_ && ranking_->unfit.empty()) add_doubts(*ranking_, findings);
+    const SweepLongRuns longer = long_runs_of(report_, judged_, ranking_);
+    if (ranking_ && ranking_->unfit.empty()) add_doubts(*ranking_, longer, findings);
+    if (!add_long_runs(findings, longer.cells, kRoundsInFile) && !longer.has_tested_warm_up() && depends_on_start())
+      findings.add_warning("warm_up", kStartWarning);
     add_warnings(findings);
     findings.add(table_of_cells(kMostDetailed, FindingRank::detail), FindingRank::detail);
     return findings;
@@ -225,13 +229,17 @@ class SweepFindings {
     return join_clauses({range, doubt_about(std::vector{*least, *most})}, "; ") += ".";
   }
 
-  void add_doubts(const Ranking& ranking, Findings& findings) const {
+  void add_doubts(const Ranking& ranking, const SweepLongRuns& longer, Findings& findings) const {
     if (!ranking.exceptions.empty())
       findings.add("exception", FindingRank::answer,
                    say("Clearly better than `{}` in the same setting: {}.", ranking.best().name,
                        names_or_count(ranking.exceptions, "cell")));
-    if (!ranking.to_confirm().empty()) {
-      const auto [evidence, what] = confirmation_of(report_, judged_, ranking);
+    if (!longer.winner.empty()) {
+      add_ruling(findings, study::Ruling::transient,
+                 say("Not confirmed: in longer runs, `{}` is better.", longer.winner));
+    } else if (!ranking.to_confirm().empty()) {
+      const auto [on_new_seeds, what] = confirmation_of(report_, judged_, ranking);
+      const study::Ruling evidence = longer.revised(on_new_seeds);
       // A few more seeds do not remove the doubt that the verdict states.
       if (evidence != study::Ruling::confirmed || doubt_about(ranking.ranked).empty())
         add_ruling(findings, evidence, ruling_text(evidence, ranking.seeds, study::Hardware::as_described, what));
@@ -239,11 +247,18 @@ class SweepFindings {
     if (std::ranges::any_of(ranking.ranked, [](const Candidate& one) { return one.failures.lossy > 0; }))
       findings.add("loss", FindingRank::basis,
                    "To rank all options, make `useful_rate` or a time to a `target` the first metric.");
-    const auto values_of = [&](std::uint64_t row) { return std::span{report_.result.records[row].values}; };
+  }
+
+  // Whether the warm-up decides the figure of the best option, or of a cell that the verdict quotes.
+  [[nodiscard]] bool depends_on_start() const {
     const std::string& path = judged_.figure().path;
-    if ((judged_.gains_from_loss() || path == "useful_rate" || path == "useful_flop_rate") &&
-        std::ranges::all_of(ranking.best().rows, study::has_decisive_start, values_of))
-      findings.add_warning("warm_up", kStartWarning);
+    if (!judged_.gains_from_loss() && path != "useful_rate" && path != "useful_flop_rate") return false;
+    const auto values_of = [&](std::uint64_t row) { return std::span{report_.result.records[row].values}; };
+    const auto is_short = [&](const Candidate& one) {
+      return std::ranges::all_of(one.rows, study::has_decisive_start, values_of);
+    };
+    if (ranking_) return is_short(ranking_->best());
+    return std::ranges::any_of(quoted_, [&](std::uint64_t cell) { return is_short(cell_candidate(judged_, cell)); });
   }
 
   void add_warnings(Findings& findings) const {

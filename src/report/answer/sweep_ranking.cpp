@@ -218,7 +218,11 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
   if (stop < metrics.size()) figures.push_back({"stop_when/reached", stop});
   std::vector<config::Axis> choices;
   for (const std::size_t axis : choice_axes(*sweep_)) choices.push_back(sweep_->axes()[axis]);
-  const study::ProblemSize size = choices.empty() ? study::ProblemSize::varies : study::problem_size_of(choices);
+  const bool adds_spares =
+      study::adds_only_miners(study::varied_paths(sweep_->axes())) &&
+      std::ranges::any_of(report.result.records, study::has_counted_quorum, &study::TrialRecord::figures);
+  const study::ProblemSize size =
+      choices.empty() && !adds_spares ? study::ProblemSize::varies : study::problem_size_of(choices);
   for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) compare_work(report, measure);
 }
 

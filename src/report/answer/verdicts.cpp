@@ -116,6 +116,7 @@ Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hard
   using enum study::Ruling;
   if (ruling == untested) return "Not tested on new seeds, so its figures may be too good.";
   if (ruling == no_margin) return say("No margin: {}, {}.", study::kOnSlowerHardware, what);
+  if (ruling == transient) return "Not confirmed: it does not hold in longer runs.";
   if (ruling == by_chance && what.empty()) what = "it may hold only by chance";
   if (ruling == rare_fault) what = "these seeds are too few to rule out a rare loss";
   if (ruling == same_draws) what = "all gave the same value; if your rule draws random numbers, they ignore the seed";

@@ -77,6 +77,7 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
     if (repair->largest_gain)
       advice.back().details.push_back({"largest_gain_after", gain_value(*repair->largest_gain)});
     if (repair->undecided) advice.back().details.push_back({"undecided", config::Value{repair->undecided->text()}});
+    if (repair->long_run) advice.back().details.push_back({"long_run_gain", gain_value(repair->long_run->row)});
     // The metric is that of one run, in which few checks may be drawn.
     if (const double mean = repair->costs_after.extra_work; mean > 0)
       advice.back().details.push_back({"mean_extra_work_after", config::Value{mean}});

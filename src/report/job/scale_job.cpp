@@ -18,6 +18,8 @@
 #include "report/text/result_text.hpp"
 #include "report/text/scale_terminal.hpp"
 #include "study/batch/study_ranks.hpp"
+#include "study/scale/curve_checks.hpp"
+#include "study/scale/limit_trials.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -111,15 +113,30 @@ std::string running_trial(const study::ScaleStudy& study, const std::vector<bool
 }
 
 // These runs are not timed, so several can go at once. A user's functions may share a state, which forbids that.
-void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEstimate>& estimates,
-                 study::Journal& journal, study::StudyOptions trials, const StudyJobOptions& options) {
+study::StudyOptions options_of_search(const study::ScaleStudy& study, study::StudyOptions trials) {
   const bool has_users_code = tasks::runs_users_code(study.base().task) ||
                               experiment::resolved_text(study.base()).find(config::kPythonMark) != std::string::npos;
   if (!has_users_code) trials.order = study::StudyOptions::Order::concurrent;
   trials.keeps_rounds = false;
   trials.threads = study.threads().back();
   trials.memory_limit_bytes = study.base().runtime.memory_limit_bytes;
+  return trials;
+}
 
+// Returns false if it was interrupted.
+bool repeat_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
+                  const StudyJobOptions& options) {
+  const study::SearchObserver show = [&](double /*share*/, std::uint64_t /*nodes*/) {
+    show_progress(options, {.what = "testing the warm-up in longer runs", .share = {}});
+  };
+  const study::Probes::Simulator simulator{journal, trials, show};
+  study::Probes probes{study, journal.records(), &simulator};
+  study::repeat_sizes(study, probes);
+  return probes.missing() == 0;
+}
+
+void seek_advice(const study::ScaleStudy& study, study::Journal& journal, study::StudyOptions trials,
+                 const StudyJobOptions& options) {
   // The number of runs is not known in advance, so no time is promised.
   auto show_next_run = [&options, run = 0U]() mutable {
     const std::string what = fmt::format("searching for advice, run {} (--no-advice omits this)", ++run);
@@ -129,7 +146,7 @@ void seek_advice(const study::ScaleStudy& study, const std::vector<study::CellEs
   show_next_run();
   TrialCallback progress{[&](const study::TrialRecord& /*record*/, double /*share*/) { show_next_run(); }};
   trials.observer = &progress;
-  if (study::run_study(study, estimates, journal, trials))
+  if (study::run_limit_trials(study, journal, trials))
     study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
 }
 
@@ -177,13 +194,14 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   // Threads are compared by their real work, and a figure of the user's may read its results.
   trials.asks_only_times = study_.threads().size() == 1 && !trials.keeps_rounds;
   trials.inputs = &inputs_;
-  const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials);
+  const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials) &&
+                         repeat_curve(study_, session.journal(), options_of_search(study_, trials), options_);
   ScaleJobResult result;
   result.report = make_scale_report(study_, session.journal().records());
   if (options_.found)
     options_.found(with_config_name(std::filesystem::path{config.file}.stem().string(), curve_text(result.report)));
   if (has_curve && result.report.seeks_advice && !result.report.is_in_real_time) {
-    seek_advice(study_, estimates_, session.journal(), trials, options_);
+    seek_advice(study_, session.journal(), options_of_search(study_, trials), options_);
     result.report = make_scale_report(study_, session.journal().records());
     if (options_.found) options_.found(advice_text(result.report));
   }
@@ -191,7 +209,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
 
   write_scale_files(session.directory(), study_, result.report, resolved, session.manifest());
   session.hand_over(result);
-  result.is_complete = result.report.is_complete;
+  result.is_complete = has_curve && result.report.is_complete;
   for (const std::uint64_t nodes : result.report.diverged)
     result.problems.push_back(fmt::format("{}: the digest depends on the number of threads, which is {}",
                                           plural(nodes, "node"), result.report.cause_of_divergence));

@@ -17,6 +17,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
+#include "study/scale/limit_trials.hpp"
 #include "study/scale/probes.hpp"
 #include "tasks/own/own_work_task.hpp"
 
@@ -273,7 +274,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.search = study::found_limits(study, records);
   const bool is_only_grid = study::is_finished_grid(study, records);
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.trial_count(); });
-  report.is_complete = is_only_grid || (records.size() == study.trial_count() && report.search.is_complete());
+  report.is_complete = is_only_grid || (study::has_needed_trials(study, records) && report.search.is_complete());
   report.whole = report.is_complete;
   report.gains = study::gains_without_limits(study, records);
   report.limits = named_gains(report.gains);

@@ -5,7 +5,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "report/answer/designs.hpp"
-#include "report/answer/sweep_ranking.hpp"
+#include "report/answer/sweep_long_runs.hpp"
 #include "report/answer/verdicts.hpp"
 
 #include <algorithm>
@@ -147,6 +147,9 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
                                       {"mean", best.mean(objective.metric).value_or(0)},
                                       {"seeds", std::uint64_t{best.runs.size()}}};
   std::string caveat = designs.caveat;
+  if (const auto* const check = designs.result.check_of(to);
+      check != nullptr && check->ruling == study::Ruling::transient)
+    caveat = join_clauses({caveat, "it does not hold in longer runs"}, "; ").text;
   for (const study::DesignRun& run : best.runs)
     if (caveat.empty()) caveat = shut_out_note(run.notes);
   return advice_of_pair(sweep, {from, to, 0, objective.path, before, after}, best.changes, details, caveat);
@@ -169,11 +172,12 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
   const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Ruling::refuted;
   const bool is_guess =
       std::ranges::any_of(ranking->ranked, [&](const Candidate& one) { return is_guess_against(*ranking, one); });
-  const Clause caveat =
-      join_clauses({ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
-                    chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : "",
-                    is_guess ? "it rests on one seed" : "", doubt_about(ranking->ranked)},
-                   "; ");
+  const Clause caveat = join_clauses(
+      {ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
+       chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : "",
+       is_guess ? "it rests on one seed" : "", doubt_about(ranking->ranked),
+       long_runs_of(report, judged, ranking).winner.empty() ? "" : "another option is better in longer runs"},
+      "; ");
   return advice_of_pair(*report.sweep, *pair, ranking->changes, details, caveat.text);
 }
 

@@ -12,7 +12,7 @@
 #include "experiment/config/stop_condition.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/goal.hpp"
-#include "report/answer/sweep_ranking.hpp"
+#include "report/answer/sweep_long_runs.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/stored_base.hpp"
@@ -269,7 +269,7 @@ void SweepJob::write_base(const StudyDirectory& directory) {
   sweep_.set_base_file((directory.path() / kOwnBase).string());
 }
 
-// Repeats the recommended runs under new seeds. If the sweep has parts, the last one to finish does so.
+// Repeats the recommended runs under new seeds, and for longer. If the sweep has parts, the last one to finish does so.
 // Returns false if it was interrupted.
 bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials) {
   if (!sweep_.sweep_config().new_seeds.value_or(true)) return true;
@@ -287,7 +287,11 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
     if (record.failure.empty()) runs.alias(record.trial, record);
   if (sweep_.sweep_config().has_goal()) {
     (void)designs_of_sweep(report, &runs);
-  } else if (const std::optional<Ranking> ranking = rank_choices(report, JudgedSweep{report})) {
+    return !runs.is_stopped();
+  }
+  const JudgedSweep judged{report};
+  const std::optional<Ranking> ranking = rank_choices(report, judged);
+  if (ranking) {
     std::vector<study::RunRequest> requests;
     std::vector<study::CellEstimate> estimates;
     for (const Candidate* one : ranking->to_confirm())
@@ -299,6 +303,7 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
       }
     runs.prepare(requests, std::move(estimates));
   }
+  (void)long_runs_of(report, judged, ranking, &runs);
   return !runs.is_stopped();
 }
 

@@ -32,6 +32,7 @@ using study::Trial;
 // \param grid has no records yet.
 std::shared_ptr<const SweepReport> report_of_check(SweepReport grid) {
   grid.result.records = study::repeated_trials(*grid.sweep, grid.check_records, grid.result.trials);
+  if (grid.result.records.empty()) return nullptr;
   grid.is_check = true;
   return std::make_shared<const SweepReport>(std::move(grid));
 }

@@ -29,6 +29,14 @@ void write_deviation(PageMembers& members, const game::GainRow& row) {
   members.texts("gaining_members", row.gaining_members);
 }
 
+void write_long_run(PageMembers& members, const std::optional<game::LongRunGain>& gain) {
+  if (!gain) return;
+  members.object("long_run", [&] {
+    members.count("rounds", gain->rounds);
+    write_deviation(members, gain->row);
+  });
+}
+
 void write_coalition(PageMembers& members, const game::CoalitionReport& coalition) {
   members.text("group", coalition.group);
   write_strategy(members, coalition.strategy);
@@ -50,6 +58,7 @@ void write_repair(PageMembers& members, const game::RepairReport& repair) {
     });
   if (!repair.varied.empty()) members.texts("varied", repair.varied);
   if (repair.undecided) members.text("undecided", repair.undecided->text());
+  write_long_run(members, repair.long_run);
   if (repair.failed_run) members.text("outcome", experiment::name_of(repair.failed_run->outcome));
   if (!repair.high) return;
   members.object("set", [&] {
@@ -92,6 +101,7 @@ void write_incentives_members(config::JsonWriter& json, const game::Report& repo
   members.count("seed", report.seed);
   members.flag("interrupted", !report.is_complete);
   members.value("honesty", report.honesty ? name_of(*report.honesty) : config::Value{});
+  write_long_run(members, report.long_run);
   members.number("tolerance", report.tolerance);
   members.number("test_accuracy", report.test_accuracy);
   if (report.honest_run) {

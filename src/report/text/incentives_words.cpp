@@ -216,6 +216,16 @@ std::string cycle_text(const std::vector<game::State>& path) {
   return text;
 }
 
+std::string long_run_gain_text(const game::LongRunGain& gain) {
+  return fmt::format("over {}, {}", plural(gain.rounds, "round"), largest_gain_text(gain.row, {}));
+}
+
+std::string short_lived_repair_text(const game::RepairReport& repair) {
+  return fmt::format("{} stops {} only in a short run: {}; {}", set_arguments(repair.changes()),
+                     repair.against.empty() ? "the gains" : deviation_names(repair.against),
+                     long_run_gain_text(*repair.long_run), costs_text(repair));
+}
+
 std::string partial_repair_text(const game::RepairReport& repair) {
   const std::string names = deviation_names(repair.against);
   if (is_undecided_rule(repair))
@@ -356,6 +366,7 @@ std::string describe_limits(const game::RepairReport& repair, const game::Report
   } else if (changes_rule(repair, "minimum_stake")) {
     text += "It also shuts out any honest miner with less stake. ";
   }
+  if (repair.long_run) text += "It helps only in a short run. ";
   if (changes_rule(repair, "registration_cost"))
     text += "Registration is paid once, so an owner that stays for more rounds may gain again. ";
   if (std::ranges::any_of(report.tried, game::has_most_identities, &GainRow::strategy))
@@ -386,6 +397,7 @@ std::string describe_honesty(const game::Report& report) {
     case game::Honesty::exploitable:
       return "is not the best response: " + largest_gain_text(*most_profitable(report), report.deviations);
     case game::Honesty::best_response:
+      if (report.long_run) return "is best only in a short run: " + long_run_gain_text(*report.long_run);
       return tried == 1 ? fmt::format("is the best response of the two that were tried: {} does not gain",
                                       report.deviations.front().strategy.text())
                         : fmt::format("is the best response: none of the {} deviations that were tried gains", tried);
@@ -467,6 +479,7 @@ std::string describe_end(const game::Report& report) {
 }
 
 std::string describe_repair(const game::RepairReport& repair) {
+  if (repair.long_run) return short_lived_repair_text(repair);
   if (!repair.against.empty()) return partial_repair_text(repair);
   const std::string low = rule_value_text(repair.low), present = rule_value_text(repair.present);
   if (is_undecided_rule(repair)) return undecided_rule_text(repair);
@@ -479,27 +492,6 @@ std::string describe_repair(const game::RepairReport& repair) {
                           : fmt::format("together, these changes are enough: {}", set_arguments(repair.changes()));
   if (repair.failed_run) return fmt::format("{}, but is not advised: {}", enough, failure_text(*repair.failed_run));
   return fmt::format("{}{}; {}{}", enough, reach_text(repair), costs_text(repair), coalition_left_text(repair));
-}
-
-std::vector<const game::RepairReport*> advised_repairs(const game::Report& report) {
-  std::vector<const game::RepairReport*> advised;
-  for (const auto* repairs : {&report.repairs, &report.combined_repairs})
-    for (const game::RepairReport& repair : *repairs)
-      if (repair.price) advised.push_back(&repair);
-  if (advised.empty())
-    for (const game::RepairReport& repair : report.partial_repairs)
-      if (repair.price) advised.push_back(&repair);
-  std::ranges::stable_sort(advised, {}, [](const game::RepairReport* repair) {
-    const game::RuleCosts& costs = repair->costs_after;
-    return std::tuple{-std::ssize(repair->against),
-                      causes_losses(*repair),
-                      repair->shut_out,
-                      smallest_coalition(repair->coalitions) != nullptr,
-                      std::max(costs.pay, repair->costs_before.pay),
-                      costs.extra_work,
-                      -costs.profit};
-  });
-  return advised;
 }
 
 }  // namespace stakemine::report

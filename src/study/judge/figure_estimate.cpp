@@ -22,11 +22,16 @@ constexpr auto kLossFigures = std::to_array<std::string_view>({"lost_share", "de
 
 // Their slash keeps these names apart from those of users' figures.
 constexpr const char *kDrawsFact = "/random_draws", *kRiskFact = "/assignments_at_risk";
-constexpr const char* kSparedFact = "/spared_faults";
+constexpr const char* kQuorumFact = "/quorum_count";
+constexpr const char* kStruckFact = "/struck";  // The pointer of a fault follows it.
 
-std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
-  const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
-  return found == figures.end() ? std::nullopt : std::optional{found->value};
+std::optional<std::uint64_t> unobserved_faults_in(std::span<const experiment::KeyFigure> facts) {
+  constexpr unsigned kLastBit = 63;  // All further faults share it.
+  std::uint64_t bits = 0;
+  unsigned faults = 0;
+  for (const auto& [name, value] : facts)
+    if (name.starts_with(kStruckFact)) bits |= std::uint64_t{value == 0 ? 1U : 0U} << std::min(faults++, kLastBit);
+  return faults > 0 ? bits : old_unobserved_faults(facts);
 }
 
 std::map<std::uint64_t, std::vector<Observation>> by_setting(std::span<const Observation> runs) {
@@ -92,9 +97,9 @@ bool is_far_outside(const FigureEstimate& single, const FigureEstimate& several)
 }  // namespace
 
 bool may_hide_rare_fault(std::span<const RunFacts> runs) {
-  unsigned spared_by_all = ~0U;
-  for (const RunFacts& run : runs) spared_by_all &= run.spared_faults.value_or(0);
-  return spared_by_all != 0 && runs.size() < kSeedsWithoutLoss;
+  std::uint64_t in_all_runs = ~std::uint64_t{0};
+  for (const RunFacts& run : runs) in_all_runs &= run.unobserved_faults.value_or(0);
+  return in_all_runs != 0 && runs.size() < kSeedsWithoutLoss;
 }
 
 Pooling pooling_of(std::string_view path) {
@@ -106,25 +111,35 @@ Pooling pooling_of(std::string_view path) {
 }
 
 std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const experiment::ExperimentConfig& config,
-                                                  const experiment::RunResult& result) {
-  // The question is as slow as writing the config, so it is asked only where an estimate needs the answer.
-  const bool has_chance_faults = experiment::chance_faults_of(config) != 0;
-  if ((trial.repetition > 0 && !config.faults.any() && !has_chance_faults) || !has_random_draws(config)) return {};
-  std::vector<experiment::KeyFigure> facts{{kDrawsFact, 1}};
+                                                  const experiment::RunResult& result,
+                                                  const network::FaultStrikes& strikes) {
+  std::vector<experiment::KeyFigure> facts;
+  if (trial.repetition == 0 && config.protocol.quorum > 1.0) facts.push_back({kQuorumFact, *config.protocol.quorum});
+  const std::vector<experiment::ChanceFault> faults = experiment::chance_faults_of(config, strikes);
+  // has_random_draws() is as slow as writing the config, so it is called only if an estimate needs the answer.
+  if ((trial.repetition > 0 && !config.faults.any() && faults.empty()) || !has_random_draws(config)) return facts;
+  facts.push_back({kDrawsFact, 1});
   if (config.faults.any()) facts.push_back({kRiskFact, result.totals["participants"].sum.value()});
-  if (has_chance_faults)
-    facts.push_back({kSparedFact, static_cast<double>(experiment::spared_faults_of(config, result))});
+  for (const auto& [pointer, has_struck] : faults) facts.push_back({kStruckFact + pointer, has_struck ? 1.0 : 0.0});
   return facts;
+}
+
+std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
+  const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
+  return found == figures.end() ? std::nullopt : std::optional{found->value};
+}
+
+bool has_counted_quorum(std::span<const experiment::KeyFigure> stored_facts) {
+  return named_value(stored_facts, kQuorumFact).has_value();
 }
 
 RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures, std::span<const std::optional<double>> values,
                   std::span<const experiment::KeyFigure> stored_facts) {
   const std::optional<double> round_s = named_value(key_figures, "round_s");
-  const std::optional<double> spared = named_value(stored_facts, kSparedFact);
   return {.time_s = round_s ? *round_s * work_in(values).value_or(RunWork{.rounds = 1}).rounds : 1,
           .assignments_at_risk = named_value(stored_facts, kRiskFact).value_or(0),
           .has_random_draws = named_value(stored_facts, kDrawsFact).has_value(),
-          .spared_faults = spared ? static_cast<unsigned>(std::lround(*spared)) : old_spared_faults(stored_facts)};
+          .unobserved_faults = unobserved_faults_in(stored_facts)};
 }
 
 double pooled_value(Pooling pooling, std::span<const Observation> runs) {
@@ -184,7 +199,7 @@ FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Obser
     of_seeds[runs[i].seed].push_back(values[i]);
     at_risk += runs[i].run.assignments_at_risk;
     found.has_random_draws = found.has_random_draws || runs[i].run.has_random_draws;
-    found.has_chance_faults = found.has_chance_faults || runs[i].run.spared_faults;
+    found.has_chance_faults = found.has_chance_faults || runs[i].run.unobserved_faults;
     of_settings[runs[i].setting].push_back(runs[i].run);
   }
   std::vector<double> sample;  // Only the seeds are a sample, and the settings are not.

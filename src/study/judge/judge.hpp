@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The best of many candidates looks better than it is. This judge decides for `scale`, both kinds of plan and a
-/// sweep's goal whether a candidate holds. docs/internals/searches.md explains its rules.
+/// The best of many candidates looks better than it is, because the search has also selected its luck. The judge
+/// therefore tests the answers of `scale`, of plans and of a sweep's goal on seeds that the search has not used.
+/// docs/internals/searches.md explains its rules.
 #pragma once
 
 #include "stakemine/study/plan.hpp"
@@ -12,7 +13,10 @@
 
 namespace stakemine::study {
 
+/// A candidate gets more new seeds than this only if a rare fault is in question.
 inline constexpr std::uint64_t kMostNewSeeds = 20;
+/// The budget for the test of one candidate. It counts work instead of real time, which must not decide a result.
+inline constexpr double kMostAssignments = 3.2e6;
 
 /// Consecutive repetitions. The study's first seed is repetition 0.
 struct SeedRange {
@@ -21,62 +25,77 @@ struct SeedRange {
   [[nodiscard]] std::uint64_t end() const { return first + count; }
 };
 
-/// Judges the mean and its 95 % interval alone. A single seed decides alone.
-/// \param margins [seeds] by how much a claim holds; negative where it fails, and not finite for a run without a
-/// result.
+/// Judges only by the mean and its 95 % interval. One seed has no interval, so its value decides.
+/// \param margins [seeds] by how much a constraint holds. A margin is negative if the run violates the constraint, and
+/// not finite if the run has no result.
 [[nodiscard]] Ruling ruling_on(std::span<const double> margins);
 
-/// One condition under some seeds.
-struct Claim {
+/// Says how well the runs of a candidate meet one condition.
+struct Constraint {
   bool holds = false;             ///< in the mean
-  double room = 0;                ///< the mean margin; only its order matters if there are no `margins`
+  double slack = 0;               ///< the mean margin; without `margins`, any number that grows with the safety
   std::vector<double> margins{};  ///< as for ruling_on(); empty if only the mean counts
 
   /// \param runs at least one.
-  [[nodiscard]] static Claim of(const config::Condition& condition, std::span<const Observation> runs);
+  [[nodiscard]] static Constraint of(const config::Condition& condition, std::span<const Observation> runs);
   [[nodiscard]] Ruling ruling() const;
+  /// Whether the margin differs between the seeds.
   [[nodiscard]] bool varies() const;
   /// Whether it holds in the mean, or somewhere in the 95 % interval.
   [[nodiscard]] bool may_hold() const;
 };
-/// Stands for a condition whose figure a run lacks.
-inline const Claim kClaimWithoutResult{.room = -std::numeric_limits<double>::infinity()};
 
-/// A candidate under some seeds. All samples of a study have the same number of claims.
+/// Stands for a condition whose figure is missing in a run.
+inline const Constraint kConstraintWithoutResult{.slack = -std::numeric_limits<double>::infinity()};
+
+/// The results of one candidate under some seeds. All samples of a study have the same number of constraints.
 struct Sample {
-  std::vector<Claim> claims{};
+  std::vector<Constraint> constraints{};
   std::vector<RunFacts> runs{};
-  std::uint64_t fewest_seeds = 0;  ///< if the study has a doubt of its own
+  std::uint64_t fewest_seeds = 0;  ///< lets a study demand more seeds than the judge would
 
-  [[nodiscard]] bool may_hold() const { return std::ranges::all_of(claims, &Claim::may_hold); }
+  [[nodiscard]] bool may_hold() const { return std::ranges::all_of(constraints, &Constraint::may_hold); }
 };
-/// The worst ruling on its claims.
+
+/// Returns the worst ruling on its constraints.
 [[nodiscard]] Ruling ruling_on(const Sample& sample);
 
+/// The properties of a candidate that decide how it is tested.
 struct JudgeRules {
-  bool has_draws = true;  ///< if not, the means decide
-  bool has_rare_faults = false, has_own_rule = false;
-  bool tests_margin = false;  ///< whether the candidate sets a time limit, and its network can be slowed down
+  bool is_stochastic = true;     ///< whether the seed matters; if not, the means decide
+  bool has_rare_faults = false;  ///< whether faults or stragglers strike by chance
+  bool has_own_rule = false;     ///< as study::has_own_rule()
+  bool tests_margin = false;     ///< whether the candidate sets a time limit, and its network can be slowed down
   std::uint64_t most_seeds = kMostNewSeeds;
   bool is_at_boundary = true;  ///< whether a search has pushed it to a limit, so that one more bad run may refute it
-  bool is_current = true;      ///< false for a journal from before 0.10.0 (old_formats.hpp)
 
-  /// \param changes those that make the candidate. \param shards assigned in a run.
+  /// \param changes turn the base config into the candidate. \param shards assigned in a run.
   [[nodiscard]] static JudgeRules of(const experiment::ExperimentConfig& config,
                                      std::span<const config::Override> changes, double shards);
 };
 
-/// A study's present candidate.
-class Candidacy {
+/// What the runs so far have shown.
+struct SeedEvidence {
+  bool has_unobserved_fault = false;  ///< a fault has struck none of the new seeds, and has caused no miss nearby
+  bool has_varied = false;            ///< the figure of a condition has differed between seeds
+};
+
+/// The number of new seeds that a confirmation needs; searches.md has the same table. It exceeds the budget only for an
+/// unobserved fault.
+[[nodiscard]] std::uint64_t fewest_new_seeds(const JudgeRules& rules, SeedEvidence evidence);
+
+/// Gives the judge one candidate at a time: first the answer of a study, and then ever safer ones.
+class CandidateSource {
  public:
-  virtual ~Candidacy() = default;
+  virtual ~CandidateSource() = default;
+
   [[nodiscard]] virtual JudgeRules rules() = 0;
-  /// Absent if a run is missing.
+  /// Runs the present candidate. Absent if a run is missing.
   [[nodiscard]] virtual std::optional<Sample> measure(SeedRange seeds, Hardware hardware) = 0;
-  /// Gets the ruling on the latest samples. More seeds may revise it.
+  /// Receives the ruling on the present candidate. A later call with more seeds may revise it.
   virtual void record(Ruling ruling) = 0;
   /// Replaces the candidate by a safer one. Returns false, and keeps it, if there is none.
-  virtual bool retreat() = 0;
+  virtual bool fall_back() = 0;
 };
 
 /// The candidate to use: the last one whose means held, because each is safer than the one before. May be null.
@@ -88,18 +107,20 @@ template <class Tested>
   return best;
 }
 
+/// A *miss* is a run that violates a constraint, although another seed of the same candidate meets it. The judge
+/// remembers the worst miss of each constraint, because it shows how much one unlucky run can cost.
 class Judge {
  public:
   /// Notes which figures vary by seed.
   void learn_spread(const Sample& sample);
-  /// Also notes the misses that chance has caused. The sample must be about as safe as the candidates.
+  /// Also notes the misses. The sample must be about as safe as the candidates.
   void learn_misses(const Sample& sample);
-  /// As learn_misses(), but its misses replace the known ones.
+  /// As learn_misses(), but the misses of this sample replace the known ones.
   void prefer_misses(const Sample& sample);
 
-  /// Tests the candidate on `seeds`, and doubles them while it is in doubt. If it fails, a safer one gets the next
-  /// seeds. \return false if a run is missing.
-  [[nodiscard]] bool decide(Candidacy& candidacy, SeedRange seeds);
+  /// Tests the candidate on `seeds`, and doubles them while the result is inconclusive. If the candidate fails, a safer
+  /// one gets the next seeds. \return false if a run is missing.
+  [[nodiscard]] bool decide(CandidateSource& source, SeedRange seeds);
 
  private:
   struct Spread {
@@ -107,14 +128,14 @@ class Judge {
     std::optional<double> worst_miss;
   };
 
-  [[nodiscard]] Ruling test(Candidacy& candidacy, SeedRange seeds);
+  [[nodiscard]] Ruling test(CandidateSource& source, SeedRange seeds);
   [[nodiscard]] Ruling weigh() const;
-  [[nodiscard]] Ruling with_bad_run(const Claim& claim, const Spread& spread) const;
-  [[nodiscard]] bool is_hopeless(const Claim& claim) const;
+  [[nodiscard]] Ruling with_bad_run(const Constraint& constraint, const Spread& spread) const;
+  [[nodiscard]] bool is_hopeless(const Constraint& constraint) const;
 
   JudgeRules rules_;
-  Sample sample_;                // the latest
-  std::vector<Spread> spreads_;  // [claims]
+  Sample sample_;                // of the latest test
+  std::vector<Spread> spreads_;  // [constraints]
   bool has_miss_by_fault_ = false;
 };
 

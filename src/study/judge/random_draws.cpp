@@ -2,9 +2,12 @@
 #include "study/judge/random_draws.hpp"
 
 #include "stakemine/config/json_writer.hpp"
+#include "stakemine/config/python_name.hpp"
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/network/star.hpp"
 #include "stakemine/stake/weighting.hpp"
+
+#include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
 #include <array>
@@ -28,6 +31,7 @@ class RandomMemberFinder final : public config::JsonWriter {
   explicit RandomMemberFinder(std::string_view allocation_rule) : allocation_rule_(allocation_rule) {}
   [[nodiscard]] bool has_found() const { return has_found_; }
   [[nodiscard]] bool has_own_rule() const { return has_own_rule_; }
+  [[nodiscard]] bool has_python() const { return has_python_; }
 
   void choice(const config::ChosenMember& chosen) override {
     if (chosen.family != &tasks::Task::family() && !chosen.member->is_built_in) has_own_rule_ = true;
@@ -37,6 +41,7 @@ class RandomMemberFinder final : public config::JsonWriter {
     is_at_scatter_ = name == "sigma";
   }
   void string(std::string_view name) override {
+    if (name.ends_with(config::kPythonMark)) has_python_ = true;
     if (is_at_type_ && name != allocation_rule_ && std::ranges::count(kMembersWithoutDraws, name) == 0)
       has_found_ = true;
   }
@@ -52,7 +57,7 @@ class RandomMemberFinder final : public config::JsonWriter {
 
  private:
   std::string_view allocation_rule_;
-  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false, has_own_rule_ = false;
+  bool is_at_type_ = false, is_at_scatter_ = false, has_found_ = false, has_own_rule_ = false, has_python_ = false;
 };
 
 bool draws_faults(const network::FaultsConfig& faults) {
@@ -108,6 +113,12 @@ bool has_own_rule(const experiment::ExperimentConfig& config) {
   RandomMemberFinder members{""};
   experiment::write_config(config, members);
   return members.has_own_rule();
+}
+
+bool has_users_code(const experiment::ExperimentConfig& config) {
+  RandomMemberFinder members{""};
+  experiment::write_config(config, members);
+  return members.has_own_rule() || members.has_python() || tasks::runs_users_code(config.task);
 }
 
 bool has_random_draws(const experiment::ExperimentConfig& config) {

@@ -14,5 +14,7 @@ namespace stakemine::study {
 [[nodiscard]] bool has_random_draws(const experiment::ExperimentConfig& config);
 /// Whether it names a user's member of a family, other than a task. Such code may draw numbers that ignore the seed.
 [[nodiscard]] bool has_own_rule(const experiment::ExperimentConfig& config);
+/// Whether a run calls any code of the user's: a rule, a task, a workload or a model.
+[[nodiscard]] bool has_users_code(const experiment::ExperimentConfig& config);
 
 }  // namespace stakemine::study

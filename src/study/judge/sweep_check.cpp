@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/sweep_check.hpp"
 
+#include "study/judge/long_run.hpp"
+
 #include <algorithm>
 
 namespace stakemine::study {
@@ -45,6 +47,7 @@ std::vector<TrialRecord> repeated_trials(const Sweep& sweep, std::span<const Tri
   for (Trial& trial : trials) trial.seed += shift;
   std::vector<TrialRecord> repeated;
   for (const TrialRecord& record : records) {
+    if ((record.trial & kLongRunBit) != 0) continue;
     const std::uint64_t number = record.trial - kFirstCheckTrial, block = number / sweep.trial_count();
     if (block % kKindsOfHardware != 0 || (block > 0 && !sweep.sweep_config().has_goal())) continue;
     repeated.emplace_back(record).trial = block == 0 ? number : trials.size();

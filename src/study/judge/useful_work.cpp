@@ -184,12 +184,25 @@ double WorkMeasure::of(const RunWork& work) const {
   return basis == Basis::run ? of_run : of_run / std::max(1.0, work.rounds);
 }
 
-ProblemSize problem_size_of(std::span<const config::Axis> axes) {
+std::vector<std::vector<std::string>> varied_paths(std::span<const config::Axis> axes) {
   std::vector<std::vector<std::string>> paths;
   for (const config::Axis& axis : axes)
     for (const config::Override& change : axis.points.front().changes)
       if (axis.points.size() > 1) paths.push_back(change.path);
-  return problem_size_of(paths);
+  return paths;
+}
+
+bool varies_rounds(std::span<const config::Axis> axes) {
+  return std::ranges::count(varied_paths(axes), std::vector<std::string>{"rounds"}) > 0;
+}
+
+bool adds_only_miners(std::span<const std::vector<std::string>> paths) {
+  const auto is_of_task = [](const std::vector<std::string>& path) { return !path.empty() && path[0] == "task"; };
+  return std::ranges::any_of(paths, changes_number_of_miners) && std::ranges::none_of(paths, is_of_task);
+}
+
+ProblemSize problem_size_of(std::span<const config::Axis> axes) {
+  return problem_size_of(varied_paths(axes));
 }
 
 ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths) {

@@ -82,6 +82,14 @@ enum class ProblemSize : std::uint8_t {
 /// The same for configs that differ in the fields with these paths.
 [[nodiscard]] ProblemSize problem_size_of(std::span<const std::vector<std::string>> paths);
 
+/// Whether the fields with these paths change the number of miners, and nothing of the task. If the quorum is a count,
+/// further miners are then only spares, and the problem size is fixed.
+[[nodiscard]] bool adds_only_miners(std::span<const std::vector<std::string>> paths);
+/// The paths of the fields that differ between the cells.
+[[nodiscard]] std::vector<std::vector<std::string>> varied_paths(std::span<const config::Axis> axes);
+/// Whether the cells differ in their rounds. The user then studies the length of a run, and needs no longer one.
+[[nodiscard]] bool varies_rounds(std::span<const config::Axis> axes);
+
 /// The figure in flop that stands for an objective which counts useful shards, if an axis may change the work of a
 /// shard. Otherwise it is empty. A search must know that before its first run.
 [[nodiscard]] std::string_view objective_in_flop(const Sweep& sweep);

@@ -1,22 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/plan/design_check.hpp"
 
+#include "study/old_formats.hpp"
+#include "study/scale/probes.hpp"
+
 #include <algorithm>
 #include <array>
 
 namespace stakemine::study {
 namespace {
 
-class DesignCandidacy final : public Candidacy {
+class DesignSource final : public CandidateSource {
  public:
-  DesignCandidacy(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result)
+  DesignSource(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result)
       : goal_(goal), seeds_(seeds), tools_(tools), result_(result) {}
 
   bool run() && {
     admit(*result_.chosen);
-    const bool is_complete = judge_.decide(*this, seeds_);
+    const bool is_complete =
+        tools_.old_rules ? decide_as_old_judge(judge_, *this, seeds_) : judge_.decide(*this, seeds_);
     if (present().design.runs.empty()) result_.checks.pop_back();
-    if (const DesignCheck* const best = best_tested(result_.checks)) result_.chosen = best->index;
+    if (const DesignCheck* const best = best_tested(result_.checks)) {
+      result_.chosen = best->index;
+      repeat(result_.checks[static_cast<std::size_t>(best - result_.checks.data())]);
+    }
     return is_complete && !lacks_runs_;
   }
 
@@ -39,15 +46,34 @@ class DesignCandidacy final : public Candidacy {
     return sample_of(goal_, fresh);
   }
 
+  // The design stays the answer if it fails in longer runs, because the user may mean a short job.
+  void repeat(DesignCheck& check) {
+    if (tools_.long_runs == nullptr) return;
+    LongRunSubject subject{.name = text_of_changes(check.design.changes),
+                           .config = [&] { return tools_.config(check.index); },
+                           .first_trial = {.seed = check.design.runs.front().seed},
+                           .figures = {{goal_.objective.path, goal_.objective.metric}}};
+    for (const DesignRun& run : check.design.runs) {
+      if (run.seed != subject.first_trial.seed + subject.short_runs.size()) break;  // An axis of seeds leaves gaps.
+      subject.short_runs.push_back({0, run.failure, "", run.values, {}, run.key_figures, {}, run.figures});
+    }
+    for (const Requirement& one : goal_.requirements)
+      if (!one.is_implied) subject.figures.push_back({one.figure.path, one.figure.metric, one.condition});
+    check.long_run = repeat_for_longer(std::move(subject), *tools_.long_runs);
+    if (check.long_run == nullptr) return;
+    check.ruling = check.long_run->revised(check.ruling);
+    lacks_runs_ = lacks_runs_ || check.long_run->lacks_runs;
+  }
+
   // Some designs would pass by luck although they are no safer than the failed one. The study's own seeds can tell
   // that, unless a rare fault or a time limit is the cause.
   [[nodiscard]] bool may_be_safer(const Sample& next) const {
     const Sample fresh = sample_of(goal_, present().design), own = sample_of(goal_, result_.designs[present().index]);
-    if (own.runs.front().spared_faults || !present().slower.runs.empty()) return true;
-    for (std::size_t i = 0; i < own.claims.size(); ++i) {
-      const bool is_in_doubt = fresh.claims[i].ruling() != Ruling::confirmed && fresh.claims[i].varies();
-      const bool tells = own.claims[i].varies() || own.runs.size() == 1;
-      if (is_in_doubt && tells && next.claims[i].room <= own.claims[i].room) return false;
+    if (own.runs.front().unobserved_faults || !present().slower.runs.empty()) return true;
+    for (std::size_t i = 0; i < own.constraints.size(); ++i) {
+      const bool is_in_doubt = fresh.constraints[i].ruling() != Ruling::confirmed && fresh.constraints[i].varies();
+      const bool tells = own.constraints[i].varies() || own.runs.size() == 1;
+      if (is_in_doubt && tells && next.constraints[i].slack <= own.constraints[i].slack) return false;
     }
     return true;
   }
@@ -68,7 +94,7 @@ class DesignCandidacy final : public Candidacy {
     return true;
   }
 
-  bool retreat() override {
+  bool fall_back() override {
     constexpr std::size_t kMostChecks = 8, kMostOldChecks = 5;
     if (tools_.old_rules && (present().ruling != Ruling::refuted || !criteria_of(goal_, present().design)))
       return false;
@@ -97,21 +123,21 @@ const DesignCheck* SearchResult::check_of(std::optional<std::size_t> index) cons
 }
 
 Sample sample_of(const Goal& goal, const Design& design) {
-  Sample sample{std::vector(goal.requirements.size() + 1, kClaimWithoutResult)};
+  Sample sample{std::vector(goal.requirements.size() + 1, kConstraintWithoutResult)};
   for (const DesignRun& run : design.runs) sample.runs.push_back(facts_of(run));
   const std::optional<Criteria> criteria = criteria_of(goal, design);
-  sample.claims.back().holds = criteria.has_value();
+  sample.constraints.back().holds = criteria.has_value();
   for (std::size_t i = 0; criteria && i < goal.requirements.size(); ++i) {
     const Requirement& one = goal.requirements[i];
     const double mean = (*criteria)[i + 1];
-    sample.claims[i] = one.is_implied ? Claim{one.holds(mean), one.is_upper_limit() ? -mean : mean}
-                                      : Claim::of(one.condition, design.observations(one.figure.metric));
+    sample.constraints[i] = one.is_implied ? Constraint{one.holds(mean), one.is_upper_limit() ? -mean : mean}
+                                           : Constraint::of(one.condition, design.observations(one.figure.metric));
   }
   return sample;
 }
 
 bool check_designs(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result) {
-  return DesignCandidacy{goal, seeds, tools, result}.run();
+  return DesignSource{goal, seeds, tools, result}.run();
 }
 
 }  // namespace stakemine::study

@@ -2,7 +2,7 @@
 /// Brings the best design of a sweep file before the judge, and then the next best ones until one holds.
 #pragma once
 
-#include "study/judge/judge.hpp"
+#include "study/judge/long_run.hpp"
 #include "study/plan/goal.hpp"
 
 namespace stakemine::study {
@@ -12,6 +12,7 @@ struct DesignCheck {
   std::size_t index = 0;                     ///< among the designs of the study
   Design design{}, slower{}, long_limits{};  ///< on each kind of Hardware; without runs if it was not needed
   Ruling ruling = Ruling::untested;
+  std::shared_ptr<const LongRun> long_run{};  ///< only of the chosen design; may be null
 };
 
 struct SearchResult {
@@ -34,9 +35,10 @@ struct DesignTools {
   /// May add designs, and name one that avoids the failure of this check.
   std::function<std::optional<std::size_t>(const DesignCheck&)> propose{};
   std::optional<JudgeRules> old_rules{};
+  SearchRuns* long_runs = nullptr;  ///< makes the longer runs; null: there are none
 };
 
-/// Has a claim for each requirement, and then the one that the design has a result.
+/// Has a constraint for each requirement, and then the one that the design has a result.
 [[nodiscard]] Sample sample_of(const Goal& goal, const Design& design);
 
 /// Adds the checks, and makes the design to use the chosen one. \param seeds the first new ones; all earlier ones are

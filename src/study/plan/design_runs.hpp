@@ -34,6 +34,7 @@ class DesignRuns {
 
   /// Appends the runs to their designs. Returns false if some are missing; the others are appended all the same.
   [[nodiscard]] bool fill(std::span<const WantedRuns> wanted);
+  [[nodiscard]] SearchRuns& search_runs() { return runs_; }
 
  private:
   const Sweep* sweep_;

@@ -175,7 +175,11 @@ class PlanSearch {
     result_.implies_stop = std::ranges::count(figures, "stop_when/reached", &JudgedFigure::path) == 0 &&
                            std::ranges::any_of(result_.attempts, has_stop);
     if (result_.implies_stop) figures.push_back({"stop_when/reached"});
-    for (const WorkMeasure& measure : implied_measures(figures, ProblemSize::varies)) {
+    const auto has_quorum = [](const PlanAttempt& one) { return has_counted_quorum(one.runs.front().facts); };
+    const bool adds_spares = adds_only_miners(std::array{config::pointer_tokens(plan_.pointer)}) &&
+                             std::ranges::any_of(result_.attempts, has_quorum);
+    for (const WorkMeasure& measure :
+         implied_measures(figures, adds_spares ? ProblemSize::fixed : ProblemSize::varies)) {
       double& most = most_work_.emplace_back(measure, 0).second;
       for (const PlanAttempt& one : result_.attempts)
         if (one.mean) most = std::max(most, further_figures_of(one).mean_work(measure));
@@ -209,7 +213,7 @@ class PlanSearch {
 
   // The values of the check. The first is the next of the nine values that fails, or else the end of the range. Each
   // further one is half as far from the answer. For a time limit, they approach the limit with its margin instead.
-  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const JudgeRules& rules) const {
+  [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const StoredRules& rules) const {
     constexpr std::size_t kMostValues = 7, kMostWithSteps = 16;
     constexpr double kLargestStep = 3;
     const auto is_beyond = [&](double number, double other) {
@@ -219,7 +223,7 @@ class PlanSearch {
     for (const PlanAttempt& one : std::span{result_.attempts}.first(first_values(plan_).size())) {
       if (!is_beyond(one.number, answer.number)) continue;
       values = {one.value};
-      if (!one.meets && !(rules.has_rare_faults && rules.is_current)) break;  // One fault may have caused the miss.
+      if (!one.meets && !(rules.has_rare_faults && !rules.has_old_judge)) break;  // One fault may have caused the miss.
     }
     if (!values.empty() && rules.tests_margin) {
       const double limit_s = with_margin(plan_.goal, answer.number);
@@ -254,21 +258,39 @@ class PlanSearch {
       record.values = values_to_store(JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards));
       runs_.store(record, {});
     }
-    const JudgeRules rules = stored_rules(plan_, runs_.find(number));
+    const StoredRules rules = stored_rules(plan_, runs_.find(number));
     const auto measure_on = [this](const config::Value& value, SeedRange seeds, Hardware hardware) {
       return measure(value, seeds, {}, hardware);
     };
     const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) {
       return next_middles(plan_, nearer.value, further.value, (misses_of(further) & ~misses_of(nearer)) != 0 ? 1 : 0);
     };
+    const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts);
+    const auto repeat = [&](const config::Value& value, SeedRange seeds) {
+      return may_repeat ? long_run_of(value, seeds) : nullptr;
+    };
     // A plan from before 0.9.0 may have ended without a check, or after the first one.
-    if (check_answer(plan_, rules, {measure_on, conditions_, values_to_check(answer, rules), between}, result_) ||
+    if (check_answer(plan_, rules, {measure_on, conditions_, values_to_check(answer, rules), between, repeat},
+                     result_) ||
         !rules.is_at_boundary) {
       result_.wanted.clear();
       result_.early_runs.clear();
     } else {
       result_.outcome = PlanOutcome::unfinished;
     }
+  }
+
+  std::shared_ptr<const LongRun> long_run_of(const config::Value& value, SeedRange seeds) {
+    const RunRequest request = plan_request(plan_, subject_, value, seeds);
+    if (!runs_.prepare({&request, 1})) return std::make_shared<const LongRun>(LongRun{.lacks_runs = true});
+    LongRunSubject repeated{config::to_json(value), request.config, request.runs.front().trial};
+    for (const RunRequest::Run& run : request.runs) repeated.short_runs.push_back(*runs_.find(run.number));
+    for (std::size_t i = 0; i < conditions_.size(); ++i)
+      repeated.figures.push_back({conditions_[i].figure, i == 0 ? 0 : kPlanValues + i - 1, conditions_[i]});
+    // Under a deadline, a round stays short however much work it loses.
+    if (std::ranges::any_of(conditions_, has_steady_state, &config::Condition::figure))
+      repeated.figures.push_back({"lost_share", kPlanLostShare});
+    return repeat_for_longer(std::move(repeated), runs_);
   }
 
   // Adds the attempt with this value. Returns false if a run is missing.

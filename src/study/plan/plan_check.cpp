@@ -13,9 +13,9 @@
 namespace stakemine::study {
 namespace {
 
-class ValueCandidacy final : public Candidacy {
+class ValueSource final : public CandidateSource {
  public:
-  ValueCandidacy(const JudgeRules& rules, CheckTools tools, PlanResult& result)
+  ValueSource(const StoredRules& rules, CheckTools tools, PlanResult& result)
       : rules_(rules), tools_(std::move(tools)), result_(&result) {}
 
   bool run(const PlanConfig& plan) && {
@@ -26,12 +26,15 @@ class ValueCandidacy final : public Candidacy {
       is_near ? judge_.learn_misses(sample_of(tools_.conditions, one))
               : judge_.learn_spread(sample_of(tools_.conditions, one));
     }
-    if (std::ranges::any_of(sample_of(tools_.conditions, answer()).claims, &Claim::varies)) rules_.has_draws = true;
-    const bool is_complete = judge_.decide(*this, rules_.has_draws ? SeedRange{plan.seeds, plan.seeds} : SeedRange{});
+    if (std::ranges::any_of(sample_of(tools_.conditions, answer()).constraints, &Constraint::varies))
+      rules_.is_stochastic = true;
+    const SeedRange seeds = rules_.is_stochastic ? SeedRange{plan.seeds, plan.seeds} : SeedRange{};
+    const bool is_complete =
+        rules_.has_old_judge ? decide_as_old_judge(judge_, *this, seeds) : judge_.decide(*this, seeds) && repeat_best();
     result_->ruling = tests_.front().ruling;
     result_->is_confirmed = result_->ruling == Ruling::confirmed;
     result_->slower = tests_.front().slower;
-    if (rules_.has_draws) result_->check = tests_.front().described;
+    if (rules_.is_stochastic) result_->check = tests_.front().described;
     const Test* const best = best_tested(tests_);
     if (best == nullptr || result_->is_confirmed) return is_complete;
     const bool is_other = best != tests_.data();
@@ -46,23 +49,36 @@ class ValueCandidacy final : public Candidacy {
   struct Test {
     std::optional<PlanAttempt> described, slower;
     Ruling ruling = Ruling::untested;
+    SeedRange seeds{};
 
     [[nodiscard]] const PlanAttempt& judged() const { return slower ? *slower : *described; }
   };
 
   [[nodiscard]] const PlanAttempt& answer() const { return *result_->meets; }
-  JudgeRules rules() override { return rules_; }
+  JudgeRules rules() override { return static_cast<const JudgeRules&>(rules_); }
   void record(Ruling ruling) override { tests_.back().ruling = ruling; }
 
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
     const std::optional<PlanAttempt> made = tools_.measure(tools_.values.back(), seeds, hardware);
     if (!made) return std::nullopt;
+    tests_.back().seeds = seeds;
     if (hardware == Hardware::as_described) tests_.back().described = made;
     if (hardware == Hardware::slower) tests_.back().slower = made;
     return sample_of(tools_.conditions, *made);
   }
 
-  bool retreat() override {
+  // A value that fails in longer runs is not replaced, because the user may mean a short job. Returns false if a run
+  // is missing.
+  bool repeat_best() {
+    const Test* const best = best_tested(tests_);
+    if (best == nullptr) return true;
+    result_->long_run = tools_.repeat(best->judged().value, rules_.is_stochastic ? best->seeds : SeedRange{});
+    if (result_->long_run == nullptr) return true;
+    tests_[static_cast<std::size_t>(best - tests_.data())].ruling = result_->long_run->revised(best->ruling);
+    return !result_->long_run->lacks_runs;
+  }
+
+  bool fall_back() override {
     if (tools_.values.size() == 1 && !step_back()) return false;
     tools_.values.pop_back();
     tests_.emplace_back();
@@ -86,7 +102,7 @@ class ValueCandidacy final : public Candidacy {
     return false;
   }
 
-  JudgeRules rules_;
+  StoredRules rules_;
   CheckTools tools_;
   PlanResult* result_;
   Judge judge_;
@@ -99,9 +115,9 @@ class ValueCandidacy final : public Candidacy {
 Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt) {
   Sample sample;
   for (std::size_t i = 0; i < conditions.size(); ++i)
-    sample.claims.push_back(mean_of(attempt, i) ? Claim::of(conditions[i], observations_of(attempt, i))
-                                                : kClaimWithoutResult);
-  sample.claims.push_back({!attempt.loses_too_much && !attempt.misses_stop, -attempt.lost_share()});
+    sample.constraints.push_back(mean_of(attempt, i) ? Constraint::of(conditions[i], observations_of(attempt, i))
+                                                     : kConstraintWithoutResult);
+  sample.constraints.push_back({!attempt.loses_too_much && !attempt.misses_stop, -attempt.lost_share()});
   for (const PlanRun& run : attempt.runs)
     sample.runs.push_back(facts_in(run.key_figures, run.further_figures, run.facts));
   return sample;
@@ -117,8 +133,8 @@ double with_margin(PlanGoal goal, double limit_s) {
   return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
 }
 
-bool check_answer(const PlanConfig& plan, const JudgeRules& rules, CheckTools tools, PlanResult& result) {
-  return ValueCandidacy{rules, std::move(tools), result}.run(plan);
+bool check_answer(const PlanConfig& plan, const StoredRules& rules, CheckTools tools, PlanResult& result) {
+  return ValueSource{rules, std::move(tools), result}.run(plan);
 }
 
 }  // namespace stakemine::study

@@ -2,7 +2,8 @@
 /// Brings the answer of a plan of one field before the judge, and then ever safer values until one holds.
 #pragma once
 
-#include "study/judge/judge.hpp"
+#include "study/judge/long_run.hpp"
+#include "study/old_formats.hpp"
 
 namespace stakemine::study {
 
@@ -15,9 +16,11 @@ struct CheckTools {
   std::vector<config::Value> values;
   /// A value between two that did not pass. Empty unless the further one misses a condition that the nearer one meets.
   std::function<std::vector<config::Value>(const PlanAttempt& nearer, const PlanAttempt& further)> between;
+  /// Repeats a value for longer, beside its runs under these seeds. May return null.
+  std::function<std::shared_ptr<const LongRun>(const config::Value&, SeedRange)> repeat;
 };
 
-/// Has a claim for each condition, and then one for the implied conditions.
+/// Has a constraint for each condition, and then one for the implied conditions.
 [[nodiscard]] Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt);
 
 /// The nearest number with so many significant digits.
@@ -26,6 +29,6 @@ struct CheckTools {
 [[nodiscard]] double with_margin(PlanGoal goal, double limit_s);
 
 /// Completes a result that has an answer. \return false if a run is missing.
-[[nodiscard]] bool check_answer(const PlanConfig& plan, const JudgeRules& rules, CheckTools tools, PlanResult& result);
+[[nodiscard]] bool check_answer(const PlanConfig& plan, const StoredRules& rules, CheckTools tools, PlanResult& result);
 
 }  // namespace stakemine::study

@@ -251,7 +251,7 @@ class SizingSearch {
         if (space_.axes()[axis].is_range()) slide(goal, axis, direction);
   }
 
-  // A move along one range can make room on another. Further passes would only creep along a limit.
+  // A move along one range can make slack on another. Further passes would only creep along a limit.
   void polish(const Goal& goal) {
     constexpr int kMostPasses = 2;
     for (int pass = 0; pass < kMostPasses; ++pass) slide_along_ranges(goal);
@@ -322,22 +322,22 @@ class SizingSearch {
     complete(goal_);
   }
 
-  // Searches with limits that leave room for the difference that a failed check has shown, and for so many errors.
-  std::optional<std::size_t> with_more_room(Goal& stricter, const DesignCheck& failed, double errors) {
+  // Searches with limits that leave slack for the difference that a failed check has shown, and for so many errors.
+  std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
     const std::optional<Criteria> fresh = criteria_of(goal_, failed.design);
     const std::optional<Criteria> searched = criteria_of(goal_, result_.designs[failed.index]);
     if (!fresh || !searched) return std::nullopt;
     const Sample sample = sample_of(goal_, failed.design);
     for (std::size_t i = 0; i < goal_.requirements.size(); ++i) {
-      if (sample.claims[i].ruling() > failed.ruling) continue;
+      if (sample.constraints[i].ruling() > failed.ruling) continue;
       const Requirement& requirement = goal_.requirements[i];
-      const double room = std::abs((*fresh)[i + 1] - (*searched)[i + 1]) +
-                          (requirement.work ? 0 : errors * error_of_mean(failed.design, requirement.figure.metric));
-      stricter = stricter.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -room : room));
+      const double slack = std::abs((*fresh)[i + 1] - (*searched)[i + 1]) +
+                           (requirement.work ? 0 : errors * error_of_mean(failed.design, requirement.figure.metric));
+      stricter = stricter.with_limit(i, requirement.condition.limit + (requirement.is_upper_limit() ? -slack : slack));
     }
     search_briefly({stricter});
     if (is_met(stricter)) polish(stricter);
-    return best(stricter);  // If no design leaves that much room, the closest one may still hold.
+    return best(stricter);  // If no design leaves that much slack, the closest one may still hold.
   }
 
   std::size_t with_longer_limits(DesignPoint point) {
@@ -348,7 +348,7 @@ class SizingSearch {
 
   void check(const std::optional<JudgeRules>& old_rules) {
     constexpr std::uint64_t kFewestSeeds = 3;
-    constexpr double kErrorsOfRoom = 4;
+    constexpr double kErrorsOfSlack = 4;
     Goal stricter = goal_;
     const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
     const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
@@ -358,10 +358,12 @@ class SizingSearch {
       const bool is_late =
           !failed.slower.runs.empty() && ruling_on(sample_of(goal_, failed.design)) == Ruling::confirmed;
       if (is_late || failed.ruling == Ruling::no_margin) return with_longer_limits(points_[failed.index]);
-      return with_more_room(stricter, failed, old_rules ? 1 : kErrorsOfRoom);
+      return with_more_slack(stricter, failed, old_rules ? 1 : kErrorsOfSlack);
     };
     const SeedRange seeds{seeds_, std::clamp(seeds_, kFewestSeeds, kMostNewSeeds)};
-    if (!check_designs(goal_, seeds, {config, add_runs, propose, old_rules}, result_)) throw RunsAreMissing{};
+    SearchRuns* const long_runs = varies_rounds(sweep_->axes()) ? nullptr : &runs_->search_runs();
+    if (!check_designs(goal_, seeds, {config, add_runs, propose, old_rules, long_runs}, result_))
+      throw RunsAreMissing{};
   }
 
   // As in the search of one field, a design is at a bound if the ends of the ranges stop it, and no condition does.

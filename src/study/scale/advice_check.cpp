@@ -110,24 +110,24 @@ bool learns_less(std::span<const ProbePair> pairs) {
   return mean->after - mean->before > kSameQuality * std::abs(mean->before);
 }
 
-std::pair<AdviceAim, Claim> best_aim(std::span<const ProbePair> pairs) {
+std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
   constexpr double kLeastRescued = 0.1;  // of the seeds
   std::vector<double> target, speed, lost_work;
   for (const auto& [before, after] : pairs) {
     const double gain = compare(before, after).gain;
-    if (before.work > 0 && gain <= 0) return {AdviceAim::speed, kClaimWithoutResult};
+    if (before.work > 0 && gain <= 0) return {AdviceAim::speed, kConstraintWithoutResult};
     if (before.work > 0) speed.push_back(std::log(gain / kLeastGain));
     target.push_back((after.time_to_target_s && !before.time_to_target_s ? 1 : 0) - kLeastRescued);
     const double saved = before.lost_share - after.lost_share - std::max(before.lost_share, kNotableLoss) / 2;
     lost_work.push_back(before.work <= 0 && after.work > 0 ? after.useful_share : saved);
   }
-  const auto claim = [](AdviceAim aim, const std::vector<double>& margins) {
+  const auto constraint = [](AdviceAim aim, const std::vector<double>& margins) {
     const bool holds = ruling_on(margins) != Ruling::refuted;
-    return std::pair{aim, holds ? Claim{true, statistics::mean(margins), margins} : kClaimWithoutResult};
+    return std::pair{aim, holds ? Constraint{true, statistics::mean(margins), margins} : kConstraintWithoutResult};
   };
-  return std::ranges::max(
-      {claim(AdviceAim::target, target), claim(AdviceAim::speed, speed), claim(AdviceAim::lost_work, lost_work)}, {},
-      [](const auto& one) { return one.second.ruling(); });
+  return std::ranges::max({constraint(AdviceAim::target, target), constraint(AdviceAim::speed, speed),
+                           constraint(AdviceAim::lost_work, lost_work)},
+                          {}, [](const auto& one) { return one.second.ruling(); });
 }
 
 Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {

@@ -29,8 +29,8 @@ struct ComparedFigure {
 /// Whether the change does too little work in the mean, or under one seed loses ten points more than its mean shows.
 [[nodiscard]] bool loses_work(std::span<const ProbePair> pairs);
 [[nodiscard]] bool learns_less(std::span<const ProbePair> pairs);
-/// The aim with the best evidence, and the claim that the change achieves it.
-[[nodiscard]] std::pair<AdviceAim, Claim> best_aim(std::span<const ProbePair> pairs);
+/// The aim with the best evidence, and the constraint that the change achieves it.
+[[nodiscard]] std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs);
 
 /// Has only the factor and the means, also those of `check`. \param pairs at least one.
 [[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);

@@ -5,6 +5,7 @@
 #include "stakemine/study/limits.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "study/scale/model_designs.hpp"
 #include "study/scale/relief_search.hpp"
 #include "study/scale/scaled_values.hpp"
 #include "tasks/draw_lengths.hpp"
@@ -54,12 +55,14 @@ Candidates dhondt_rule(const ExperimentConfig& config) {
   return whole_design(kDesign, {{{"allocation", "type"}, "dhondt"}});
 }
 
-// Only the task "synthetic" with equal shards says what a part of a shard would cost.
+// Only "timing", and "synthetic" with equal shards, say what a part of a shard would cost.
 Candidates finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
   constexpr double kMostShards = 1e12, kManyBytes = 100;
   static const config::FieldOptions kDesign{.relief = config::becomes("", kRoundingLimit)};
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
-  if (task == nullptr || config.allocation_or_default().rule.is<stake::QuotaMethod>()) return {};  // It is too slow.
+  if (config.allocation_or_default().rule.is<stake::QuotaMethod>())
+    return {};  // That rule is too slow for many shards.
+  if (task == nullptr) return has_sharded_batch(config) ? finer_batch(config, parts) : Candidates{};
   const tasks::LengthRules rules = tasks::length_rules_of(*task);
   if (!rules.work.is_constant() || !rules.size_bytes.is_constant()) return {};
   const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
@@ -86,6 +89,8 @@ Candidates guided_queue(const ExperimentConfig& config, std::string_view limit) 
   if (rules.chunk > 1) set.push_back({{"protocol", "dispatch", "chunk"}, 1});
   if (!rules.steal) set.push_back({{"protocol", "dispatch", "steal"}, true});
   if (config.protocol.dispatch && !rules.probe) set.push_back({{"protocol", "dispatch", "probe"}, true});
+  // The first guided chunks are long, and would miss a deadline that is short enough to notice a crash.
+  if (config.protocol.deadline_s && !rules.heartbeat) set.push_back({{"protocol", "dispatch", "heartbeat"}, true});
   return whole_design(limit == kMismatchLimit ? kForMismatch : kForRounding, std::move(set));
 }
 

@@ -134,8 +134,8 @@ double ChangeJudge::gain(const Candidates& change) {
 
 std::optional<AdviceAim> ChangeJudge::aim(const Candidates& change) {
   if (gain(change) <= 0) return std::nullopt;
-  const auto [best, claim] = best_aim(pairs(change, {}));
-  return claim.holds ? std::optional{best} : std::nullopt;
+  const auto [best, constraint] = best_aim(pairs(change, {}));
+  return constraint.holds ? std::optional{best} : std::nullopt;
 }
 
 std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
@@ -143,6 +143,10 @@ std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
   if (is_stalled()) return std::nullopt;
   const std::vector<ProbePair> tested = pairs(change, {0, seeds_});
   return gives_up_sooner(tested) ? std::nullopt : mean_factor(tested);
+}
+
+std::optional<SpeedFactor> ChangeJudge::first_factor(const Candidates& change) {
+  return screens() ? whole_->first_factor(change) : ChangeJudge{probes_, nodes_, base_, 1}.factor(change);
 }
 
 double ChangeJudge::saved_share(const Candidates& change, const Candidates& complete) {
@@ -193,9 +197,9 @@ std::optional<Candidate> ChangeJudge::lengthened(Candidate time_limit) {
 }
 
 // Claims that the change achieves an aim, does no harm, and keeps its work on other hardware.
-class ChangeJudge::ChangeCandidacy final : public Candidacy {
+class ChangeJudge::ChangeSource final : public CandidateSource {
  public:
-  ChangeCandidacy(ChangeJudge& judge, Candidates& change, const JudgeRules& rules)
+  ChangeSource(ChangeJudge& judge, Candidates& change, const JudgeRules& rules)
       : judge_(judge), change_(change), rules_(rules) {}
 
   std::vector<ProbePair> tested;  // on the hardware of the config
@@ -213,17 +217,17 @@ class ChangeJudge::ChangeCandidacy final : public Candidacy {
     // A time limit or a quorum may cut off much work only under a rare seed.
     const auto added_loss = [](const ProbePair& pair) { return pair.second.lost_share - pair.first.lost_share; };
     const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
-    // A tuned limit has no room to spare, so a smaller loss is enough to lengthen it once.
+    // A tuned limit has no slack to spare, so a smaller loss is enough to lengthen it once.
     is_tight_ = loses_work(tested) || (rules_.tests_margin && steps_ == 0 && added_loss(most) > kNotableLoss);
     const bool does_harm = changes_design(change_) ? is_tight_ || learns_less(tested) : gives_up_sooner(tested);
-    const double room = kept_share(tested, made) - (1 - kLossOnSlowerHardware);
-    Sample sample{{best_aim(tested).second, {!does_harm}, {room >= 0, room}}};
+    const double slack = kept_share(tested, made) - (1 - kLossOnSlowerHardware);
+    Sample sample{{best_aim(tested).second, {!does_harm}, {slack >= 0, slack}}};
     for (const ProbePair& pair : tested) sample.runs.push_back(pair.second.facts);
     if (added_loss(most) > std::max(0.0, added_loss(least)) + kNotableLoss / 2) sample.fewest_seeds = kMostNewSeeds;
     return sample;
   }
 
-  bool retreat() override {
+  bool fall_back() override {
     constexpr int kMostSteps = 4;
     if (std::ranges::none_of(change_, is_time_limit) || ++steps_ > kMostSteps) return false;
     if (!is_tight_ && last_ruling != Ruling::no_margin) return false;
@@ -240,21 +244,39 @@ class ChangeJudge::ChangeCandidacy final : public Candidacy {
   bool is_tight_ = false;
 };
 
+bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
+  const auto before = probes_.long_run(nodes_, seeds_);
+  // A time limit was confirmed on later seeds, so only the first of the study's own has run with it.
+  const std::uint64_t seeds = std::ranges::any_of(change, is_time_limit) ? 1 : seeds_;
+  const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change));
+  if (after != nullptr && after->revised(Ruling::confirmed) != Ruling::confirmed) return false;
+  if (after != nullptr && remedy.factor && before->throughput_factor() > 0) {
+    const double drift = after->throughput_factor() / before->throughput_factor(), gain = drift * remedy.factor->value;
+    const auto& interval = remedy.factor->interval;
+    if (std::abs(drift - 1) > kNotableDrift && !(interval && interval->contains(gain))) {
+      remedy.check->long_run_gain = gain;
+      return false;
+    }
+  }
+  if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
+  return base_.target_figure || (!base_.is_decided_by_start && !run(change, 0).value_or(base_).is_decided_by_start);
+}
+
 std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experiment::ExperimentConfig& config) {
   constexpr double kAffordableRun = 1e6;  // miners times rounds
   const bool is_dear = seeds_ == 1 || static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
   const JudgeRules rules{.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(config),
                          .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
                          .is_at_boundary = false};
-  ChangeCandidacy candidacy{*this, change, rules};
+  ChangeSource source{*this, change, rules};
   // Time limits were tuned under all seeds of the study, and other changes under the first.
-  if (!Judge{}.decide(candidacy, {std::ranges::any_of(change, is_time_limit) ? seeds_ : 1, seeds_}) ||
-      candidacy.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
+  if (!Judge{}.decide(source, {std::ranges::any_of(change, is_time_limit) ? seeds_ : 1, seeds_}) ||
+      source.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
     return std::nullopt;
 
-  Remedy remedy = remedy_of_means(candidacy.tested, nodes_);
-  remedy.check->new_seeds = seeds_ == 1 ? 0 : candidacy.tested.size();
-  remedy.check->is_confirmed = seeds_ > 1 && candidacy.last_ruling == Ruling::confirmed;
+  Remedy remedy = remedy_of_means(source.tested, nodes_);
+  remedy.check->new_seeds = seeds_ == 1 ? 0 : source.tested.size();
+  remedy.check->is_confirmed = seeds_ > 1 && source.last_ruling == Ruling::confirmed && keeps_gain(change, remedy);
   remedy.set = overrides_of(change);
   const Probe after = run(change, 0).value_or(base_);
   remedy.lost_share = after.lost_share;

@@ -33,6 +33,8 @@ class ChangeJudge {
   [[nodiscard]] double gain(const Candidates& change);
   /// The mean gain over the study's seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
+  /// The same under the first seed alone.
+  [[nodiscard]] std::optional<SpeedFactor> first_factor(const Candidates& change);
   [[nodiscard]] const Probe& base() const { return base_; }
   /// Says what the change achieves under the first seed.
   [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
@@ -50,7 +52,7 @@ class ChangeJudge {
   [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change, const experiment::ExperimentConfig& config);
 
  private:
-  class ChangeCandidacy;
+  class ChangeSource;
 
   /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
   [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds,
@@ -58,6 +60,9 @@ class ChangeJudge {
   [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed,
                                      Hardware hardware = Hardware::as_described) const;
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
+  /// Whether the gain of a change is more than an effect of the warm-up. If it differs in longer runs, `remedy` gets
+  /// it.
+  [[nodiscard]] bool keeps_gain(const Candidates& change, Remedy& remedy);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
   [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);
 

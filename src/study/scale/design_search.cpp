@@ -4,6 +4,8 @@
 #include "stakemine/core/error.hpp"
 
 #include "study/scale/dispatch_designs.hpp"
+#include "study/scale/graph_candidates.hpp"
+#include "study/scale/model_designs.hpp"
 
 #include <algorithm>
 #include <array>
@@ -77,16 +79,18 @@ class DesignSearch {
     for (const DesignOption& one : options) offer(one, found);
   }
 
-  // A ring leaves the sum with the miners, so it suits only those that train a model on their own data. It has no use
+  // A ring leaves the sum with the miners, so it suits only those that train a model themselves. It has no use
   // for servers or aggregators, and is not combined with other changes.
   void try_ring(std::vector<Change>& found) {
     static const config::FieldOptions kRing{
         .relief = config::becomes("all_reduce", name_of(Limit::hub),
                                   "Miners must reach and trust each other, and one that fails breaks the ring.")};
     const Candidates ring{Candidate{.path = {"exchange", "type"}, .field = &kRing}};
+    const bool miners_train = config_.task.make()->miners_hold_data() || has_sharded_batch(config_);
     // Pieces in a ring take no `message_time`, so the ring would gain that for nothing.
-    if (!averages_at_hub() || !config_.task.make()->miners_hold_data() || config_.protocol.message_time_s > 0) return;
-    const DesignOption option{.variants = {ring}, .relieves = limit_named(name_of(Limit::hub))};
+    if (!averages_at_hub() || !miners_train || config_.protocol.message_time_s > 0) return;
+    DesignOption option{.variants = {ring}, .relieves = limit_named(name_of(Limit::hub))};
+    if (has_sharded_batch(config_)) option.variants.push_back(with_addition(ring, accumulation(config_)));
     if (!option.relieves.empty() && may_help(option)) offer(option, found);
   }
 
@@ -185,6 +189,7 @@ class DesignSearch {
       }
     }
     std::ranges::move(balance_designs(config_, judge_.base()), std::back_inserter(options_));
+    std::ranges::move(model_designs(config_, joined_changes(reliefs_.limits()), judge_), std::back_inserter(options_));
   }
 
   void add_servers() {
@@ -226,6 +231,21 @@ class DesignSearch {
     return {{.path = {"exchange", "assignment"}, .field = &kAssignment}};
   }
 
+  // A tree sends one sum for each aggregator across the border of a region, so one aggregator there sends least.
+  void relieve_regions(const Candidates& tree, const Candidates& numbers, DesignOption& option) {
+    Candidates borders = limit_named(name_of(Limit::links));
+    std::erase_if(borders, [](const Candidate& one) { return limit_of_link(one) != Limit::regions; });
+    const double other_gain = option.relieves.empty() ? 0 : judge_.gain(option.relieves);
+    if (borders.empty() || judge_.gain(borders) < std::max(kLeastGain, other_gain)) return;
+    option.relieves = std::move(borders);
+    for (Candidate number : numbers) {
+      if (number.path.back() != "aggregators") continue;
+      number.target = 1;
+      option.variants.insert(option.variants.begin(), with_addition(tree, {number}));
+      option.sample = 0;
+    }
+  }
+
   void add_tree() {
     constexpr int kFewest = 3, kUsual = 6, kMost = 9;
     DesignOption option;
@@ -252,6 +272,7 @@ class DesignSearch {
           both.push_back(
               balanced(number, config_.miner_count(), number.path.back() == "fan_in" ? twelfths : 12 - twelfths));
       }
+    if (!type.empty()) relieve_regions(type, numbers, option);
     if (!option.variants.empty()) options_.push_back(std::move(option));
     if (config_.exchange.is_tree() && !miners_in_turn().empty()) options_.push_back({.variants = {miners_in_turn()}});
   }
@@ -441,6 +462,7 @@ std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, 
   if (Candidates guided = guided_with_backups(config); (loses || has_extra_work || config.faults.any()) &&
                                                        !guided.empty() &&
                                                        affords_guided(config, judge.base(), most_chunks)) {
+    guided = with_sums_if_faster(guided, config, judge);
     if (judge.lost_share(guided) > 0) guided = with_addition(guided, retries);
     try_variants({guided, checks_by_copies(config) ? with_addition(guided, pieces) : guided});
   }

@@ -3,6 +3,8 @@
 
 #include "stakemine/network/graph.hpp"
 
+#include "study/scale/model_designs.hpp"
+
 #include <algorithm>
 #include <cmath>
 
@@ -74,6 +76,12 @@ Candidates cause_of_imbalance(const experiment::ExperimentConfig& config, const 
   return is_explained ? of_miners : own;
 }
 
+DesignOption with_sums(DesignOption guided, const experiment::ExperimentConfig& config, ChangeJudge& judge) {
+  for (Candidates& variant : guided.variants) variant = with_sums_if_faster(variant, config, judge);
+  guided.relieves = guided.variants.front();
+  return guided;
+}
+
 }  // namespace
 
 bool affords_guided(const experiment::ExperimentConfig& config, const Probe& base, double most_chunks) {
@@ -111,7 +119,7 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
   };
 
   if (DesignOption guided = guided_design(config, judge); !guided.variants.empty()) {
-    affords_guided(config, judge.base(), most_chunks) ? designs.push_back(std::move(guided))
+    affords_guided(config, judge.base(), most_chunks) ? designs.push_back(with_sums(std::move(guided), config, judge))
                                                       : size.skipped.push_back(overrides_of(guided.relieves));
   }
   const Candidates imbalance = strongest_of({name_of(Limit::stake), kSlowMiners}, reliefs, judge);

@@ -7,6 +7,7 @@
 #include "experiment/summary/equal_miners.hpp"
 #include "study/judge/useful_work.hpp"
 #include "study/old_formats.hpp"
+#include "study/scale/curve_checks.hpp"
 #include "study/scale/design_search.hpp"
 #include "study/scale/graph_candidates.hpp"
 #include "study/scale/levelling.hpp"
@@ -304,20 +305,17 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
 
 // A size gets no figures if the advice for another one makes it lose work, as a short deadline does.
 void measure_advice(const std::vector<config::Override>& set, std::uint64_t seeds, Probes& probes, SizeLimits& size) {
-  std::vector<ProbeRequest> batch;
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) batch.push_back({size.nodes, seed, set});
-  probes.prepare(batch);
+  const std::vector<Probe> runs = probes.run_seeds(size.nodes, seeds, set);
+  if (runs.empty()) return;
   double time_s = 0, work = 0, useful = 0, useful_before = 0;
-  for (const ProbeRequest& request : batch) {
-    const std::optional<Probe> probe = probes.run(request);
-    if (!probe || !probe->round_s) return;
-    time_s += *probe->round_s;
-    const Probe before = probes.run({size.nodes, request.repetition}).value_or(*probe);
-    useful += probe->work;
+  for (std::uint64_t seed = 0; const Probe& probe : runs) {
+    time_s += *probe.round_s;
+    const Probe before = probes.run({size.nodes, seed++}).value_or(probe);
+    useful += probe.work;
     useful_before += before.work;
     // The unit stays the median miner of the unchanged network. Otherwise faster miners would lower the speed-up.
-    work += before.work > 0 ? before.round_s.value_or(0) * before.speed_up.value_or(0) * probe->work / before.work
-                            : *probe->round_s * probe->speed_up.value_or(0);
+    work += before.work > 0 ? before.round_s.value_or(0) * before.speed_up.value_or(0) * probe.work / before.work
+                            : *probe.round_s * probe.speed_up.value_or(0);
   }
   if (shortfall_of(useful, useful_before) > kToleratedShortfall) return;
   size.advised_round_s = time_s / static_cast<double>(seeds);
@@ -338,6 +336,15 @@ void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const
   }
 }
 
+// The curve is fitted to the speed-up, so it says nothing about the time to a target.
+void add_peak(const ScaleStudy& study, std::span<const TrialRecord> records, Probes& probes, LimitSearch& search) {
+  if (!study.options().seeks_advice || target_of(study) || !search.is_complete()) return;
+  const std::uint64_t missing_before = probes.missing();
+  if (const std::optional<std::uint64_t> nodes = fitted_peak(fit_scale(study, records), study.sizes()))
+    search.peak = try_peak(study, *nodes, search, probes);
+  search.sizes.front().is_complete = probes.missing() == missing_before;
+}
+
 LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecord> records,
                              const Probes::Simulator* simulator) {
   Probes probes{study, records, simulator};
@@ -345,6 +352,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
   std::uint64_t main_nodes = study.sizes().back();
   for (const std::uint64_t nodes : study.sizes())
     if (probes.of_curve(nodes).value_or(Probe{}).time_to_target_s) main_nodes = nodes;
+  auto long_runs = repeat_sizes(study, probes);
   LimitSearch search;
   std::optional<std::size_t> main_size;
   for (auto nodes = study.sizes().rbegin(); nodes != study.sizes().rend(); ++nodes) {
@@ -355,6 +363,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
     const std::optional<Probe> base = probes.of_curve(*nodes);
     found.is_complete = probes.missing() == missing_before;
     if (!base) continue;
+    found.long_run = long_runs[*nodes];
     found.outcome = base->outcome;
     found.lost_share = base->lost_share;
     found.is_decided_by_start = base->is_decided_by_start;
@@ -372,6 +381,7 @@ LimitSearch search_all_sizes(const ScaleStudy& study, std::span<const TrialRecor
       measure_advice(search.sizes[*main_size].remedies.front().set, study.repetitions(*nodes), probes, found);
     found.is_complete = probes.missing() == missing_before;
   }
+  add_peak(study, records, probes, search);
   return search;
 }
 

@@ -233,6 +233,14 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
   }
 }
 
+experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request) const {
+  experiment::ExperimentConfig changed =
+      on_hardware(with_overrides(base_of_size(study_, request.nodes), request.set), request.hardware, request.set);
+  changed.runtime.threads = study_.threads().back();
+  skip_work(changed, study_.work_outline());
+  return changed;
+}
+
 void Probes::prepare(std::span<const ProbeRequest> batch) {
   if (simulator_ == nullptr || simulator_->options.stop.stop_requested()) return;
   std::vector<RunRequest> requests;
@@ -244,10 +252,7 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
     const Trial trial{nodes, repetition, study_.base().seed + repetition};
     try {
       if (!places.contains(key)) {
-        experiment::ExperimentConfig changed =
-            on_hardware(with_overrides(base_of_size(study_, nodes), set), hardware, set);
-        changed.runtime.threads = study_.threads().back();
-        skip_work(changed, study_.work_outline());
+        experiment::ExperimentConfig changed = config_of({nodes, repetition, set, hardware});
         places[key] = requests.size();
         requests.push_back({[kept = std::move(changed)] { return kept; }});
       }
@@ -265,6 +270,38 @@ std::optional<Probe> Probes::run(const ProbeRequest& request) {
   if (const TrialRecord* const record = runs_.find(probe_number(request))) return probe_of(*record);
   ++missing_;
   return std::nullopt;
+}
+
+std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
+                                     const std::vector<config::Override>& set) {
+  std::vector<ProbeRequest> batch;
+  for (std::uint64_t seed = 0; seed < seeds; ++seed) batch.push_back({nodes, seed, set});
+  prepare(batch);
+  std::vector<Probe> found;
+  for (const ProbeRequest& request : batch) {
+    const std::optional<Probe> probe = run(request);
+    if (!probe || !probe->round_s) return {};
+    found.push_back(*probe);
+  }
+  return found;
+}
+
+std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64_t seeds,
+                                                const std::vector<config::Override>& set) {
+  if (target_of(study_) || run_seeds(nodes, seeds, set).empty()) return nullptr;
+  LongRunSubject subject{.name = std::to_string(nodes) + text_of_changes(set),
+                         .config =
+                             [&] {
+                               return config_of({nodes, 0, set});
+                             },
+                         .first_trial = {nodes, 0, study_.base().seed},
+                         .figures = {{"round_s", kProbeRound}, {"lost_share", kProbeLoss}}};
+  for (std::uint64_t seed = 0; seed < seeds; ++seed)
+    subject.short_runs.push_back(*runs_.find(probe_number({nodes, seed, set})));
+  std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
+  lacks_memory_ = false;  // The failure of a longer run is reported, and does not end the study.
+  if (found != nullptr && found->lacks_runs) ++missing_;
+  return found;
 }
 
 std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {

@@ -4,7 +4,7 @@
 
 #include "stakemine/study/limit_search.hpp"
 
-#include "study/judge/judge.hpp"
+#include "study/judge/long_run.hpp"
 #include "study/search_runs.hpp"
 
 #include <array>
@@ -90,10 +90,17 @@ class Probes {
   [[nodiscard]] std::optional<Probe> run(const ProbeRequest& request);
   /// The study's own trial of this size, under the first seed. Absent if it has failed or is missing.
   [[nodiscard]] std::optional<Probe> of_curve(std::uint64_t nodes);
+  /// Repeats a network for longer, beside its runs under so many of the first seeds. May return null.
+  [[nodiscard]] std::shared_ptr<const LongRun> long_run(std::uint64_t nodes, std::uint64_t seeds,
+                                                        const std::vector<config::Override>& set = {});
+  /// Returns the runs of a network under so many of the first seeds; none if one of them fails or is missing.
+  [[nodiscard]] std::vector<Probe> run_seeds(std::uint64_t nodes, std::uint64_t seeds,
+                                             const std::vector<config::Override>& set = {});
   /// Number of calls whose run was neither recorded nor simulated.
   [[nodiscard]] std::uint64_t missing() const { return missing_; }
 
  private:
+  [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request) const;
   void observe(const TrialRecord& record, const Trial& trial);
 
   const ScaleStudy& study_;

@@ -2,6 +2,7 @@
 #include "study/scale/relief_search.hpp"
 
 #include "study/scale/balance_designs.hpp"
+#include "study/scale/limit_trials.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -62,6 +63,34 @@ class Narrowing {
   int runs_left_ = 48;
 };
 
+struct NamedLimit {
+  std::string_view name;
+  Candidates relief;
+  std::optional<SpeedFactor> factor{};
+};
+
+// Faults and stragglers always get all seeds, because they may not strike under the first one.
+std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, ChangeJudge& judge) {
+  const auto is_by_chance = [](const Candidate& one) {
+    return one.limit() == "faults" || one.path.back() == "slowdown";
+  };
+  std::vector<NamedLimit*> by_gain;
+  for (NamedLimit& limit : limits) by_gain.emplace_back(&limit)->factor = judge.first_factor(limit.relief);
+  std::ranges::stable_sort(by_gain, std::greater{},
+                           [](const NamedLimit* one) { return one->factor ? one->factor->value : 0; });
+  BottleneckRace race;
+  for (NamedLimit* const limit : by_gain) {
+    if (limit->factor && !race.is_contender(limit->factor->value) && std::ranges::none_of(limit->relief, is_by_chance))
+      continue;
+    limit->factor = judge.factor(limit->relief);
+    if (limit->factor) race.enter(*limit->factor);
+  }
+  std::vector<LimitGain> gains;
+  for (const auto& [name, relief, factor] : limits)
+    if (factor) gains.push_back({std::string{name}, *factor, overrides_of(relief)});
+  return gains;
+}
+
 }  // namespace
 
 Candidates joined_changes(std::span<const Candidates> changes) {
@@ -89,11 +118,11 @@ ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, ChangeJud
 
 std::vector<LimitGain> ReliefSearch::measure_limits() {
   const std::vector<Limit> released = limits_of(config_);
-  std::vector<LimitGain> gains;
+  std::vector<NamedLimit> named;
   for (const Candidates& limit : limits_) {
     const std::string_view name = limit.front().limit();
     if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
-    if (const auto factor = judge_.factor(limit)) gains.push_back({std::string{name}, *factor, overrides_of(limit)});
+    named.push_back({name, limit});
   }
   auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
   // Finer shards give more miners work, and their results may cost more than the better balance gains.
@@ -102,9 +131,8 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
   std::erase_if(slowdowns, [](const Candidate& one) { return one.path.back() != "slowdown"; });
   for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding},
                                     std::pair{kStragglerLimit, slowdowns}})
-    if (const auto factor = limit.empty() ? std::nullopt : judge_.factor(limit))
-      gains.push_back({std::string{name}, *factor, overrides_of(limit)});
-  return gains;
+    if (!limit.empty()) named.push_back({name, limit});
+  return gains_of_limits(std::move(named), judge_);
 }
 
 // One field may make the change of a whole limit illegal or harmful. Then its halves are tried.

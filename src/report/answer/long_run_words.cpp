@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/long_run_words.hpp"
+
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/choice.hpp"
+#include "report/answer/verdicts.hpp"
+#include "report/text/judgement_words.hpp"
+#include "study/plan/plan_check.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+std::string drift_warning(const NamedLongRun& named, double rounds, std::string_view rounds_option) {
+  const study::LongRun& run = *named.run;
+  const std::string with = named.name.empty() ? "" : " with " + named.name;
+  if (!run.failure.empty()) return fmt::format("a longer run{} has failed: {}", with, run.failure);
+  std::vector<std::string> figures;
+  for (const study::FigureDrift& one : run.figures) {
+    const bool decides = named.changes_verdict && std::abs(one.factor() - 1) > study::kLeastDifference;
+    const std::string text = fmt::format("{} is {}", head_of_figure(one.path), format_result(one.path, one.long_value));
+    if ((one.misleads || one.breaks_condition || decides) && std::ranges::count(figures, text) == 0)
+      figures.push_back(text);
+  }
+  if (figures.empty()) return {};
+  return fmt::format("warm-up distorts the result{}: over {} instead of {}, {}; for a network that keeps running, {}",
+                     with, format_duration(run.long_length.time_s), format_duration(run.short_length.time_s),
+                     listed_words(figures), say(rounds_option, fmt::format("{:.0f}", rounds)).text);
+}
+
+}  // namespace
+
+bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option) {
+  double rounds = 0;
+  const study::LongRun* shortest = nullptr;
+  for (const NamedLongRun& one : runs) {
+    if (one.run == nullptr) continue;
+    rounds = std::max(rounds, study::with_digits(one.run->long_length.rounds, 2));
+    if (one.run->missed_horizon_s &&
+        (shortest == nullptr || one.run->long_length.time_s < shortest->long_length.time_s))
+      shortest = one.run.get();
+  }
+  if (shortest != nullptr)
+    findings.add("start", FindingRank::basis,
+                 say("Only the first {} were tested; the outages need {} to show their full effect.",
+                     format_duration(shortest->long_length.time_s), format_duration(*shortest->missed_horizon_s)));
+  std::string warning;
+  for (const NamedLongRun& one : runs)
+    if (one.run != nullptr && warning.empty()) warning = drift_warning(one, rounds, rounds_option);
+  findings.add_warning("warm_up", warning);
+  return !warning.empty();
+}
+
+}  // namespace stakemine::report

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/judge/long_run.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::study {
+namespace {
+
+// Empty if a run lacks the figure.
+std::vector<Observation> watched_values(const WatchedFigure& figure, std::span<const TrialRecord> records) {
+  std::vector<Observation> values;
+  for (const TrialRecord& record : records) {
+    const double value = figure.place < record.values.size() ? record.values[figure.place].value_or(NAN) : NAN;
+    if (!std::isfinite(value)) return {};
+    values.push_back({value, values.size(), facts_of(record)});
+  }
+  return values;
+}
+
+// A tiny loss can double without mattering to anybody.
+bool differs_notably(const WatchedFigure& figure, double before, double after) {
+  constexpr double kLeastLoss = 0.005;
+  const double least = pooling_of(figure.path) == Pooling::loss ? kLeastLoss : 0;
+  return std::abs(after - before) > std::max(least, kNotableDrift * std::max(std::abs(before), std::abs(after)));
+}
+
+bool fails_condition(const WatchedFigure& figure, double value) {
+  return figure.condition && !figure.condition->holds(value);
+}
+
+// This is the paired t-test. It finds a drift that is smaller than the differences between the seeds.
+bool differs_in_pairs(std::span<const Observation> before, std::span<const Observation> after) {
+  std::vector<double> differences;
+  for (std::size_t i = 0; i < after.size(); ++i) differences.push_back(after[i].value - before[i].value);
+  const auto interval = statistics::student_interval(differences);
+  return interval && !interval->contains(0);
+}
+
+// \param before begins with the seeds of `after`. \param times_as_long each run of `after` is.
+FigureDrift measure_drift(const WatchedFigure& figure, std::span<const Observation> before,
+                          std::span<const Observation> after, double times_as_long) {
+  const Pooling pooling = pooling_of(figure.path);
+  const FigureEstimate known = estimate_figure({pooling}, before);
+  const double later = pooled_value(pooling, after);
+  // The repeated seeds may be unusual ones, so a difference counts only as far as their own short runs show it too.
+  const double from_own = later - pooled_value(pooling, before.first(after.size()));
+  const double shift = std::clamp(later - known.value, std::min(0.0, from_own), std::max(0.0, from_own));
+  // Without a drift, the longer runs would scatter like the mean of so many short ones. That widens the interval.
+  const double worth = times_as_long * static_cast<double>(after.size());
+  const double widening = std::sqrt(1 + static_cast<double>(before.size()) / worth);
+  const bool is_outside = !known.interval || !known.interval->contains(known.value + shift / widening);
+  if (!is_outside && !differs_in_pairs(before, after)) return {figure.path, known.value, known.value};
+  return {.path = figure.path,
+          .short_value = known.value,
+          .long_value = later,
+          .misleads = is_outside && differs_notably(figure, known.value, known.value + shift),
+          .breaks_condition = fails_condition(figure, known.value + shift) && std::abs(shift) > 1e-9 * std::abs(later)};
+}
+
+class LongRunTest {
+ public:
+  LongRunTest(LongRunSubject subject, const LongerLength& length, SearchRuns& runs)
+      : subject_(std::move(subject)), length_(length), runs_(runs) {}
+
+  LongRun run() && {
+    result_.short_length = result_.long_length = stored_length(subject_.short_runs.front().figures);
+    if (length_.rounds > 0 && !compare()) return std::move(result_);
+    if (result_.long_length.time_s < length_.horizon_s) result_.missed_horizon_s = length_.horizon_s;
+    result_.is_whole = !length_.is_capped && !result_.missed_horizon_s;
+    return std::move(result_);
+  }
+
+ private:
+  // Returns false if a run is missing or has failed.
+  bool compare() {
+    const auto longer = [this] { return with_length(subject_.config(), length_); };
+    if (!extend(long_runs_, 1, "long", longer)) return false;
+    result_.long_length = stored_length(long_runs_.front().figures);
+    if (std::ranges::none_of(subject_.figures, std::bind_front(&LongRunTest::is_suspect, this))) return true;
+
+    const std::uint64_t seeds = facts_of(subject_.short_runs.front()).has_random_draws ? kLongRunSeeds : 1;
+    if (!extend(subject_.short_runs, seeds, "short", subject_.config) || !extend(long_runs_, seeds, "long", longer))
+      return false;
+    const double times_as_long = result_.long_length.rounds / result_.short_length.rounds;
+    for (const WatchedFigure& figure : subject_.figures) {
+      const auto before = watched_values(figure, subject_.short_runs), after = watched_values(figure, long_runs_);
+      if (!before.empty() && !after.empty())
+        result_.figures.push_back(measure_drift(figure, before, after, times_as_long));
+    }
+    return true;
+  }
+
+  // Whether the first seed gives a reason to repeat further ones.
+  [[nodiscard]] bool is_suspect(const WatchedFigure& figure) const {
+    const auto before = watched_values(figure, subject_.short_runs), after = watched_values(figure, long_runs_);
+    return !before.empty() && !after.empty() &&
+           (differs_notably(figure, before[0].value, after[0].value) || fails_condition(figure, after[0].value));
+  }
+
+  // Appends runs of this config until `records` has so many seeds.
+  bool extend(std::vector<TrialRecord>& records, std::uint64_t seeds, std::string_view kind,
+              std::function<experiment::ExperimentConfig()> config) {
+    RunRequest request{.config = std::move(config), .may_fail = true};
+    for (std::uint64_t k = records.size(); k < seeds; ++k) {
+      const Trial trial{subject_.first_trial.cell, k, subject_.first_trial.seed + k};
+      const std::uint64_t number = search_trial_number(fmt::format("{} {} {}", kind, trial.seed, subject_.name));
+      request.runs.push_back({number | kLongRunBit, trial});
+    }
+    result_.lacks_runs = !runs_.prepare({&request, 1});
+    if (result_.lacks_runs) return false;
+    for (const RunRequest::Run& one : request.runs)
+      if (result_.failure.empty()) result_.failure = records.emplace_back(*runs_.find(one.number)).failure;
+    return result_.failure.empty();
+  }
+
+  LongRunSubject subject_;
+  LongerLength length_;
+  SearchRuns& runs_;
+  std::vector<TrialRecord> long_runs_;
+  LongRun result_;
+};
+
+}  // namespace
+
+bool has_steady_state(std::string_view path) {
+  // These are the last words of paths. All rates and losses have a steady state too.
+  constexpr auto kNames =
+      std::to_array<std::string_view>({"round_s", "per_round", "response_s", "latency_mean_s", "latency_median_s",
+                                       "overhead", "error_rate", "caught_share", "wrong_share", "reward_share",
+                                       "pay_share", "pay_against_honest", "honest_share", "validators_share"});
+  if (path.find(".csv/") != std::string_view::npos || path.starts_with("own/")) return false;
+  return pooling_of(path) != Pooling::mean || std::ranges::count(kNames, path.substr(path.rfind('/') + 1)) > 0;
+}
+
+FigureDrift LongRun::drift_of(std::string_view path) const {
+  const auto found = std::ranges::find(figures, path, &FigureDrift::path);
+  return found == figures.end() ? FigureDrift{} : *found;
+}
+
+double LongRun::throughput_factor() const {
+  const FigureDrift loss = drift_of("lost_share");
+  return (loss.short_value < 1 ? (1 - loss.long_value) / (1 - loss.short_value) : 1) / drift_of("round_s").factor();
+}
+
+bool LongRun::misleads() const {
+  return std::ranges::any_of(figures, &FigureDrift::misleads);
+}
+
+Ruling LongRun::revised(Ruling ruling) const {
+  if (ruling < Ruling::by_chance) return ruling;
+  if (lacks_runs) return Ruling::untested;
+  return !failure.empty() || std::ranges::any_of(figures, &FigureDrift::breaks_condition) ? Ruling::transient : ruling;
+}
+
+std::shared_ptr<const LongRun> repeat_for_longer(LongRunSubject subject, SearchRuns& runs) {
+  std::erase_if(subject.figures, [](const WatchedFigure& one) { return !has_steady_state(one.path); });
+  if (subject.figures.empty() || subject.short_runs.empty()) return nullptr;
+  const std::optional<LongerLength> length = stored_longer_length(subject.short_runs.front().figures);
+  return length ? std::make_shared<const LongRun>(LongRunTest{std::move(subject), *length, runs}.run()) : nullptr;
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Repeats the answer of a study for longer, to find out whether its figures are only those of the warm-up. More seeds
+/// cannot show this, because they all begin in the same state. run_length.hpp decides how long these runs are.
+#pragma once
+
+#include "study/judge/judge.hpp"
+#include "study/judge/run_length.hpp"
+#include "study/search_runs.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+/// A figure that changes by a smaller share in longer runs is good enough.
+inline constexpr double kNotableDrift = 0.05;
+
+/// Whether a figure of summary.json is a rate, a share or a mean of rounds. Totals and the quality of a model are not:
+/// they are meant to change with the number of rounds.
+[[nodiscard]] bool has_steady_state(std::string_view path);
+
+struct WatchedFigure {
+  std::string path;
+  std::size_t place = 0;  ///< among the values of a record
+  std::optional<config::Condition> condition{};
+};
+
+/// A config that a study has run, and wants to repeat.
+struct LongRunSubject {
+  std::string name;                                      ///< tells its runs from those of other subjects in a journal
+  std::function<experiment::ExperimentConfig()> config;  ///< is called only to simulate
+  Trial first_trial{};
+  std::vector<TrialRecord> short_runs{};  ///< under consecutive seeds, from that of `first_trial` on
+  std::vector<WatchedFigure> figures{};   ///< those without a steady state are ignored
+};
+
+struct FigureDrift {
+  std::string path;
+  double short_value = 0;
+  double long_value = 0;  ///< equals `short_value` if chance can explain the difference
+  bool misleads = false;  ///< the long value is outside the short runs' interval, and differs by over kNotableDrift
+  bool breaks_condition = false;
+
+  [[nodiscard]] double factor() const { return short_value > 0 ? long_value / short_value : 1; }
+};
+
+/// What the longer runs of one subject have shown.
+struct LongRun {
+  RunLength short_length{}, long_length{};  ///< under the first seed; they are equal if no longer run was made
+  std::vector<FigureDrift> figures{};
+  std::optional<double> missed_horizon_s{};  ///< the time that the outages need to settle, if the budget ends sooner
+  bool is_whole = false;                     ///< the runs were as long as they should be
+  bool lacks_runs = false;                   ///< the study was interrupted before them
+  std::string failure{};                     ///< why one of them has no result
+
+  /// A figure that was not compared has two values of 0.
+  [[nodiscard]] FigureDrift drift_of(std::string_view path) const;
+  /// The factor by which the useful work per second changes, from the drifts of `round_s` and `lost_share`.
+  [[nodiscard]] double throughput_factor() const;
+  [[nodiscard]] bool misleads() const;
+  /// Lowers the ruling on the short runs if the longer ones break a condition, fail or are missing.
+  [[nodiscard]] Ruling revised(Ruling ruling) const;
+};
+
+/// Repeats the first seed. Four more follow if a figure then differs notably, or a condition fails. Returns null if no
+/// figure has a steady state, or if the config must not be repeated (longer_length()).
+[[nodiscard]] std::shared_ptr<const LongRun> repeat_for_longer(LongRunSubject subject, SearchRuns& runs);
+
+/// Whether longer runs have tested the warm-up. If not, a study relies on is_decided_by_start().
+[[nodiscard]] inline bool has_tested_warm_up(const std::shared_ptr<const LongRun>& run) {
+  return run != nullptr && run->is_whole;
+}
+
+/// The numbers of these runs in a journal have this bit. Those of a sweep's new seeds (sweep_check.hpp) do not.
+inline constexpr std::uint64_t kLongRunBit = std::uint64_t{1} << 61U;
+
+}  // namespace stakemine::study

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Decides how long a run must be to show the steady state of its network. Every run begins with all miners up and
+/// nothing learned about them, so its first rounds can be unlike all later ones.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/experiment/result.hpp"
+
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::study {
+
+/// At most so many seeds are repeated for longer. They share the judge's budget equally.
+inline constexpr std::uint64_t kLongRunSeeds = 5;
+
+/// The size of a finished run.
+struct RunLength {
+  double rounds = 0, time_s = 0;
+  double assignments = 0;  ///< that were really made, with chunks, copies and retries
+};
+
+struct LongerLength {
+  double rounds = 0;              ///< 0 if the budget does not allow twice the rounds of the short run
+  double horizon_s = 0;           ///< the time in which the outages settle; 0 if `rounds` will certainly reach it
+  bool stops_at_horizon = false;  ///< `rounds` is then only an upper limit
+  bool is_capped = false;         ///< whether the budget allows fewer rounds than were wanted
+};
+
+/// Returns eight times the rounds, or the horizon if that is later. Absent if the config describes one episode, uses
+/// the wall clock, or calls code of the user's. \param most_assignments of the longer run. \param fewest_rounds that it
+/// wants.
+[[nodiscard]] std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config,
+                                                        const RunLength& run, double most_assignments,
+                                                        double fewest_rounds = 0);
+/// Returns the config of the longer run. \throws UserError if it is not legal.
+[[nodiscard]] experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& config,
+                                                       const LongerLength& length);
+
+/// Appends both lengths of a run to its facts (TrialRecord::figures), so that a search can be followed without configs.
+void store_lengths(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
+                   std::vector<experiment::KeyFigure>& facts);
+/// It has no assignments.
+[[nodiscard]] RunLength stored_length(std::span<const experiment::KeyFigure> facts);
+/// Also absent in the journals from before 0.11.0, whose studies therefore stay finished without longer runs.
+[[nodiscard]] std::optional<LongerLength> stored_longer_length(std::span<const experiment::KeyFigure> facts);
+
+}  // namespace stakemine::study
