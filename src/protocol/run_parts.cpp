@@ -3,6 +3,7 @@
 
 #include "protocol/live/real_time.hpp"
 #include "protocol/stake_lottery.hpp"
+#include "protocol/work/queue_properties.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -40,7 +41,7 @@ bool pays_for_quality(const ProtocolSetup& setup) {
 
 // Whether the place of a miner's range decides its work. A shared queue keeps the order of the shards.
 bool divides_unequal_shards(const ProtocolSetup& setup, const Workload& workload) {
-  const bool shares_queue = setup.protocol.dispatch && setup.protocol.dispatch->queue != QueueOrder::by_stake;
+  const bool shares_queue = queue_of(setup.protocol).is_shared;
   return !shares_queue && workload.lengths() != nullptr && !workload.lengths()->are_equal();
 }
 
@@ -70,7 +71,7 @@ std::optional<MinerSpeeds> make_speeds(const ProtocolSetup& setup, const Workloa
 
 std::optional<Scheduler> make_scheduler(const ProtocolSetup& setup, const Workload& workload) {
   const std::optional<DispatchConfig>& dispatch = setup.protocol.dispatch;
-  if (!setup.allocation_policy && !(dispatch && dispatch->queue == QueueOrder::guided)) return std::nullopt;
+  if (!setup.allocation_policy && !queue_of(setup.protocol).sizes_chunks) return std::nullopt;
   return Scheduler{{setup.seed, workload.shards(), setup.population, setup.allocation_policy, dispatch}};
 }
 

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/distributions.hpp"
 
+#include "protocol/work/queue_properties.hpp"
+
 #include <algorithm>
 #include <functional>
 #include <numeric>
@@ -15,10 +17,6 @@ namespace {
 bool has_chunk_policy(const ExperimentConfig& config) {
   return config.allocation && config.allocation->has_policy() &&
          dynamic_cast<const stake::ChunkPolicy*>(config.allocation->policy.make().get()) != nullptr;
-}
-
-bool has_queue(const ExperimentConfig& config, protocol::QueueOrder queue) {
-  return config.protocol.dispatch && config.protocol.dispatch->queue == queue;
 }
 
 // The first rows of a sorted list are its richest or its poorest owners, and no sample of the network.
@@ -49,7 +47,7 @@ void warn_of_sorted_stakes(const ExperimentConfig& config, Warnings& warnings) {
 }  // namespace
 
 bool has_sized_chunks(const ExperimentConfig& config) {
-  return has_queue(config, protocol::QueueOrder::guided) || has_chunk_policy(config);
+  return protocol::queue_of(config.protocol).sizes_chunks || has_chunk_policy(config);
 }
 
 void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
@@ -74,7 +72,7 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
                     fmt::format(R"("{}" chooses the sizes of chunks, but the run has none; set /protocol/dispatch, )"
                                 R"(for example to {{"queue": "shared"}})",
                                 name));
-  if (!sizes_chunks && has_queue(config, protocol::QueueOrder::shared))
+  if (protocol::queue_of(config.protocol).is_shared && !has_sized_chunks(config))
     reader.error_at("policy", place,
                     fmt::format(R"("{}" only sets weights, which a shared queue ignores; set /protocol/dispatch/queue )"
                                 R"(to "guided" or "by_stake", or let the policy choose the sizes of chunks)",
@@ -97,11 +95,11 @@ void warn_of_allocation(const ExperimentConfig& config, Warnings& warnings) {
             R"(weighting "{}_speed")",
             allocation.speed == stake::SpeedSource::nominal ? "nominal" : "measured"));
   if (!config.protocol.dispatch) return;
-  const bool is_guided = has_queue(config, protocol::QueueOrder::guided);
-  if (is_guided && config.protocol.dispatch->chunk > 1)
+  const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
+  if (sizes_chunks && config.protocol.dispatch->chunk > 1)
     add_warning(warnings, "unused_setting",
                 R"(/protocol/dispatch/chunk has no effect with the queue "guided"; remove it)");
-  if (!is_guided && !config.protocol.pieces && config.protocol.dispatch->factor)
+  if (!sizes_chunks && !config.protocol.pieces && config.protocol.dispatch->factor)
     add_warning(warnings, "unused_setting",
                 R"(/protocol/dispatch/factor has no effect without the queue "guided"; remove it)");
 }

@@ -12,6 +12,7 @@
 #include "network/whole_graph.hpp"
 #include "protocol/work/chunk_queues.hpp"
 #include "protocol/work/extra_work.hpp"
+#include "protocol/work/queue_properties.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>
@@ -174,12 +175,12 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
   const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
   if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
-  const bool is_guided = rules.queue == protocol::QueueOrder::guided;
+  const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
   throw UserError(fmt::format(
       "{}: /protocol/dispatch/{}: with up to {} chunks in a round, the run would need about {} of memory, and "
       "{} may be used; choose {}, or fewer backups or miners{}",
-      config.file, is_guided ? "queue" : "chunk", chunks, in_gigabytes(bytes), in_gigabytes(limit),
-      is_guided ? "a round without dispatch" : "larger chunks",
+      config.file, sizes_chunks ? "queue" : "chunk", chunks, in_gigabytes(bytes), in_gigabytes(limit),
+      sizes_chunks ? "a round without dispatch" : "larger chunks",
       rules.per_core || rules.prefetch > 0 ? ", or remove per_core and prefetch" : ""));
 }
 

@@ -4,6 +4,7 @@
 #include "stakemine/stake/apportionment_rules.hpp"
 
 #include "experiment/summary/warning_kinds.hpp"
+#include "protocol/work/queue_properties.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -52,7 +53,7 @@ void warn_of_rounding(const ExperimentConfig& config, RunResult& result) {
 bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary) {
   constexpr double kMost = 0.5;
   const auto& rules = config.protocol.dispatch;
-  if (!rules || !rules->steal || rules->backups > 0 || rules->queue == protocol::QueueOrder::guided) return false;
+  if (!rules || !rules->steal || rules->backups > 0 || protocol::queue_of(config.protocol).sizes_chunks) return false;
   return summary.waits && summary.parallel_efficiency.value_or(1) < kMost &&
          std::ranges::any_of(summary.waits->causes,
                              [](const WaitCause& cause) { return cause.name == "slow_miner" && cause.share > kMost; });

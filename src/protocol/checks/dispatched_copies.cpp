@@ -20,12 +20,12 @@ std::vector<CheckerCandidate> DispatchedCopies::candidates(CheckerDraw how, std:
   const Dispatcher& dispatcher = *parts_.dispatcher;
   const Assigner& assigner = parts_.assigner;
   std::vector<CheckerCandidate> all;
-  for (std::uint32_t place = 0; place < dispatcher.miners().size(); ++place) {
-    const MinerIndex miner = dispatcher.miners()[place];
+  for (std::uint32_t place = 0; place < dispatcher.workers().miners().size(); ++place) {
+    const MinerIndex miner = dispatcher.workers().miners()[place];
     const std::uint64_t weight = how == CheckerDraw::identity ? 1 : parts_.payroll.effective_stakes()[miner];
     const bool was_absent = parts_.presence.weights()[miner] == 0;
     all.push_back({.weight = std::ranges::binary_search(caught, miner) ? 0 : weight,
-                   .is_available = dispatcher.is_available(place, now),
+                   .is_available = dispatcher.detector().is_available(place, now),
                    .has_share = was_absent ? assigner.quota(miner) >= 1 : assigner.shards()[miner] > 0});
   }
   return all;
@@ -39,8 +39,8 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
   if (std::exchange(round_, round.number) != round.number) requests_ = 0;
   const Verification& rule = *parts_.setup.verification;
   std::vector<std::uint32_t> place_of(parts_.population.size());
-  for (std::uint32_t place = 0; place < parts_.dispatcher->miners().size(); ++place)
-    place_of[parts_.dispatcher->miners()[place]] = place;
+  for (std::uint32_t place = 0; const MinerIndex miner : parts_.dispatcher->workers().miners())
+    place_of[miner] = place++;
 
   const std::vector<CheckerCandidate> miners = candidates(how, caught, now);
   const KeyedRandom random{parts_.setup.seed, Purpose::allocation_order, kCopiesNode + requests_++, round.number};

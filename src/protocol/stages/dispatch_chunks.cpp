@@ -5,6 +5,7 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include "core/tie_rank.hpp"
+#include "protocol/work/queue_properties.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -23,7 +24,7 @@ std::vector<MinerIndex> DispatchChunks::draw_order(std::span<const ShardRange> a
   std::vector<MinerIndex> miners;
   miners.reserve(drawn.size());
   for (const KeyedIndex& next : drawn) miners.push_back(next.index);
-  if (parts_.setup.protocol.dispatch->queue == QueueOrder::guided)
+  if (queue_of(parts_.setup.protocol).serves_largest_first)
     std::ranges::stable_sort(miners, std::greater{}, [this](MinerIndex one) { return parts_.scheduler->weight(one); });
   return miners;
 }
@@ -34,11 +35,11 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   for (std::size_t i = 0; i < round.plan.size(); ++i) allocated[round.plan.miner[i]] = round.plan.shards[i];
   const std::uint64_t shards = round.plan.shard_count();
   parts_.dispatcher = &dispatcher_.emplace(parts_, round, totals_, draw_order(allocated, round.number, context.now()));
-  for (const MinerIndex miner : dispatcher_->miners()) own.push_back(allocated[miner]);
+  for (const MinerIndex miner : dispatcher_->workers().miners()) own.push_back(allocated[miner]);
   round.plan.clear();
   Scheduler* const sizes = parts_.chunk_sizes();
   queues_.emplace(protocol, own, sizes != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup,
-                  std::bind_front(&Dispatcher::others_can_work, parts_.dispatcher));
+                  std::bind_front(&WorkerPool::others_can_work, &dispatcher_->workers()));
   const Request request =
       dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now(), sizes);
   if (shards == 0)

@@ -121,6 +121,21 @@ Errand ChunkBook::probe(std::uint32_t slot, Recipient recipient, Duration timeou
           .is_served_by_node = has_one_slot_each()};
 }
 
+std::uint32_t ChunkBook::oldest_slot(std::uint32_t worker) const {
+  std::uint32_t oldest = worker * depth_;
+  for (std::uint32_t slot = oldest; slot < (worker + 1) * depth_; ++slot)
+    if (is_open(slot) && (!is_open(oldest) || slots_[slot].tag < slots_[oldest].tag)) oldest = slot;
+  return oldest;
+}
+
+std::vector<std::uint32_t> ChunkBook::open_slots(std::uint32_t worker, VirtualTime sent_before) const {
+  std::vector<std::uint32_t> slots;
+  for (std::uint32_t slot = worker * depth_; slot < (worker + 1) * depth_; ++slot)
+    if (is_open(slot) && sent(slot) < sent_before) slots.push_back(slot);
+  std::ranges::sort(slots, {}, [this](std::uint32_t slot) { return slots_[slot].tag; });
+  return slots;
+}
+
 AssignedWork ChunkBook::work_of(const Slot& chunk) const {
   const double share = round_.is_paused_attacker(chunk.miner) ? 1 : parts_.population.work_share(chunk.miner);
   AssignedWork work = work_on(parts_.workload, chunk.miner, chunk.shards, share);

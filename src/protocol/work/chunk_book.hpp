@@ -40,8 +40,10 @@ class ChunkBook {
 
   [[nodiscard]] bool is_open(std::uint32_t slot) const { return slots_[slot].is_open; }
   [[nodiscard]] VirtualTime sent(std::uint32_t slot) const { return slots_[slot].sent; }
-  /// Grows with each chunk of a miner.
-  [[nodiscard]] std::uint64_t tag(std::uint32_t slot) const { return slots_[slot].tag; }
+  /// Returns the slot of the worker's oldest open chunk, or its first slot if none is open.
+  [[nodiscard]] std::uint32_t oldest_slot(std::uint32_t worker) const;
+  /// Returns the slots of the worker's open chunks that were sent before this time, the oldest first.
+  [[nodiscard]] std::vector<std::uint32_t> open_slots(std::uint32_t worker, VirtualTime sent_before) const;
   [[nodiscard]] std::uint64_t response_bytes(std::uint32_t slot) const { return slots_[slot].response_bytes; }
   [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
   [[nodiscard]] network::TcpConnections connection(std::uint32_t slot) const { return connection_of(slots_[slot]); }

@@ -17,7 +17,7 @@ constexpr std::uint64_t kGuidedTurns = 12;  // A miner usually gets so many chun
 std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners) {
   const DispatchConfig& rules = *protocol.dispatch;
   const std::uint64_t first =
-      std::min(shards, rules.queue == QueueOrder::guided ? kGuidedTurns * miners : shards / rules.chunk + miners);
+      std::min(shards, queue_of(protocol).sizes_chunks ? kGuidedTurns * miners : shards / rules.chunk + miners);
   const bool has_few_backups = protocol.reassign == 0 && !rules.per_core && rules.prefetch == 0;
   return first * protocol.replication.copies + rules.backups * (has_few_backups ? std::min(first, miners) : first);
 }

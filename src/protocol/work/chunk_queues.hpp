@@ -5,6 +5,7 @@
 #include "stakemine/protocol/protocol_config.hpp"
 
 #include "protocol/work/backup_pieces.hpp"
+#include "protocol/work/queue_properties.hpp"
 #include "protocol/work/returned_chunks.hpp"
 #include "protocol/work/work_queue.hpp"
 
@@ -74,7 +75,7 @@ class ChunkQueues final : public WorkQueue {
     }
   };
 
-  [[nodiscard]] bool is_shared() const { return rules_.queue != QueueOrder::by_stake; }
+  [[nodiscard]] bool is_shared() const { return properties_of(rules_.queue).is_shared; }
   [[nodiscard]] bool has_own_work(std::uint32_t place) const {
     if (queues_[place].shards.count == 0) return false;
     return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(place) != nullptr;

@@ -2,11 +2,13 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/protocol/protocol_config.hpp"
 
+#include "protocol/work/queue_properties.hpp"
+
 namespace stakemine::protocol {
 namespace {
 
 void probe_under_guided(DispatchConfig& rules, const config::Value& given) {
-  if (rules.queue == QueueOrder::guided && given.find("probe") == nullptr) rules.probe = true;
+  if (properties_of(rules.queue).probes_by_default && given.find("probe") == nullptr) rules.probe = true;
 }
 
 }  // namespace
@@ -52,7 +54,7 @@ const config::ObjectDescription& DispatchConfig::description() {
                  {.range = config::between(1, 1000)})
           .dependent_defaults<probe_under_guided>()
           .check([](const DispatchConfig& rules, const config::ReportError& report_error) {
-            if (rules.queue != QueueOrder::by_stake && !rules.steal)
+            if (properties_of(rules.queue).is_shared && !rules.steal)
               report_error("steal", R"(cannot be false, because no miner owns a shared queue; remove it or "queue")");
           });
   return described;

@@ -6,6 +6,7 @@
 #include "stakemine/stake/weighting.hpp"
 
 #include "config/member_calls.hpp"
+#include "protocol/work/queue_properties.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -40,7 +41,7 @@ Scheduler::Scheduler(const Setup& setup)
       tokens_(setup.population->size()),
       present_(tokens_.size()),
       weights_(tokens_.size()) {
-  if (setup.dispatch && setup.dispatch->queue == QueueOrder::guided) guided_.emplace(setup.dispatch->factor);
+  if (setup.dispatch && properties_of(setup.dispatch->queue).sizes_chunks) guided_.emplace(setup.dispatch->factor);
   const Population& population = *setup.population;
   for (MinerIndex miner = 0; miner < population.size(); ++miner)
     cores_.push_back(population.groups[population.group[miner]].host.cores);

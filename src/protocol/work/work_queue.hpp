@@ -11,7 +11,7 @@
 
 namespace stakemine::protocol {
 
-/// Miners are known by their *places* in the round's drawn order (Dispatcher::miners()).
+/// Miners are known by their *places* in the round's drawn order (WorkerPool::miners()).
 class WorkQueue {
  public:
   virtual ~WorkQueue() = default;

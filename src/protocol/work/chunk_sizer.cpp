@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/work/chunk_sizer.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::protocol {
+
+ChunkSizer::ChunkSizer(RunParts& parts, const WorkerPool& workers)
+    : parts_(parts), workers_(workers), rules_(*parts.setup.protocol.dispatch), largest_chunk_(largest_chunk()) {}
+
+void ChunkSizer::begin_request(Scheduler* scheduler) {
+  scheduler_ = scheduler;
+  parked_.clear();
+  if (scheduler == nullptr) return;
+  is_counted_.assign(workers_.size(), false);
+  scheduler->begin_chunks(workers_.miners());
+}
+
+std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
+  const Population& population = parts_.population;
+  if (rules_.per_core || population.has_plain_hosts) return 1;
+  return static_cast<std::uint64_t>(population.groups[population.group[workers_[index].miner]].host.cores);
+}
+
+// Rounding up to the cores of the smallest machine costs no checker any time.
+std::uint64_t ChunkSizer::largest_chunk() const {
+  std::uint64_t cores = UINT32_MAX;
+  for (WorkerIndex index = 0; index < workers_.size(); ++index) cores = std::min(cores, cores_of(index));
+  return (parts_.extra_work.largest_piece_among(workers_.miners()) + cores - 1) / cores * cores;
+}
+
+std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now) {
+  const Worker& worker = workers_[index];
+  const std::uint64_t cores = cores_of(index), fixed = rules_.chunk * cores;
+  const std::uint64_t waiting = scheduler_ != nullptr ? queue.shards_to_cut(worker.place) : 0;
+  if (waiting == 0) return fixed;
+  note_responsive(index, now);  // An idle worker may have left and returned unnoticed.
+  const std::uint64_t shards = scheduler_->chunk(
+      {.miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = under_way, .usual = fixed},
+      parts_.book.records(), now);
+  if (shards == 0) parked_.push_back(index);
+  return std::min(shards, limits_.empty() ? largest_chunk_ : limits_[worker.place]);
+}
+
+void ChunkSizer::note_responsive(WorkerIndex index, VirtualTime now) {
+  if (scheduler_ == nullptr) return;
+  if (parts_.presence.has_left(workers_[index].miner, now)) return note_unresponsive(index);
+  if (is_counted_[index]) return;
+  is_counted_[index] = true;
+  scheduler_->count_worker(workers_[index].miner, 1);
+}
+
+void ChunkSizer::note_unresponsive(WorkerIndex index) {
+  if (scheduler_ == nullptr || !is_counted_[index]) return;
+  is_counted_[index] = false;
+  scheduler_->count_worker(workers_[index].miner, -1);
+}
+
+bool ChunkSizer::halve(WorkerIndex index, std::uint64_t shards) {
+  if (scheduler_ == nullptr) return false;
+  limits_.resize(workers_.miners().size(), largest_chunk_);
+  std::uint64_t& limit = limits_[workers_[index].place];
+  limit = std::min(limit, std::max(cores_of(index), shards / 2));
+  return shards > cores_of(index);
+}
+
+std::vector<WorkerIndex> ChunkSizer::unpark(std::uint64_t under_way) {
+  if (under_way > 0 && !scheduler_->has_lost_much_weight()) return {};
+  std::ranges::sort(parked_);
+  return std::exchange(parked_, {});
+}
+
+void ChunkSizer::refuse_unsent(std::uint64_t shards) const {
+  scheduler_->fail(fmt::format(
+      "gave each free miner a chunk of 0, although {} shards wait and no chunk is under way; expected at least 1",
+      shards));
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Chooses the size of each chunk. The size is fixed, or the Scheduler chooses it within two limits: a checked piece
+/// must suit the smallest checker, and a miner that has lost a chunk gets smaller ones.
+#pragma once
+
+#include "protocol/run_parts.hpp"
+#include "protocol/work/work_queue.hpp"
+#include "protocol/work/worker_pool.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// It lasts for one round.
+class ChunkSizer {
+ public:
+  /// The arguments must outlive this.
+  ChunkSizer(RunParts& parts, const WorkerPool& workers);
+
+  /// \param scheduler null if the chunks of this request have a fixed size, or that of their originals.
+  void begin_request(Scheduler* scheduler);
+  /// Returns the most shards for a responsive worker. After a size of 0, the worker is *parked*: it stays idle.
+  /// \param under_way the number of chunks and probes for which the round waits.
+  [[nodiscard]] std::uint64_t size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now);
+  void prefetch(WorkerIndex index) const {
+    if (scheduler_ != nullptr) scheduler_->prefetch(workers_[index].miner);
+  }
+
+  /// These two tell the scheduler which workers can take chunks. A worker that has left cannot.
+  void note_responsive(WorkerIndex index, VirtualTime now);
+  void note_unresponsive(WorkerIndex index);
+
+  /// Halves the miner's limit after it has lost a chunk of this size. Returns false if no chunk can be smaller.
+  [[nodiscard]] bool halve(WorkerIndex index, std::uint64_t shards);
+
+  [[nodiscard]] bool has_parked_workers() const { return !parked_.empty(); }
+  /// Returns the parked workers if the others cannot do the waiting shards as planned, and otherwise none. Asking the
+  /// scheduler about them after each event would take quadratic time.
+  [[nodiscard]] std::vector<WorkerIndex> unpark(std::uint64_t under_way);
+  /// Ends the run with an error, because a user's policy has given these shards to nobody.
+  [[noreturn]] void refuse_unsent(std::uint64_t shards) const;
+
+ private:
+  /// The number of cores that compute one chunk of the worker.
+  [[nodiscard]] std::uint64_t cores_of(WorkerIndex index) const;
+  [[nodiscard]] std::uint64_t largest_chunk() const;
+
+  RunParts& parts_;
+  const WorkerPool& workers_;
+  const DispatchConfig& rules_;
+  std::uint64_t largest_chunk_;
+  std::vector<std::uint64_t> limits_;  // [places] in shards; empty until a chunk is lost
+  Scheduler* scheduler_ = nullptr;
+  std::vector<bool> is_counted_;     // [workers] whether the scheduler counts it as present
+  std::vector<WorkerIndex> parked_;  // Some of them may have got work since.
+};
+
+}  // namespace stakemine::protocol
