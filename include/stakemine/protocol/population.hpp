@@ -35,6 +35,13 @@ struct Computing {
   std::uint64_t shards = 0;  ///< number of shards, of about equal work
 };
 
+/// What the updates of a dishonest group are like. It decides which copies agree if a task's updates have no numbers.
+struct Forgery {
+  std::uint64_t fingerprint = 0;  ///< equal for groups that send equal updates; 0: the behaviour's name decides
+  bool differs_by_miner = false;  ///< each miner draws its own random numbers
+  bool is_valid = true;           ///< all numbers are finite
+};
+
 /// The miners of one entry of the config, with indices [first, first + count).
 struct PopulationGroup {
   std::string name;
@@ -45,6 +52,7 @@ struct PopulationGroup {
   HostTraits host{};
   bool whitewashes = false;  ///< its miners take a new identity whenever verification finds one of their updates wrong
   MinerIndex identities = 1;  ///< so many consecutive miners have one owner
+  Forgery forgery{};
 };
 
 /// Stake that delegators lend to a miner or a validator (a holder). Miner i is holder i, and validator v is holder n +

@@ -65,6 +65,7 @@ struct DispatchConfig {
   std::uint32_t prefetch = 0;  ///< further chunks that travel to a miner or core while it computes
   QueueOrder queue = QueueOrder::by_stake;
   std::optional<double> factor{};  ///< of the queue `guided`, ≥ 1; absent: 3
+  bool heartbeat = false;          ///< reports of progress renew the deadline
 
   static const config::ObjectDescription& description();
 };
@@ -97,6 +98,8 @@ struct ProtocolConfig {
   /// Whether retries and checked work are cut into pieces that suit unequal miners. If you set it in code, also give
   /// the verification Checkers::stake; a config has that default.
   bool pieces = false;
+  /// Whether miners answer with small receipts, and send one sum of their accepted results after the verification.
+  bool accumulate = false;
   static const config::ObjectDescription& description();
 
   /// The number of responses that end a round with so many participants; ≥ 1. Exceeds `participants` if the quorum

@@ -32,6 +32,8 @@ struct RoundOffence {
   enum class Kind { invalid_update, wrong_update, equivocation, forgery } kind = Kind::invalid_update;
   std::uint32_t holder = 0;  ///< account of the offender: miner i has account i, validator v has number of miners + v
   bool failed_check = false;  ///< verification found the update wrong; if it is invalid too, the higher penalty counts
+  double share = 1;           ///< with pieces: the share of the miner's checked shards that were outvoted
+  bool is_drawn = true;       ///< with that probability; penalties that cannot be divided apply only then
 };
 
 /// One update for each miner, merged from all of its copies, whether or not they entered the aggregate.

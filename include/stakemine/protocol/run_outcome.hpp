@@ -85,10 +85,13 @@ struct Shortfalls {
   double waited_for_leavers_s = 0;   ///< after the coordinator could have known that they had left
   std::uint64_t awaited_oversized = 0;  ///< waits that a retry or copy of over twice its miner's share has ended
   std::uint64_t late_oversized = 0;     ///< retries and copies above their miner's share that were late
+  std::uint64_t late_transfers = 0;     ///< chunks that missed the deadline, although fewer shards would not have helped
+  std::uint64_t late_copies = 0;        ///< chunks for verification that were still computed at their deadline
+  std::uint64_t late_sums = 0;          ///< with `accumulate`
 
   void serialize(Archive& archive) {
     archive(stalled_shards, missing_copies, large_retries, late_ratings, waited_for_leavers_s);
-    archive(awaited_oversized, late_oversized);
+    archive(awaited_oversized, late_oversized, late_transfers, late_copies, late_sums);
   }
 };
 

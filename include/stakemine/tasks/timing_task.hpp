@@ -23,7 +23,10 @@ class TimingTask final : public Task {
     std::optional<double> step_work_flop;  ///< takes the place of the time
     std::uint64_t local_steps = 1;         ///< steps of a miner in a round
     bool match_speed = false;              ///< slower miners take fewer steps
-    std::optional<Scaling> scaling{};      ///< absent: weak
+    std::optional<Scaling> scaling{};      ///< absent: weak, or strong with `shards`
+    /// The micro-batches of one global batch, which the coordinator hands out. Absent: miners hold the data.
+    std::optional<std::uint64_t> shards{};
+    std::optional<double> shard_size_bytes{};  ///< absent: 0
     static const config::ObjectDescription& description();
 
     /// The work of one miner in one step. \param miners ≥ 1.
@@ -32,9 +35,9 @@ class TimingTask final : public Task {
   explicit TimingTask(const Options& options) : options_(options) {}
 
   [[nodiscard]] std::unique_ptr<protocol::Workload> build(const TaskRequest& request) override;
-  [[nodiscard]] bool miners_hold_data() const override { return true; }
+  [[nodiscard]] bool miners_hold_data() const override { return !options_.shards; }
   [[nodiscard]] bool sends_model_updates() const override { return true; }
-  [[nodiscard]] bool supports_own_models() const override { return true; }
+  [[nodiscard]] bool supports_own_models() const override { return miners_hold_data(); }
   [[nodiscard]] std::string summary() const override { return summary_; }
   [[nodiscard]] TaskNeeds needs() const override { return {}; }
 
