@@ -117,6 +117,8 @@ struct ProtocolConfig {
   [[nodiscard]] bool is_asynchronous() const { return mode == Mode::asynchronous; }
   /// Whether the assignments of a miner that leaves end one latency later.
   [[nodiscard]] bool notices_leave() const { return notice_leave.value_or(dispatch.has_value()); }
+  /// Whether reports of progress renew a deadline.
+  [[nodiscard]] bool has_heartbeats() const { return dispatch && dispatch->heartbeat && deadline_s; }
   /// Whether a round may end before all updates have arrived.
   [[nodiscard]] bool may_end_early() const {
     return deadline_s || quorum || over_provisioning > 0 || notice_leave.value_or(false);

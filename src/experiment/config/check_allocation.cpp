@@ -95,6 +95,8 @@ void warn_of_allocation(const ExperimentConfig& config, Warnings& warnings) {
             R"(weighting "{}_speed")",
             allocation.speed == stake::SpeedSource::nominal ? "nominal" : "measured"));
   if (!config.protocol.dispatch) return;
+  if (config.protocol.dispatch->heartbeat && !config.protocol.deadline_s)
+    add_warning(warnings, "unused_setting", "/protocol/dispatch/heartbeat has no effect without /protocol/deadline");
   const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
   if (sizes_chunks && config.protocol.dispatch->chunk > 1)
     add_warning(warnings, "unused_setting",

@@ -25,6 +25,10 @@ class LivePost final : public Post {
 
   void send(Conversation& conversation, std::span<const Errand> errands) override;
   std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) override;
+  [[nodiscard]] bool has_lost(Conversation& conversation, std::uint32_t slot) const override {
+    const auto found = open_.find({&conversation, slot});
+    return found == open_.end() || !found->second.live->is_under_way;
+  }
   void remind(const Reminder& reminder) override;
   [[nodiscard]] engine::Context& context() override { return context_; }
 

@@ -68,16 +68,18 @@ std::optional<Request> CollectUpdates::reassign_lost_work(RoundState& round, Vir
   std::vector<MinerIndex> idle;
   if (parts_.setup.protocol.pieces || available.size() < lost.size())
     idle = parts_.presence.idle_miners(asked_miners(round, available, now), now, tie_seed);
-  if (available.empty() && idle.empty()) {
+  const bool has_no_other_miner = available.empty() && idle.empty();
+  if (has_no_other_miner && !ask_same_miners(round, lost, now)) {
     const VirtualTime first = parts_.presence.first_present(now);
     awaits_miners_ = first > now && first != kNever;
     return awaits_miners_ ? std::optional{Request{.timeout = first - now, .waits_for = WaitKind::queue}} : std::nullopt;
   }
   ++reassignments_;
   if (parts_.setup.protocol.pieces) {
-    unsent_ = parts_.extra_work.divide(round, lost, std::move(available), idle, failed_miners(round.plan));
+    if (!has_no_other_miner)
+      unsent_ = parts_.extra_work.divide(round, lost, std::move(available), idle, failed_miners(round.plan));
     required_ = responses_ + round.assignments.size() + unsent_.size();  // A quorum of miners cannot count pieces.
-  } else {
+  } else if (!has_no_other_miner) {
     idle.resize(std::min(idle.size(), lost.size() - available.size()));
     available.insert(available.end(), idle.begin(), idle.end());
     std::ranges::sort(available);
@@ -87,6 +89,19 @@ std::optional<Request> CollectUpdates::reassign_lost_work(RoundState& round, Vir
     round.record.metrics.add(kReassignedShards, round.plan.shards[update].count);
   round.updates.resize(round.plan.size());
   return make_request(round, now);
+}
+
+// If nobody has responded, the hub may have been cut off. Each miner gets its own shards again, since they suit its size.
+bool CollectUpdates::ask_same_miners(RoundState& round, std::vector<LostWork> lost, VirtualTime now) {
+  const auto can_be_sent = [&](const LostWork& work) { return parts_.presence.may_work(work.miner, now); };
+  if (std::ranges::none_of(lost, can_be_sent)) return false;
+  std::ranges::stable_sort(lost, {}, &LostWork::miner);
+  round.assignments.restart(round.plan.size());
+  for (const LostWork& work : lost)
+    if (can_be_sent(work)) parts_.extra_work.add_update(round, work.miner, work.shards);
+  std::erase_if(lost, can_be_sent);
+  if (parts_.setup.protocol.pieces) unsent_ = std::move(lost);
+  return true;
 }
 
 std::vector<MinerIndex> CollectUpdates::asked_miners(const RoundState& round, std::span<const MinerIndex> responsive,

@@ -57,6 +57,8 @@ class CollectUpdates final : public RoundStage {
   [[nodiscard]] std::vector<MinerIndex> failed_miners(const WorkPlan& plan) const;
   /// The miners that have responded in this round, ascending.
   [[nodiscard]] std::vector<MinerIndex> responsive_miners(const WorkPlan& plan) const;
+  /// Makes the next assignments from the lost work of the miners that are present. Returns false if there is none.
+  [[nodiscard]] bool ask_same_miners(RoundState& round, std::vector<LostWork> lost, VirtualTime now);
   void finish(RoundState& round);
 
   RunParts& parts_;

@@ -9,6 +9,7 @@
 #include "protocol/work/shard_lengths.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <numeric>
 #include <utility>
@@ -19,6 +20,7 @@ ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
     : parts_(parts),
       round_(round),
       deadline_(parts.setup.protocol.deadline()),
+      has_heartbeats_(parts.setup.protocol.has_heartbeats()),
       per_core_(parts.setup.protocol.dispatch->per_core),
       reuses_places_(parts.setup.protocol.reassign > 0 || shape.depth > 1),
       depth_(shape.depth),
@@ -52,6 +54,10 @@ std::uint64_t ChunkBook::model_bytes(const Slot& chunk) const {
   const ModelHolders* const holders = parts_.exchange.holders();
   return holders != nullptr && chunk.found != Model::none ? holders->needed_bytes(chunk.miner)
                                                           : parts_.workload.assignment_bytes({});
+}
+
+std::uint64_t ChunkBook::shard_bytes(ShardRange shards) const {
+  return parts_.workload.assignment_bytes(shards) - parts_.workload.assignment_bytes({});
 }
 
 // The k-th messages of all miners share a tag, so that a miner's faults do not depend on the others.
@@ -95,7 +101,7 @@ Errand ChunkBook::open(std::uint32_t slot, Recipient recipient, ShardRange shard
            .place = place,
            .found = own.model,
            .is_open = true};
-  chunk.bytes = parts_.workload.assignment_bytes(shards) - parts_.workload.assignment_bytes({}) + model_bytes(chunk);
+  chunk.bytes = shard_bytes(shards) + model_bytes(chunk);
   if (chunk.carries_model()) {
     own.model = Model::under_way;
     if (!model_arrives_.empty()) model_arrives_[place] = kNever;
@@ -107,7 +113,7 @@ Errand ChunkBook::open(std::uint32_t slot, Recipient recipient, ShardRange shard
           .tag = chunk.tag,
           .bytes = chunk.bytes,
           .kind = MessageKind::new_request,
-          .is_served_by_node = has_one_slot_each()};
+          .is_served_by_node = has_one_slot_each() && !has_heartbeats_};
 }
 
 Errand ChunkBook::probe(std::uint32_t slot, Recipient recipient, Duration timeout, VirtualTime now) {
@@ -158,9 +164,66 @@ bool ChunkBook::is_too_slow(std::uint32_t slot) const {
   // If shards differ, the next chunk may be shorter.
   if (const ShardLengths* const lengths = parts_.workload.lengths(); lengths != nullptr && !lengths->are_equal())
     return false;
+  return exceeds_deadline(slots_[slot]);
+}
+
+// With heartbeats, the deadline covers one shard on each core, and no model.
+ChunkBook::NeededTime ChunkBook::needed_time(Slot chunk) const {
+  const double compute_s = parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s;
+  if (!has_heartbeats_) return {compute_s, transfers_s(chunk)};
+  const double cores = per_core_ ? 1 : parts_.population.groups[parts_.population.group[chunk.miner]].host.cores;
+  const double steps = std::ceil(static_cast<double>(chunk.shards.count) / cores);
+  chunk.bytes = shard_bytes(chunk.shards) / static_cast<std::uint64_t>(steps);
+  return {compute_s / steps, transfers_s(chunk)};
+}
+
+bool ChunkBook::exceeds_deadline(const Slot& chunk) const {
+  const NeededTime needed = needed_time(chunk);
+  return parts_.faults.spends_time() && needed.compute_s + needed.transfers_s >= seconds(*deadline_);
+}
+
+bool ChunkBook::makes_progress(std::uint32_t slot, VirtualTime now) const {
   const Slot& chunk = slots_[slot];
-  return parts_.faults.spends_time() &&
-         parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s + transfers_s(chunk) >= seconds(*deadline_);
+  const Wait wait{.node = chunk.miner, .tag = chunk.tag, .sent = chunk.sent, .times = chunk.work.times, .ended = now};
+  return !exceeds_deadline(chunk) && parts_.faults.reports_progress(wait);
+}
+
+// Chunks of a fixed size do not follow the weights, so a weight promises no speed there.
+bool ChunkBook::lags(std::uint32_t slot, VirtualTime now) const {
+  constexpr double kMostSlowdown = 3;
+  const Slot& chunk = slots_[slot];
+  Scheduler* const sizes = parts_.chunk_sizes();
+  if (sizes == nullptr || !chunk.is_computed_at(now)) return false;
+  const Population& population = parts_.population;
+  const Computing one_flop{.miner = chunk.miner, .round = round_.number, .flops = 1};
+  const double slowdown = population.compute_s(one_flop) / population.usual_compute_s(one_flop);
+  return kMostSlowdown * population.nominal_speed_flops(chunk.miner) / slowdown <
+         sizes->promised_speed_flops(chunk.miner);
+}
+
+// A smaller chunk has the same model and the same result. If these are the cause, more chunks only fill the links
+// further.
+bool ChunkBook::size_mattered(std::uint32_t slot, VirtualTime now) const {
+  const Slot& chunk = slots_[slot];
+  const WorkTimes& times = chunk.work.times;
+  if (now < times.began) return shard_bytes(chunk.shards) > chunk.response_bytes;
+  if (now < times.done) return true;
+  return deadline_ && !has_heartbeats_ && times.done - times.began > *deadline_ / 4;
+}
+
+// Counts the missed deadlines that smaller chunks cannot prevent.
+void ChunkBook::count_late(std::uint32_t slot, VirtualTime now) const {
+  const Slot& chunk = slots_[slot];
+  Shortfalls& shortfalls = parts_.exchange.shortfalls();
+  if (parts_.faults.blocked_until(chunk.miner, now) > now) return;
+  if (has_heartbeats_) {
+    if (needed_time(chunk).transfers_s >= seconds(*deadline_)) ++shortfalls.late_transfers;
+  } else if (chunk.is_computed_at(now)) {
+    if (has_checks()) ++shortfalls.late_copies;
+  } else if (const bool is_travelling = now < chunk.reached || chunk.work.times.done <= now;
+             is_travelling && (has_checks() || chunk.shards.count == 1 || !size_mattered(slot, now))) {
+    ++shortfalls.late_transfers;
+  }
 }
 
 bool ChunkBook::is_too_large(const Slot& chunk) const {
@@ -310,6 +373,7 @@ void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualT
   if (ended.record.outcome == WorkOutcome::late && deadline_) {
     // A prefetched chunk is given up with the one before it, and may not have had its own time.
     if (now - chunk.sent < *deadline_ || is_too_large(chunk)) ended.record.is_missed = false;
+    if (now - chunk.sent >= *deadline_) count_late(slot, now);
     if (has_checks()) parts_.exchange.count_late_extra(chunk.miner, chunk.shards.count);
   }
   enter(chunk, ended);

@@ -17,7 +17,7 @@
 namespace stakemine::protocol {
 
 /// Each worker has `depth` neighbouring slots, and a slot has one chunk at a time.
-/// For the coordinator's thread, except serve() if each miner has only one slot.
+/// For the coordinator's thread, except serve() if each miner has only one slot and no heartbeat reads its times.
 class ChunkBook {
  public:
   struct Shape {
@@ -47,8 +47,21 @@ class ChunkBook {
   [[nodiscard]] std::uint64_t response_bytes(std::uint32_t slot) const { return slots_[slot].response_bytes; }
   [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
   [[nodiscard]] network::TcpConnections connection(std::uint32_t slot) const { return connection_of(slots_[slot]); }
-  /// Whether the miner's own machine and link need the whole deadline for every chunk like the slot's latest.
+  /// Whether the chunks since begin() are copies for verification.
+  [[nodiscard]] bool has_checks() const { return first_update_ > 0; }
+
+  // These functions describe the slot's latest chunk.
+
+  /// Whether the miner's own machine and link are too slow for every such chunk.
   [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
+  /// Whether the miner reports progress, and can do one shard with its messages within the deadline.
+  [[nodiscard]] bool makes_progress(std::uint32_t slot, VirtualTime now) const;
+  /// Whether the miner is computing at under a third of the speed that its weight promises.
+  [[nodiscard]] bool lags(std::uint32_t slot, VirtualTime now) const;
+  /// Whether the chunk has failed in a phase that fewer shards would shorten.
+  [[nodiscard]] bool size_mattered(std::uint32_t slot, VirtualTime now) const;
+  /// Whether any result has counted since the chunk was sent.
+  [[nodiscard]] bool was_overtaken(std::uint32_t slot) const { return last_counted_ > slots_[slot].sent; }
 
   void prefetch(std::uint32_t slot) const;
   /// Loads what arrive() will need of the slot's miner.
@@ -89,6 +102,9 @@ class ChunkBook {
     bool follows_unfinished = false;  // A real thread has not finished a chunk that was sent before it.
 
     [[nodiscard]] bool carries_model() const { return found == Model::none || found == Model::of_last_round; }
+    [[nodiscard]] bool is_computed_at(VirtualTime time) const {
+      return work.times.began <= time && time < work.times.done;
+    }
   };
   struct Miner {
     VirtualTime last_sent{};
@@ -99,12 +115,19 @@ class ChunkBook {
 
   [[nodiscard]] bool has_one_slot_each() const { return !per_core_ && depth_ == 1; }
   [[nodiscard]] std::uint64_t model_bytes(const Slot& chunk) const;
+  [[nodiscard]] std::uint64_t shard_bytes(ShardRange shards) const;
   [[nodiscard]] AssignedWork work_of(const Slot& chunk) const;
   [[nodiscard]] network::TcpConnections connection_of(const Slot& chunk) const;
   [[nodiscard]] double transfers_s(const Slot& chunk) const;
   /// Whether a miner with the median speed per weight would have missed the deadline with this chunk too.
   [[nodiscard]] bool is_too_large(const Slot& chunk) const;
-  [[nodiscard]] bool has_checks() const { return first_update_ > 0; }
+  /// How long the miner alone needs for the part of a chunk that one deadline must cover.
+  struct NeededTime {
+    double compute_s = 0, transfers_s = 0;
+  };
+  [[nodiscard]] NeededTime needed_time(Slot chunk) const;
+  [[nodiscard]] bool exceeds_deadline(const Slot& chunk) const;
+  void count_late(std::uint32_t slot, VirtualTime now) const;
   void replace_pieces(ShardRange shards);
   [[nodiscard]] VirtualTime can_begin(std::uint32_t slot, VirtualTime arrival);
   void note_real_end(std::uint32_t slot, VirtualTime done);
@@ -119,7 +142,7 @@ class ChunkBook {
   RunParts& parts_;
   RoundState& round_;
   std::optional<Duration> deadline_;
-  bool per_core_, reuses_places_;
+  bool has_heartbeats_, per_core_, reuses_places_;
   std::uint32_t depth_;
   std::vector<Slot> slots_;
   std::vector<Miner> miners_;               // [places]

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/work/chunk_sizer.hpp"
 
+#include "protocol/work/shard_lengths.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -29,7 +31,27 @@ std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
 std::uint64_t ChunkSizer::largest_chunk() const {
   std::uint64_t cores = UINT32_MAX;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) cores = std::min(cores, cores_of(index));
-  return (parts_.extra_work.largest_piece_among(workers_.miners()) + cores - 1) / cores * cores;
+  return (fit_into_deadline(parts_.extra_work.largest_piece_among(workers_.miners())) + cores - 1) / cores * cores;
+}
+
+// A copy cannot be halved, so without heartbeats its original must fit into the smallest checker's deadline. At the
+// mean speed per stake, that checker needs the ideal round divided by `factor` for the largest piece.
+std::uint64_t ChunkSizer::fit_into_deadline(std::uint64_t piece) const {
+  constexpr double kUsedShare = 0.8;
+  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
+  const std::uint64_t shards = parts_.workload.shards();
+  if (piece >= shards || !deadline_s || rules_.heartbeat) return piece;
+  double shards_per_s = 0;
+  for (WorkerIndex index = 0; index < workers_.size(); ++index) {
+    const MinerIndex miner = workers_[index].miner;
+    const Computing shard{.miner = miner, .flops = flops_at_mean_length(parts_.workload, miner, {0, 1}), .shards = 1};
+    if (shard.flops == 0) return piece;
+    shards_per_s += static_cast<double>(cores_of(index)) / parts_.population.usual_compute_s(shard);
+  }
+  const double piece_s =
+      static_cast<double>(shards) / shards_per_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
+  const double part = std::min(1.0, kUsedShare * *deadline_s / piece_s);
+  return static_cast<std::uint64_t>(std::max(1.0, part * static_cast<double>(piece)));
 }
 
 std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now) {
@@ -42,7 +64,7 @@ std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uin
       {.miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = under_way, .usual = fixed},
       parts_.book.records(), now);
   if (shards == 0) parked_.push_back(index);
-  return std::min(shards, limits_.empty() ? largest_chunk_ : limits_[worker.place]);
+  return std::min(shards, limits_.empty() ? largest_chunk_ : static_cast<std::uint64_t>(limits_[worker.place]));
 }
 
 void ChunkSizer::note_responsive(WorkerIndex index, VirtualTime now) {
@@ -60,11 +82,23 @@ void ChunkSizer::note_unresponsive(WorkerIndex index) {
 }
 
 bool ChunkSizer::halve(WorkerIndex index, std::uint64_t shards) {
-  if (scheduler_ == nullptr) return false;
-  limits_.resize(workers_.miners().size(), largest_chunk_);
-  std::uint64_t& limit = limits_[workers_[index].place];
-  limit = std::min(limit, std::max(cores_of(index), shards / 2));
-  return shards > cores_of(index);
+  if (scheduler_ == nullptr || shards <= cores_of(index)) return false;
+  limits_.resize(workers_.miners().size(), static_cast<double>(largest_chunk_));
+  const std::uint64_t half = std::max(cores_of(index), shards / 2);
+  double& limit = limits_[workers_[index].place];
+  limit = std::min(limit, static_cast<double>(half));
+  return true;
+}
+
+// Six results undo one halving, so a miner that keeps failing loses about one chunk in seven. Without heartbeats,
+// chunks stop growing well before they would miss the deadline again.
+void ChunkSizer::grow(WorkerIndex index, std::uint64_t shards, Duration took) {
+  constexpr double kGrowth = 0.125;
+  if (limits_.empty()) return;
+  if (const auto deadline = parts_.setup.protocol.deadline(); deadline && !rules_.heartbeat && took >= *deadline / 2)
+    return;
+  double& limit = limits_[workers_[index].place];
+  limit = std::min(limit + kGrowth * static_cast<double>(shards), static_cast<double>(largest_chunk_));
 }
 
 std::vector<WorkerIndex> ChunkSizer::unpark(std::uint64_t under_way) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the size of each chunk. The size is fixed, or the Scheduler chooses it within two limits: a checked piece
-/// must suit the smallest checker, and a miner that has lost a chunk gets smaller ones.
+/// must suit the smallest checker, and a miner that has lost a chunk gets smaller ones until its results arrive again.
 #pragma once
 
 #include "protocol/run_parts.hpp"
@@ -33,6 +33,8 @@ class ChunkSizer {
 
   /// Halves the miner's limit after it has lost a chunk of this size. Returns false if no chunk can be smaller.
   [[nodiscard]] bool halve(WorkerIndex index, std::uint64_t shards);
+  /// Raises that limit after the result of a chunk, which took so long from its sending.
+  void grow(WorkerIndex index, std::uint64_t shards, Duration took);
 
   [[nodiscard]] bool has_parked_workers() const { return !parked_.empty(); }
   /// Returns the parked workers if the others cannot do the waiting shards as planned, and otherwise none. Asking the
@@ -45,12 +47,13 @@ class ChunkSizer {
   /// The number of cores that compute one chunk of the worker.
   [[nodiscard]] std::uint64_t cores_of(WorkerIndex index) const;
   [[nodiscard]] std::uint64_t largest_chunk() const;
+  [[nodiscard]] std::uint64_t fit_into_deadline(std::uint64_t piece) const;
 
   RunParts& parts_;
   const WorkerPool& workers_;
   const DispatchConfig& rules_;
   std::uint64_t largest_chunk_;
-  std::vector<std::uint64_t> limits_;  // [places] in shards; empty until a chunk is lost
+  std::vector<double> limits_;  // [places] in shards; empty until a chunk is lost
   Scheduler* scheduler_ = nullptr;
   std::vector<bool> is_counted_;     // [workers] whether the scheduler counts it as present
   std::vector<WorkerIndex> parked_;  // Some of them may have got work since.

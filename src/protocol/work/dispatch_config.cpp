@@ -52,6 +52,9 @@ const config::ObjectDescription& DispatchConfig::description() {
                  "For the queue \"guided\": a free miner gets its share of the waiting shards, divided by this. A "
                  "larger factor tolerates slower miners, and needs more chunks. Default: 3.",
                  {.range = config::between(1, 1000)})
+          .field("heartbeat", &DispatchConfig::heartbeat,
+                 "Whether miners report their progress, which renews the deadline of a chunk or a sum. The deadline "
+                 "then only detects failures, and must cover one shard with its messages.")
           .dependent_defaults<probe_under_guided>()
           .check([](const DispatchConfig& rules, const config::ReportError& report_error) {
             if (properties_of(rules.queue).is_shared && !rules.steal)

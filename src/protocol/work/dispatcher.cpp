@@ -194,6 +194,7 @@ void Dispatcher::take_result(std::uint32_t slot) {
   const WorkQueue::Offer& offer = offers_[slot];
   workers_.close_chunk(index);
   detector_.count_result(index);
+  sizer_.grow(index, offer.shards.count, now_ - book_.sent(slot));
   const WorkOutcome outcome = queue_->deliver(offer, workers_[index].place);
   book_.arrive(slot, outcome, now_);
   if (outcome == WorkOutcome::counted && offer.source == WorkQueue::Source::piece) book_.note_piece(slot);
@@ -242,14 +243,24 @@ void Dispatcher::update_usable(WorkerIndex index) {
   }
 }
 
+// A copy cannot be halved, and all its checkers may lag. So its retry is left with a laggard.
+bool Dispatcher::renews_deadline(std::uint32_t slot) {
+  if (!parts_.setup.protocol.has_heartbeats() || !queue_->is_open(offers_[slot])) return false;
+  if (post_->has_lost(*this, slot) || !book_.makes_progress(slot, now_)) return false;
+  return !book_.lags(slot, now_) || (book_.has_checks() && offers_[slot].source == WorkQueue::Source::returned);
+}
+
 void Dispatcher::on_deadline(WorkerIndex index) {
-  if (!has_leader()) return lose_chunks(index, kNever);
+  using enum WorkQueue::Retry;
+  if (!has_leader()) return lose_chunks(book_.open_slots(index, kNever), used);
   const std::uint32_t oldest = book_.oldest_slot(index);
+  if (renews_deadline(oldest)) return detector_.restart_deadline(index, now_);
   detector_.miss_deadline(index, book_.sent(oldest), now_);
   update_usable(index);
-  detector_.count_miss(index);
-  const bool has_halved = sizer_.halve(index, offers_[oldest].shards.count);
-  lose_chunks(index, kNever);
+  // If the chunk was too large, neither its miner nor its shards are to blame.
+  const bool has_halved = cancel_and_halve(oldest);
+  if (!has_halved) detector_.count_miss(index);
+  lose_chunks(book_.open_slots(index, kNever), has_halved ? spared : used);
   queue_->abandon(workers_[index].place);
   wake_idle_workers();
   if (detector_.deserves_probe(index) && (has_halved || !book_.is_too_slow(oldest)) && !queue_->is_settled())
@@ -259,33 +270,43 @@ void Dispatcher::on_deadline(WorkerIndex index) {
 // The miner has said goodbye, or has announced that it is back. It has lost all that was sent before its return.
 void Dispatcher::on_absence(WorkerIndex index) {
   const Worker& worker = workers_[index];
-  const std::uint8_t open_before = worker.open;
   if (parts_.presence.has_left(worker.miner, now_)) queue_->abandon(worker.place);
   // A pause may have followed the absence. What was sent during that pause still reaches the miner.
   VirtualTime reachable = detector_.take_absence(index).back;
   for (const std::uint32_t slot : book_.open_slots(index, kNever))
     if (parts_.presence.next_absence(worker.miner, book_.sent(slot)).fails > now_)
       reachable = std::min(reachable, book_.sent(slot));
-  lose_chunks(index, reachable);
+  const std::vector<std::uint32_t> lost = book_.open_slots(index, reachable);
+  if (!lost.empty()) {
+    // A round has only so many halvings and results, so it ends although these failures use no retry.
+    const bool is_spared =
+        cancel_and_halve(lost.front()) || (parts_.chunk_sizes() != nullptr && book_.was_overtaken(lost.front()));
+    lose_chunks(lost, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
+  }
   queue_->excuse(worker.place);
   if (worker.open > 0) detector_.watch(index, reachable, now_);
   cancel_probe(index);
-  const bool has_failed = worker.open < open_before || detector_.is_overdue(index);
+  const bool has_failed = !lost.empty() || detector_.is_overdue(index);
   has_failed && !detector_.is_away(index) ? resume(index) : wake_idle_workers();
 }
 
-// Only the oldest chunk uses a retry, because the others have waited behind it.
-void Dispatcher::lose_chunks(WorkerIndex index, VirtualTime sent_before) {
-  const std::vector<std::uint32_t> slots = book_.open_slots(index, sent_before);
+bool Dispatcher::cancel_and_halve(std::uint32_t slot) {
+  book_.note_end(slot, post_->cancel(*this, slot));
+  return book_.size_mattered(slot, now_) && sizer_.halve(workers_.owner_of(slot), offers_[slot].shards.count);
+}
+
+void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry) {
+  const WorkerIndex index = workers_.owner_of(slots.front());
+  if (parts_.setup.protocol.reassign == 0) retry = WorkQueue::Retry::used;
   for (const std::uint32_t slot : slots) {
     book_.note_end(slot, post_->cancel(*this, slot));
     book_.note_missing(slot, now_);
     book_.stop_waiting(slot, queue_->is_open(offers_[slot]) ? WorkOutcome::late : WorkOutcome::not_needed, now_);
     workers_.close_chunk(index);
-    queue_->give_up(offers_[slot], workers_[index].place,
-                    slot == slots.front() ? WorkQueue::Retry::used : WorkQueue::Retry::spared);
+    queue_->give_up(offers_[slot], workers_[index].place, retry);
+    retry = WorkQueue::Retry::spared;  // The other chunks have only waited behind the oldest.
   }
-  if (!slots.empty()) detector_.restart_deadline(index, now_);
+  detector_.restart_deadline(index, now_);
 }
 
 void Dispatcher::await_return(WorkerIndex index) {

@@ -22,6 +22,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -88,9 +89,12 @@ class Dispatcher final : private Conversation {
 
   // These functions take work back.
   void on_deadline(WorkerIndex index);
+  [[nodiscard]] bool renews_deadline(std::uint32_t slot);
   void on_absence(WorkerIndex index);
-  /// Gives up the worker's chunks that were sent before this time.
-  void lose_chunks(WorkerIndex index, VirtualTime sent_before);
+  /// Stops the chunk in this slot. Returns whether its failure has halved its miner's further chunks.
+  [[nodiscard]] bool cancel_and_halve(std::uint32_t slot);
+  /// Gives up these chunks of one worker, the oldest first. \param retry says whether the oldest uses a retry.
+  void lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry);
   void await_return(WorkerIndex index);
   void send_probe(WorkerIndex index);
   void cancel_probe(WorkerIndex index);

@@ -12,7 +12,7 @@ FailureDetector::FailureDetector(const ProtocolConfig& protocol, Presence& prese
       presence_(presence),
       workers_(workers),
       deadline_(protocol.deadline()),
-      has_deadline_timers_(workers.depth() > 1),
+      has_deadline_timers_(workers.depth() > 1 || protocol.has_heartbeats()),
       health_(workers.size()),
       timings_(has_deadline_timers_ || presence.miners_can_fail() ? workers.size() : 0),
       machines_(protocol.dispatch->per_core ? workers.miners().size() : 0) {}

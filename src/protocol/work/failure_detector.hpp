@@ -63,7 +63,8 @@ class FailureDetector {
 
   // Deadlines
 
-  /// Whether each worker has a timer for its deadline. Otherwise each message has a timeout, which is faster.
+  /// Whether each worker has a timer for its deadline, as prefetching and heartbeats need. Otherwise each message has a
+  /// timeout, which is faster.
   [[nodiscard]] bool has_deadline_timers() const { return has_deadline_timers_; }
   /// With such timers, begins a new deadline for the worker's oldest open chunk.
   void restart_deadline(WorkerIndex index, VirtualTime now);

@@ -82,6 +82,11 @@ class NodeFaults {
   // The coordinator's side:
   /// Decides the outcome. The record has no shards yet.
   [[nodiscard]] AssignmentRecord judge(const Wait& wait) const;
+  /// Whether a heartbeat tells the coordinator, at `wait.ended`, that the node still computes or transfers. None comes
+  /// from a node that is down, paused or cut off, or whose request or response was lost.
+  [[nodiscard]] bool reports_progress(const Wait& wait) const {
+    return blocked_until(wait.node, wait.ended) <= wait.ended && judge(wait).outcome == WorkOutcome::late;
+  }
   /// The share of its computing that the miner has done. \param takes_s all of it.
   [[nodiscard]] double share_done(const AssignmentRecord& record, double takes_s) const;
   /// When a message arrives that needs so long on the links; kNever if it does not.

@@ -113,7 +113,8 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   if (occasion.reputations != nullptr) occasion.reputations->weigh(weights_);
   if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
   if (setup_.scheduler != nullptr)
-    setup_.scheduler->weigh({occasion.round, occasion.draw, occasion.now, assigner.stakes(), occasion.scores, absent_},
+    setup_.scheduler->weigh({occasion.round, occasion.draw, occasion.now, assigner.stakes(), occasion.scores, absent_,
+                             occasion.reputations},
                             weights_);
   for (MinerIndex miner = 0; miner < absent_.size(); ++miner)
     if (absent_[miner] != 0) weights_[miner] = 0;

@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/tree_sum.hpp"
+#include "stakemine/protocol/reputations.hpp"
 #include "stakemine/stake/weighting.hpp"
 
 #include "config/member_calls.hpp"
@@ -78,7 +79,19 @@ void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights
     present_[miner] = weights[miner] > 0 && (occasion.absent.empty() || occasion.absent[miner] == 0) ? 1 : 0;
   }
   if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
+  plain_weights_.clear();
+  // If a user's policy has chosen other weights, the part of reputation in them is not known.
+  if (sizes_chunks() && occasion.weighed_by != nullptr && std::ranges::equal(weights, weights_))
+    remove_reputation(*occasion.weighed_by);
   std::ranges::copy(weights_, weights.begin());
+}
+
+void Scheduler::remove_reputation(const Reputations& reputations) {
+  if (std::ranges::max(weights_) == 0) return;
+  std::vector<double> plain(weights_.begin(), weights_.end());
+  for (MinerIndex miner = 0; miner < plain.size(); ++miner) plain[miner] /= reputations.factor(miner);
+  plain_weights_.resize(plain.size());
+  stake::round_weights(plain, plain_weights_);
 }
 
 void Scheduler::ask_for_weights(VirtualTime now) {
@@ -106,7 +119,8 @@ void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
   stake::Uint128 all = 0;
   for (const MinerIndex miner : miners) all += weights_[miner];
   if (guided_) guided_->begin_round(weights_, static_cast<double>(all));
-  speed_per_weight_.reset();
+  median_speed_.reset();
+  mean_speed_.reset();
   std::ranges::fill(present_, 0);
   workers_.assign(present_.size(), 0);
   present_weight_ = most_weight_ = shown_ = 0;
@@ -127,14 +141,27 @@ bool Scheduler::has_lost_much_weight() {
 }
 
 double Scheduler::expected_speed_flops(MinerIndex miner) {
-  if (!speed_per_weight_) {
+  if (!median_speed_) {
     std::vector<std::pair<double, double>> miners;
     for (MinerIndex other = 0; other < weights_.size(); ++other)
       if (const auto weight = static_cast<double>(weights_[other]); weight > 0)
         miners.emplace_back(setup_.population->nominal_speed_flops(other) / weight, weight);
-    speed_per_weight_ = median_by_weight(std::move(miners));
+    median_speed_ = median_by_weight(std::move(miners));
   }
-  return *speed_per_weight_ * static_cast<double>(weights_[miner]);
+  return *median_speed_ * static_cast<double>(weights_[miner]);
+}
+
+double Scheduler::promised_speed_flops(MinerIndex miner) {
+  const std::span<const std::uint64_t> weights = weights_before_reputation();
+  if (!mean_speed_) {
+    double speed_flops = 0, weight = 0;
+    for (MinerIndex other = 0; other < weights.size(); ++other) {
+      if (weights[other] > 0) speed_flops += setup_.population->nominal_speed_flops(other);
+      weight += static_cast<double>(weights[other]);
+    }
+    mean_speed_ = speed_flops / weight;
+  }
+  return *mean_speed_ * static_cast<double>(weights[miner]);
 }
 
 std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now) {

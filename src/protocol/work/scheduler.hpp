@@ -21,6 +21,8 @@
 
 namespace stakemine::protocol {
 
+class Reputations;
+
 /// For the coordinator's thread.
 class Scheduler final : public HistoryObserver {
  public:
@@ -42,9 +44,10 @@ class Scheduler final : public HistoryObserver {
   struct Occasion {
     Round round = 0, draw = 0;  ///< `draw` keys the random numbers
     VirtualTime now{};
-    std::span<const std::uint64_t> stakes;  ///< [n] in units
-    std::span<const double> reputation;     ///< [n] or empty
-    std::span<const std::uint8_t> absent;   ///< [n] or empty
+    std::span<const std::uint64_t> stakes;    ///< [n] in units
+    std::span<const double> reputation;       ///< [n] or empty
+    std::span<const std::uint8_t> absent;     ///< [n] or empty
+    const Reputations* weighed_by = nullptr;  ///< whose factors are part of the weights; may be null
   };
   /// Begins an allocation. \param[in,out] weights [n], also of the absent miners, who may come back. A weight of 0
   /// stays 0.
@@ -69,12 +72,19 @@ class Scheduler final : public HistoryObserver {
   }
   /// The speed that the miner would have at the median speed per weight.
   [[nodiscard]] double expected_speed_flops(MinerIndex miner);
+  /// The speed that the miner would have at the mean speed per weight, before reputation. The median would be that of a
+  /// slow miner with half of the weights.
+  [[nodiscard]] double promised_speed_flops(MinerIndex miner);
   /// Ends the run with an error. \param what continues a sentence whose subject is the user's policy.
   [[noreturn]] void fail(std::string_view what) const;
 
  private:
   [[nodiscard]] stake::AllocationRound known(std::span<const stake::PastAssignment> ended, VirtualTime now);
   void ask_for_weights(VirtualTime now);
+  void remove_reputation(const Reputations& reputations);
+  [[nodiscard]] std::span<const std::uint64_t> weights_before_reputation() const {
+    return plain_weights_.empty() ? weights_ : plain_weights_;
+  }
 
   Setup setup_;
   std::unique_ptr<stake::AllocationPolicy> policy_;
@@ -89,10 +99,11 @@ class Scheduler final : public HistoryObserver {
   std::span<const double> reputation_;
   std::vector<std::uint8_t> present_;
   std::vector<std::uint64_t> weights_;
-  std::vector<int> workers_;  // that can get chunks
+  std::vector<std::uint64_t> plain_weights_;  // before reputation; empty if that is no part of `weights_`
+  std::vector<int> workers_;                  // that can get chunks
   stake::Uint128 present_weight_ = 0, most_weight_ = 0;
-  std::optional<double> speed_per_weight_;  // the median, once it was needed
-  std::size_t shown_ = 0;                   // records of this round that chunk() has passed on
+  std::optional<double> median_speed_, mean_speed_;  // per weight; they are computed on demand
+  std::size_t shown_ = 0;                            // records of this round that chunk() has passed on
 };
 
 }  // namespace stakemine::protocol
