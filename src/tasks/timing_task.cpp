@@ -2,11 +2,13 @@
 #include "stakemine/tasks/timing_task.hpp"
 
 #include "stakemine/config/description.hpp"
+#include "stakemine/stake/apportionment.hpp"
 #include "stakemine/tasks/timing_workload.hpp"
 
 #include "config/known_units.hpp"
 #include "config/spelled_number.hpp"
 #include "tasks/check_fragments.hpp"
+#include "tasks/sharded_timing_workload.hpp"
 
 #include <cmath>
 
@@ -24,6 +26,26 @@ std::optional<double> parse_number_size(std::string_view text) {
       if (const auto bits = config::parse_quantity(text.substr(0, text.size() - unit.size()), config::Dimension::none))
         return *bits / 8;
   return config::parse_quantity(text, config::Dimension::size);
+}
+
+void check_shards_of_batch(const TimingTask::Options& options, const config::ReportError& report_error) {
+  if (!options.shards && options.shard_size_bytes)
+    report_error("shard_size", R"(has no effect without "shards"; set that, or remove it)");
+  if (options.shards && options.match_speed)
+    report_error("match_speed", R"(cannot be combined with "shards"; remove it, and set /allocation/weighting to )"
+                                R"("nominal_speed", so that slower miners get fewer shards)");
+  if (options.shards && options.scaling == Scaling::weak)
+    report_error("scaling", R"(cannot be "weak" with "shards", which divide one global batch; remove one of the two)");
+}
+
+std::unique_ptr<protocol::Workload> build_sharded(const TimingTask::Options& options, const TaskRequest& request) {
+  const double batch_flop = static_cast<double>(options.local_steps) * options.step_flop_of_each(1);
+  const TimingWorkload::Shape model{options.parameters, static_cast<std::uint64_t>(options.number_size_bytes)};
+  return std::make_unique<ShardedTimingWorkload>(
+      ShardedTimingWorkload::Batch{.shards = *options.shards,
+                                   .shard_flop = batch_flop / static_cast<double>(*options.shards),
+                                   .shard_bytes = options.shard_size_bytes.value_or(0)},
+      TimingWorkload{model, 0, nullptr, request.compressor, request.sharing, request.download_compressor});
 }
 
 }  // namespace
@@ -71,11 +93,18 @@ const config::ObjectDescription& TimingTask::Options::description() {
                  "Whether slower miners make fewer steps, so that all finish at about the same time.")
           .field("scaling", &Options::scaling,
                  "weak: each miner computes a whole step. strong: the step is a global batch on one machine, and the "
-                 "miners of a round divide it equally. Default: weak.")
+                 "miners of a round divide it equally. Default: weak, or strong with \"shards\".")
+          .field("shards", &Options::shards,
+                 "Number of micro-batches into which the work of a round (local_steps times a step) is cut. The "
+                 "coordinator hands them out by stake, and can retry and check them. Default: miners hold the data.",
+                 {.range = config::between(1, static_cast<double>(stake::Apportionment::kMaxSeats))})
+          .field("shard_size", &Options::shard_size_bytes, "Size of the data of one micro-batch. Default: 0.",
+                 {.dimension = Dimension::size, .range = config::between(0, 1e12)})
           .check([](const Options& options, const config::ReportError& report_error) {
             if (options.step_time_s.has_value() == options.step_work_flop.has_value())
               report_error("step_time", options.step_time_s ? "cannot be combined with step_work; remove one of the two"
                                                             : "is missing; give step_time or step_work");
+            check_shards_of_batch(options, report_error);
             if (options.number_size_bytes != std::floor(options.number_size_bytes))
               report_error("number_size", "must be a whole number of bytes");
           });
@@ -85,6 +114,10 @@ const config::ObjectDescription& TimingTask::Options::description() {
 std::unique_ptr<protocol::Workload> TimingTask::build(const TaskRequest& request) {
   summary_ = fmt::format("timing: {} parameters, {} steps a round", options_.parameters, options_.local_steps);
   check_fragments(request, options_.parameters);
+  if (options_.shards) {
+    summary_ += fmt::format(", {} shards", *options_.shards);
+    return build_sharded(options_, request);
+  }
   return std::make_unique<TimingWorkload>(
       TimingWorkload::Shape{
           .parameters = options_.parameters,

@@ -62,7 +62,7 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
   if (config.task.make()->miners_hold_data())
     return reader.error_at("allocation", place,
                            R"(has no effect if miners hold the data; remove it, or choose the placement "coordinator" )"
-                           R"(of the task "learning")");
+                           R"(of the task "learning", or give "timing" its "shards")");
   if (!config.allocation->has_policy()) return;
   const auto section = reader.enter("allocation");
   const std::string& name = config.allocation->policy.name();

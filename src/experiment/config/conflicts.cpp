@@ -14,11 +14,12 @@ std::vector<Conflict> conflict_rows() {
   constexpr std::string_view
       kHidden = "it needs single updates, which are hidden",
       kHeld = "nobody else can compute their updates",
-      kCentral = R"(remove it, or choose the placement "coordinator" of the task "learning")",
-      kPlacement = R"(choose the task "timing", whose "scaling" may be "strong", or "learning" with a "placement" in )"
-                   "which miners hold the data, or remove it",
-      kOwnModel = R"(choose the task "timing", or "learning" with a placement in which miners hold the data and the )"
-                  R"(training "federated_averaging", or remove it)",
+      kCentral = R"(remove it, or choose the placement "coordinator" of the task "learning", or give "timing" its )"
+                 R"("shards")",
+      kPlacement = R"(choose the task "timing" without shards, whose "scaling" may be "strong", or "learning" with a )"
+                   R"("placement" in which miners hold the data, or remove it)",
+      kOwnModel = R"(choose the task "timing" without shards, or "learning" with a placement in which miners hold )"
+                  R"(the data and the training "federated_averaging", or remove it)",
       kOwnRowsOnly = "the object keeps its rows to itself",
       kForget = "remove it, or worker_momentum, the kept state of the local_optimizer and error_feedback";
   // clang-format off

@@ -5,6 +5,7 @@
 #include "stakemine/experiment/memory.hpp"
 #include "stakemine/learning/coordinator_placement.hpp"
 #include "stakemine/network/regions.hpp"
+#include "stakemine/tasks/timing_task.hpp"
 
 #include "experiment/config/usable_cores.hpp"
 #include "experiment/run/network_run.hpp"
@@ -67,6 +68,8 @@ std::uint64_t most_shards_of_task(const ExperimentConfig& config, const tasks::T
   const std::uint64_t miners = config.miner_count();
   if (const auto* const synthetic = config.task.options_as<tasks::SyntheticTask::Options>())
     return tasks::shards_of(*synthetic, miners);
+  if (const auto* const timing = config.task.options_as<tasks::TimingTask::Options>())
+    return timing->shards.value_or(miners);
   using Placement = learning::CoordinatorPlacement;
   if (const auto* const learns = config.task.options_as<tasks::LearningTask::Options>())
     if (const auto* const cut = learns->placement.options_as<Placement::Options>())

@@ -128,7 +128,8 @@ std::optional<double> changed_step_time_s(const Network& network) {
   const auto* const task = network.config.task.options_as<tasks::TimingTask::Options>();
   const protocol::Population& miners = network.population;
   const auto is_default = [](double speed_flops) { return speed_flops == tasks::TimingTask::kDefaultSpeed_flops; };
-  if (task == nullptr || !task->step_time_s || std::ranges::all_of(miners.speed_flops, is_default)) return std::nullopt;
+  if (task == nullptr || task->shards) return std::nullopt;
+  if (!task->step_time_s || std::ranges::all_of(miners.speed_flops, is_default)) return std::nullopt;
   std::vector<double> times_s(miners.size(), task->step_flop_of_each(miners.size()));
   for (MinerIndex miner = 0; miner < miners.size(); ++miner) times_s[miner] /= miners.nominal_speed_flops(miner);
   return statistics::median(times_s);
