@@ -54,6 +54,7 @@ stakemine_module(NAME experiment
     summary/delegation_report.cpp
     summary/equal_miners.cpp
     summary/judgement.cpp
+    summary/large_results.cpp
     summary/load_imbalance.cpp
     summary/long_shards.cpp
     summary/lost_work.cpp

@@ -15,6 +15,7 @@ stakemine_module(NAME protocol
           leader/led_stage.cpp leader/validator_transfer.cpp
           live/live_errand.cpp live/live_network.cpp live/live_post.cpp live/live_run.cpp live/recording.cpp
           stages/aggregate_updates.cpp stages/assign_work.cpp stages/censor_updates.cpp stages/close_collection.cpp
+          stages/collect_sums.cpp
           stages/collect_updates.cpp stages/commit_aggregate.cpp stages/dispatch_chunks.cpp stages/elect_leader.cpp
           stages/epoch_updates.cpp stages/evaluate_model.cpp stages/judge_leader.cpp stages/matches.cpp
           stages/measure_contributions.cpp stages/propose_aggregate.cpp stages/protect_aggregate.cpp
@@ -31,5 +32,5 @@ stakemine_module(NAME protocol
           work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
           work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
           work/open_assignment.cpp work/overlap_verification.cpp work/presence.cpp work/residual_fetch.cpp
-          work/shard_lengths.cpp work/spare_copies.cpp work/work_book.cpp
+          work/shard_lengths.cpp work/spare_copies.cpp work/sum_requests.cpp work/work_book.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

@@ -11,6 +11,7 @@
 #include "protocol/stages/await_results.hpp"
 #include "protocol/stages/censor_updates.hpp"
 #include "protocol/stages/close_collection.hpp"
+#include "protocol/stages/collect_sums.hpp"
 #include "protocol/stages/collect_updates.hpp"
 #include "protocol/stages/commit_aggregate.hpp"
 #include "protocol/stages/dispatch_chunks.hpp"
@@ -91,8 +92,17 @@ bool sends_model_separately(const ProtocolSetup& setup) {
 bool gathers_all(const ProtocolSetup& setup) {
   return !setup.exchange.is_hub() && !setup.exchange.is_tree() && !setup.exchange.is_direct();
 }
+bool accumulates(const ProtocolSetup& setup) {
+  return setup.protocol.accumulate;
+}
 bool reduces_in_rings(const ProtocolSetup& setup) {
-  return setup.exchange.is_direct();
+  return setup.exchange.is_direct() && !accumulates(setup);
+}
+bool awaits_updates(const ProtocolSetup& setup) {
+  return has_own_clocks(setup) && !accumulates(setup);
+}
+bool reduces_sums(const ProtocolSetup& setup) {
+  return setup.exchange.is_direct() && accumulates(setup);
 }
 bool takes_majority(const ProtocolSetup& setup) {
   return setup.protocol.replication.take == Take::majority;
@@ -136,9 +146,12 @@ constexpr StageEntry kStages[] = {
     stage<CensorUpdates>(has_leaders),                  // a dishonest leader drops updates
     stage<CloseCollection>(is_synchronous),             // attackers replace their updates; the first copies are kept
     stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads all updates
-    stage<AwaitResults>(has_own_clocks),                // waits for the exchange as far as miners need its result
+    stage<AwaitResults>(awaits_updates),                // waits for the exchange as far as miners need its result
     stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies
+    stage<CollectSums>(accumulates),                    // each miner sends the sum of its accepted results
+    stage<ReduceUpdates>(reduces_sums),                 // or these sums travel around a ring
+    stage<AwaitResults>(reduces_sums),                  // waits for that ring
     stage<MergeResults>(MergeResults::is_wanted),       // merges the results of a user's own work
     stage<AggregateUpdates>(),                          // applies the rule; streamed updates are computed only now
     stage<ProtectAggregate>(has_differential_privacy),  // adds the coordinator's noise; records epsilon

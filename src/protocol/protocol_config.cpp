@@ -175,6 +175,9 @@ const config::ObjectDescription& ProtocolConfig::description() {
                  "Whether retries and checked work are cut into pieces, so that no small miner repeats the work of a "
                  "large one. A miner's round then has one draw of an audit, one outcome of reputation, and at most one "
                  "slash for its updates.")
+          .field("accumulate", &ProtocolConfig::accumulate,
+                 "Whether miners keep their results, and answer with receipts of 256 B. After the verification, each "
+                 "sends one sum of its accepted results. It saves traffic if work is chunked, retried or checked.")
           .dependent_defaults<draw_checkers_of_pieces_by_stake>()
           .check([](const ProtocolConfig& config, const ReportError& report_error) {
             if (config.asynchronous && config.asynchronous->longest_retry_s && !config.deadline_s)

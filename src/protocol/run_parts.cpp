@@ -91,7 +91,9 @@ AttackedUnit attacked_unit(const ProtocolSetup& setup) {
 
 // Which messages of collect_updates take time. Miners that have the model and the data know what to do, and those that
 // exchange updates directly send none to the coordinator.
-engine::Travelling travelling_messages(const ExchangeConfig& exchange, const Workload& workload) {
+engine::Travelling travelling_messages(const ProtocolSetup& setup, const Workload& workload) {
+  const ExchangeConfig& exchange = setup.exchange;
+  if (setup.protocol.accumulate) return engine::Travelling::both;  // Receipts always go to the coordinator.
   if (workload.shards_of_miners().empty())
     return exchange.is_direct() ? engine::Travelling::requests : engine::Travelling::both;
   if (exchange.is_direct()) return engine::Travelling::none;
@@ -124,13 +126,14 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
                 .faults = &faults,
                 .book = &book,
                 .clocks = clocks ? &*clocks : nullptr,
-                .travelling = travelling_messages(setup.exchange, workload),
+                .travelling = travelling_messages(setup, workload),
                 .observers = &setup.work_observers,
                 .tree = setup.tree,
                 .tcp = setup.tcp,
                 .is_live = setup.real_time != nullptr,
                 .assigner = &assigner,
-                .presence = &presence}),
+                .presence = &presence,
+                .accumulates = setup.protocol.accumulate}),
       aggregator({.seed = setup.seed,
                   .population = &population,
                   .rule = setup.aggregator,

@@ -62,10 +62,38 @@ WorkExchange::WorkExchange(const Setup& setup)
 void WorkExchange::begin_round(RoundState& round) {
   if (releases_ != nullptr) releases_->begin_round(round.number);
   if (holders_) holders_->begin_round(*setup_.workload);
+  if (setup_.accumulates) begin_held_results(round);
   round.record.first_request = tag_ + 1;
   observers_ = observers_of(*setup_.observers, round.number);
   round.assignments.began.clear();
   round.assignments.done.clear();
+}
+
+// The members of the last ring have the model already.
+void WorkExchange::begin_held_results(const RoundState& round) {
+  held_.emplace(setup_.population->size(), *setup_.faults);
+  for (MinerIndex miner = 0; setup_.clocks != nullptr && miner < setup_.population->size(); ++miner)
+    if (round.number == 1 || setup_.clocks->has_kept_up(miner)) held_->give_model(miner, round.began);
+}
+
+void WorkExchange::ask_for_updates(RoundState& round) {
+  Assignments& assignments = round.assignments;
+  response_bytes_ = expect_responses(*setup_.workload, round.plan, assignments);
+  if (holders_) holders_->send_changes(*setup_.workload, round.plan, assignments);
+  if (!engine::requests_travel(setup_.travelling)) std::ranges::fill(assignments.bytes, 0U);
+  if (engine::requests_travel(setup_.travelling) && setup_.clocks != nullptr) leave_out_model(round);
+}
+
+void WorkExchange::ask_for_receipts(Assignments& assignments) {
+  const std::uint64_t whole_bytes = setup_.workload->assignment_bytes({});
+  response_bytes_.resize(assignments.size());
+  for (std::size_t i = 0; i < assignments.size(); ++i) {
+    const MinerIndex miner = miner_of(assignments.actor[i]);
+    response_bytes_[i] = (assignments.end_of(i) - assignments.first_update_of(i)) * kReceiptBytes;
+    assignments.bytes[i] -= assignments.models_of(i) * whole_bytes;
+    if (held_->has_model(miner, sent_at_)) continue;
+    assignments.bytes[i] += holders_ && reason_ == Reason::round ? holders_->needed_bytes(miner) : whole_bytes;
+  }
 }
 
 Request WorkExchange::request(RoundState& round, Reason reason, const Request& wait, VirtualTime now) {
@@ -73,10 +101,7 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   reason_ = reason;
   sent_at_ = now;
   ++round.record.requests;
-  response_bytes_ = expect_responses(*setup_.workload, round.plan, assignments);
-  if (holders_) holders_->send_changes(*setup_.workload, round.plan, assignments);
-  if (!engine::requests_travel(setup_.travelling)) std::ranges::fill(assignments.bytes, 0U);
-  if (engine::requests_travel(setup_.travelling) && setup_.clocks != nullptr) leave_out_model(round);
+  held_ ? ask_for_receipts(assignments) : ask_for_updates(round);
   if (!observers_.empty() || (setup_.book->lanes() != nullptr && setup_.clocks == nullptr)) {
     assignments.began.assign(assignments.size(), kNever);
     assignments.done.assign(assignments.size(), kNever);
@@ -93,7 +118,7 @@ Request WorkExchange::request(RoundState& round, Reason reason, const Request& w
   if (setup_.is_live && !request_.may_end_early()) request_.required = assignments.size();
   if (setup_.tree != nullptr) begin_round_of_tree(assignments);
   work_.assign(request_.may_end_early() || holders_ || setup_.book->keeps_history() ? assignments.size() : 0, {});
-  if (setup_.faults->leader_may_fail()) work_.resize(assignments.size());
+  if (held_ || setup_.faults->leader_may_fail()) work_.resize(assignments.size());
   // A miner with its own clock may begin before the request reaches it, which only `work_` records.
   if (setup_.clocks != nullptr && setup_.book->lanes() != nullptr) work_.resize(assignments.size());
   return request_;
@@ -137,9 +162,15 @@ void WorkExchange::begin_round_of_tree(const Assignments& assignments) {
                            .tie_seed = request_.tie_seed,
                            .required = request_.required > 0 ? request_.required : assignments.size()};
   if (holders_ && reason_ == Reason::round) sizes.lacks_model = holders_->lacks_model();
-  if (assignments.updates_each > 1 || !assignments.first_updates.empty())
+  if (held_) {
+    sizes.is_relayed = true;  // Receipts cannot be combined.
+    for (const engine::ActorId actor : assignments.actor)
+      sizes.models.push_back(held_->has_model(miner_of(actor), sent_at_) ? 0 : 1);
+    if (reason_ != Reason::round) sizes.model_bytes = std::ranges::count(sizes.models, 1U) > 0 ? whole_bytes : 0;
+  } else if (assignments.updates_each > 1 || !assignments.first_updates.empty()) {
     for (std::size_t i = 0; i < assignments.size(); ++i)
       sizes.models.push_back(static_cast<std::uint32_t>(assignments.models_of(i)));
+  }
   setup_.tree->begin_round(sizes);
   // Aggregators that combine apply the quorum themselves. Any number lets the request end without all responses.
   if (request_.required == 0 || !setup_.tree->relays_updates()) request_.required = assignments.size();
@@ -278,7 +309,7 @@ void WorkExchange::compute_finished(RoundState& round, engine::Context& context)
 }
 
 bool WorkExchange::skips_counted_records() const {
-  return !holders_ && !setup_.is_live && !setup_.book->keeps_history();
+  return !holders_ && !held_ && !setup_.is_live && !setup_.book->keeps_history();
 }
 
 // The book gets no records of assignments that simply count, so this makes the few that the lanes need.
@@ -317,6 +348,7 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
     usual.shards = holds_data ? ranges.front() : ShardRange{.count = setup_.assigner->shards()[wait.node]};
     usual.share = round.is_paused_attacker(wait.node) ? 1 : setup_.population->work_share(wait.node);
     if (holders_) usual.model_bytes = holders_->needed_bytes(wait.node);
+    if (held_ && held_->has_model(wait.node, wait.sent)) usual.model_bytes = 0;
   }
   EndedAssignment ended = work.judge(*this, wait, usual);
   AssignmentRecord& record = ended.record;
@@ -337,6 +369,7 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   work.times.done = record.done;
   if (record.arrived == kNever) record.ended = wait.ended;  // An aggregator may have stopped the miner earlier.
   ended.enter(*setup_.book, round, ranges);
+  if (held_) held_->add(record, ranges);
   if (!holders_ || record.outcome == WorkOutcome::down) return;
   if (record.began != kNever) {
     holders_->receive(wait.node, assignments.bytes[assignment]);

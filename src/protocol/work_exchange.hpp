@@ -12,6 +12,7 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/miner_clocks.hpp"
+#include "protocol/work/held_results.hpp"
 #include "protocol/work/model_holders.hpp"
 #include "protocol/work/node_faults.hpp"
 #include "protocol/exchange/releases.hpp"
@@ -47,6 +48,7 @@ class WorkExchange {
     bool is_live = false;  ///< miners compute in errands of their own (live/live_post.hpp)
     const Assigner* assigner = nullptr;
     const Presence* presence = nullptr;
+    bool accumulates = false;  ///< as ProtocolConfig::accumulate
   };
   /// The setup's parts must outlive this.
   explicit WorkExchange(const Setup& setup);
@@ -97,6 +99,8 @@ class WorkExchange {
   [[nodiscard]] std::uint64_t last_tag() const { return tag_; }
   /// Null if all miners get the whole model.
   [[nodiscard]] ModelHolders* holders() { return holders_ ? &*holders_ : nullptr; }
+  /// Null without `accumulate`.
+  [[nodiscard]] HeldResults* held() { return held_ ? &*held_ : nullptr; }
   /// Those of this round.
   [[nodiscard]] const WorkObservers& observers() const { return observers_; }
 
@@ -112,6 +116,10 @@ class WorkExchange {
   /// The total work of an assignment, and the share of it that the miner does.
   [[nodiscard]] AssignedWork work_of(const RoundState& round, std::size_t assignment) const;
   [[nodiscard]] VirtualTime early_departure(MinerIndex miner, VirtualTime done) const;
+  void begin_held_results(const RoundState& round);
+  /// These two set the sizes of the assignments and of their responses.
+  void ask_for_updates(RoundState& round);
+  void ask_for_receipts(Assignments& assignments);
   void begin_round_of_tree(const Assignments& assignments);
   /// Miners that exchange their updates need the model only if they have missed the last exchange.
   void leave_out_model(RoundState& round) const;
@@ -130,6 +138,7 @@ class WorkExchange {
   const ShardAmounts* unequal_work_;  // null if all shards have the same work
   Releases* releases_ = nullptr;  // null without differential privacy
   std::optional<ModelHolders> holders_;  // absent if all miners get the whole model
+  std::optional<HeldResults> held_;
   std::uint64_t tag_ = 0;
   Round counted_round_ = 0;                      // the last one whose accepted work was counted
   std::vector<std::uint64_t> response_bytes_;    // [assignments] of the current request, or [1] if all are equal

@@ -78,7 +78,7 @@ constexpr std::uint64_t kMostFaultyRounds = 100;
 bool has_one_exchange_per_round(const experiment::ExperimentConfig& config) {
   const auto votes = config.consensus ? config.consensus.make()->vote_options() : std::nullopt;
   if (config.protocol.verification || (votes && votes->leader)) return false;
-  return !config.protocol.is_asynchronous() && !config.protocol.dispatch &&
+  return !config.protocol.is_asynchronous() && !config.protocol.dispatch && !config.protocol.accumulate &&
          !(config.privacy && config.privacy->secure_aggregation);
 }
 

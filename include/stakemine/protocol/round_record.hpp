@@ -97,7 +97,8 @@ struct OutcomeShards {
   }
 };
 
-/// A range of shards that a miner was asked for: a row of history.csv.
+/// A range of shards that a miner was asked for: a row of history.csv. With `accumulate`, a record without shards is
+/// a request for the miner's sum.
 struct AssignmentRecord {
   MinerIndex miner = 0;
   ShardRange shards{};

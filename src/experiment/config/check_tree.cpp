@@ -60,7 +60,10 @@ void check_tree(const ExperimentConfig& config, config::Reader& reader) {
 }
 
 std::string_view reader_of_single_updates(const ExperimentConfig& config) {
-  if (config.protocol.verification) return "/protocol/verification";
+  // Sums are sent after the checks. But any rule other than a plain mean must still see each miner's sum.
+  const bool adds_sums = config.protocol.accumulate && config.aggregation.pre.empty() &&
+                         config.aggregation.rule.make()->is_weighted_mean();
+  if (config.protocol.verification && !adds_sums) return "/protocol/verification";
   if (config.protocol.replication.copies > 1) return "/protocol/replication";
   if (config.consensus && config.consensus.make()->ratings()) return "/consensus";
   return config.incentives.reward.make()->needs_single_updates() ? "/incentives/reward" : "";

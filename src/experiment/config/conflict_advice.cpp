@@ -39,6 +39,8 @@ std::vector<std::string> changes_against(std::string pointer) {
       {"/aggregation/type", "mean"}, {"/leader/check", "0"},
       {"/effect", "crash"}};
   std::vector<std::string> changes;
+  if (pointer == "/protocol/dispatch" || pointer == "/protocol/reassign" || pointer == "/protocol/verification")
+    changes.emplace_back("/protocol/accumulate=true");  // It lets them run with a ring.
   if (pointer == "/incentives/reward") changes.push_back(pointer + "=null");
   for (const auto& [ending, value] : kValues)
     if (pointer.ends_with(ending)) changes.push_back(pointer + "=" + std::string{value});

@@ -3,6 +3,7 @@
 
 #include "experiment/config/features.hpp"
 #include "experiment/config/own_work_features.hpp"
+#include "experiment/config/sum_features.hpp"
 
 namespace stakemine::experiment {
 namespace features {
@@ -20,6 +21,7 @@ std::vector<Conflict> conflict_rows() {
                    R"("placement" in which miners hold the data, or remove it)",
       kOwnModel = R"(choose the task "timing" without shards, or "learning" with a placement in which miners hold )"
                   R"(the data and the training "federated_averaging", or remove it)",
+      kRingOfSums = R"(remove it, or choose the exchange "all_reduce" and set /protocol/accumulate to true)",
       kOwnRowsOnly = "the object keeps its rows to itself",
       kForget = "remove it, or worker_momentum, the kept state of the local_optimizer and error_feedback";
   // clang-format off
@@ -39,6 +41,15 @@ std::vector<Conflict> conflict_rows() {
     {Step::reading, {&kAsynchronous, &kPeers, &kOverlapSteps, &kOverlapKeep, &kOverlapBackward, &kForges}, &kOwnWork,
      not_simulated, "the coordinator merges all shards once in a round"},
     {Step::reading, {&kOwnRows}, &kCentralData, not_simulated, "", kCentralRecords.remedy},
+    {Step::reading, {&kAccumulate}, &kHeldData, contradicts, "each miner sends one update anyway", kCentral},
+    {Step::reading, {&kAccumulate}, &kTaskObject, contradicts, "each miner sends one update anyway"},
+    {Step::reading, {&kAccumulate}, &kOwnWork, contradicts, "only adjacent results can be merged"},
+    {Step::reading, {&kAccumulate}, &kRowTimesStake, contradicts, "its rows are not added up"},
+    {Step::reading, {&kAsynchronous, &kReplication, &kPrivacy, &kGatherOrGossip}, &kAccumulate},
+    {Step::reading, {&kComparedUpdates}, &kAccumulate, contradicts, "receipts have no numbers"},
+    {Step::reading, {&kCheckedCompression}, &kAccumulate, contradicts, "receipts cannot check a rounded sum"},
+    {Step::reading, {&kLearnedCompression}, &kAccumulate, not_simulated, "the task compresses each chunk"},
+    {Step::reading, {&kQuorum, &kOverProvisioning}, &kTreeOfSums},
 
     {Step::privacy, {&kCentralRecords}, &kPrivacy, contradicts, "the coordinator holds the records already"},
     {Step::privacy, {&kBalanced}, &kPrivacy, contradicts,
@@ -75,7 +86,8 @@ std::vector<Conflict> conflict_rows() {
     {Step::sections, {&kOverlapSteps, &kOverlapKeep}, &kOneModel, not_simulated, "", kOwnModel},
     {Step::sections, {&kClients}, &kFragments},
     {Step::sections, {&kClients}, &kOverlapSteps},
-    {Step::sections, {&kReassign, &kReplication, &kVerification, &kGraph}, &kRings},
+    {Step::sections, {&kReplication, &kGraph}, &kRings},
+    {Step::sections, {&kReassign, &kVerification}, &kRingsOfUpdates, not_simulated, "", kRingOfSums},
     {Step::sections, {&kVotes}, &kGossip, contradicts, "there is no aggregate to vote on"},
     {Step::sections, {&kCompression, &kFragments, &kOverlapSteps, &kOverlapKeep}, &kGossipOfModels},
     {Step::sections, {&kUnequalWeights, &kNoAveraging}, &kGossipOfModels},
@@ -128,7 +140,7 @@ std::vector<Conflict> conflict_rows() {
     {Step::sections, {&kDispatch}, &kTaskObject, contradicts, "no other miner has the data of an update"},
     {Step::sections, {&kDispatch}, &kAsynchronous, contradicts, "miners that are free get new work there anyway"},
     {Step::sections, {&kDispatch}, &kTree, not_simulated, "aggregators wait for one update of each miner",
-     R"(choose one of the two; a larger "chunk" also relieves the coordinator)"},
+     R"(choose one of the two; a larger "chunk" also relieves the coordinator, and /network/hub/servers its link)"},
     {Step::sections, {&kDispatch}, &kAuditedFeedback, not_simulated, "an audit fetches one residual of each miner"},
     {Step::sections, {&kMatchSpeed}, &kDispatch, contradicts,
      "both say what happens to the work of slow miners", R"(remove it; "backups" in "dispatch" replace slow miners)"},
@@ -141,7 +153,7 @@ std::vector<Conflict> conflict_rows() {
     {Step::sections, {&kNoticeLeave}, &kPeers},
     {Step::sections, {&kNoticeLeave}, &kSecureAggregation},
     {Step::sections, {&kOverlapSteps, &kOverlapKeep, &kOverlapBackward}, &kNoticeLeave},
-    {Step::sections, {&kDispatch}, &kPeers, contradicts, "no coordinator collects the chunks"},
+    {Step::sections, {&kDispatch}, &kPeersOfUpdates, contradicts, "no coordinator collects the chunks", kRingOfSums},
 
     {Step::model, {&kClassWeights}, &kOwnLoss},
 
@@ -155,6 +167,14 @@ std::vector<Conflict> conflict_rows() {
 std::span<const Conflict> conflicts() {
   static const std::vector<Conflict> rows = features::conflict_rows();
   return rows;
+}
+
+bool could_accumulate(const ExperimentConfig& config) {
+  if (config.protocol.accumulate) return false;
+  ExperimentConfig changed = config;
+  changed.protocol.accumulate = true;
+  config::Reader reader{config.file, {}};
+  return check_all_conflicts(changed, reader) && reader.error_count() == 0;
 }
 
 }  // namespace stakemine::experiment

@@ -124,11 +124,13 @@ double feature_bytes_per_miner(const ExperimentConfig& config) {
   double bytes = kTimerBytes * timers_per_miner(config);
   if (const RouteShape routes = route_shape(config); routes.links > 0) {
     bytes += 700 + 100 * routes.links;
-    const bool has_single_transfers = protocol.is_asynchronous() || protocol.dispatch || routes.couples_directions;
+    const bool has_single_transfers =
+        protocol.is_asynchronous() || protocol.dispatch || protocol.accumulate || routes.couples_directions;
     if (has_single_transfers) bytes += 1000;
   }
   if (protocol.is_asynchronous()) bytes += 1200;
   if (protocol.dispatch) bytes += kDispatchedMinerBytes;
+  if (protocol.accumulate) bytes += 1200;
   if (config.faults.any()) bytes += 400;
   if (config.exchange.has_own_clocks() || config.exchange.is_direct() || config.exchange.is_tree()) bytes += 400;
   if (config.privacy || config.exchange.compressor().has_residual()) bytes += 300;

@@ -13,7 +13,7 @@ namespace stakemine::experiment {
 RegionTally::RegionTally(const Network& network)
     : times_responses_(!network.config.exchange.has_own_clocks()),
       needs_outcomes_((network.config.exchange.is_direct() && network.config.faults.any()) ||
-                      leader_options(network.config)),
+                      network.config.protocol.accumulate || leader_options(network.config)),
       has_earlier_phases_(!needs_outcomes_ && network.config.privacy && network.config.privacy->secure_aggregation) {
   if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
   for (const std::string& name : network.model->places()) regions_.push_back({.name = name});

@@ -24,6 +24,7 @@
 #include "experiment/summary/chance_faults.hpp"
 #include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
+#include "experiment/summary/large_results.hpp"
 #include "experiment/summary/load_imbalance.hpp"
 #include "experiment/summary/places.hpp"
 #include "experiment/summary/shared_links.hpp"
@@ -155,6 +156,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   result.timeline = times.take(result.summary);
   result.summary.waits = report_waits(times, network, run, result);
   warn_of_shared_links(network, run, result);
+  warn_of_large_results(network, run, result.summary);
   report_imbalance(network.config, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   result.inputs = input_notes_of(network, result);

@@ -25,9 +25,9 @@ bool timing_decides(const ExperimentConfig& config) {
     if (consensus->vote_options() || (ratings && ratings->deadline)) return true;
   }
   const stake::AllocationConfig allocation = config.allocation_or_default();
-  return config.faults.any() || rules.dispatch || rules.is_asynchronous() || rules.may_end_early() ||
-         rules.replication.copies > 1 || allocation.speed_source() == stake::SpeedSource::measured ||
-         allocation.has_policy();
+  return config.faults.any() || rules.dispatch || rules.accumulate || rules.is_asynchronous() ||
+         rules.may_end_early() || rules.replication.copies > 1 ||
+         allocation.speed_source() == stake::SpeedSource::measured || allocation.has_policy();
 }
 
 double real_time_factor(const ExperimentConfig& config, double pace) {

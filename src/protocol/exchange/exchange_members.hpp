@@ -4,9 +4,18 @@
 
 #include "stakemine/protocol/round_state.hpp"
 
+#include <algorithm>
 #include <vector>
 
 namespace stakemine::protocol {
+
+/// The miners that have an update in the plan, ascending.
+[[nodiscard]] inline std::vector<MinerIndex> distinct_miners(const WorkPlan& plan) {
+  std::vector<MinerIndex> miners = plan.miner;
+  if (!std::ranges::is_sorted(miners)) std::ranges::sort(miners);
+  miners.erase(std::unique(miners.begin(), miners.end()), miners.end());
+  return miners;
+}
 
 /// The miners that have delivered an update in this round, even if only a spare copy; ascending.
 [[nodiscard]] inline std::vector<MinerIndex> exchange_members(const RoundState& round) {

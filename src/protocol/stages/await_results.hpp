@@ -17,7 +17,9 @@ class AwaitResults final : public RoundStage {
   [[nodiscard]] std::string_view name() const override { return "await_results"; }
 
   std::optional<Request> begin(RoundState& round, engine::Context& context) override {
-    const Duration left = parts_.clocks->finish(round.number, exchange_members(round), context.now()) - context.now();
+    // A miner that has only checked others is in no ring.
+    const auto members = parts_.setup.exchange.is_direct() ? distinct_miners(round.plan) : exchange_members(round);
+    const Duration left = parts_.clocks->finish(round.number, members, context.now()) - context.now();
     if (left.count() == 0) return std::nullopt;
     if (const std::optional<MinerIndex> last = parts_.clocks->last_to_end()) propose_steps_of(*last, context.now());
     return Request{.timeout = left, .waits_for = WaitKind::upload};

@@ -6,10 +6,12 @@
 #include "stakemine/protocol/faulty_transport.hpp"
 
 #include "network/carried_bytes.hpp"
+#include "protocol/exchange/exchange_members.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -35,8 +37,12 @@ ReduceUpdates::ReduceUpdates(RunParts& parts)
 }
 
 std::optional<Request> ReduceUpdates::begin(RoundState& round, engine::Context& context) {
-  const std::vector<MinerIndex>& miners = round.plan.miner;
+  const std::vector<MinerIndex> miners = distinct_miners(round.plan);
   if (miners.empty()) return std::nullopt;
+  by_miner_.resize(round.plan.size());
+  std::iota(by_miner_.begin(), by_miner_.end(), std::size_t{0});
+  if (miners != round.plan.miner)
+    std::ranges::stable_sort(by_miner_, {}, [&](std::size_t update) { return round.plan.miner[update]; });
   first_ = kNever;
   for (const MinerIndex miner : miners) first_ = std::min(first_, parts_.clocks->departure(miner));
   // If a miner is missing, the others have not known until now who the members are.
@@ -48,14 +54,15 @@ std::optional<Request> ReduceUpdates::begin(RoundState& round, engine::Context& 
     std::vector<Member> members = members_of(round, std::exchange(rings[ring], {}), earliest);
     for (const Member& member : exchange_in_ring(round, std::move(members), crossings.row(ring))) {
       rings[ring].push_back(member.miner);
-      kept.push_back(member.update);
+      kept.insert(kept.end(), member.updates.begin(), member.updates.end());
     }
   }
   std::erase(rings, std::vector<MinerIndex>{});
   if (GossipModels* const models = gossip_models_of(parts_.workload)) models->meet_in(std::move(rings));
-  if (kept.size() == miners.size()) return std::nullopt;
+  if (kept.size() == round.plan.size()) return std::nullopt;
   std::ranges::sort(kept);
   keep_updates(round.plan, round.updates, kept);
+  round.record.metrics.set(kLostShards, parts_.lost_shards(round.plan));
   return std::nullopt;
 }
 
@@ -66,8 +73,8 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::members_of(const RoundState& r
   if (parts_.setup.region_hops != nullptr) ring = parts_.setup.region_hops->in_ring_order(miners);
   std::vector<Member> members;
   for (const MinerIndex miner : ring) {
-    const auto update = std::ranges::lower_bound(round.plan.miner, miner) - round.plan.miner.begin();
-    members.push_back({miner, static_cast<std::size_t>(update), std::max(earliest, parts_.clocks->departure(miner))});
+    const auto own = std::ranges::equal_range(by_miner_, miner, {}, [&](std::size_t update) { return round.plan.miner[update]; });
+    members.push_back({miner, {own.begin(), own.end()}, std::max(earliest, parts_.clocks->departure(miner))});
   }
   const network::Availability* const outages = parts_.setup.availability;
   const std::optional<Duration> deadline = parts_.setup.protocol.deadline();
@@ -123,7 +130,7 @@ std::vector<ReduceUpdates::Member> ReduceUpdates::exchange_in_ring(RoundState& r
         // Only a miner with overlapping steps computes while its last piece travels to the next member.
         const VirtualTime has_sent = finish[parts_.setup.exchange.overlap.steps > 0 ? i : (i + 1) % members.size()];
         parts_.clocks->receive(round.number, members[i].miner, std::max(finish[i], has_sent));
-        parts_.book.revise(round, members[i].update, {WorkOutcome::counted, finish[i], finish[i]});
+        revise(round, members[i], WorkOutcome::counted, finish[i], finish[i]);
       }
       note_completion(members, tried);
       break;
@@ -172,12 +179,10 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
       const bool is_down = parts_.faults.fails_at(member.miner, member.fails) <= again;
       if (is_down)
         parts_.setup.availability->note_strikes(member.miner, network::WhenDown::crash, {member.fails, again});
-      parts_.book.revise(round, member.update, {is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again});
-      if (is_down) parts_.exchange.count_destroyed(round, member.update);
+      revise(round, member, is_down ? WorkOutcome::down : WorkOutcome::late, kNever, again);
       waits_.push_back({is_down ? WaitKind::timeout : WaitKind::paused, again, member.miner, WorkOutcome::down});
     } else if (loss_noticed == again && is_unreachable(member.miner)) {
-      parts_.book.revise(round, member.update, {WorkOutcome::lost, kNever, again});
-      parts_.exchange.count_destroyed(round, member.update);
+      revise(round, member, WorkOutcome::lost, kNever, again);
       waits_.push_back({WaitKind::timeout, again, member.miner, WorkOutcome::lost, {}, loss.cut});
     } else {
       remaining.push_back(member);
@@ -185,6 +190,17 @@ void ReduceUpdates::start_again(RoundState& round, std::vector<Member>& members,
   }
   members = std::move(remaining);
   parts_.clocks->last_until(again);
+}
+
+void ReduceUpdates::revise(RoundState& round, const Member& member, WorkOutcome outcome, VirtualTime arrived,
+                           VirtualTime ended) const {
+  using Revision = WorkBook::Revision;
+  // The record of a receipt keeps its times.
+  const Revision revision = parts_.setup.protocol.accumulate ? Revision{outcome} : Revision{outcome, arrived, ended};
+  for (const std::size_t update : member.updates) {
+    parts_.book.revise(round, update, revision);
+    if (outcome == WorkOutcome::down || outcome == WorkOutcome::lost) parts_.exchange.count_destroyed(round, update);
+  }
 }
 
 void ReduceUpdates::count_traffic(RoundState& round, std::span<const Member> members, const RingAttempt& tried,

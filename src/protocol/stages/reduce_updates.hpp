@@ -32,7 +32,7 @@ class ReduceUpdates final : public RoundStage {
  private:
   struct Member {
     MinerIndex miner = 0;
-    std::size_t update = 0;
+    std::span<const std::size_t> updates;  ///< several if it adds up its results first
     VirtualTime ready{};
     VirtualTime fails = kNever, noticed = kNever;  ///< its next failure, and when the others would know of it
   };
@@ -48,12 +48,15 @@ class ReduceUpdates final : public RoundStage {
   void note_completion(std::span<const Member> members, const RingAttempt& tried);
   /// Removes the members that the others give up first. \param loss has no time unless it has broken the ring.
   void start_again(RoundState& round, std::vector<Member>& members, const RingAttempt::Loss& loss);
+  /// Enters the end of a member's exchange in the book. \param arrived kNever unless it has completed it.
+  void revise(RoundState& round, const Member& member, WorkOutcome outcome, VirtualTime arrived, VirtualTime ended) const;
   /// Counts the messages, bytes and faults until the ring breaks.
   void count_traffic(RoundState& round, std::span<const Member> members, const RingAttempt& tried,
                      VirtualTime breaks) const;
 
   RunParts& parts_;
   VirtualTime first_{};  // when the first miner of the round is ready
+  std::vector<std::size_t> by_miner_;  // the round's updates, in the order of their miners
   std::vector<Stretch> waits_;  // of the current ring
   RingPattern pattern_;
   std::optional<network::GossipRounds> gossip_;  // absent: all miners are in one ring

@@ -213,6 +213,7 @@ void CriticalPath::follow_trips() {
     restore_pause(trip);
     const Duration before = tally_.computing();
     TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
+    if (parts_.setup.protocol.accumulate && trip.shards.count == 0) continue;  // A sum is no work.
     if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - before);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));
   }

@@ -90,11 +90,13 @@ Errand ChunkBook::open(std::uint32_t slot, Recipient recipient, ShardRange shard
   const auto [miner, place] = recipient;
   Miner& own = miners_[place];
   if (own.chunks++ > 0 && parts_.faults.fails_at(miner, own.last_sent) < now) own.model = Model::none;
+  const HeldResults* const held = parts_.exchange.held();
+  if (held != nullptr && own.model == Model::of_last_round && held->has_model(miner, now)) own.model = Model::present;
   own.last_sent = now;
   Slot& chunk = slots_[slot];
   chunk = {.shards = shards,
            .tag = next_tag(own),
-           .response_bytes = expect_response(parts_.workload, shards),
+           .response_bytes = held != nullptr ? kReceiptBytes : expect_response(parts_.workload, shards),
            .sent = now,
            .update = add_to_plan(miner, shards),
            .miner = miner,
@@ -388,6 +390,7 @@ void ChunkBook::enter(const Slot& chunk, const EndedAssignment& ended) {
   if (record.done != kNever && record.outcome != WorkOutcome::counted && !reuses_places_)
     in_vain_.push_back(chunk.update);
   ended.enter(parts_.book, round_, {&chunk.shards, 1});
+  if (HeldResults* const held = parts_.exchange.held()) held->add(record, {&chunk.shards, 1});
   ModelHolders* const holders = parts_.exchange.holders();
   if (holders == nullptr) return;
   if (record.outcome == WorkOutcome::down) {

@@ -24,7 +24,8 @@ TimesAlone times_alone(const WorkExchange& exchange, MinerIndex miner, const Usu
                           .shards = usual.shards.count,
                           .share = usual.share,
                           .is_on_one_core = usual.is_on_one_core};
-  const Duration upload = on_link({.from_node = static_cast<double>(workload.update_message_bytes())});
+  const std::uint64_t response_bytes = setup.accumulates ? kReceiptBytes : workload.update_message_bytes();
+  const Duration upload = on_link({.from_node = static_cast<double>(response_bytes)});
   return {.from = usual.from,
           .download = on_link({.to_node = model + shards}),
           .computing = duration_from_seconds(exchange.effort_of(work, usual.round).compute_s),

@@ -49,6 +49,11 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
   if (record.is_missed) downtime_->count_missed(record.miner, shards);
 }
 
+void WorkBook::enter_sum(const RoundState& round, const AssignmentRecord& record) {
+  if (lanes_ != nullptr) lanes_->add(round, record);
+  if (history_ != nullptr) sums_.push_back(record);
+}
+
 void WorkBook::enter_all(RoundState& round) {
   enter_counted(round, round.assignments.first_update, round.plan.size());
 }
@@ -74,9 +79,10 @@ void WorkBook::revise(RoundState& round, std::size_t update, const Revision& rev
   of_round_[revision.outcome] += shards.count;
   if (revision.outcome != WorkOutcome::counted) round.accepted_work[miner] -= shards.count;
   if (revision.outcome != WorkOutcome::counted && paid_lengths_) paid_lengths_->refuse(miner, shards);
-  const bool is_missed = revision.outcome == WorkOutcome::down || revision.outcome == WorkOutcome::late;
+  const bool is_missed = revision.is_missed;
   if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
-  if (revision.outcome == WorkOutcome::lost || revision.outcome == WorkOutcome::not_needed) excuse(miner);
+  if (!is_missed && revision.outcome != WorkOutcome::counted && revision.outcome != WorkOutcome::rejected)
+    excuse(miner);
   if (revision.outcome == WorkOutcome::rejected) tell_rejection_(miner);
   if (lanes_ != nullptr) lanes_->revise(miner, shards, revision);
   if (!keeps_history()) return;
@@ -132,6 +138,7 @@ void WorkBook::close(Round round) {
   if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
   if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
+  if (history_ != nullptr && !sums_.empty()) history_->assignments_ended(round, std::exchange(sums_, {}));
   if (paid_lengths_) paid_lengths_->clear();
   for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;
   excused_miners_.clear();

@@ -57,6 +57,8 @@ class WorkBook {
   [[nodiscard]] UsefulTally& useful() { return useful_; }
   /// Enters an assignment that has ended.
   void enter(RoundState& round, const AssignmentRecord& record);
+  /// Enters a request for a miner's sum. It has no shards, and so changes only the history and the lanes.
+  void enter_sum(const RoundState& round, const AssignmentRecord& record);
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr; }
   /// From here on, the scheduler gets the records too. It must outlive this.
   void show_to(HistoryObserver& scheduler) { scheduler_ = &scheduler; }
@@ -78,6 +80,8 @@ class WorkBook {
   struct Revision {
     WorkOutcome outcome = WorkOutcome::rejected;
     std::optional<VirtualTime> arrived{}, ended{};  ///< absent: as before
+    /// Whether it counts as its miner's downtime.
+    bool is_missed = outcome == WorkOutcome::down || outcome == WorkOutcome::late;
 
     void apply_to(AssignmentRecord& record) const;
   };
@@ -124,7 +128,7 @@ class WorkBook {
   std::optional<PaidLengths> paid_lengths_;  // absent if all shards have the same work
   std::vector<std::uint8_t> excused_;        // [miners], or empty if none ever was
   std::vector<MinerIndex> excused_miners_;
-  std::vector<AssignmentRecord> records_;
+  std::vector<AssignmentRecord> records_, sums_;
   std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard
   std::size_t indexed_ = 0;                                                    // `by_range_` covers so many records
 };

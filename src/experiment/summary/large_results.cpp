@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "experiment/summary/large_results.hpp"
+
+#include "stakemine/tasks/timing_task.hpp"
+
+#include "experiment/config/check_allocation.hpp"
+#include "experiment/config/conflicts.hpp"
+#include "experiment/summary/warning_kinds.hpp"
+#include "protocol/work/held_results.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include <fmt/core.h>
+
+namespace stakemine::experiment {
+namespace {
+
+// Receipts save traffic only if the results are clearly larger.
+bool sums_would_help(const ExperimentConfig& config, const NetworkRun& run) {
+  const double results = run.totals["results"].sum.value();
+  return run.hub && run.hub->received_bytes > 2 * protocol::kReceiptBytes * results && could_accumulate(config);
+}
+
+std::string missed_deadlines(const ExperimentConfig& config, const NetworkRun& run) {
+  constexpr std::uint64_t kChunksPerNotableMiss = 100;
+  const std::uint64_t transfers = run.shortfalls.late_transfers, copies = run.shortfalls.late_copies;
+  const bool is_harmless =
+      (transfers + copies) * kChunksPerNotableMiss < run.dispatch.chunks && run.totals["lost_shards"].count() == 0;
+  if (transfers + copies == 0 || is_harmless || !(has_sized_chunks(config) || config.protocol.has_heartbeats()))
+    return {};
+  const bool names_sums = transfers > 0 && sums_would_help(config, run);
+  if (config.protocol.has_heartbeats())
+    return fmt::format(
+        "{} chunks were given up, because one shard and its result need longer than the deadline on their miner's "
+        "link; raise /protocol/deadline{}",
+        transfers, names_sums ? ", or set /protocol/accumulate to true" : "");
+  return fmt::format(
+      "{} {} missed the deadline, although their miners made progress; raise /protocol/deadline, or set "
+      "/protocol/dispatch/heartbeat{} to true",
+      std::max(transfers, copies), transfers >= copies ? "transfers" : "copies",
+      names_sums ? " or /protocol/accumulate" : "");
+}
+
+std::string late_sums(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
+  if (run.shortfalls.late_sums == 0) return {};
+  return fmt::format(
+      "{} of the miners' sums missed the deadline, so their results were lost; raise /protocol/deadline{}",
+      run.shortfalls.late_sums,
+      rules.dispatch && !rules.dispatch->heartbeat ? ", or set /protocol/dispatch/heartbeat to true" : "");
+}
+
+std::string results_fill_link(const ExperimentConfig& config, const NetworkRun& run, const Summary& summary) {
+  constexpr double kMostOfTime = 0.5, kSeveralResults = 2;
+  if (config.protocol.accumulate || !(config.protocol.dispatch || config.protocol.pieces) || !run.hub || !summary.waits)
+    return {};
+  const double each = run.totals["results"].sum.value() / std::max(1.0, run.totals["participants"].sum.value());
+  // The critical path shows a miner's own link, but its uploads include their latencies.
+  const double uploads_s = summary.waits->times_s[static_cast<std::size_t>(protocol::WaitKind::upload)] -
+                           summary.waits->times_s[static_cast<std::size_t>(protocol::WaitKind::download)];
+  const double share = std::min(1.0, std::max(run.upload_link.busy_s, uploads_s) / summary.virtual_time_s);
+  if (each < kSeveralResults || !(share > kMostOfTime)) return {};
+  return fmt::format(
+      "results fill a link for {:.0f} % of the time, because a miner uploads {:.0f} of them in a round, on average; {}",
+      100 * share, each,
+      sums_would_help(config, run) ? "set /protocol/accumulate to true, so that it uploads one sum"
+                                   : "choose larger chunks or fewer shards, or widen the link");
+}
+
+std::string ignored_stakes(const Network& network) {
+  const auto* const task = network.config.task.options_as<tasks::TimingTask::Options>();
+  if (task == nullptr || task->shards || task->scaling != tasks::Scaling::strong) return {};
+  const std::vector<std::uint64_t>& stakes = network.population.stake.units;
+  if (std::ranges::adjacent_find(stakes, std::not_equal_to{}) == stakes.end()) return {};
+  return "the task ignores the stakes, and gives all miners equal parts of the batch; to divide it by stake, set "
+         "/task/shards";
+}
+
+std::string needless_sums(const protocol::ProtocolConfig& rules) {
+  if (!rules.accumulate || rules.dispatch || rules.verification || rules.reassign > 0) return {};
+  return "/protocol/accumulate only delays the uploads, because no work is chunked, retried or checked; remove it";
+}
+
+}  // namespace
+
+void warn_of_large_results(const Network& network, const NetworkRun& run, Summary& summary) {
+  add_warning(summary, "ignored_stakes", ignored_stakes(network));
+  add_warning(summary, "short_deadline", missed_deadlines(network.config, run));
+  add_warning(summary, "late_sums", late_sums(network.config.protocol, run));
+  add_warning(summary, "results_fill_link", results_fill_link(network.config, run, summary));
+  add_warning(summary, "unused_setting", needless_sums(network.config.protocol));
+}
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/stages/collect_sums.hpp"
+
+#include "stakemine/network/tree_network.hpp"
+
+#include "protocol/exchange/exchange_members.hpp"
+#include "protocol/shared_metrics.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+
+std::optional<Request> CollectSums::begin(RoundState& round, engine::Context& context) {
+  const VirtualTime now = context.now();
+  if (now >= parts_.faults.leader_fails()) return std::nullopt;  // The round is void.
+  list_sums(round.plan, now);
+  if (sums_.empty()) return on_responses(round, {}, context);
+  if (parts_.setup.tree != nullptr) return ask_through_tree(round, now);
+  return Request{.conversation = &requests_.emplace(parts_, round, sums_)};
+}
+
+// The coordinator knows who has left, but not who has crashed. A miner that has restarted may have nothing to send.
+void CollectSums::list_sums(const WorkPlan& plan, VirtualTime now) {
+  sums_.clear();
+  for (const MinerIndex miner : distinct_miners(plan))
+    if (!parts_.presence.has_left(miner, now)) sums_.push_back({.miner = miner});
+  const std::set<HeldResults::Key> destroyed = parts_.exchange.held()->destroyed_by(now);
+  const std::uint64_t bytes = parts_.setup.exchange.is_direct() ? 0 : parts_.workload.update_message_bytes();
+  carried_.assign(plan.size(), nullptr);
+  for (std::size_t update = 0; update < plan.size(); ++update) {
+    const MinerIndex miner = plan.miner[update];
+    const auto sum = std::ranges::lower_bound(sums_, miner, {}, &MinerSum::miner);
+    if (sum == sums_.end() || sum->miner != miner || destroyed.contains({miner, plan.shards[update].first})) continue;
+    sum->shards += plan.shards[update].count;
+    sum->bytes = bytes;
+    carried_[update] = &*sum;
+  }
+}
+
+Request CollectSums::ask_through_tree(RoundState& round, VirtualTime now) {
+  const std::uint64_t tag = parts_.exchange.next_tag();
+  ++round.record.requests;
+  targets_.clear();
+  response_bytes_.clear();
+  for (MinerSum& sum : sums_) {
+    sum.wait = {.node = sum.miner, .tag = tag, .sent = now};
+    targets_.push_back(actor_of(sum.miner));
+    response_bytes_.push_back(sum.bytes);
+  }
+  bytes_.assign(sums_.size(), 0);
+  parts_.setup.tree->begin_round(
+      {.result_bytes = parts_.workload.uncompressed_update_bytes(), .request = tag, .required = sums_.size()});
+  return {.targets = targets_,
+          .bytes = bytes_,
+          .response_bytes = response_bytes_,
+          .timeout = parts_.setup.protocol.deadline(),
+          .tag = tag};
+}
+
+std::optional<Request> CollectSums::on_responses(RoundState& round, const engine::Responses& responses,
+                                                 engine::Context& context) {
+  for (std::size_t target = 0; target < responses.arrivals.size(); ++target) {  // Only a tree's request has targets.
+    sums_[target].wait.arrived = responses.arrivals[target];
+    sums_[target].conclude(parts_, round, context.now());
+  }
+  round.record.metrics.add(kLateMessages, responses.cancelled);
+  remove_results_without_sum(round, context.now());
+  return std::nullopt;
+}
+
+void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now) {
+  static constexpr AssignmentRecord kDestroyed{.outcome = WorkOutcome::down, .is_missed = true};
+  std::vector<std::size_t> kept;
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    const AssignmentRecord& sum = carried_[update] != nullptr ? carried_[update]->record : kDestroyed;
+    if (sum.outcome == WorkOutcome::counted) {
+      kept.push_back(update);
+      if (parts_.clocks) parts_.clocks->set(sum.miner, now);  // It is ready for the ring.
+      continue;
+    }
+    if (carried_[update] == nullptr)
+      parts_.setup.availability->note_strikes(round.plan.miner[update], network::WhenDown::crash, {round.began, now});
+    parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
+    if (sum.outcome != WorkOutcome::late) parts_.exchange.count_destroyed(round, update);
+    round.record.metrics.add(kLostShards, round.plan.shards[update].count);
+  }
+  if (kept.empty() && round.plan.size() > 0) round.why_no_update = "no sum arrived";
+  keep_updates(round.plan, round.updates, kept);
+}
+
+}  // namespace stakemine::protocol

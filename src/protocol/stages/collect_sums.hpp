@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// With /protocol/accumulate, asks each miner for the sum of its accepted results. Results without a sum are lost and
+/// unpaid. Before a ring, the answers are empty, and only tell who still has results.
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+
+#include "protocol/run_parts.hpp"
+#include "protocol/work/sum_requests.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class CollectSums final : public RoundStage {
+ public:
+  static constexpr bool kReadsUpdates = true;  // It removes some.
+
+  /// \param parts must outlive this.
+  explicit CollectSums(RunParts& parts) : parts_(parts) {}
+
+  [[nodiscard]] std::string_view name() const override { return "collect_sums"; }
+  std::optional<Request> begin(RoundState& round, engine::Context& context) override;
+  std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
+                                      engine::Context& context) override;
+  std::optional<Duration> respond(RoundState& /*round*/, std::size_t target, VirtualTime now) override {
+    return sums_[target].serve(parts_.faults, now);
+  }
+
+ private:
+  void list_sums(const WorkPlan& plan, VirtualTime now);
+  /// A tree carries only batches, so it gets one request for all miners, which is never repeated.
+  [[nodiscard]] Request ask_through_tree(RoundState& round, VirtualTime now);
+  void remove_results_without_sum(RoundState& round, VirtualTime now);
+
+  RunParts& parts_;
+  // These members describe the current round.
+  std::vector<MinerSum> sums_;            // in the order of their miners
+  std::vector<const MinerSum*> carried_;  // [updates] the sum that contains each; null if its miner has lost it
+  std::optional<SumRequests> requests_;
+  std::vector<engine::ActorId> targets_;  // These three are the arrays of a tree's request.
+  std::vector<std::uint64_t> bytes_, response_bytes_;
+};
+
+}  // namespace stakemine::protocol

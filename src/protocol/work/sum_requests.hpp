@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Asks each miner for its sum (/protocol/accumulate). Each request has its own deadline, which heartbeats renew. A
+/// request is repeated if one of its messages was lost, and ends early if its miner says goodbye.
+#pragma once
+
+#include "protocol/run_parts.hpp"
+#include "protocol/transport/post.hpp"
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// The sum of one miner's accepted results.
+struct MinerSum {
+  MinerIndex miner = 0;
+  std::uint64_t shards = 0;      ///< of the results that the miner still has
+  std::uint64_t bytes = 0;       ///< of its answer
+  Wait wait{};                   ///< for the latest request
+  VirtualTime reached = kNever;  ///< when that request reached the miner
+  AssignmentRecord record{};     ///< of the latest request that has ended
+
+  /// The miner's side of a request, as RoundStage::respond().
+  [[nodiscard]] std::optional<Duration> serve(const NodeFaults& faults, VirtualTime arrival);
+  /// The time of its answer alone on the miner's link, without the latency.
+  [[nodiscard]] double upload_s(const RunParts& parts) const;
+  /// Ends the wait, decides its outcome, and enters it in the history.
+  void conclude(RunParts& parts, const RoundState& round, VirtualTime now);
+};
+
+class SumRequests final : public Conversation {
+ public:
+  /// The arguments must outlive this. \param sums is not empty. The index of a sum is the slot of its requests.
+  SumRequests(RunParts& parts, RoundState& round, std::span<MinerSum> sums)
+      : parts_(parts), round_(round), sums_(sums), requests_(sums.size()) {}
+
+ private:
+  struct OpenRequest {
+    bool is_open = false;
+    std::uint32_t retries = 0;
+    VirtualTime goodbye = kNever;  // when the coordinator learns that the miner has left
+  };
+
+  void begin(Post& post, VirtualTime now) override;
+  void on_response(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_reminder(std::uint64_t key, Post& post, VirtualTime now) override;
+  [[nodiscard]] bool is_complete() const override { return open_ == 0 || has_given_up_leader_; }
+  void end(Post& post, VirtualTime now) override;
+  [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
+  [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override { return sums_[errand.slot].bytes; }
+  [[nodiscard]] std::optional<network::TcpConnections> connection(const Errand& errand) const override;
+  [[nodiscard]] bool needs_message_ends() const override { return false; }
+  [[nodiscard]] std::size_t slots() const override { return sums_.size(); }
+
+  [[nodiscard]] double longest_renewed_upload_s(VirtualTime now) const;
+  [[nodiscard]] Errand open(std::uint32_t slot, Post& post, VirtualTime now);
+  void set_timer(std::uint32_t slot, Post& post, VirtualTime now) const;
+  [[nodiscard]] bool renews_deadline(std::uint32_t slot, const Post& post, VirtualTime now);
+  void close(std::uint32_t slot, VirtualTime now);
+
+  RunParts& parts_;
+  RoundState& round_;
+  std::span<MinerSum> sums_;
+  std::vector<OpenRequest> requests_;  // [sums]
+  double longest_upload_s_ = 0;
+  std::uint64_t first_tag_ = 0, errands_ = 0, open_ = 0;
+  bool has_given_up_leader_ = false;
+};
+
+}  // namespace stakemine::protocol
