@@ -25,6 +25,7 @@ stakemine_module(NAME experiment
     run/faulty_network.cpp
     run/feature_memory.cpp
     run/first_event.cpp
+    run/forgery.cpp
     run/lane_bars.cpp
     run/lane_recorder.cpp
     run/memory.cpp

@@ -9,7 +9,7 @@ stakemine_module(NAME protocol
           asynchronous/asynchronous_stages.cpp asynchronous/owed_work.cpp asynchronous/pending_updates.cpp
           asynchronous/rating_traffic.cpp asynchronous/work_turns.cpp
           checks/balanced_draw.cpp checks/copy_dealer.cpp checks/copy_queue.cpp checks/dispatched_copies.cpp
-          checks/drawn_checkers.cpp
+          checks/drawn_checkers.cpp checks/vote_tally.cpp
           exchange/gossip_rule.cpp exchange/local_rules.cpp exchange/masked_sum.cpp exchange/releases.cpp
           exchange/ring_attempts.cpp exchange/tree_rule.cpp
           leader/led_stage.cpp leader/validator_transfer.cpp

@@ -174,7 +174,7 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field("pieces", &ProtocolConfig::pieces,
                  "Whether retries and checked work are cut into pieces, so that no small miner repeats the work of a "
                  "large one. A miner's round then has one draw of an audit, one outcome of reputation, and at most one "
-                 "slash for its updates.")
+                 "slash, which is weighed by the share of its checked shards that were outvoted.")
           .field("accumulate", &ProtocolConfig::accumulate,
                  "Whether miners keep their results, and answer with receipts of 256 B. After the verification, each "
                  "sends one sum of its accepted results. It saves traffic if work is chunked, retried or checked.")

@@ -94,7 +94,7 @@ void Reputations::observe(std::span<const MinerIndex> passed, std::span<const Mi
     if (miner == std::exchange(last, miner) || !population_.groups[population_.group[miner]].whitewashes) continue;
     records_[miner] = {};
     scores_[miner] = score_of({});
-    lost_scores_[miner] = -1;
+    lost_scores_[miner] = 0;  // A new identity is not trusted until it has passed a check.
     ++newcomers_;
     new_identities_.push_back(miner);
   }

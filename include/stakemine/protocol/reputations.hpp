@@ -46,7 +46,8 @@ class Reputations {
   /// [miners] current scores, in [0, 1].
   [[nodiscard]] std::span<const double> scores() const { return scores_; }
 
-  /// False from a failed check until a passed one brings the score back to nearly what it was before.
+  /// False from a failed check until a passed one brings the score back to nearly what it was before. A new
+  /// identity needs one passed check.
   [[nodiscard]] bool is_trusted(MinerIndex miner) const { return lost_scores_[miner] < 0; }
 
   /// Updates the scores by the outcomes of a round's checks. A miner is listed once for each check that it passed or

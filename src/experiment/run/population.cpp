@@ -9,6 +9,7 @@
 #include "stakemine/engine/workers.hpp"
 
 #include "experiment/config/usable_cores.hpp"
+#include "experiment/run/forgery.hpp"
 #include "experiment/run/listed_nodes.hpp"
 #include "experiment/run/row_orders.hpp"
 
@@ -421,7 +422,8 @@ protocol::Population build_population(const ExperimentConfig& config, const netw
                                  .behavior_name = group.behavior.name(),
                                  .host = std::move(host),
                                  .whitewashes = group.whitewash,
-                                 .identities = static_cast<MinerIndex>(group.identities)});
+                                 .identities = static_cast<MinerIndex>(group.identities),
+                                 .forgery = forgery_of(group.behavior, population.groups.size())});
     population.group.insert(population.group.end(), count, static_cast<std::uint32_t>(population.groups.size() - 1));
   }
   for (const ValidatorGroupConfig& group : config.validators) {

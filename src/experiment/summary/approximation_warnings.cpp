@@ -106,7 +106,7 @@ std::string last_round_without_scores(const NetworkRun& run, const protocol::Wor
 
 std::string unseen_infinities(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
   const auto sends_infinities = [](const protocol::PopulationGroup& group) {
-    return group.count > 0 && group.behavior_name == "infinite";
+    return group.count > 0 && !group.forgery.is_valid;
   };
   if (workload.update_size() > 0 || run.outcomes[protocol::WorkOutcome::rejected] > 0 ||
       std::ranges::none_of(network.population.groups, sends_infinities))

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/asynchronous/owed_work.hpp"
 
+#include "protocol/work/recomputation.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -32,20 +34,22 @@ WorkPiece OwedWork::take_from(MinerIndex miner, ShardRange shards, std::uint64_t
   return {.shards = shards, .draw = random.uniform(), .asked = {miner}};
 }
 
-// Attackers make their numbers only when the round ends. Until then, miners of equal behaviour count as agreeing.
+// Attackers make their numbers only when the round ends. Until then, their behaviours decide which copies agree.
 bool OwedWork::needs_another(const WorkPiece& piece) const {
   const std::size_t reassign = parts_.setup.protocol.reassign;
   if (!is_used() || piece.asked.size() >= std::min<std::size_t>(most_copies() + reassign, parts_.population.size()))
     return false;
   if (piece.copies.empty()) return piece.asked.size() <= reassign;
   if (piece.copies.size() >= most_copies()) return false;
-  const auto behavior_of = [&](const WorkPiece::Copy& copy) -> std::string_view {
-    const PopulationGroup& group = parts_.population.groups[parts_.population.group[copy.ended.record.miner]];
-    return group.behavior->is_honest() ? std::string_view{} : group.behavior_name;
+  const auto agree = [&miners = parts_.population](const WorkPiece::Copy& one, const WorkPiece::Copy& other) {
+    const MinerIndex a = one.ended.record.miner, b = other.ended.record.miner;
+    if (miners.behavior(a).is_honest()) return miners.behavior(b).is_honest();
+    return &one == &other || forge_alike(miners, a, b);
   };
   std::vector<UpdateCopy> copies;
   for (const WorkPiece::Copy& copy : piece.copies) {
-    const auto first = std::ranges::find(piece.copies, behavior_of(copy), behavior_of);
+    const auto first =
+        std::ranges::find_if(piece.copies, [&](const WorkPiece::Copy& other) { return agree(copy, other); });
     copies.push_back({.value = static_cast<std::size_t>(first - piece.copies.begin()),
                       .passed = round_.checks_passed.empty() ? 0 : round_.checks_passed[copy.ended.record.miner]});
   }

@@ -24,6 +24,7 @@ struct RangeToVerify {
   double draw = 0;                      ///< random number in [0, 1) for the rule's decisions
   bool is_open = true;                  ///< not yet decided
   bool is_checked = false;              ///< decided by comparing copies, or by an audit
+  bool is_audited = false;              ///< recomputed by the coordinator
   std::uint8_t reassigned = 0;          ///< how often its missing copies were replaced, without `dispatch`
   std::optional<std::size_t> accepted;  ///< the update that counts
 };

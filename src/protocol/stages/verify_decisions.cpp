@@ -4,6 +4,7 @@
 #include "stakemine/core/radix_sort.hpp"
 
 #include "core/index_blocks.hpp"
+#include "protocol/checks/vote_tally.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stages/verify_updates.hpp"
 #include "protocol/work/recomputation.hpp"
@@ -12,19 +13,6 @@
 #include <utility>
 
 namespace stakemine::protocol {
-namespace {
-
-// Otherwise, a record of checks would measure how many pieces a miner has, and so its size.
-void keep_one_outcome_each(std::vector<MinerIndex>& passed, std::vector<MinerIndex>& failed,
-                           const BlockRunner& runner) {
-  for (std::vector<MinerIndex>* const miners : {&passed, &failed}) {
-    sort_indices(*miners, runner);
-    miners->erase(std::unique(miners->begin(), miners->end()), miners->end());
-  }
-  std::erase_if(passed, [&](MinerIndex miner) { return std::ranges::binary_search(failed, miner); });
-}
-
-}  // namespace
 
 void VerifyUpdates::note_authors(const RoundState& round) {
   const std::size_t known = authors_.size();
@@ -44,6 +32,7 @@ bool VerifyUpdates::agree(const RoundState& round, std::size_t a, std::size_t b)
 
 void VerifyUpdates::recompute(RoundState& round, RangeToVerify& range) {
   Recomputation recomputation{round, parts_.population, parts_.workload};
+  range.is_audited = true;
   if (!std::exchange(range.is_checked, true)) {  // A retry is compared with the result of the first audit.
     const ShardRange shards = round.plan.shards[range.updates.front()];
     round.record.metrics.add(kCheckedShards, shards.count);
@@ -119,7 +108,8 @@ void VerifyUpdates::note_offence(RoundState& round, const RangeToVerify& range, 
   using enum RoundOffence::Kind;
   if (range.accepted == update) return;
   const bool agrees = range.accepted && agree(round, update, *range.accepted);
-  const bool has_failed = range.is_checked && !agrees, is_valid = is_valid_update(round.updates.row(update));
+  const bool has_failed = range.is_checked && !agrees;
+  const bool is_valid = UpdateComparison{round, parts_.population}.is_valid(update);
   if (has_failed || !is_valid)
     round.offences.push_back({is_valid ? wrong_update : invalid_update, round.plan.miner[update], has_failed});
 }
@@ -182,7 +172,11 @@ void VerifyUpdates::finish(RoundState& round) {
   MetricRow& metrics = round.record.metrics;
   metrics.set(kAcceptedResults, accepted_.size());
   for (const MinerIndex miner : failed) ++failed_checks_[miner];
-  if (parts_.setup.protocol.pieces) keep_one_outcome_each(passed, failed, runner_);
+  if (parts_.setup.protocol.pieces) {
+    const VoteTally votes{parts_, round, ranges_};
+    votes.weigh(round.offences);
+    votes.list_outcomes(passed, failed);
+  }
   // The count of a miner that has failed any check in this round starts again at 0.
   for (const MinerIndex miner : passed) ++round.checks_passed[miner];
   for (const MinerIndex miner : failed) round.checks_passed[miner] = 0;

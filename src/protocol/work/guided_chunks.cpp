@@ -17,9 +17,12 @@ double median_by_weight(std::vector<std::pair<double, double>> weighted) {
   return next->first;
 }
 
-void GuidedChunks::begin_round(std::span<const std::uint64_t> weights, double all) {
+void GuidedChunks::begin_round(std::span<const std::uint64_t> weights, std::span<const MinerIndex> miners) {
+  stake::Uint128 all = 0;
+  for (const MinerIndex miner : miners) all += weights[miner];
   weights_ = weights;
-  all_ = all;
+  all_ = static_cast<double>(all);
+  present_ = 0;
   total_ = 0;
 }
 
@@ -38,7 +41,7 @@ void GuidedChunks::find_median(const stake::AllocationRound& round) {
 std::uint64_t GuidedChunks::chunk(const stake::AllocationRound& round, const stake::FreeMiner& free) {
   constexpr double kLeastShare = 0.02, kMuchChange = 0.2, kRounding = 1 + 1e-12;
   const double weight = static_cast<double>(weights_[free.miner]), cores = round.cores[free.miner];
-  if (std::abs(weight / free.share - total_) > kMuchChange * total_) find_median(round);
+  if (std::abs(static_cast<double>(present_) - total_) > kMuchChange * total_) find_median(round);
   const double part =
       std::max(static_cast<double>(free.waiting) / factor_, kLeastShare * static_cast<double>(round.shards));
   double of_core = std::floor(kRounding * std::max(weight / all_ * part, weight / median_of_core_) / cores);

@@ -11,6 +11,7 @@
 #pragma once
 
 #include "stakemine/stake/allocation_policy.hpp"
+#include "stakemine/stake/uint128.hpp"
 
 #include <optional>
 #include <span>
@@ -28,8 +29,12 @@ class GuidedChunks {
 
   explicit GuidedChunks(std::optional<double> factor) : factor_(factor.value_or(kDefaultFactor)) {}
 
-  /// \param weights [n], which must last for the round. \param all their sum over the miners that take part in it.
-  void begin_round(std::span<const std::uint64_t> weights, double all);
+  /// \param weights [n], which must last for the round. \param miners that take part in it.
+  void begin_round(std::span<const std::uint64_t> weights, std::span<const MinerIndex> miners);
+  /// At first, nobody is present. \param change 1 if the miner is present now, −1 if it no longer is.
+  void count_present(MinerIndex miner, int change) {
+    present_ = change > 0 ? present_ + weights_[miner] : present_ - weights_[miner];
+  }
   /// O(1), and O(n log n) whenever a fifth of the weights has left or come back.
   [[nodiscard]] std::uint64_t chunk(const stake::AllocationRound& round, const stake::FreeMiner& free);
 
@@ -39,8 +44,9 @@ class GuidedChunks {
   double factor_;
   std::span<const std::uint64_t> weights_;
   double all_ = 0;
-  double total_ = 0;           // of the miners that were present when the median was found
-  double median_of_core_ = 0;  // half of that total is on cores with at least this weight
+  stake::Uint128 present_ = 0;  // the weight of the miners that are present
+  double total_ = 0;            // of the miners that were present when the median was found
+  double median_of_core_ = 0;   // half of that total is on cores with at least this weight
 };
 
 }  // namespace stakemine::protocol

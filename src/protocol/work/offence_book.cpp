@@ -29,9 +29,13 @@ OffenceBook::OffenceBook(RunParts& parts)
 
 OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
   Judged judged;
+  // Jail and a correlated penalty cannot be divided, so a draw then decides the whole penalty.
+  const bool is_divisible = penalties_.jail_rounds == 0 && penalties_.correlated.correlation == 0;
   for (const RoundOffence& offence : round.offences) {
-    judged.offenders.push_back(offence.holder);
-    if (parts_.payroll.setup().slashing) judged.slashed.push_back(with_penalty(offence, round.number));
+    if (offence.is_drawn) judged.offenders.push_back(offence.holder);
+    if (!parts_.payroll.setup().slashing || !(is_divisible || offence.is_drawn)) continue;
+    judged.slashed.push_back(with_penalty(offence, round.number));
+    if (is_divisible) judged.slashed.back().fraction *= offence.share;
   }
   if (parts_.setup.protocol.pieces) keep_worst_of_each_miner(judged.slashed, parts_.population.size());
   std::ranges::stable_sort(judged.slashed, {}, &incentive::Offence::kind);

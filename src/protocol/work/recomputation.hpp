@@ -9,7 +9,6 @@
 #include <cstddef>
 #include <cstring>
 #include <span>
-#include <string_view>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -22,8 +21,17 @@ namespace stakemine::protocol {
   return std::ranges::all_of(update, [](double number) { return std::isfinite(number); });
 }
 
-/// Compares the updates of a plan bit by bit. If the task's updates have no numbers, the behaviours decide: the update
-/// of a dishonest miner is wrong, and equals those of miners with the same behaviour.
+/// Whether two dishonest miners would send equal and valid updates for the same shards.
+[[nodiscard]] inline bool forge_alike(const Population& population, MinerIndex a, MinerIndex b) {
+  const PopulationGroup &first = population.groups[population.group[a]],
+                        &second = population.groups[population.group[b]];
+  if (!first.forgery.is_valid || (first.forgery.differs_by_miner && a != b)) return false;
+  return first.forgery.fingerprint == second.forgery.fingerprint &&
+         (first.forgery.fingerprint != 0 || first.behavior_name == second.behavior_name);
+}
+
+/// Compares the updates of a plan bit by bit. An invalid update agrees with no other. If the task's updates have no
+/// numbers, the behaviours of their miners decide.
 class UpdateComparison {
  public:
   UpdateComparison(const RoundState& round, const Population& population) : round_(round), population_(population) {}
@@ -33,7 +41,14 @@ class UpdateComparison {
       : round_(round), population_(population), plan_(plan), updates_(updates) {}
 
   [[nodiscard]] bool agree(std::size_t a, std::size_t b) const {
-    return updates_.row(a).empty() ? behavior_of(a) == behavior_of(b) : equal_bits(updates_.row(a), updates_.row(b));
+    if (a == b) return true;
+    if (!updates_.row(a).empty()) return equal_bits(updates_.row(a), updates_.row(b)) && is_valid(a);
+    if (is_honest(a) || is_honest(b)) return is_honest(a) && is_honest(b);
+    return forge_alike(population_, plan_.miner[a], plan_.miner[b]);
+  }
+  [[nodiscard]] bool is_valid(std::size_t update) const {
+    if (!updates_.row(update).empty()) return is_valid_update(updates_.row(update));
+    return is_honest(update) || population_.groups[population_.group[plan_.miner[update]]].forgery.is_valid;
   }
   [[nodiscard]] bool is_honest(std::size_t update) const {
     const MinerIndex miner = plan_.miner[update];
@@ -41,11 +56,6 @@ class UpdateComparison {
   }
 
  private:
-  [[nodiscard]] std::string_view behavior_of(std::size_t update) const {
-    if (is_honest(update)) return {};
-    return population_.groups[population_.group[plan_.miner[update]]].behavior_name;
-  }
-
   const RoundState& round_;
   const Population& population_;
   const WorkPlan& plan_ = round_.plan;

@@ -116,9 +116,9 @@ void Scheduler::ask_for_weights(VirtualTime now) {
 }
 
 void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
-  stake::Uint128 all = 0;
-  for (const MinerIndex miner : miners) all += weights_[miner];
-  if (guided_) guided_->begin_round(weights_, static_cast<double>(all));
+  plain_guided_ = plain_weights_.empty() ? std::nullopt : guided_;
+  if (guided_) guided_->begin_round(weights_, miners);
+  if (plain_guided_) plain_guided_->begin_round(plain_weights_, miners);
   median_speed_.reset();
   mean_speed_.reset();
   std::ranges::fill(present_, 0);
@@ -131,6 +131,8 @@ void Scheduler::count_worker(MinerIndex miner, int change) {
   const std::uint8_t is_present = workers_[miner] > 0 ? 1 : 0;
   if (std::exchange(present_[miner], is_present) == is_present) return;
   present_weight_ = is_present != 0 ? present_weight_ + weights_[miner] : present_weight_ - weights_[miner];
+  if (guided_) guided_->count_present(miner, change);
+  if (plain_guided_) plain_guided_->count_present(miner, change);
   most_weight_ = std::max(most_weight_, present_weight_);
 }
 
@@ -167,6 +169,8 @@ double Scheduler::promised_speed_flops(MinerIndex miner) {
 std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now) {
   free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
   if (guided_) free.usual = guided_->chunk(known({}, now), free);
+  // Reputation alone leaves nobody idle. Without work there is no check, so a score could never rise again.
+  if (plain_guided_ && free.usual == 0) free.usual = std::min(free.cores, plain_guided_->chunk(known({}, now), free));
   if (chunk_policy_ == nullptr) return free.usual;
   std::vector<stake::PastAssignment> ended;
   std::ranges::transform(of_round.subspan(std::exchange(shown_, of_round.size())), std::back_inserter(ended),

@@ -88,8 +88,8 @@ class Scheduler final : public HistoryObserver {
 
   Setup setup_;
   std::unique_ptr<stake::AllocationPolicy> policy_;
-  stake::ChunkPolicy* chunk_policy_;  // the same object, or null
-  std::optional<GuidedChunks> guided_;
+  stake::ChunkPolicy* chunk_policy_;                   // the same object, or null
+  std::optional<GuidedChunks> guided_, plain_guided_;  // The second one uses `plain_weights_`.
   std::vector<stake::PastAssignment> ended_;
 
   // These members describe the latest allocation. The vectors have an entry for each miner.
