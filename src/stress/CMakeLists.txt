@@ -9,7 +9,7 @@ stakemine_module(NAME stress
           own/division_check.cpp own/first_calls.cpp own/network_of_work.cpp own/race_check.cpp own/round_checks.cpp
           own/member_check.cpp own/tolerance.cpp own/work_checks.cpp own/work_guard.cpp
           checker/chunks.cpp checker/cuts.cpp checker/leaders.cpp checker/links.cpp checker/message_time.cpp checker/shard_costs.cpp
-          checker/turns.cpp
+          checker/chunk_limits.cpp checker/heartbeats.cpp checker/sums.cpp checker/turns.cpp
           delivery_check.cpp early_ends.cpp node_watch.cpp
   DEPENDS core config engine network tasks experiment
   PRIVATE_LIBRARIES fmt::fmt)

@@ -39,9 +39,10 @@ class OwnLateness {
     const std::optional<double> flops = run_.core_flops(row);
     if (!flops) return true;
     const protocol::Population& links = run_.population;
-    const double transfers_s = 2 * links.latency_s[row.miner] +
-                               links.transmission_s(row.miner, {shards * run_.costs.mean_bits() / kBitsPerByte,
-                                                                run_.costs.update_bits() / kBitsPerByte});
+    const double transfers_s =
+        2 * links.latency_s[row.miner] +
+        links.transmission_s(row.miner, {(run_.costs.model_bits() + shards * run_.costs.mean_bits()) / kBitsPerByte,
+                                         run_.costs.update_bits() / kBitsPerByte});
     const double paused_s = run_.outages[row.miner].paused.length_s(row.sent_s, row.ended_s);
     return not_after(limit_s_, std::ceil(shards / cores) * run_.costs.mean_flop() / *flops + transfers_s + paused_s);
   }

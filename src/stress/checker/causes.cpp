@@ -47,6 +47,7 @@ void check_results_are_awaited(const CheckedRun& run, const LawCheck& law) {
 
 void check_causes(const CheckedRun& run, const LawCheck& law) {
   for (const HistoryRow& row : run.rows) check_order(run, row, law);
+  for (const HistoryRow& sum : run.sums) check_order(run, sum, law);
   for (const CheckedRound& round : run.rounds) {
     law.expect_between(round.virtual_time_s, round.began_s, kNoTime, "time goes forward", {.round = round.number});
     for (std::size_t wait = 1; wait < round.waits.size(); ++wait)

@@ -21,19 +21,22 @@ RunTraits traits_of(const experiment::ExperimentConfig& config) {
   return {.is_simulated = config.runtime.clock == experiment::Clock::simulated,
           .is_asynchronous = config.protocol.is_asynchronous(),
           .is_tree = exchange.is_tree(),
-          .is_ring = exchange.is_direct(),
+          .is_ring = exchange.is_direct() && !config.protocol.accumulate,
           .is_star = config.network.name() == "star",
           .has_own_clocks = exchange.has_own_clocks() && config.task.make()->miners_hold_data(),
           .overlaps = exchange.overlap.steps > 0 || exchange.overlap.backward > 0,
           .is_secure = config.privacy && config.privacy->secure_aggregation,
-          .deadline_s = config.protocol.deadline_s.value_or(kNoTime),
+          .deadline_s = config.protocol.deadline_s ? seconds(*config.protocol.deadline()) : kNoTime,
           .updates_wait = config.protocol.is_asynchronous() && (can_be_busy || most_copies > 1),
           .most_copies = most_copies,
           .is_dispatched = config.protocol.dispatch.has_value(),
           .message_s = config.protocol.message_time_s.value_or(0),
           .leader_timeout_s = leaders ? leaders->timeout_s : kNoTime,
           .has_policy = config.allocation_or_default().has_policy(),
-          .has_sized_chunks = experiment::has_sized_chunks(config)};
+          .has_sized_chunks = experiment::has_sized_chunks(config),
+          .has_heartbeats = config.protocol.has_heartbeats(),
+          .has_jitter = config.network.make()->link().jitter_s.has_value(),
+          .has_sums = config.protocol.accumulate};
 }
 
 auto message_key(const HistoryRow& row) {
@@ -82,7 +85,32 @@ std::vector<Assignment> assignments_of(const CheckedRun& run) {
   return assignments;
 }
 
-bool is_dropped_by_leader(const CheckedRun& run, const HistoryRow& row) {
+// Removes the requests for sums from the rows, and returns them.
+std::vector<Assignment> take_sums(std::vector<HistoryRow>& rows) {
+  std::vector<Assignment> sums;
+  for (const HistoryRow& row : rows)
+    if (row.shards == 0) sums.push_back({row, {}});
+  std::erase_if(rows, [](const HistoryRow& row) { return row.shards == 0; });
+  std::ranges::stable_sort(sums, {}, message_key);
+  return sums;
+}
+
+// First work that counts is certainly in its miner's sum. A copy may only have confirmed another result.
+void attach_sums(CheckedRun& run) {
+  for (CheckedRound& round : run.rounds) {
+    const auto own = std::ranges::equal_range(run.sums, round.number, {}, &Assignment::round);
+    round.sums = {own.begin(), own.end()};
+    if (round.waits.empty() || run.config.exchange.is_direct()) continue;
+    std::set<std::uint32_t> authors;
+    for (const Assignment* work : round.waits.front().assignments)
+      if (work->outcome == Outcome::counted) authors.insert(work->miner);
+    for (Assignment& sum : own) sum.carries_sum = authors.contains(sum.miner);
+  }
+}
+
+bool was_dropped(const CheckedRun& run, const HistoryRow& row) {
+  // check_held_results() tests that such a receipt really lacks its sum.
+  if (run.has_sums && row.arrived_s != kNoTime) return !was_taken(row) && row.outcome != Outcome::not_needed;
   if (!run.has_leaders() || row.arrived_s == kNoTime) return false;
   // Secure aggregation also loses updates that have arrived, if it gives up the round.
   if (row.outcome == Outcome::lost) return !run.is_secure && !run.tables.rounds[row.round - 1].is_committed;
@@ -164,7 +192,8 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       rows(costs.may_wrap() && !is_dispatched ? with_joined_ranges(tables.history, costs.shards(), config.protocol)
                                               : tables.history),
       first_rejection(population.size(), UINT64_MAX) {
-  for (HistoryRow& row : rows) row.is_dropped = is_dropped_by_leader(*this, row);
+  if (has_sums) sums = take_sums(rows);
+  for (HistoryRow& row : rows) row.is_dropped = was_dropped(*this, row);
   std::ranges::stable_sort(rows, {}, message_key);
   for (const HistoryRow& row : rows)
     if (row.outcome == Outcome::rejected) first_rejection[row.miner] = std::min(first_rejection[row.miner], row.round);
@@ -172,6 +201,13 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
   assignments = assignments_of(*this);
   if (updates_wait) std::ranges::stable_sort(assignments, {}, &Assignment::sent_s);
   rounds = rounds_of(*this);
+  if (has_sums) attach_sums(*this);
+}
+
+std::vector<std::reference_wrapper<const Assignment>> CheckedRun::messages() const {
+  std::vector<std::reference_wrapper<const Assignment>> all(assignments.begin(), assignments.end());
+  all.insert(all.end(), sums.begin(), sums.end());
+  return all;
 }
 
 double CheckedRun::cores_of_assignment(std::uint32_t miner) const {
@@ -200,7 +236,7 @@ double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row) {
 bool always_may_work(const CheckedRun& run, std::uint32_t miner) {
   const incentive::IncentivesConfig& rules = run.config.incentives;
   const protocol::Population& miners = run.population;
-  return run.config.task.name() == "synthetic" && !run.has_policy && !rules.slashing && rules.withdrawals.empty() &&
+  return run.costs.knows_shards() && !run.has_policy && !rules.slashing && rules.withdrawals.empty() &&
          (miners.refused.empty() || miners.refused[miner] == 0) && miners.stake.units[miner] > 0 &&
          miners.capacity.empty();
 }

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <span>
 
 namespace stakemine::stress::checker {
@@ -32,6 +33,7 @@ inline constexpr double kBitsPerByte = 8;
 /// The rows of one message to a miner. The base is the first of them, with the shards of all.
 struct Assignment : HistoryRow {
   std::span<const HistoryRow> ranges;
+  bool carries_sum = false;  ///< it is a request for a sum, and its answer is known not to be empty
 };
 
 /// The assignments for which the coordinator waits together, in the order of their arrival.
@@ -48,6 +50,7 @@ struct CheckedRound : RoundRow {
   /// In a void round, the earliest time from which its leader can have been given up, also for a pause or a partition.
   double leader_may_fail_s = kNoTime;
   std::span<const HistoryRow> rows{};
+  std::span<const Assignment> sums{};
   std::vector<Wait> waits{};  ///< in the order of time; at most one if miners do not begin together
 };
 
@@ -67,6 +70,8 @@ struct RunTraits {
   double leader_timeout_s = kNoTime;  ///< kNoTime: there are no leaders
   bool has_policy = false;            ///< it may leave any miner without work
   bool has_sized_chunks = false;      ///< by a policy or by the queue "guided"; a free miner may get none
+  bool has_heartbeats = false, has_jitter = false;
+  bool has_sums = false;  ///< updates are receipts; a ring of sums is not in the history, so `is_ring` is false
 };
 
 /// The tables must name only miners and rounds that exist. It cannot be copied, because its parts refer to each other.
@@ -76,6 +81,8 @@ struct CheckedRun : RunTraits {
   CheckedRun& operator=(const CheckedRun&) = delete;
 
   [[nodiscard]] double end_s() const { return tables.rounds.empty() ? 0 : tables.rounds.back().virtual_time_s; }
+  /// The assignments, and then the requests for sums.
+  [[nodiscard]] std::vector<std::reference_wrapper<const Assignment>> messages() const;
   [[nodiscard]] bool has_leaders() const { return leader_timeout_s != kNoTime; }
   /// The number of cores that compute one assignment of the miner.
   [[nodiscard]] double cores_of_assignment(std::uint32_t miner) const;
@@ -95,6 +102,7 @@ struct CheckedRun : RunTraits {
   std::vector<MinerOutages> outages;  ///< [miners + validators]; empty: not known
   std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner
   std::vector<Assignment> assignments;
+  std::vector<Assignment> sums;  ///< the requests for them, in the order of `rows`; they have no ranges
   std::vector<CheckedRound> rounds;
   std::vector<std::uint64_t> first_rejection;  ///< [miners] the round; the largest number if there is none
 };
@@ -108,6 +116,8 @@ struct CheckedRun : RunTraits {
 }
 /// The earliest time at which the coordinator can know that the miner has left with this work; kNoTime if it cannot.
 [[nodiscard]] double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row);
+/// Whether the cut lies between the row's miner and the coordinator of its round.
+[[nodiscard]] bool separates(const CheckedRun& run, const Cut& cut, const HistoryRow& row);
 /// Whether only an outage can keep this miner from work. Jail, for example, is not in the tables.
 [[nodiscard]] bool always_may_work(const CheckedRun& run, std::uint32_t miner);
 
@@ -145,6 +155,9 @@ class LawCheck {
 [[nodiscard]] double longest_probing_s(const CheckedRun& run, const CheckedRound& round);
 
 void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);
+void check_heartbeats(const CheckedRun& run, const LawCheck& law);
+void check_waits_for_sums(const CheckedRun& run, const LawCheck& law);
+void check_held_results(const CheckedRun& run, const LawCheck& law);
 void check_message_time(const CheckedRun& run, const LawCheck& law);
 void check_causes(const CheckedRun& run, const LawCheck& law);
 void check_capacity(const CheckedRun& run, const LawCheck& law);

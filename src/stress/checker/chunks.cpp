@@ -26,16 +26,8 @@ double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
     const std::set<double>& ends_s = chunks.ends_s.at(work.miner);
     if (const auto own = ends_s.find(work.ended_s); own != ends_s.begin()) start_s = std::max(start_s, *std::prev(own));
   }
+  if (chunks.run.has_heartbeats) return start_s + chunks.run.deadline_s;
   return std::min(start_s + chunks.run.deadline_s, work.sent_s + (1 + chunks.rules.prefetch) * chunks.run.deadline_s);
-}
-
-// A miner says that it leaves, and announces itself after a crash. Either takes its latency.
-bool is_known_to_be_down(const CheckedRun& run, const Assignment& work) {
-  if (work.outcome != Outcome::down) return false;
-  if (run.outages.empty()) return true;
-  const Periods& failed = run.outages[work.miner].failed;
-  const double back_s = failed.end_s(failed.first_s(work.sent_s));
-  return not_after(std::min(notice_of_leave_s(run, work), back_s + run.least_latency_s(work.miner)), work.ended_s);
 }
 
 void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const LawCheck& law) {
@@ -43,8 +35,13 @@ void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const 
   const double deadline_s = latest_deadline_s(chunks, work);
   // A response that finds no leader stays open until the leader is given up.
   const bool finds_no_leader = work.done_s != kNoTime && chunks.round.leader_may_fail_s <= deadline_s;
-  if (run.is_simulated && !finds_no_leader)
+  if (run.is_simulated && !finds_no_leader && !run.has_heartbeats)
     law.expect(not_after(work.ended_s, deadline_s), "a chunk ends by its deadline", work, deadline_s);
+  if (run.is_simulated && run.has_heartbeats && !run.outages.empty() && !outlives_leader(chunks.round, work)) {
+    const double fails_s = run.outages[work.miner].failed.first_s(work.sent_s);
+    law.expect(not_after(work.ended_s, std::max(deadline_s, fails_s + run.deadline_s)),
+               "a chunk ends within a deadline of its miner's failure", work, fails_s);
+  }
   if (work.arrived_s != kNoTime) {
     law.expect(same_time(work.ended_s, work.arrived_s), "a chunk ends with its response", work);
   } else if (!outlives_leader(chunks.round, work)) {
@@ -52,7 +49,7 @@ void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const 
     const double served_s = work.ended_s > chunks_end_s
                                 ? chunks.first_check.of(work)
                                 : std::max(chunks_end_s, std::min(chunks.first.of(work), chunks.quorum_s));
-    law.expect(chunks.is_overdue(work) || is_known_to_be_down(run, work) || not_after(served_s, work.ended_s),
+    law.expect(chunks.is_overdue(work) || chunks.is_known_to_be_down(work) || not_after(served_s, work.ended_s),
                "a chunk is given up only at its deadline, with its miner, or with the wait", work, deadline_s);
   }
 }
@@ -88,6 +85,7 @@ class Attempts {
 
   /// Returns how many of its shards are sent for the first time.
   std::uint64_t add(const Assignment& work) {
+    is_free_ = chunks_.may_spare_retry(work);
     std::uint64_t fresh = 0;
     for (const std::size_t span : chunks_.spans.of(work)) {
       if (!latest_[span]) fresh += chunks_.spans.shards(span);
@@ -113,7 +111,7 @@ class Attempts {
 
   void add_attempt(const Assignment& work, std::optional<Attempt>& earlier) {
     if (earlier && work.sent_s < earlier->ended_s) return add_copy(work, *earlier);
-    Attempt own{.ended_s = work.ended_s, .is_free = chunks_.ends_with_another(work)};
+    Attempt own{.ended_s = work.ended_s, .is_free = is_free_};
     if (earlier) {
       own.sendings = earlier->sendings + (earlier->is_free ? 0 : 1);
       // A backup can also be sent at the very moment at which the chunk ends, and a replica later still.
@@ -128,7 +126,7 @@ class Attempts {
   void add_copy(const Assignment& work, Attempt& earlier) {
     ++earlier.copies;
     earlier.ended_s = std::max(earlier.ended_s, work.ended_s);
-    earlier.is_free = earlier.is_free || chunks_.ends_with_another(work);
+    earlier.is_free = earlier.is_free || is_free_;
     // A prefetched replica that returns is sent again.
     if (replicas() > 0 && earlier.is_free) return;
     law_.expect(earlier.copies <= replicas() + backups(), "a chunk has no more backups than allowed", work);
@@ -140,6 +138,7 @@ class Attempts {
   const LawCheck& law_;
   std::vector<std::optional<Attempt>> latest_;  // [spans]
   double first_backup_s_ = kNoTime;
+  bool is_free_ = false;  // of the chunk that is being added
 };
 
 }  // namespace
@@ -176,7 +175,8 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
 bool ChunkRound::is_overdue(const Assignment& work) const {
   if (work.arrived_s != kNoTime || run.deadline_s == kNoTime) return false;
   const auto begins_deadline = [&](double start_s) {
-    return run.is_simulated ? same_time(start_s + run.deadline_s, work.ended_s)
+    const double times = run.has_heartbeats ? std::max(1.0, std::round((work.ended_s - start_s) / run.deadline_s)) : 1;
+    return run.is_simulated ? same_time(start_s + times * run.deadline_s, work.ended_s)
                             : not_after(start_s + run.deadline_s, work.ended_s);
   };
   if (rules.prefetch == 0) return begins_deadline(work.sent_s);
@@ -185,11 +185,29 @@ bool ChunkRound::is_overdue(const Assignment& work) const {
   });
 }
 
-bool ChunkRound::ends_with_another(const Assignment& work) const {
-  if (rules.prefetch == 0 || work.arrived_s != kNoTime) return false;
-  return std::ranges::any_of(of_miners.at(work.miner), [&](const Assignment* other) {
-    return other != &work && other->sent_s <= work.sent_s && other->ended_s == work.ended_s;
-  });
+// A miner says that it leaves, and announces itself after a crash. Either takes its latency.
+bool ChunkRound::is_known_to_be_down(const Assignment& work) const {
+  if (work.outcome != Outcome::down) return false;
+  if (run.outages.empty()) return true;
+  const Periods& failed = run.outages[work.miner].failed;
+  const double back_s = failed.end_s(failed.first_s(work.sent_s));
+  return not_after(std::min(notice_of_leave_s(run, work), back_s + run.least_latency_s(work.miner)), work.ended_s);
+}
+
+// Of two chunks that were sent together, the older one begins first, unless faults change their order.
+Known ChunkRound::is_oldest(const Assignment& work) const {
+  if (rules.prefetch == 0) return Known::yes;
+  const bool has_one_worker = run.workers_of(work.miner) == 1;
+  const bool keeps_order =
+      has_one_worker && run.is_simulated && !run.config.faults.concern_messages() && !run.has_jitter;
+  Known known = Known::yes;
+  for (const Assignment* other : of_miners.at(work.miner)) {
+    if (other->sent_s > work.sent_s) break;
+    if (other == &work || other->ended_s < work.ended_s) continue;
+    if (has_one_worker && other->sent_s < work.sent_s && other->arrived_s > work.ended_s) return Known::no;
+    if (!keeps_order || other->began_s <= work.began_s) known = Known::maybe;
+  }
+  return known;
 }
 
 void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law) {
@@ -235,6 +253,7 @@ double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round) {
 void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
   const ChunkRound chunks{run, round};
   check_ends_of_chunks(chunks, law);
+  check_limits_of_chunks(chunks, law);
   check_turns(chunks, check_repeated_chunks(chunks, law), law);
 }
 

@@ -12,6 +12,9 @@ namespace stakemine::stress::checker {
 
 using Chunks = std::vector<const Assignment*>;  ///< in the order of sending
 
+/// What the history and the config say about a condition. The minimum of two values is their conjunction.
+enum class Known : std::uint8_t { no, maybe, yes };
+
 /// When the first result for each shard has arrived, among some rows.
 class FirstResponses {
  public:
@@ -41,8 +44,14 @@ struct ChunkRound {
 
   /// Whether the coordinator has given up the chunk at its deadline, or at that of a chunk before it.
   [[nodiscard]] bool is_overdue(const Assignment& work) const;
-  /// Whether the chunk may have been prefetched, and ended together with the one before it.
-  [[nodiscard]] bool ends_with_another(const Assignment& work) const;
+  /// Whether the coordinator had the miner's goodbye, or the notice of its return, when the chunk ended.
+  [[nodiscard]] bool is_known_to_be_down(const Assignment& work) const;
+  /// Whether the chunk was its worker's oldest open one when it ended.
+  [[nodiscard]] Known is_oldest(const Assignment& work) const;
+  /// Whether the failure of this first work has halved its miner's further chunks.
+  [[nodiscard]] Known halves(const Assignment& work) const;
+  /// Whether the failure of this first work may have used no retry.
+  [[nodiscard]] bool may_spare_retry(const Assignment& work) const;
   /// Whether a quorum, or a leader that failed, can have left shards unsent.
   [[nodiscard]] bool may_end_early() const { return quorum_s != kNoTime || round.leader_may_fail_s != kNoTime; }
 
@@ -62,6 +71,8 @@ struct ChunkRound {
 void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law);
 /// Checks backups, replicas and retries. Returns when the last first attempt was sent; kNoTime if some never were.
 double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law);
+/// Replays each miner's limit on the size of its chunks.
+void check_limits_of_chunks(const ChunkRound& chunks, const LawCheck& law);
 /// Checks which miners get chunks. \param waiting_until_s first attempts have waited until then.
 void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawCheck& law);
 

@@ -19,16 +19,9 @@ bool shows_transfers(const CheckedRun& run) {
          run.message_s == 0 && !run.config.faults.loss.retransmit && !has_pauses(run);
 }
 
-bool separates(const CheckedRun& run, const Cut& cut, const HistoryRow& row) {
-  const auto& leader = run.rounds[row.round - 1].leader;
-  if (cut.kind != Cut::Kind::partition || !run.has_leaders() || !leader) return cut.inside[row.miner];
-  const bool has_leader = cut.inside[run.population.size() + *leader];
-  return cut.inside[row.miner] != has_leader;
-}
-
 void check_cut_messages(const CheckedRun& run, const Cut& cut, const LawCheck& law) {
   const bool is_exact = shows_transfers(run);
-  for (const Assignment& work : run.assignments) {
+  for (const Assignment& work : run.messages()) {
     if (!separates(run, cut, work)) continue;
     const auto check = [&](double from_s, double until_s, bool is_whole) {
       if (until_s == kNoTime) return;
@@ -60,6 +53,13 @@ void check_cut_ring(const Cut& cut, const CheckedRound& round, const LawCheck& l
 }
 
 }  // namespace
+
+bool separates(const CheckedRun& run, const Cut& cut, const HistoryRow& row) {
+  const auto& leader = run.rounds[row.round - 1].leader;
+  if (cut.kind != Cut::Kind::partition || !run.has_leaders() || !leader) return cut.inside[row.miner];
+  const bool has_leader = cut.inside[run.population.size() + *leader];
+  return cut.inside[row.miner] != has_leader;
+}
 
 void check_cuts(const CheckedRun& run, const LawCheck& law) {
   const bool has_one_ring = run.is_ring && !run.config.exchange.is_gossip() && !run.overlaps && !has_pauses(run);

@@ -69,13 +69,14 @@ void add_transfers(const CheckedRun& run, const Assignment& work, double latency
   if (work.began_s != kNoTime && !run.has_own_clocks)
     loads.to_miners.add(work, work.sent_s + latency_s, work.began_s, bits);
   if (shows_upload(run, work))
-    loads.from_miners.add(work, work.done_s + latency_s, work.arrived_s,
-                          run.costs.update_bits() * static_cast<double>(work.ranges.size()));
+    loads.from_miners.add(
+        work, work.done_s + latency_s, work.arrived_s,
+        work.carries_sum ? run.costs.sum_bits() : run.costs.update_bits() * static_cast<double>(work.ranges.size()));
 }
 
 void check_links_of_miners(const CheckedRun& run, const LawCheck& law) {
   std::vector<LinkLoads> loads(run.population.size());
-  for (const Assignment& work : run.assignments) {
+  for (const Assignment& work : run.messages()) {
     const double latency_s = run.population.latency_s[work.miner];
     if (!run.has_own_clocks)
       law.expect(not_after(work.sent_s + latency_s, work.began_s), "an assignment takes its latency", work, latency_s);
@@ -96,7 +97,8 @@ void check_all_traffic(const CheckedRun& run, double both_ways_bps, const LawChe
   std::vector<std::pair<double, double>> changes;  // of the travelling bits, by time
   for (const HistoryRow& row : run.rows) {
     if (!run.is_asynchronous) break;
-    const double bits = run.costs.bits(row) + kBitsPerByte * static_cast<double>(row.shards);  // Sizes are rounded.
+    const double bits = run.costs.model_bits() + run.costs.bits(row) +
+                        kBitsPerByte * static_cast<double>(row.shards);  // Sizes are rounded.
     changes.insert(changes.end(), {{row.sent_s - slack_s(row.sent_s), bits}, {row.began_s, -bits}});
   }
   std::ranges::sort(changes);
@@ -127,12 +129,12 @@ network::HubConfig link_of_hub(const CheckedRun& run) {
 void check_link_of_hub(const CheckedRun& run, const LawCheck& law) {
   const network::HubConfig hub = link_of_hub(run);
   LinkLoads loads;
-  for (const Assignment& work : run.assignments) add_transfers(run, work, 0, loads);
+  for (const Assignment& work : run.messages()) add_transfers(run, work, 0, loads);
   loads.to_miners.check(hub.from_hub_bps(), "assignments are no faster than the hub's link", law);
   if (run.is_tree) return;  // Aggregators combine updates.
   loads.from_miners.check(hub.to_hub_bps(), "updates are no faster than the hub's link", law);
   // A lost message counts as traffic, but uses no link. The pieces of a ring do not pass the hub.
-  if (run.has_own_clocks || run.is_ring || run.config.faults.can_lose_messages()) return;
+  if (run.has_own_clocks || run.config.exchange.is_direct() || run.config.faults.can_lose_messages()) return;
   if (!run.is_asynchronous || run.costs.knows_sizes())
     check_all_traffic(run, hub.from_hub_bps() + hub.to_hub_bps(), law);
 }

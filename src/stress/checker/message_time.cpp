@@ -50,7 +50,7 @@ void check_load(const CheckedRun& run, const CheckedRound& round, const LawCheck
 void check_message_time(const CheckedRun& run, const LawCheck& law) {
   // An upload that begins during the backward pass can be handled before the arrival that the history shows.
   if (run.message_s == 0 || !run.is_simulated || run.is_ring || run.config.exchange.overlap.backward > 0) return;
-  for (const Assignment& work : run.assignments) check_handling(run, work, law);
+  for (const Assignment& work : run.messages()) check_handling(run, work, law);
   if (run.is_tree) return;
   for (const CheckedRound& round : run.rounds) check_load(run, round, law);
 }

@@ -30,7 +30,8 @@ void check_named_cause(const CheckedRun& run, const Assignment& work, const LawC
   const Periods& failed = run.outages[work.miner].failed;
   if (work.outcome == Outcome::down) {
     const double from_s = run.is_secure ? run.rounds[work.round - 1].began_s : work.sent_s;
-    return law.expect(not_after(failed.first_s(from_s - slack_s(from_s)), work.ended_s),
+    const double until_s = work.is_dropped ? run.rounds[work.round - 1].virtual_time_s : work.ended_s;
+    return law.expect(not_after(failed.first_s(from_s - slack_s(from_s)), until_s),
                       "only a miner that crashed or left is called down", work);
   }
   const bool ends_with_run = run.is_asynchronous && same_time(work.ended_s, run.end_s());
@@ -73,7 +74,7 @@ void check_empty_round(const CheckedRun& run, const CheckedRound& round, const L
 void check_outages(const CheckedRun& run, const LawCheck& law) {
   if (run.outages.empty()) return;
   const bool has_churn = !run.config.faults.churn.empty();
-  for (const Assignment& work : run.assignments) {
+  for (const Assignment& work : run.messages()) {
     if (has_churn) check_work_while_down(run, work, law);
     if (has_churn || work.outcome == Outcome::down) check_named_cause(run, work, law);
     if (has_churn) check_absent_get_no_work(run, work, law);

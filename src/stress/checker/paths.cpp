@@ -19,6 +19,7 @@ class PathCheck {
     // The history shows neither the other phases of a masked sum nor the end of a leader, and outages may be too many.
     if (run_.is_secure || round_.is_void || run_.outages.empty() || round_.waits.empty()) return;
     if (!run_.updates_wait) check_computing_of_all();
+    if (!round_.sums.empty()) check_time_of_sums();
     if (run_.is_asynchronous || run_.is_dispatched) return check_last_of_chain();
     if (!run_.overlaps) check_each_wait();
   }
@@ -74,6 +75,15 @@ class PathCheck {
            "a round waits for computing only while a miner computes");
   }
 
+  [[nodiscard]] double time_of_sums_s() const {
+    if (round_.sums.empty()) return 0;
+    return std::ranges::max(round_.sums, {}, &Assignment::ended_s).ended_s - round_.sums.front().sent_s;
+  }
+  void check_time_of_sums() const {
+    expect(path_.download_s + path_.upload_s + path_.shared_link_s + path_.queue_s + path_.paused_s + path_.timeout_s,
+           {time_of_sums_s(), kNoTime}, "the path has the wait for the sums");
+  }
+
   // Asynchronous updates that wait for copies or votes are entered in a later round than the one that waited for them.
   void check_last_of_chain() const {
     if (run_.updates_wait || std::ranges::none_of(round_.rows, was_taken)) return;
@@ -119,13 +129,13 @@ class PathCheck {
     const auto row = std::ranges::find(round_.rows, path_.miner.value_or(0), &HistoryRow::miner);
     if (row == round_.rows.end() || row->arrived_s == kNoTime || run_.config.exchange.error_feedback > 0) return;
     const double down_s = row->began_s - row->sent_s, up_s = row->arrived_s - row->done_s;
-    const double latency_s = run_.least_latency_s(row->miner);
-    expect(path_.download_s, {latency_s, down_s}, "the download lies before the computing");
-    expect(path_.upload_s, {latency_s, up_s}, "the upload lies after the computing");
-    expect(
-        path_.download_s + path_.upload_s + path_.shared_link_s,
-        {down_s + up_s - (run_.message_s > 0 ? path_.queue_s : 0) - path_.paused_s, down_s + up_s - 2 * run_.message_s},
-        "links, queue and pauses explain the times of the messages");
+    const double latency_s = run_.least_latency_s(row->miner), sums_s = time_of_sums_s();
+    expect(path_.download_s, {latency_s, down_s + sums_s}, "the download lies before the computing");
+    expect(path_.upload_s, {latency_s, up_s + sums_s}, "the upload lies after the computing");
+    expect(path_.download_s + path_.upload_s + path_.shared_link_s,
+           {down_s + up_s - (run_.message_s > 0 ? path_.queue_s : 0) - path_.paused_s,
+            down_s + up_s + sums_s - 2 * run_.message_s},
+           "links, queue and pauses explain the times of the messages");
   }
 
   const CheckedRun& run_;

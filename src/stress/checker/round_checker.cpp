@@ -66,8 +66,11 @@ CheckReport check_rounds(const experiment::ExperimentConfig& config, const RunTa
   check_message_time(run, {report, Law::capacity});
   check_outages(run, {report, Law::outages});
   check_cuts(run, {report, Law::outages});
+  check_held_results(run, {report, Law::outages});
   check_leaders(run, {report, Law::outages});
   check_waits(run, {report, Law::waits});
+  check_heartbeats(run, {report, Law::waits});
+  check_waits_for_sums(run, {report, Law::waits});
   check_votes(run, {report, Law::waits});
   check_shards(run, {report, Law::shards});
   check_blame(run, {report, Law::blame});

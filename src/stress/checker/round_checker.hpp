@@ -25,14 +25,15 @@ enum class Outcome { counted, not_needed, late, down, lost, rejected };
 inline constexpr std::array<std::string_view, 6> kOutcomeNames{"counted", "not_needed", "late",
                                                                "down",    "lost",       "rejected"};
 
-/// A row of history.csv.
+/// A row of history.csv. With `accumulate`, a row without shards is a request for the miner's sum.
 struct HistoryRow {
   std::uint64_t round = 1;
   std::uint32_t miner = 0;
   std::uint64_t first_shard = 0, shards = 0;
   double sent_s = 0, began_s = kNoTime, done_s = kNoTime, arrived_s = kNoTime, ended_s = 0;
   Outcome outcome = Outcome::counted;
-  bool is_dropped = false;  ///< set by the checker: it arrived in time, but was censored or its round was void
+  bool is_dropped =
+      false;  ///< set by the checker: it arrived in time, but was censored, lacked its sum, or its round was void
 };
 
 /// A row of rounds.csv.

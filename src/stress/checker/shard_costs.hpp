@@ -14,6 +14,8 @@ class ShardCosts {
  public:
   explicit ShardCosts(const experiment::ExperimentConfig& config);
 
+  /// Whether the coordinator hands out shards whose number the config states.
+  [[nodiscard]] bool knows_shards() const { return lengths_.has_value(); }
   [[nodiscard]] bool are_equal() const { return lengths_ && lengths_->are_equal(); }
   /// Whether a range may continue at shard 0 after the last of shards().
   [[nodiscard]] bool may_wrap() const { return lengths_ && !lengths_->are_equal(); }
@@ -30,9 +32,15 @@ class ShardCosts {
 
   /// If it is false, all sizes are 0.
   [[nodiscard]] bool knows_sizes() const { return knows_sizes_; }
+  /// Whether all shards have the same whole number of bytes, so that bits() is exact.
+  [[nodiscard]] bool has_whole_sizes() const;
   [[nodiscard]] double mean_bits() const;
   [[nodiscard]] double bits(const HistoryRow& range) const;
+  /// The response for one range, which is a receipt with `accumulate`.
   [[nodiscard]] double update_bits() const { return update_bits_; }
+  [[nodiscard]] double sum_bits() const { return sum_bits_; }
+  /// An assignment may carry the model besides its shards.
+  [[nodiscard]] double model_bits() const { return model_bits_; }
 
  private:
   [[nodiscard]] bool has_equal_work() const { return !lengths_ || lengths_->work_flop.are_equal(); }
@@ -40,7 +48,7 @@ class ShardCosts {
   std::optional<protocol::ShardLengths> lengths_;
   std::optional<double> mean_flop_;
   bool knows_sizes_ = false, is_global_batch_ = false;
-  double update_bits_ = 0;
+  double update_bits_ = 0, sum_bits_ = 0, model_bits_ = 0;
 };
 
 }  // namespace stakemine::stress::checker

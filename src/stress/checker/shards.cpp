@@ -82,7 +82,12 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
         run.is_dispatched || (round.rows.empty() && (round.is_void || !run.config.faults.churn.empty()));
     law.expect_between(assigned, may_be_unsent ? 0 : shards, shards, "each shard of a round is in the history", place);
     const double all = may_be_unsent ? shards : assigned;
-    law.expect_between(lost, all - taken.distinct, all - counted.distinct,
+    // The copies of a result stay counted if its sum is missing.
+    const double without_sum =
+        run.has_sums && run.most_copies > 1
+            ? count_shards(run, round, [](const HistoryRow& row) { return row.is_dropped; }).distinct
+            : 0;
+    law.expect_between(lost, std::max(all - taken.distinct, without_sum), all - counted.distinct + without_sum,
                        "lost_shards are those without a counted update", place);
     if (round.is_void) law.expect_between(shards - lost, 0, 0, "a void round loses all its shards", place);
     law.expect_between(counted.with_copies, counted.distinct,

@@ -113,6 +113,7 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
   const CheckedRun& run = chunks.run;
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
   std::uint64_t missed = 0, largest_delivered = 0;
+  std::uint64_t halvings = 0;         // among these misses; they use no patience
   std::uint64_t missed_in_a_row = 0;  // A return from an absence earns one more chunk, but no more probes.
   for (const Assignment* work : own) {
     missed_in_a_row = work->arrived_s != kNoTime ? 0 : missed_in_a_row + (chunks.is_overdue(*work) ? 1 : 0);
@@ -122,12 +123,14 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
     if ((overdue != nullptr && work->sent_s < overdue->ended_s) || work->ended_s == work->sent_s) continue;
     // A miner that comes back announces itself.
     if (missed > 0 && may_have_failed(run, work->miner, overdue->sent_s, work->sent_s)) missed = 0;
-    law.expect(missed < patience_of(run), "a miner that misses too many chunks gets no more", *work);
+    halvings = std::min(halvings, missed);
+    law.expect(missed - halvings < patience_of(run), "a miner that misses too many chunks gets no more", *work);
     if (missed > 0 && run.is_simulated)
       law.expect(not_after(overdue->ended_s + 2 * run.population.latency_s[work->miner], work->sent_s),
                  "an overdue miner gets a chunk only after a probe", *work, overdue->ended_s);
     missed = work->arrived_s == kNoTime && chunks.is_overdue(*work) ? missed + 1 : 0;
     if (missed > 0) overdue = work;
+    if (missed > 0 && chunks.rules.probe && chunks.halves(*work) != Known::no) ++halvings;
     if (work->arrived_s != kNoTime) largest_delivered = std::max(largest_delivered, work->shards);
   }
   if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;

@@ -125,7 +125,8 @@ void check_wait_in_tree(const CheckedRun& run, const HistoryRow& row, double dea
   if (row.outcome == Outcome::not_needed)
     law.expect(rules.quorum || rules.over_provisioning > 0 || rules.replication.copies > 1,
                "a tree without a quorum or copies needs all updates", row);
-  if (row.outcome == Outcome::late && !run.config.exchange.pattern.options_as<network::TreeOptions>()->wait_s)
+  if (row.outcome == Outcome::late && !row.is_dropped &&
+      !run.config.exchange.pattern.options_as<network::TreeOptions>()->wait_s)
     law.expect(same_time(row.ended_s, deadline_s), "work in a tree is late only at a time limit", row, deadline_s);
 }
 
@@ -263,7 +264,8 @@ void check_waits(const CheckedRun& run, const LawCheck& law) {
     if (run.is_asynchronous) check_buffer(run, round, law);
     if (round.waits.empty()) continue;
     if (!run.is_asynchronous) check_synchronous_waits(run, round, law);
-    const double last_s = round.waits.back().ended_s;
+    double last_s = round.waits.back().ended_s;
+    for (const Assignment& sum : round.sums) last_s = std::max(last_s, sum.ended_s);
     if (ends_with_updates(run))
       law.expect_between(round.virtual_time_s, last_s, last_s + longest_probing_s(run, round),
                          "a round ends with its last wait", {.round = round.number});
