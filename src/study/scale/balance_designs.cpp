@@ -5,6 +5,7 @@
 #include "stakemine/study/limits.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "protocol/work/queue_properties.hpp"
 #include "study/scale/model_designs.hpp"
 #include "study/scale/relief_search.hpp"
 #include "study/scale/scaled_values.hpp"
@@ -84,7 +85,7 @@ Candidates guided_queue(const ExperimentConfig& config, std::string_view limit) 
   static const config::FieldOptions kForMismatch{.relief = config::becomes("", kMismatchLimit, kCaution)},
       kForRounding{.relief = config::becomes("", kRoundingLimit, kCaution)};
   const protocol::DispatchConfig rules = config.protocol.dispatch.value_or(protocol::DispatchConfig{});
-  if (rules.queue == protocol::QueueOrder::guided) return {};
+  if (protocol::queue_of(config.protocol).sizes_chunks) return {};
   std::vector<config::Override> set{{{"protocol", "dispatch", "queue"}, "guided"}};
   if (rules.chunk > 1) set.push_back({{"protocol", "dispatch", "chunk"}, 1});
   if (!rules.steal) set.push_back({{"protocol", "dispatch", "steal"}, true});

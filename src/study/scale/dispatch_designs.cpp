@@ -3,6 +3,7 @@
 
 #include "stakemine/network/graph.hpp"
 
+#include "protocol/work/queue_properties.hpp"
 #include "study/scale/model_designs.hpp"
 
 #include <algorithm>
@@ -22,7 +23,7 @@ Candidates dispatch_setting(const char* key, double number) {
 // They replace the queue "guided", if the config has it.
 Candidates fixed_chunks(const experiment::ExperimentConfig& config, double chunk) {
   Candidates change = dispatch_setting("chunk", chunk);
-  if (!config.protocol.dispatch || config.protocol.dispatch->queue != protocol::QueueOrder::guided) return change;
+  if (!protocol::queue_of(config.protocol).sizes_chunks) return change;
   std::vector<config::Override>& set = change.front().set = overrides_of(change);
   set.push_back({{"protocol", "dispatch", "queue"}, "by_stake"});
   if (config.protocol.dispatch->factor) set.push_back({{"protocol", "dispatch", "factor"}, {}});
@@ -102,8 +103,9 @@ Candidates strongest_of(std::initializer_list<std::string_view> limits, const Ca
 std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& config, const Candidates& reliefs,
                                            ChangeJudge& judge, double most_chunks, SizeLimits& size) {
   const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
-  const bool is_guided = rules && rules->queue == protocol::QueueOrder::guided;
-  const double shards = judge.base().shards, present = rules && !is_guided ? static_cast<double>(rules->chunk) : shards;
+  const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
+  const double shards = judge.base().shards,
+               present = rules && !sizes_chunks ? static_cast<double>(rules->chunk) : shards;
   std::vector<DesignOption> designs;
   size.skipped.clear();  // A search in whole runs may follow the screening.
   if (rules && !rules->probe && judge.base().lost_share > 0) designs.push_back(probing());
@@ -130,7 +132,7 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
       smaller.push_back(chunk);
   if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
   if (const double chunk = chunk_for_turns(config, shards, 4);
-      !is_guided && smaller.empty() && chunk < present && ends_unevenly(judge.base()))
+      !sizes_chunks && smaller.empty() && chunk < present && ends_unevenly(judge.base()))
     size.skipped.push_back(overrides_of(fixed_chunks(config, chunk)));
   if (!rules) return designs;
 
@@ -138,7 +140,7 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
   if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
   if (!rules->steal) add("steal", {0}, imbalance);
   if (rules->backups == 0)
-    add("backups", {is_guided ? 8.0 : 1.0}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
+    add("backups", {sizes_chunks ? 8.0 : 1.0}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
   if (rules->prefetch == 0)
     add("prefetch", {1, 4}, strongest_of({name_of(Limit::latency), name_of(Limit::links)}, reliefs, judge));
   for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})
@@ -146,7 +148,7 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
   const Candidates overhead = strongest_of(
       {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)}, reliefs, judge);
   add("chunk", larger, overhead);
-  if (const double factor = rules->factor.value_or(3); is_guided) {
+  if (const double factor = rules->factor.value_or(3); sizes_chunks) {
     add("factor", {2 * factor, 4 * factor},
         strongest_of({name_of(Limit::stake), kSlowMiners, "faults"}, reliefs, judge));
     add("factor", {std::max(1.0, factor / 2), 1}, overhead);
