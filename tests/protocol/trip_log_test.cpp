@@ -8,7 +8,7 @@
 namespace stakemine::protocol::trip_log_test {
 namespace {
 
-auto members_of(const Trip& trip) {
+auto members_of(const RoundTrip& trip) {
   return std::tuple{trip.miner, trip.has_arrived,    trip.tag,  trip.shards.first, trip.shards.count,
                     trip.bytes, trip.response_bytes, trip.sent, trip.departed,     trip.reached,
                     trip.ready, trip.held,           trip.done, trip.returned,     trip.ended};
@@ -16,7 +16,7 @@ auto members_of(const Trip& trip) {
 
 TEST(TripLog, ReturnsEachTripAsItWasAdded) {
   KeyedRandom random{1, Purpose::speed};
-  std::vector<Trip> trips;
+  std::vector<RoundTrip> trips;
   TripLog log;
   for (std::uint32_t index = 0; index < 1000; ++index) {
     const auto number = [&] { return random.bits() >> (1 + index / 16); };

@@ -94,29 +94,29 @@ void CopyQueue::note_end(std::uint32_t place) {
   update_state(place);
 }
 
-bool CopyQueue::has_work_for(const Taker& taker) {
-  Place& own = places_[taker.place];
+bool CopyQueue::has_work_for(const Requester& requester) {
+  Place& own = places_[requester.place];
   for (; !own.queue.empty() && copies_[own.queue.back().copy].is_settled; own.queue.pop_back()) --queued_;
-  update_state(taker.place);
+  update_state(requester.place);
   std::erase_if(undrawn_, [this](const Entry& entry) { return copies_[entry.copy].is_settled; });
   return !own.queue.empty() ||
-         std::ranges::any_of(undrawn_, [&](const Entry& entry) { return may_check(taker.place, entry); });
+         std::ranges::any_of(undrawn_, [&](const Entry& entry) { return may_check(requester.place, entry); });
 }
 
-WorkQueue::Offer CopyQueue::take(const Taker& taker, std::uint64_t /*most*/) {
-  Place& own = places_[taker.place];
+WorkQueue::Lease CopyQueue::take(const Requester& requester, std::uint64_t /*most*/) {
+  Place& own = places_[requester.place];
   if (own.queue.empty()) {
     const auto found =
-        std::ranges::find_if(undrawn_, [&](const Entry& entry) { return may_check(taker.place, entry); });
-    choice_->add_holder(holders_of(*found), taker.place);
-    give(taker.place, *found);
+        std::ranges::find_if(undrawn_, [&](const Entry& entry) { return may_check(requester.place, entry); });
+    choice_->add_holder(holders_of(*found), requester.place);
+    give(requester.place, *found);
     undrawn_.erase(found);
   }
   const Entry entry = own.queue.back();
   own.queue.pop_back();
   --queued_;
   ++own.open;
-  update_state(taker.place);
+  update_state(requester.place);
   const ShardRange shards = wanted_[copies_[entry.copy].wanted].shards;
   sent_shards_ += shards.count;
   return {entry.copy, shards, entry.source};
@@ -127,38 +127,38 @@ void CopyQueue::settle(Copy& copy) {
   --unsettled_;
 }
 
-WorkOutcome CopyQueue::deliver(const Offer& offer, std::uint32_t place) {
+WorkOutcome CopyQueue::deliver(const Lease& lease, std::uint32_t place) {
   note_end(place);
-  if (!is_open(offer)) return WorkOutcome::not_needed;
-  settle(copies_[offer.chunk]);
+  if (!is_open(lease)) return WorkOutcome::not_needed;
+  settle(copies_[lease.chunk]);
   return WorkOutcome::counted;
 }
 
-void CopyQueue::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
+void CopyQueue::give_up(const Lease& lease, std::uint32_t place, Retry retry) {
   note_end(place);
-  Copy& copy = copies_[offer.chunk];
-  if (may_check(place, {offer.chunk})) wanted_[copy.wanted].holders.push_back(place);  // It may hold several votes.
+  Copy& copy = copies_[lease.chunk];
+  if (may_check(place, {lease.chunk})) wanted_[copy.wanted].holders.push_back(place);  // It may hold several votes.
   wanted_[copy.wanted].failed.push_back(place);
   failed_by_[place].push_back(copy.wanted);
   if (copy.is_settled || --copy.awaited > 0) return;
   if (retry == Retry::used && ++copy.returns > most_returns_) return settle(copy);
   copy.awaited = 1;
-  const Entry again{offer.chunk, Source::returned};
+  const Entry again{lease.chunk, Source::returned};
   deal_to_any({&again, 1});
 }
 
-void CopyQueue::abandon(std::uint32_t place) {
+void CopyQueue::on_unavailable(std::uint32_t place) {
   places_[place].is_available = false;
   deal_to_any(withdraw(place));
 }
 
-void CopyQueue::excuse(std::uint32_t place) {
+void CopyQueue::on_restart(std::uint32_t place) {
   for (const std::size_t index : failed_by_[place])
     if (std::erase(wanted_[index].failed, place) > 0) std::erase(wanted_[index].holders, place);
   failed_by_.erase(place);
 }
 
-void CopyQueue::welcome(std::uint32_t place) {
+void CopyQueue::on_alive(std::uint32_t place) {
   places_[place].is_available = true;
   update_state(place);
 }

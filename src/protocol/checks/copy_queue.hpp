@@ -38,15 +38,15 @@ class CopyQueue final : public WorkQueue {
   /// An upper bound on the chunks that the Dispatcher keeps in the plan.
   [[nodiscard]] std::uint64_t most_chunks() const { return copies_.size() * (1 + rules_.backups); }
 
-  [[nodiscard]] bool has_work_for(const Taker& taker) override;
+  [[nodiscard]] bool has_work_for(const Requester& requester) override;
   [[nodiscard]] bool has_spare_work(Reach /*reach*/) override { return !undrawn_.empty(); }
-  [[nodiscard]] Offer take(const Taker& taker, std::uint64_t most) override;
-  [[nodiscard]] WorkOutcome deliver(const Offer& offer, std::uint32_t place) override;
-  void give_up(const Offer& offer, std::uint32_t place, Retry retry) override;
-  [[nodiscard]] bool is_open(const Offer& offer) const override { return !copies_[offer.chunk].is_settled; }
-  void abandon(std::uint32_t place) override;
-  void excuse(std::uint32_t place) override;
-  void welcome(std::uint32_t place) override;
+  [[nodiscard]] Lease take(const Requester& requester, std::uint64_t most) override;
+  [[nodiscard]] WorkOutcome deliver(const Lease& lease, std::uint32_t place) override;
+  void give_up(const Lease& lease, std::uint32_t place, Retry retry) override;
+  [[nodiscard]] bool is_open(const Lease& lease) const override { return !copies_[lease.chunk].is_settled; }
+  void on_unavailable(std::uint32_t place) override;
+  void on_restart(std::uint32_t place) override;
+  void on_alive(std::uint32_t place) override;
   [[nodiscard]] std::optional<std::uint32_t> next_called() override;
   [[nodiscard]] bool is_settled() const override { return unsettled_ == 0; }
   [[nodiscard]] std::uint64_t waiting_shards() const override { return 0; }  // A missing copy loses no shard by itself.

@@ -21,9 +21,9 @@ void count_wait_for_thread(const LiveErrand& errand, bool has_begun, const RealT
 
 }  // namespace
 
-LiveNetwork::LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post)
+LiveNetwork::LiveNetwork(RunParts& parts, TimerQueue& timers, std::function<void(LiveErrand&)> post)
     : parts_(parts),
-      agenda_(agenda),
+      timers_(timers),
       recording_(parts.setup.recording),
       post_(std::move(post)),
       queue_(parts.setup.real_time->spends_time() ? parts.setup.protocol.message_time() : Duration{0}),
@@ -54,8 +54,8 @@ LiveNetwork::Passage LiveNetwork::carry(const LiveErrand& errand, network::Direc
 }
 
 void LiveNetwork::send_all(std::span<const Handle> errands, const network::SendingOrder& order) {
-  std::vector<VirtualTime> departures(errands.size(), agenda_.now());
-  if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(agenda_.now(), order, departures);
+  std::vector<VirtualTime> departures(errands.size(), timers_.now());
+  if (has_queue() && requests_travel(errands.front()->travelling)) queue_.send_all(timers_.now(), order, departures);
   // Threads serve the requests in the order in which they leave. So that the same nodes do not always wait, the first
   // one moves on by the golden ratio each time.
   constexpr std::uint64_t kGoldenStep = 0x9E3779B9;  // of 2^32
@@ -69,7 +69,7 @@ void LiveNetwork::send_all(std::span<const Handle> errands, const network::Sendi
 
 void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
   errand->id = ++errands_;
-  errand->sent = agenda_.now();
+  errand->sent = timers_.now();
   errand->departed = departure;
   if (parts_.setup.messages != nullptr) errand->leader = parts_.setup.messages->leader();
   if (QueueTimes* const times = parts_.setup.real_time->queue_times; times != nullptr && has_queue())
@@ -79,7 +79,7 @@ void LiveNetwork::depart(const Handle& errand, VirtualTime departure) {
   if (passage.arrival == errand->sent) {
     at_once_.emplace_back(errand, passage);
   } else {
-    agenda_.at(passage.arrival, [this, errand, passage](VirtualTime) { deliver(errand, passage); });
+    timers_.at(passage.arrival, [this, errand, passage](VirtualTime) { deliver(errand, passage); });
   }
 }
 
@@ -126,11 +126,11 @@ void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
   errand->done = travels ? parts_.faults.work(errand->node, errand->sent, ready, {}).done : ready;
   if (errand->done == kNever) return;
   const Passage passage = carry(*errand, network::Direction::to_hub, errand->done);
-  const VirtualTime arrival = std::max(passage.arrival, agenda_.reached());
+  const VirtualTime arrival = std::max(passage.arrival, timers_.reached());
   if (travels && parts_.faults.fails_at(errand->node, errand->sent) < arrival) return;
   errand->is_under_way = arrival != kNever;
   for (std::uint8_t copy = 0; copy < passage.copies; ++copy)
-    agenda_.at(arrival, [this, errand, passage](VirtualTime due) {
+    timers_.at(arrival, [this, errand, passage](VirtualTime due) {
       if (++errand->responses == passage.copies) show_delivery(*errand, network::Direction::to_hub, due);
       if (errand->responses == 1) return queue_response(errand, due);
       ++provoked_.duplicates;
@@ -143,7 +143,7 @@ void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
   if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) return hand_over(*errand, arrival);
   QueueTimes* const times = parts_.setup.real_time->queue_times;
   if (times != nullptr) times->note_response(errand->node, errand->tag, arrival);
-  agenda_.at(queue_.receive(arrival, times != nullptr ? &times->depth() : nullptr),
+  timers_.at(queue_.receive(arrival, times != nullptr ? &times->depth() : nullptr),
              [this, errand](VirtualTime handled) { hand_over(*errand, handled); });
 }
 
@@ -212,15 +212,15 @@ void LiveNetwork::note_wait_for_thread(const LiveErrand& errand) const {
   if (!replays() && errand.copies > 0) {
     const Duration real{(errand.started_ns != 0 ? errand.started_ns : now_ns()) - errand.posted_ns};
     const VirtualTime simulated = later(errand.began, errand.busy.value_or(Duration{0}));
-    wait = std::clamp(std::min(errand.done, agenda_.now()) - simulated, Duration{0},
+    wait = std::clamp(std::min(errand.done, timers_.now()) - simulated, Duration{0},
                       duration_from_seconds(seconds(real) / parts_.setup.real_time->factor()));
   }
   parts_.path.note_wait_for_thread(errand.node, wait);
 }
 
 void LiveNetwork::empty_queue() {
-  queue_.drop_after(agenda_.now());
-  if (QueueTimes* const times = parts_.setup.real_time->queue_times) times->depth().drop_after(agenda_.now());
+  queue_.drop_after(timers_.now());
+  if (QueueTimes* const times = parts_.setup.real_time->queue_times) times->depth().drop_after(timers_.now());
 }
 
 void LiveNetwork::settle() {

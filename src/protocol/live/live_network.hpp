@@ -4,9 +4,9 @@
 #pragma once
 
 #include "network/message_queue.hpp"
-#include "protocol/live/agenda.hpp"
 #include "protocol/live/live_errand.hpp"
 #include "protocol/live/recording.hpp"
+#include "protocol/live/timer_queue.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <deque>
@@ -22,8 +22,8 @@ class LiveNetwork {
  public:
   using Handle = std::shared_ptr<LiveErrand>;
 
-  /// \param parts, \param agenda must outlive this. \param post puts a request into its node's mailbox.
-  LiveNetwork(RunParts& parts, Agenda& agenda, std::function<void(LiveErrand&)> post);
+  /// \param parts, \param timers must outlive this. \param post puts a request into its node's mailbox.
+  LiveNetwork(RunParts& parts, TimerQueue& timers, std::function<void(LiveErrand&)> post);
 
   /// Sends errands that are due together. \param order in which they leave, if the coordinator needs time for each.
   void send_all(std::span<const Handle> errands, const network::SendingOrder& order);
@@ -67,7 +67,7 @@ class LiveNetwork {
   [[nodiscard]] bool decide(Recording::Kind kind, const LiveErrand& errand, bool value);
 
   RunParts& parts_;
-  Agenda& agenda_;
+  TimerQueue& timers_;
   Recording* recording_;
   std::function<void(LiveErrand&)> post_;
   network::MessageQueue queue_;  // of the coordinator

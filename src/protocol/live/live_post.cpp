@@ -29,7 +29,7 @@ LiveNetwork::Handle LivePost::open(Conversation& conversation, const Errand& err
   engine::TimerId deadline;
   if (errand.timeout)
     deadline =
-        agenda_.at(later(agenda_.now(), *errand.timeout), [this, &conversation, slot = errand.slot](VirtualTime due) {
+        timers_.at(later(timers_.now(), *errand.timeout), [this, &conversation, slot = errand.slot](VirtualTime due) {
           conversation.on_overdue(close(conversation, slot), *this, due);
           end_if_complete(due);
         });
@@ -49,13 +49,13 @@ void LivePost::send(Conversation& conversation, std::span<const Errand> errands)
 Errand LivePost::close(Conversation& conversation, std::uint32_t slot) {
   Open ended = std::move(open_.extract({&conversation, slot}).mapped());
   LiveErrand& live = *ended.live;
-  agenda_.cancel(ended.deadline);
+  timers_.cancel(ended.deadline);
   if (live.is_under_way) ++traffic_.late_messages;
   network_.cancel(ended.live);
   network_.note_wait_for_thread(live);
   ended.errand.really_done = live.done;
   if (!live.compute) return ended.errand;
-  if (live.done <= agenda_.now()) {
+  if (live.done <= timers_.now()) {
     std::vector<double> values = std::exchange(live.values, {});
     conversation.take_values(ended.errand, values);
   } else if (live.is_collected && conversation.undoes_unfinished_work()) {
@@ -70,18 +70,18 @@ std::optional<VirtualTime> LivePost::cancel(Conversation& conversation, std::uin
 
 void LivePost::remind(const Reminder& reminder) {
   reminders_.push_back(
-      agenda_.at(std::max(reminder.due, agenda_.reached()), [this, key = reminder.key](VirtualTime now) {
+      timers_.at(std::max(reminder.due, timers_.reached()), [this, key = reminder.key](VirtualTime now) {
         awaited()->on_reminder(key, *this, now);
         end_if_complete(now);
       }));
 }
 
 void LivePost::check_soon() {
-  if (awaited()->is_complete()) agenda_.at(agenda_.now(), [this](VirtualTime now) { end_if_complete(now); });
+  if (awaited()->is_complete()) timers_.at(timers_.now(), [this](VirtualTime now) { end_if_complete(now); });
 }
 
 void LivePost::drop_reminders() {
-  for (const engine::TimerId reminder : std::exchange(reminders_, {})) agenda_.cancel(reminder);
+  for (const engine::TimerId reminder : std::exchange(reminders_, {})) timers_.cancel(reminder);
 }
 
 }  // namespace stakemine::protocol

@@ -4,8 +4,8 @@
 
 #include "stakemine/protocol/workload.hpp"
 
-#include "protocol/live/agenda.hpp"
 #include "protocol/live/live_network.hpp"
+#include "protocol/live/timer_queue.hpp"
 #include "protocol/transport/post.hpp"
 
 #include <cstdint>
@@ -20,8 +20,8 @@ namespace stakemine::protocol {
 class LivePost final : public Post {
  public:
   /// All parameters must outlive this.
-  LivePost(engine::Context& context, Agenda& agenda, LiveNetwork& network, Workload& workload)
-      : context_(context), agenda_(agenda), network_(network), workload_(workload) {}
+  LivePost(engine::Context& context, TimerQueue& timers, LiveNetwork& network, Workload& workload)
+      : context_(context), timers_(timers), network_(network), workload_(workload) {}
 
   void send(Conversation& conversation, std::span<const Errand> errands) override;
   std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) override;
@@ -51,7 +51,7 @@ class LivePost final : public Post {
   Errand close(Conversation& conversation, std::uint32_t slot);
 
   engine::Context& context_;
-  Agenda& agenda_;
+  TimerQueue& timers_;
   LiveNetwork& network_;
   Workload& workload_;
   std::map<Key, Open> open_;

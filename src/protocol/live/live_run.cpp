@@ -24,12 +24,12 @@ LiveRun::LiveRun(RunParts& parts, RoundState& round, engine::ActorGroup& coordin
       round_(round),
       recording_(parts.setup.recording),
       coordinator_(coordinator),
-      network_(parts, agenda_,
+      network_(parts, timers_,
                [this](LiveErrand& errand) {
                  engine_->send(actor_of(errand.node), static_cast<std::uint32_t>(MessageKind::request),
                                engine::Body::of(LiveNodes::Order{&errand}), errand.bytes);
                }),
-      post_(*this, agenda_, network_, parts.workload),
+      post_(*this, timers_, network_, parts.workload),
       nodes_(parts.workload, recording_) {
   round.before_stage = [this] { before_stage(); };
 }
@@ -98,8 +98,8 @@ void LiveRun::handle(const Recording::Entry& event) {
     STAKEMINE_ASSERT(engine_ == nullptr, "a node replies once to each copy of a request");
     recording_->differs_in_course();
   }
-  while (!has_stopped_ && agenda_.next() <= std::max(time, agenda_.reached())) {
-    agenda_.run_next();
+  while (!has_stopped_ && timers_.next() <= std::max(time, timers_.reached())) {
+    timers_.run_next();
     if (!has_stopped_) network_.deliver_at_once();
   }
 }
@@ -117,7 +117,7 @@ bool LiveRun::skip_idle_time(VirtualTime next) {
 }
 
 void LiveRun::set_alarm() {
-  const VirtualTime next = has_stopped_ ? kNever : agenda_.next();
+  const VirtualTime next = has_stopped_ ? kNever : timers_.next();
   if (recording_ != nullptr) recording_->is_waiting = next != kNever;
   if (!skip_idle_time(next) && next >= alarm_for_) return;
   if (alarm_for_ != kNever) engine_->cancel(alarm_);
@@ -131,7 +131,7 @@ void LiveRun::set_alarm() {
 void LiveRun::before_stage() {
   network_.settle();
   const std::uint64_t read = engine_ != nullptr ? recorded_value(from_real(engine_->now())) : 0;
-  agenda_.catch_up(recorded_time(recording_ != nullptr ? recording_->decide({Recording::Kind::clock, 0, read}) : read));
+  timers_.catch_up(recorded_time(recording_ != nullptr ? recording_->decide({Recording::Kind::clock, 0, read}) : read));
 }
 
 engine::Sent LiveRun::send(engine::ActorId /*target*/, std::uint32_t /*kind*/, const engine::Body& /*body*/,
@@ -154,7 +154,7 @@ void LiveRun::scatter(const engine::ScatterRequest& /*request*/) {
 }
 
 engine::TimerId LiveRun::set_timer(Duration after, std::uint32_t kind, const engine::Body& body) {
-  return agenda_.at(later(now(), after), [this, kind, body](VirtualTime due) {
+  return timers_.at(later(now(), after), [this, kind, body](VirtualTime due) {
     coordinator_.receive({.time = due, .kind = kind, .origin = engine::Origin::timer, .body = body}, *this);
   });
 }

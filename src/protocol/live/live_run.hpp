@@ -44,12 +44,12 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
 
   // Towards the coordinator:
   [[nodiscard]] engine::ActorId self() const override { return kCoordinator; }
-  [[nodiscard]] VirtualTime now() const override { return agenda_.now(); }
+  [[nodiscard]] VirtualTime now() const override { return timers_.now(); }
   engine::Sent send(engine::ActorId target, std::uint32_t kind, const engine::Body& body, std::uint64_t bytes,
                     Duration after) override;
   void scatter(const engine::ScatterRequest& request) override;
   engine::TimerId set_timer(Duration after, std::uint32_t kind, const engine::Body& body) override;
-  bool cancel(engine::TimerId timer) override { return agenda_.cancel(timer); }
+  bool cancel(engine::TimerId timer) override { return timers_.cancel(timer); }
   void note(std::uint64_t value) override;
   void stop() override;
   [[nodiscard]] engine::Totals totals() const override;
@@ -59,7 +59,7 @@ class LiveRun final : private engine::ActorGroup, private engine::Context {
   RoundState& round_;
   Recording* recording_;
   engine::ActorGroup& coordinator_;
-  Agenda agenda_;
+  TimerQueue timers_;
   LiveNetwork network_;
   LivePost post_;
   LiveNodes nodes_;

@@ -68,7 +68,7 @@ void CriticalPath::note_wait_for_thread(MinerIndex miner, Duration wait) {
   waits_for_threads_[miner] = wait;
 }
 
-void CriticalPath::complete(Trip& trip) {
+void CriticalPath::complete(RoundTrip& trip) {
   trip.departed = trip.sent;
   if (!waits_for_threads_.empty() && waits_for_threads_[trip.miner] > Duration{0}) {
     trip.held += waits_for_threads_[trip.miner];
@@ -80,7 +80,7 @@ void CriticalPath::complete(Trip& trip) {
   if (returned <= trip.ended) trip.returned = std::min(trip.returned, returned);
 }
 
-void CriticalPath::add_assignment(const Trip& trip) {
+void CriticalPath::add_assignment(const RoundTrip& trip) {
   complete(trips_.add(trip));
   of_assignment_.begin(trip.sent);
   TripDivider{parts_, of_assignment_, trips_.back(), {}}.add_until(std::min(trip.returned, trip.ended));
@@ -145,7 +145,7 @@ Duration CriticalPath::lag_of(std::size_t target, const Request& request, const 
 
 void CriticalPath::note_lag_of_last_trip() {
   for (std::size_t index = trips_.size(); index-- > 0;)
-    if (const Trip other = trips_[index]; other.miner != trips_.back().miner)
+    if (const RoundTrip other = trips_[index]; other.miner != trips_.back().miner)
       return tally_.add_lag(trips_.back().miner, trips_.back().ended - other.ended);
 }
 
@@ -153,18 +153,18 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
   const Request& request = round.request;
   const std::size_t target = awaited_target(request, responses, now);
   const auto trip_of = [&](std::size_t index) {
-    return Trip{.miner = miner_of(request.targets[index]),
-                .tag = request.tag,
-                .bytes = request.bytes[index],
-                .response_bytes = response_bytes_of(request, index),
-                .sent = round.request_sent,
-                .departed = round.request_sent,
-                .reached = visits_[index].reached,
-                .done = visits_[index].done,
-                .returned = responses.arrivals[index],
-                .ended = now};
+    return RoundTrip{.miner = miner_of(request.targets[index]),
+                     .tag = request.tag,
+                     .bytes = request.bytes[index],
+                     .response_bytes = response_bytes_of(request, index),
+                     .sent = round.request_sent,
+                     .departed = round.request_sent,
+                     .reached = visits_[index].reached,
+                     .done = visits_[index].done,
+                     .returned = responses.arrivals[index],
+                     .ended = now};
   };
-  Trip trip = trip_of(target);
+  RoundTrip trip = trip_of(target);
   complete(trip);
   tally_.add_lag(trip.miner, lag_of(target, request, responses, now));
   if (measures_visits_) {
@@ -192,7 +192,7 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
 }
 
 // The time of a transfer alone depends on the pause of its chunk.
-void CriticalPath::restore_pause(const Trip& trip) const {
+void CriticalPath::restore_pause(const RoundTrip& trip) const {
   if (!parts_.setup.protocol.dispatch || parts_.setup.links() == nullptr) return;
   const network::UsualBytes bytes{static_cast<double>(trip.bytes), static_cast<double>(trip.response_bytes)};
   parts_.setup.carrier->links->set_pause(trip.miner, parts_.connection_of_chunk(trip.miner, trip.shards, bytes));
@@ -208,7 +208,7 @@ void CriticalPath::follow_trips() {
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   const FailedShards failed{std::exchange(failures_, {})};
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
-    const Trip trip = trips_[link.trip];
+    const RoundTrip trip = trips_[link.trip];
     if (may_be_absent) tally_.extend_without_miners(trip.sent);
     restore_pause(trip);
     const Duration before = tally_.computing();

@@ -43,12 +43,12 @@ class CriticalPath {
   /// From now on, a miner may have several trips at once. Call it in each round.
   void allow_several_trips();
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
-  void add_trip(const Trip& trip) {
+  void add_trip(const RoundTrip& trip) {
     if (!trip.has_arrived) failures_.push_back({trip.shards, trip.ended});
     complete(trips_.add(trip));
   }
   /// The same for an asynchronous assignment, which the observers also get as a whole.
-  void add_assignment(const Trip& trip);
+  void add_assignment(const RoundTrip& trip);
   /// The last of these trips has completed an asynchronous round.
   void end_collection(const RoundState& round, VirtualTime now);
 
@@ -69,14 +69,14 @@ class CriticalPath {
 
   void enter(const RoundState& round);
   [[nodiscard]] QueueTimes* queue() const;
-  void complete(Trip& trip);
+  void complete(RoundTrip& trip);
   [[nodiscard]] std::size_t awaited_target(const Request& request, const engine::Responses& responses,
                                            VirtualTime now) const;
   [[nodiscard]] Duration lag_of(std::size_t target, const Request& request, const engine::Responses& responses,
                                 VirtualTime now) const;
   void note_lag_of_last_trip();
   void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
-  void restore_pause(const Trip& trip) const;
+  void restore_pause(const RoundTrip& trip) const;
   void follow_trips();
   void follow_timer(const Request& request, VirtualTime now);
 

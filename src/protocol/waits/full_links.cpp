@@ -11,7 +11,7 @@ namespace {
 using network::Direction;
 
 // The bytes of one message of a trip that have passed during the delayed transfer.
-double bytes_during(const LinkWait& delay, const Trip& trip, Direction direction, const network::Network& links) {
+double bytes_during(const LinkWait& delay, const RoundTrip& trip, Direction direction, const network::Network& links) {
   const bool is_request = direction == Direction::to_node;
   const VirtualTime departure = is_request ? trip.departed : trip.done;
   VirtualTime end = is_request ? trip.reached : trip.returned;
@@ -34,7 +34,7 @@ std::string full_link_of(const LinkWait& delay, const RequestTrips& trips, const
   if (route.size() < 2) return links.fullest_link(delay.miner, delay.direction);
   std::vector<double> busy_s(route.size());
   for (std::size_t index = 0; index < trips.count; ++index) {
-    const Trip trip = trips.at(index);
+    const RoundTrip trip = trips.at(index);
     for (const Direction direction : {Direction::to_node, Direction::to_hub}) {
       const double bytes = bytes_during(delay, trip, direction, links);
       other.clear();

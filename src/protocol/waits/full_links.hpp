@@ -15,7 +15,7 @@ namespace stakemine::protocol {
 /// All trips of a request.
 struct RequestTrips {
   std::size_t count = 0;
-  std::function<Trip(std::size_t)> at;
+  std::function<RoundTrip(std::size_t)> at;
   bool share_own_links = false;  ///< whether a miner may have several transfers at once
 };
 

@@ -16,7 +16,7 @@ namespace stakemine::protocol {
 struct RunParts;
 
 /// A time that never came is kNever. Others may lie after `ended`.
-struct Trip {
+struct RoundTrip {
   MinerIndex miner = 0;
   bool has_arrived = false;
   std::uint64_t tag = 0;
@@ -56,7 +56,7 @@ class TripDivider {
   };
 
   /// All arguments must outlive this.
-  TripDivider(const RunParts& parts, WaitTally& tally, const Trip& trip, const Options& options)
+  TripDivider(const RunParts& parts, WaitTally& tally, const RoundTrip& trip, const Options& options)
       : parts_(parts), tally_(tally), trip_(trip), options_(options) {}
 
   /// For a miner that talks to the coordinator.
@@ -85,7 +85,7 @@ class TripDivider {
 
   const RunParts& parts_;
   WaitTally& tally_;
-  const Trip& trip_;
+  const RoundTrip& trip_;
   const Options& options_;
   VirtualTime limit_{};
   std::optional<std::uint32_t> cut_;  // that has kept a message from arriving, as in network::FirstCut

@@ -8,11 +8,11 @@ namespace stakemine::protocol {
 namespace {
 
 std::optional<ChainLink> chunk_before(const TripLog& trips, std::size_t index) {
-  const Trip trip = trips[index];
+  const RoundTrip trip = trips[index];
   if (trip.ready <= trip.reached) return {};
   const VirtualTime until = std::min(trip.ready, trip.ended);
   while (index-- > 0) {
-    const Trip other = trips[index];
+    const RoundTrip other = trips[index];
     if (other.ended < until) break;
     if (other.miner == trip.miner && other.done == trip.ready) return ChainLink{index, until};
   }
@@ -21,10 +21,10 @@ std::optional<ChainLink> chunk_before(const TripLog& trips, std::size_t index) {
 
 // Among ends at the same moment, a retry follows its own failure, and other work the response of its own miner.
 std::optional<ChainLink> cause_of_sending(const TripLog& trips, std::size_t index) {
-  const Trip trip = trips[index];
+  const RoundTrip trip = trips[index];
   const std::size_t end = std::min(index, trips.ended_before(later(trip.sent, Duration{1})));
   if (end == 0) return {};
-  const auto closeness = [&](const Trip& other) {
+  const auto closeness = [&](const RoundTrip& other) {
     const bool is_repeated = !other.has_arrived && trip.shards.first - other.shards.first < other.shards.count;
     return std::pair{is_repeated, other.miner == trip.miner};
   };

@@ -13,7 +13,7 @@ namespace stakemine::protocol {
 namespace {
 
 constexpr std::size_t kWordBytes = sizeof(std::uint64_t);
-using TripWords = std::array<std::uint64_t, sizeof(Trip) / kWordBytes>;
+using TripWords = std::array<std::uint64_t, sizeof(RoundTrip) / kWordBytes>;
 static_assert(std::endian::native == std::endian::little, "the low bytes of a number come first");
 
 std::uint64_t word_of(VirtualTime time) {
@@ -21,7 +21,7 @@ std::uint64_t word_of(VirtualTime time) {
 }
 
 // Neighbouring times are often equal, so their differences need no bytes.
-TripWords words_of(const Trip& trip) {
+TripWords words_of(const RoundTrip& trip) {
   return {std::uint64_t{trip.miner} * 2 + (trip.has_arrived ? 1 : 0),
           trip.tag,
           trip.shards.first,
@@ -38,7 +38,7 @@ TripWords words_of(const Trip& trip) {
           word_of(trip.ended)};
 }
 
-Trip trip_of_words(const TripWords& words) {
+RoundTrip trip_of_words(const TripWords& words) {
   const auto [miner, tag, first, count, bytes, response_bytes, sent, to_departure, to_miner, to_ready, held, since_done,
               since_return, ended] = words;
   const auto time = [](std::uint64_t word) { return std::bit_cast<VirtualTime>(word); };
@@ -83,11 +83,11 @@ void TripLog::pack_latest() {
     for (const TripWords& row : rows) write(row[column] - least[column], width);
   }
   write(0, kWordBytes);  // The reader loads whole words, also for the last value.
-  blocks_.push_back({latest_.back().ended, std::ranges::all_of(latest_, &Trip::has_arrived), {bytes.data(), end}});
+  blocks_.push_back({latest_.back().ended, std::ranges::all_of(latest_, &RoundTrip::has_arrived), {bytes.data(), end}});
   latest_.clear();
 }
 
-const std::vector<Trip>& TripLog::trips_of(std::size_t block) const {
+const std::vector<RoundTrip>& TripLog::trips_of(std::size_t block) const {
   if (block == blocks_.size()) return latest_;
   if (std::exchange(unpacked_block_, block) == block) return unpacked_;
   const std::uint8_t* next = blocks_[block].bytes.data();
@@ -106,20 +106,21 @@ const std::vector<Trip>& TripLog::trips_of(std::size_t block) const {
   return unpacked_;
 }
 
-Trip TripLog::operator[](std::size_t index) const {
+RoundTrip TripLog::operator[](std::size_t index) const {
   return trips_of(index / kTripsInBlock)[index % kTripsInBlock];
 }
 
 std::size_t TripLog::ended_before(VirtualTime time) const {
   const auto block =
       static_cast<std::size_t>(std::ranges::lower_bound(blocks_, time, {}, &Block::last_end) - blocks_.begin());
-  const std::vector<Trip>& trips = trips_of(block);
+  const std::vector<RoundTrip>& trips = trips_of(block);
   return kTripsInBlock * block +
-         static_cast<std::size_t>(std::ranges::lower_bound(trips, time, {}, &Trip::ended) - trips.begin());
+         static_cast<std::size_t>(std::ranges::lower_bound(trips, time, {}, &RoundTrip::ended) - trips.begin());
 }
 
 bool TripLog::have_all_arrived() const {
-  return std::ranges::all_of(blocks_, &Block::have_all_arrived) && std::ranges::all_of(latest_, &Trip::has_arrived);
+  return std::ranges::all_of(blocks_, &Block::have_all_arrived) &&
+         std::ranges::all_of(latest_, &RoundTrip::has_arrived);
 }
 
 void TripLog::clear() {

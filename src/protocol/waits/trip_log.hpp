@@ -14,15 +14,15 @@ namespace stakemine::protocol {
 class TripLog {
  public:
   /// The reference is valid until the next call.
-  Trip& add(const Trip& trip) {
+  RoundTrip& add(const RoundTrip& trip) {
     if (latest_.size() == kTripsInBlock) pack_latest();
     return latest_.emplace_back(trip);
   }
   [[nodiscard]] std::size_t size() const { return kTripsInBlock * blocks_.size() + latest_.size(); }
   [[nodiscard]] bool empty() const { return latest_.empty(); }
-  [[nodiscard]] const Trip& back() const { return latest_.back(); }
+  [[nodiscard]] const RoundTrip& back() const { return latest_.back(); }
   /// Reading neighbouring trips is fastest.
-  [[nodiscard]] Trip operator[](std::size_t index) const;
+  [[nodiscard]] RoundTrip operator[](std::size_t index) const;
   /// The number of trips that have ended before this time. They must have been added in the order of their ends.
   [[nodiscard]] std::size_t ended_before(VirtualTime time) const;
   [[nodiscard]] bool have_all_arrived() const;
@@ -41,11 +41,11 @@ class TripLog {
   };
 
   void pack_latest();
-  [[nodiscard]] const std::vector<Trip>& trips_of(std::size_t block) const;
+  [[nodiscard]] const std::vector<RoundTrip>& trips_of(std::size_t block) const;
 
   std::vector<Block> blocks_;
-  std::vector<Trip> latest_;
-  mutable std::vector<Trip> unpacked_;
+  std::vector<RoundTrip> latest_;
+  mutable std::vector<RoundTrip> unpacked_;
   mutable std::size_t unpacked_block_ = kNoBlock;
 };
 

@@ -114,11 +114,11 @@ std::uint64_t ChunkQueues::shards_to_cut(std::uint32_t place) {
   return chunk ? uncut_shards(*chunk) : 0;
 }
 
-bool ChunkQueues::has_work_for(const Taker& taker) {
-  if (has_own_work(taker.place)) return true;
-  if (taker.reach == Reach::own) return false;
-  return open_queue() || returned_.next_for(taker.place) != nullptr || chunk_to_replicate(taker.place) ||
-         (taker.reach == Reach::everything && chunk_to_back_up(taker.place));
+bool ChunkQueues::has_work_for(const Requester& requester) {
+  if (has_own_work(requester.place)) return true;
+  if (requester.reach == Reach::own) return false;
+  return open_queue() || returned_.next_for(requester.place) != nullptr || chunk_to_replicate(requester.place) ||
+         (requester.reach == Reach::everything && chunk_to_back_up(requester.place));
 }
 
 bool ChunkQueues::has_spare_work(Reach reach) {
@@ -128,7 +128,7 @@ bool ChunkQueues::has_spare_work(Reach reach) {
 
 // An owner takes from the beginning of its queue, and the others from the end. A queue may continue at shard 0 after
 // the last shard, but a chunk does not.
-WorkQueue::Offer ChunkQueues::cut(std::size_t index, std::uint64_t most, Source source) {
+WorkQueue::Lease ChunkQueues::cut(std::size_t index, std::uint64_t most, Source source) {
   ShardRange& rest = queues_[index].shards;
   ShardRange shards{rest.first, std::min(most, rest.count)};
   if (source == Source::own) {
@@ -143,7 +143,7 @@ WorkQueue::Offer ChunkQueues::cut(std::size_t index, std::uint64_t most, Source 
   return open_chunk({shards}, source);
 }
 
-WorkQueue::Offer ChunkQueues::open_chunk(const Queue& taken, Source source) {
+WorkQueue::Lease ChunkQueues::open_chunk(const Queue& taken, Source source) {
   waiting_shards_ -= taken.shards.count;
   ++open_chunks_;
   if (replicas_ > 0) to_replicate_.push_back(chunks_.size());
@@ -151,14 +151,14 @@ WorkQueue::Offer ChunkQueues::open_chunk(const Queue& taken, Source source) {
   return {chunks_.size() - 1, taken.shards, source};
 }
 
-WorkQueue::Offer ChunkQueues::take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most) {
+WorkQueue::Lease ChunkQueues::take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most) {
   ReturnedChunks::Chunk taken = returned_.take(returned, most);
   if (!taken.failed.empty()) failed_[chunks_.size()] = std::move(taken.failed);
   return open_chunk({taken.shards, taken.returns}, Source::returned);
 }
 
 // A chunk that has returned comes before the shared queue, and before a miner's queue that is shorter.
-std::optional<WorkQueue::Offer> ChunkQueues::take_waiting(std::uint32_t place, std::uint64_t most) {
+std::optional<WorkQueue::Lease> ChunkQueues::take_waiting(std::uint32_t place, std::uint64_t most) {
   const std::optional<std::size_t> queue = open_queue();
   const ReturnedChunks::Chunk* const returned = returned_.next_for(place);
   if (returned != nullptr && (!queue || is_shared() || returned->shards.count > queues_[*queue].shards.count))
@@ -167,7 +167,7 @@ std::optional<WorkQueue::Offer> ChunkQueues::take_waiting(std::uint32_t place, s
   return cut(*queue, most, is_shared() ? Source::own : Source::stolen);
 }
 
-WorkQueue::Offer ChunkQueues::back_up(std::size_t chunk, std::uint64_t most) {
+WorkQueue::Lease ChunkQueues::back_up(std::size_t chunk, std::uint64_t most) {
   Chunk& whole = chunks_[chunk];
   if (backups_ == Source::backup) {
     ++whole.backups;
@@ -181,28 +181,29 @@ WorkQueue::Offer ChunkQueues::back_up(std::size_t chunk, std::uint64_t most) {
 }
 
 // Replicas come first, so that all copies of a chunk are computed at about the same time.
-WorkQueue::Offer ChunkQueues::choose(const Taker& taker, std::uint64_t most) {
-  if (const auto chunk = taker.reach != Reach::own && replicas_ > 0 ? chunk_to_replicate(taker.place) : std::nullopt) {
+WorkQueue::Lease ChunkQueues::choose(const Requester& requester, std::uint64_t most) {
+  if (const auto chunk =
+          requester.reach != Reach::own && replicas_ > 0 ? chunk_to_replicate(requester.place) : std::nullopt) {
     --chunks_[*chunk].replicas;
     ++chunks_[*chunk].awaited;
     return {*chunk, chunks_[*chunk].shards, Source::replica};
   }
-  if (!is_shared() && has_own_work(taker.place)) return cut(taker.place, most, Source::own);
-  if (std::optional<Offer> offer = take_waiting(taker.place, most)) {
-    std::uint64_t& allowed = queues_[taker.place].shards.count;
-    if (offer->source == Source::own && allowed == 0) offer->source = Source::stolen;
-    allowed -= std::min(allowed, offer->shards.count);
-    return *offer;
+  if (!is_shared() && has_own_work(requester.place)) return cut(requester.place, most, Source::own);
+  if (std::optional<Lease> lease = take_waiting(requester.place, most)) {
+    std::uint64_t& allowed = queues_[requester.place].shards.count;
+    if (lease->source == Source::own && allowed == 0) lease->source = Source::stolen;
+    allowed -= std::min(allowed, lease->shards.count);
+    return *lease;
   }
-  const auto chunk = chunk_to_back_up(taker.place);
+  const auto chunk = chunk_to_back_up(requester.place);
   STAKEMINE_ASSERT(chunk.has_value(), "there is work for the miner");
   return back_up(*chunk, most);
 }
 
-WorkQueue::Offer ChunkQueues::take(const Taker& taker, std::uint64_t most) {
-  const Offer offer = choose(taker, most);
-  if (replicas_ > 0 || (rules_.per_core && rules_.backups > 0)) holders_.emplace(offer.chunk, taker.place);
-  return offer;
+WorkQueue::Lease ChunkQueues::take(const Requester& requester, std::uint64_t most) {
+  const Lease lease = choose(requester, most);
+  if (replicas_ > 0 || (rules_.per_core && rules_.backups > 0)) holders_.emplace(lease.chunk, requester.place);
+  return lease;
 }
 
 void ChunkQueues::close_with_pieces(std::size_t chunk) {
@@ -213,14 +214,14 @@ void ChunkQueues::close_with_pieces(std::size_t chunk) {
 }
 
 // As without chunks, a replica that arrives before the round ends is paid, unless a backup has taken its place.
-WorkOutcome ChunkQueues::deliver(const Offer& offer, std::uint32_t place) {
-  holders_.erase({offer.chunk, place});
-  Chunk& chunk = chunks_[offer.chunk];
+WorkOutcome ChunkQueues::deliver(const Lease& lease, std::uint32_t place) {
+  holders_.erase({lease.chunk, place});
+  Chunk& chunk = chunks_[lease.chunk];
   if (chunk.is_open()) {
-    const BackupPieces::Node* const node = pieces_.find(offer.chunk);
+    const BackupPieces::Node* const node = pieces_.find(lease.chunk);
     delivered_shards_ += node != nullptr ? node->missing : chunk.shards.count;
-    close_with_pieces(node != nullptr ? pieces_.deliver(offer.chunk) : offer.chunk);
-  } else if (chunk.counted == 0 || offer.source == Source::backup || chunk.counted > replicas_) {
+    close_with_pieces(node != nullptr ? pieces_.deliver(lease.chunk) : lease.chunk);
+  } else if (chunk.counted == 0 || lease.source == Source::backup || chunk.counted > replicas_) {
     return WorkOutcome::not_needed;
   }
   ++chunk.counted;
@@ -237,29 +238,29 @@ void ChunkQueues::return_shards(std::size_t chunk, std::uint32_t returns, const 
   waiting_shards_ += shards.count;
 }
 
-void ChunkQueues::give_up(const Offer& offer, std::uint32_t place, Retry retry) {
-  holders_.erase({offer.chunk, place});
-  Chunk& chunk = chunks_[offer.chunk];
+void ChunkQueues::give_up(const Lease& lease, std::uint32_t place, Retry retry) {
+  holders_.erase({lease.chunk, place});
+  Chunk& chunk = chunks_[lease.chunk];
   if (!chunk.is_open()) return;
   --chunk.awaited;
-  unexcused_.insert(place);
-  if (auto& places = failed_[offer.chunk]; std::ranges::count(places, place) == 0) places.push_back(place);
+  with_failures_.insert(place);
+  if (auto& places = failed_[lease.chunk]; std::ranges::count(places, place) == 0) places.push_back(place);
   if (chunk.is_open()) return;
   --open_chunks_;
-  const ReturnedChunks::Places failed = std::move(failed_[offer.chunk]);
-  failed_.erase(offer.chunk);
-  if (!pieces_.parent_of(offer.chunk))
-    return_shards(offer.chunk, chunk.returns + (retry == Retry::used ? 1 : 0), failed);
+  const ReturnedChunks::Places failed = std::move(failed_[lease.chunk]);
+  failed_.erase(lease.chunk);
+  if (!pieces_.parent_of(lease.chunk))
+    return_shards(lease.chunk, chunk.returns + (retry == Retry::used ? 1 : 0), failed);
 }
 
-void ChunkQueues::excuse(std::uint32_t place) {
-  if (unexcused_.erase(place) == 0) return;
-  returned_.excuse(place);
+void ChunkQueues::on_restart(std::uint32_t place) {
+  if (with_failures_.erase(place) == 0) return;
+  returned_.on_restart(place);
   for (auto& [chunk, places] : failed_) std::erase(places, place);
   std::erase_if(failed_, [](const auto& entry) { return entry.second.empty(); });
 }
 
-void ChunkQueues::abandon(std::uint32_t place) {
+void ChunkQueues::on_unavailable(std::uint32_t place) {
   if (!rules_.steal) let_others_take(place);
 }
 

@@ -27,7 +27,7 @@ namespace stakemine::protocol {
 /// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
 [[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
 
-/// The queues of one round. Each call takes O(log n), amortised; excuse() looks at all retries.
+/// The queues of one round. Each call takes O(log n), amortised; on_restart() looks at all retries.
 class ChunkQueues final : public WorkQueue {
  public:
   /// \param own [places] the shards of each miner. Of equally long queues, the first loses shards first.
@@ -35,18 +35,18 @@ class ChunkQueues final : public WorkQueue {
   ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
               ReturnedChunks::OthersCanWork others_can_work);
 
-  [[nodiscard]] bool has_work_for(const Taker& taker) override;
+  [[nodiscard]] bool has_work_for(const Requester& requester) override;
   [[nodiscard]] bool has_spare_work(Reach reach) override;
-  [[nodiscard]] Offer take(const Taker& taker, std::uint64_t most) override;
-  [[nodiscard]] WorkOutcome deliver(const Offer& offer, std::uint32_t place) override;
-  void give_up(const Offer& offer, std::uint32_t place, Retry retry) override;
-  [[nodiscard]] bool is_open(const Offer& offer) const override { return chunks_[offer.chunk].is_open(); }
-  void prefetch(const Offer& offer, std::uint32_t place) const override {
+  [[nodiscard]] Lease take(const Requester& requester, std::uint64_t most) override;
+  [[nodiscard]] WorkOutcome deliver(const Lease& lease, std::uint32_t place) override;
+  void give_up(const Lease& lease, std::uint32_t place, Retry retry) override;
+  [[nodiscard]] bool is_open(const Lease& lease) const override { return chunks_[lease.chunk].is_open(); }
+  void prefetch(const Lease& lease, std::uint32_t place) const override {
     __builtin_prefetch(&queues_[place]);
-    if (offer.chunk < chunks_.size()) __builtin_prefetch(&chunks_[offer.chunk].awaited);
+    if (lease.chunk < chunks_.size()) __builtin_prefetch(&chunks_[lease.chunk].awaited);
   }
-  void abandon(std::uint32_t place) override;
-  void excuse(std::uint32_t place) override;
+  void on_unavailable(std::uint32_t place) override;
+  void on_restart(std::uint32_t place) override;
   [[nodiscard]] bool is_settled() const override {
     return (waiting_shards_ == 0 && open_chunks_ == 0) || delivered_shards_ >= needed_shards_;
   }
@@ -89,12 +89,12 @@ class ChunkQueues final : public WorkQueue {
   /// \param place absent: for any miner.
   [[nodiscard]] std::optional<std::size_t> chunk_to_replicate(std::optional<std::uint32_t> place);
   [[nodiscard]] std::optional<std::size_t> chunk_to_back_up(std::optional<std::uint32_t> place);
-  [[nodiscard]] Offer open_chunk(const Queue& taken, Source source);
-  [[nodiscard]] Offer take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most);
-  [[nodiscard]] std::optional<Offer> take_waiting(std::uint32_t place, std::uint64_t most);
-  [[nodiscard]] Offer cut(std::size_t index, std::uint64_t most, Source source);
-  [[nodiscard]] Offer back_up(std::size_t chunk, std::uint64_t most);
-  [[nodiscard]] Offer choose(const Taker& taker, std::uint64_t most);
+  [[nodiscard]] Lease open_chunk(const Queue& taken, Source source);
+  [[nodiscard]] Lease take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most);
+  [[nodiscard]] std::optional<Lease> take_waiting(std::uint32_t place, std::uint64_t most);
+  [[nodiscard]] Lease cut(std::size_t index, std::uint64_t most, Source source);
+  [[nodiscard]] Lease back_up(std::size_t chunk, std::uint64_t most);
+  [[nodiscard]] Lease choose(const Requester& requester, std::uint64_t most);
   void close_with_pieces(std::size_t chunk);
   void return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed);
 
@@ -115,7 +115,7 @@ class ChunkQueues final : public WorkQueue {
   ReturnedChunks returned_;
   std::uint64_t times_returned_ = 0;
   std::map<std::size_t, ReturnedChunks::Places> failed_;  // by open chunk, if a miner has failed its shards
-  std::set<std::uint32_t> unexcused_;                     // the places that have failed any chunk
+  std::set<std::uint32_t> with_failures_;                 // the places that have failed any chunk
   std::deque<std::size_t> to_replicate_;
   // The chunk and the place of each copy that is under way. Empty unless a miner could be offered a second one.
   std::set<std::pair<std::size_t, std::uint32_t>> holders_;

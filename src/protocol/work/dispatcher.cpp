@@ -17,16 +17,16 @@ Dispatcher::Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& total
       workers_(parts, std::move(miners)),
       sizer_(parts, workers_),
       detector_(parts.setup.protocol, parts.presence, workers_),
-      book_(parts, round,
-            {.places = static_cast<std::uint32_t>(workers_.miners().size()),
-             .workers = workers_.size(),
-             .depth = workers_.depth()}),
-      offers_(std::size_t{workers_.size()} * workers_.depth()) {}
+      in_flight_(parts, round,
+                 {.places = static_cast<std::uint32_t>(workers_.miners().size()),
+                  .workers = workers_.size(),
+                  .depth = workers_.depth()}),
+      leases_(std::size_t{workers_.size()} * workers_.depth()) {}
 
 Request Dispatcher::hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now, Scheduler* sizes) {
   queue_ = &queue;
   sizer_.begin_request(sizes);
-  book_.begin(most_chunks, now);
+  in_flight_.begin(most_chunks, now);
   return {.conversation = this};
 }
 
@@ -51,7 +51,7 @@ void Dispatcher::on_response(const Errand& errand, Post& /*post*/, VirtualTime n
   now_ = now;
   const WorkerIndex index = workers_.owner_of(errand.slot);
   const bool is_probe = errand.kind == MessageKind::probe;
-  if (!is_probe) book_.note_end(errand.slot, errand.really_done);
+  if (!is_probe) in_flight_.note_end(errand.slot, errand.really_done);
   if (!has_leader()) return;
   is_probe ? detector_.end_probe(index) : take_result(errand.slot);
   resume(index);
@@ -62,7 +62,7 @@ void Dispatcher::on_overdue(const Errand& errand, Post& /*post*/, VirtualTime no
   now_ = now;
   const WorkerIndex index = workers_.owner_of(errand.slot);
   if (errand.kind != MessageKind::probe) {
-    book_.note_end(errand.slot, errand.really_done);
+    in_flight_.note_end(errand.slot, errand.really_done);
     on_deadline(index);
   } else if (has_leader()) {
     detector_.miss_probe(index);
@@ -123,10 +123,10 @@ void Dispatcher::end(Post& post, VirtualTime now) {
     cancel_probe(index);
     any_is_overdue |= detector_.is_overdue(index);
     for (; workers_[index].open > 0; workers_.close_chunk(index)) {
-      const std::uint32_t slot = book_.oldest_slot(index);
-      book_.note_end(slot, post.cancel(*this, slot));
-      if (!has_leader()) book_.note_missing(slot, now);
-      book_.stop_waiting(slot, WorkOutcome::not_needed, now);
+      const std::uint32_t slot = in_flight_.oldest_slot(index);
+      in_flight_.note_end(slot, post.cancel(*this, slot));
+      if (!has_leader()) in_flight_.note_missing(slot, now);
+      in_flight_.stop_waiting(slot, WorkOutcome::not_needed, now);
     }
   }
   Shortfalls& shortfalls = parts_.exchange.shortfalls();
@@ -135,7 +135,7 @@ void Dispatcher::end(Post& post, VirtualTime now) {
 }
 
 // A miner that is not trusted gets only its own work, as long as a trusted one is left.
-WorkQueue::Taker Dispatcher::taker(const Worker& worker) const {
+WorkQueue::Requester Dispatcher::requester(const Worker& worker) const {
   using enum WorkQueue::Reach;
   if (!worker.is_trusted && workers_.has_trusted_workers()) return {worker.place, own};
   return {worker.place, worker.open == 0 ? everything : waiting};
@@ -157,7 +157,7 @@ void Dispatcher::send_first_chunks() {
 
 bool Dispatcher::offer_work(WorkerIndex index) {
   const Worker& worker = workers_[index];
-  if (queue_->is_settled() || !queue_->has_work_for(taker(worker))) return false;
+  if (queue_->is_settled() || !queue_->has_work_for(requester(worker))) return false;
   if (parts_.presence.has_left(worker.miner, now_)) {
     await_return(index);
   } else {
@@ -171,14 +171,14 @@ void Dispatcher::send_chunk(WorkerIndex index, std::uint64_t most) {
   using enum WorkQueue::Source;
   const Worker& worker = workers_[index];
   std::uint32_t slot = workers_.first_slot(index);
-  while (book_.is_open(slot)) ++slot;
-  const WorkQueue::Offer& offer = offers_[slot] = queue_->take(taker(worker), most);
+  while (in_flight_.is_open(slot)) ++slot;
+  const WorkQueue::Lease& lease = leases_[slot] = queue_->take(requester(worker), most);
   ++totals_.chunks;
-  if (offer.source == stolen) totals_.stolen_shards += offer.shards.count;
-  if (offer.source == backup || offer.source == piece) totals_.backup_shards += offer.shards.count;
-  if (offer.source == returned) round_.record.metrics.add(kReassignedShards, offer.shards.count);
+  if (lease.source == stolen) totals_.stolen_shards += lease.shards.count;
+  if (lease.source == backup || lease.source == piece) totals_.backup_shards += lease.shards.count;
+  if (lease.source == returned) round_.record.metrics.add(kReassignedShards, lease.shards.count);
 
-  Errand errand = book_.open(slot, {worker.miner, worker.place}, offer.shards, now_);
+  Errand errand = in_flight_.open(slot, {worker.miner, worker.place}, lease.shards, now_);
   // Stake is the first right to work: a miner takes its own shards before another one steals at the same moment.
   errand.rank = worker.place + (has_own_shards(worker) ? 0 : workers_.miners().size());
   errand.may_be_cancelled = detector_.has_deadline_timers();
@@ -191,15 +191,15 @@ void Dispatcher::send_chunk(WorkerIndex index, std::uint64_t most) {
 
 void Dispatcher::take_result(std::uint32_t slot) {
   const WorkerIndex index = workers_.owner_of(slot);
-  const WorkQueue::Offer& offer = offers_[slot];
+  const WorkQueue::Lease& lease = leases_[slot];
   workers_.close_chunk(index);
   detector_.count_result(index);
-  sizer_.grow(index, offer.shards.count, now_ - book_.sent(slot));
-  const WorkOutcome outcome = queue_->deliver(offer, workers_[index].place);
-  book_.arrive(slot, outcome, now_);
-  if (outcome == WorkOutcome::counted && offer.source == WorkQueue::Source::piece) book_.note_piece(slot);
+  sizer_.grow(index, lease.shards.count, now_ - in_flight_.sent(slot));
+  const WorkOutcome outcome = queue_->deliver(lease, workers_[index].place);
+  in_flight_.arrive(slot, outcome, now_);
+  if (outcome == WorkOutcome::counted && lease.source == WorkQueue::Source::piece) in_flight_.note_piece(slot);
   // With faults, a chunk may overtake one that was sent with it, but later ones must not keep a lost one open.
-  if (workers_[index].open == 0 || book_.sent(slot) <= book_.sent(book_.oldest_slot(index)))
+  if (workers_[index].open == 0 || in_flight_.sent(slot) <= in_flight_.sent(in_flight_.oldest_slot(index)))
     detector_.restart_deadline(index, now_);
 }
 
@@ -207,7 +207,7 @@ void Dispatcher::resume(WorkerIndex index) {
   const Worker& worker = workers_[index];
   detector_.hear_from(index, now_);
   update_usable(index);
-  queue_->welcome(worker.place);
+  queue_->on_alive(worker.place);
   if (worker.open == 0 && !offer_work(index)) workers_.mark_idle(index);
   wake_idle_workers();
   if (workers_.depth() == 1) return;
@@ -220,7 +220,7 @@ void Dispatcher::wake_idle_workers() {
   // A worker is skipped if its miner already holds the waiting chunk, or has failed it.
   const auto wake = [this](WorkerIndex index) {
     if (offer_work(index)) return WorkerPool::Wake::served;
-    const bool has_work = !queue_->is_settled() && queue_->has_spare_work(taker(workers_[index]).reach);
+    const bool has_work = !queue_->is_settled() && queue_->has_spare_work(requester(workers_[index]).reach);
     return has_work ? WorkerPool::Wake::skipped : WorkerPool::Wake::no_work_left;
   };
   for (bool has_served = true; has_served; has_served = workers_.wake_idle(wake))
@@ -245,45 +245,46 @@ void Dispatcher::update_usable(WorkerIndex index) {
 
 // A copy cannot be halved, and all its checkers may lag. So its retry is left with a laggard.
 bool Dispatcher::renews_deadline(std::uint32_t slot) {
-  if (!parts_.setup.protocol.has_heartbeats() || !queue_->is_open(offers_[slot])) return false;
-  if (post_->has_lost(*this, slot) || !book_.makes_progress(slot, now_)) return false;
-  return !book_.lags(slot, now_) || (book_.has_checks() && offers_[slot].source == WorkQueue::Source::returned);
+  if (!parts_.setup.protocol.has_heartbeats() || !queue_->is_open(leases_[slot])) return false;
+  if (post_->has_lost(*this, slot) || !in_flight_.makes_progress(slot, now_)) return false;
+  return !in_flight_.lags(slot, now_) ||
+         (in_flight_.has_checks() && leases_[slot].source == WorkQueue::Source::returned);
 }
 
 void Dispatcher::on_deadline(WorkerIndex index) {
   using enum WorkQueue::Retry;
-  if (!has_leader()) return lose_chunks(book_.open_slots(index, kNever), used);
-  const std::uint32_t oldest = book_.oldest_slot(index);
+  if (!has_leader()) return lose_chunks(in_flight_.open_slots(index, kNever), used);
+  const std::uint32_t oldest = in_flight_.oldest_slot(index);
   if (renews_deadline(oldest)) return detector_.restart_deadline(index, now_);
-  detector_.miss_deadline(index, book_.sent(oldest), now_);
+  detector_.miss_deadline(index, in_flight_.sent(oldest), now_);
   update_usable(index);
   // If the chunk was too large, neither its miner nor its shards are to blame.
   const bool has_halved = cancel_and_halve(oldest);
   if (!has_halved) detector_.count_miss(index);
-  lose_chunks(book_.open_slots(index, kNever), has_halved ? spared : used);
-  queue_->abandon(workers_[index].place);
+  lose_chunks(in_flight_.open_slots(index, kNever), has_halved ? spared : used);
+  queue_->on_unavailable(workers_[index].place);
   wake_idle_workers();
-  if (detector_.deserves_probe(index) && (has_halved || !book_.is_too_slow(oldest)) && !queue_->is_settled())
+  if (detector_.deserves_probe(index) && (has_halved || !in_flight_.is_too_slow(oldest)) && !queue_->is_settled())
     send_probe(index);
 }
 
 // The miner has said goodbye, or has announced that it is back. It has lost all that was sent before its return.
 void Dispatcher::on_absence(WorkerIndex index) {
   const Worker& worker = workers_[index];
-  if (parts_.presence.has_left(worker.miner, now_)) queue_->abandon(worker.place);
+  if (parts_.presence.has_left(worker.miner, now_)) queue_->on_unavailable(worker.place);
   // A pause may have followed the absence. What was sent during that pause still reaches the miner.
   VirtualTime reachable = detector_.take_absence(index).back;
-  for (const std::uint32_t slot : book_.open_slots(index, kNever))
-    if (parts_.presence.next_absence(worker.miner, book_.sent(slot)).fails > now_)
-      reachable = std::min(reachable, book_.sent(slot));
-  const std::vector<std::uint32_t> lost = book_.open_slots(index, reachable);
+  for (const std::uint32_t slot : in_flight_.open_slots(index, kNever))
+    if (parts_.presence.next_absence(worker.miner, in_flight_.sent(slot)).fails > now_)
+      reachable = std::min(reachable, in_flight_.sent(slot));
+  const std::vector<std::uint32_t> lost = in_flight_.open_slots(index, reachable);
   if (!lost.empty()) {
     // A round has only so many halvings and results, so it ends although these failures use no retry.
     const bool is_spared =
-        cancel_and_halve(lost.front()) || (parts_.chunk_sizes() != nullptr && book_.was_overtaken(lost.front()));
+        cancel_and_halve(lost.front()) || (parts_.chunk_sizes() != nullptr && in_flight_.was_overtaken(lost.front()));
     lose_chunks(lost, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
   }
-  queue_->excuse(worker.place);
+  queue_->on_restart(worker.place);
   if (worker.open > 0) detector_.watch(index, reachable, now_);
   cancel_probe(index);
   const bool has_failed = !lost.empty() || detector_.is_overdue(index);
@@ -291,26 +292,26 @@ void Dispatcher::on_absence(WorkerIndex index) {
 }
 
 bool Dispatcher::cancel_and_halve(std::uint32_t slot) {
-  book_.note_end(slot, post_->cancel(*this, slot));
-  return book_.size_mattered(slot, now_) && sizer_.halve(workers_.owner_of(slot), offers_[slot].shards.count);
+  in_flight_.note_end(slot, post_->cancel(*this, slot));
+  return in_flight_.size_mattered(slot, now_) && sizer_.halve(workers_.owner_of(slot), leases_[slot].shards.count);
 }
 
 void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry) {
   const WorkerIndex index = workers_.owner_of(slots.front());
   if (parts_.setup.protocol.reassign == 0) retry = WorkQueue::Retry::used;
   for (const std::uint32_t slot : slots) {
-    book_.note_end(slot, post_->cancel(*this, slot));
-    book_.note_missing(slot, now_);
-    book_.stop_waiting(slot, queue_->is_open(offers_[slot]) ? WorkOutcome::late : WorkOutcome::not_needed, now_);
+    in_flight_.note_end(slot, post_->cancel(*this, slot));
+    in_flight_.note_missing(slot, now_);
+    in_flight_.stop_waiting(slot, queue_->is_open(leases_[slot]) ? WorkOutcome::late : WorkOutcome::not_needed, now_);
     workers_.close_chunk(index);
-    queue_->give_up(offers_[slot], workers_[index].place, retry);
+    queue_->give_up(leases_[slot], workers_[index].place, retry);
     retry = WorkQueue::Retry::spared;  // The other chunks have only waited behind the oldest.
   }
   detector_.restart_deadline(index, now_);
 }
 
 void Dispatcher::await_return(WorkerIndex index) {
-  queue_->abandon(workers_[index].place);
+  queue_->on_unavailable(workers_[index].place);
   if (detector_.is_away(index)) return;
   detector_.await_return(index, now_);
   update_usable(index);
@@ -321,7 +322,7 @@ void Dispatcher::send_probe(WorkerIndex index) {
   if (detector_.is_away(index) || parts_.presence.has_left(worker.miner, now_)) return await_return(index);
   const std::optional<Duration> timeout = detector_.begin_probe(index);
   if (!timeout) return;
-  Errand errand = book_.probe(workers_.first_slot(index), {worker.miner, worker.place}, *timeout, now_);
+  Errand errand = in_flight_.probe(workers_.first_slot(index), {worker.miner, worker.place}, *timeout, now_);
   errand.rank = worker.place + 2 * workers_.miners().size();
   post_->send(*this, {&errand, 1});
 }
@@ -333,41 +334,41 @@ void Dispatcher::cancel_probe(WorkerIndex index) {
 }
 
 std::optional<Duration> Dispatcher::serve(const Errand& errand, VirtualTime arrival) {
-  return arrival < parts_.faults.leader_fails() ? book_.serve(errand, arrival) : std::nullopt;
+  return arrival < parts_.faults.leader_fails() ? in_flight_.serve(errand, arrival) : std::nullopt;
 }
 
 std::uint64_t Dispatcher::response_bytes(const Errand& errand) const {
-  return errand.kind == MessageKind::probe ? 0 : book_.response_bytes(errand.slot);
+  return errand.kind == MessageKind::probe ? 0 : in_flight_.response_bytes(errand.slot);
 }
 
 std::optional<network::TcpConnections> Dispatcher::connection(const Errand& errand) const {
   if (parts_.setup.tcp.config == nullptr || errand.kind == MessageKind::probe) return std::nullopt;
-  return book_.connection(errand.slot);
+  return in_flight_.connection(errand.slot);
 }
 
 void Dispatcher::prefetch(std::uint32_t slot) const {
   __builtin_prefetch(&workers_[workers_.owner_of(slot)]);
   detector_.prefetch(workers_.owner_of(slot));
-  __builtin_prefetch(&offers_[slot]);
-  book_.prefetch(slot);
+  __builtin_prefetch(&leases_[slot]);
+  in_flight_.prefetch(slot);
 }
 
 void Dispatcher::prefetch_rest(std::uint32_t slot, MessageKind kind) const {
   const Worker& worker = workers_[workers_.owner_of(slot)];
   __builtin_prefetch(&parts_.population.speed_flops[worker.miner]);
   if (kind != MessageKind::response) return;
-  queue_->prefetch(offers_[slot], worker.place);
-  book_.prefetch_entries(slot);
+  queue_->prefetch(leases_[slot], worker.place);
+  in_flight_.prefetch_entries(slot);
   sizer_.prefetch(workers_.owner_of(slot));
 }
 
 Conversation::Computation Dispatcher::computation(const Errand& errand) {
   if (errand.kind == MessageKind::probe) return nullptr;
-  return compute_planned(parts_.workload, round_.plan, book_.updates(errand.slot));
+  return compute_planned(parts_.workload, round_.plan, in_flight_.updates(errand.slot));
 }
 
 void Dispatcher::take_values(const Errand& errand, std::vector<double>& values) {
-  deliver_planned(round_.updates, book_.updates(errand.slot), values);
+  deliver_planned(round_.updates, in_flight_.updates(errand.slot), values);
 }
 
 }  // namespace stakemine::protocol

@@ -6,7 +6,7 @@
 ///     WorkerPool       which idle worker gets them
 ///     ChunkSizer       how many of them
 ///     FailureDetector  which workers have failed
-///     ChunkBook        what has become of each chunk
+///     InFlightTable    what has become of each chunk
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"
@@ -14,9 +14,9 @@
 
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/post.hpp"
-#include "protocol/work/chunk_book.hpp"
 #include "protocol/work/chunk_sizer.hpp"
 #include "protocol/work/failure_detector.hpp"
+#include "protocol/work/in_flight_table.hpp"
 #include "protocol/work/work_queue.hpp"
 #include "protocol/work/worker_pool.hpp"
 
@@ -38,12 +38,12 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] const FailureDetector& detector() const { return detector_; }
 
   /// Returns the request that hands out the queue's chunks. They are appended to the round's plan. \param queue must
-  /// live until it has ended. \param most_chunks as in ChunkBook::begin(). \param sizes decides the sizes of the
+  /// live until it has ended. \param most_chunks as in InFlightTable::begin(). \param sizes decides the sizes of the
   /// chunks; null: the config's `chunk` does.
   [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now,
                                  Scheduler* sizes = nullptr);
   /// Call it when that request has ended. Only the chunks that count stay in the plan.
-  void collect(engine::Context& context) { book_.collect(context); }
+  void collect(engine::Context& context) { in_flight_.collect(context); }
 
  private:
   void begin(Post& post, VirtualTime now) override;
@@ -57,7 +57,7 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] std::optional<network::TcpConnections> connection(const Errand& errand) const override;
   [[nodiscard]] bool keeps_order() const override { return workers_.depth() > 1; }
   [[nodiscard]] bool needs_message_ends() const override { return false; }
-  [[nodiscard]] std::size_t slots() const override { return offers_.size(); }
+  [[nodiscard]] std::size_t slots() const override { return leases_.size(); }
   void prefetch(std::uint32_t slot) const override;
   void prefetch_rest(std::uint32_t slot, MessageKind kind) const override;
   [[nodiscard]] Computation computation(const Errand& errand) override;
@@ -72,7 +72,7 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] bool expects_a_return() const;
 
   // These functions hand out work.
-  [[nodiscard]] WorkQueue::Taker taker(const Worker& worker) const;
+  [[nodiscard]] WorkQueue::Requester requester(const Worker& worker) const;
   /// Whether shards wait in the worker's own queue.
   [[nodiscard]] bool has_own_shards(const Worker& worker) const;
   void send_first_chunks();
@@ -105,8 +105,8 @@ class Dispatcher final : private Conversation {
   WorkerPool workers_;
   ChunkSizer sizer_;
   FailureDetector detector_;
-  ChunkBook book_;
-  std::vector<WorkQueue::Offer> offers_;  // [slots]
+  InFlightTable in_flight_;
+  std::vector<WorkQueue::Lease> leases_;  // [slots]
 
   // These members describe the current request.
   WorkQueue* queue_ = nullptr;

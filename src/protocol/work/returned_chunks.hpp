@@ -38,7 +38,7 @@ class ReturnedChunks {
   }
 
   /// Forgets that this miner has failed any chunk.
-  void excuse(std::uint32_t place) {
+  void on_restart(std::uint32_t place) {
     std::vector<Places> with_miner;
     for (const auto& [failed, group] : groups_)
       if (std::ranges::count(failed, place) > 0) with_miner.push_back(failed);

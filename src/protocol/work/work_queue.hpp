@@ -21,41 +21,41 @@ class WorkQueue {
     waiting,    ///< all work that waits
     everything  ///< also backups
   };
-  struct Taker {
+  struct Requester {
     std::uint32_t place = 0;
     Reach reach = Reach::everything;
   };
   /// A `backup` repeats a whole chunk, and a `piece` a part of one. The chunk's own result replaces those of its
   /// pieces.
   enum class Source : std::uint8_t { own, stolen, returned, replica, backup, piece };
-  struct Offer {
+  struct Lease {
     std::size_t chunk = 0;  ///< the same for all copies
     ShardRange shards{};
     Source source = Source::own;
   };
   enum class Retry : std::uint8_t { used, spared };
 
-  [[nodiscard]] virtual bool has_work_for(const Taker& taker) = 0;
+  [[nodiscard]] virtual bool has_work_for(const Requester& requester) = 0;
   /// Whether some miner without work of its own could take work now.
   [[nodiscard]] virtual bool has_spare_work(Reach reach) = 0;
   /// Takes work for which has_work_for() holds. \param most shards, ≥ 1; a copy has those of its chunk.
-  [[nodiscard]] virtual Offer take(const Taker& taker, std::uint64_t most) = 0;
+  [[nodiscard]] virtual Lease take(const Requester& requester, std::uint64_t most) = 0;
 
   /// The update has arrived. \return `counted` or `not_needed`.
-  [[nodiscard]] virtual WorkOutcome deliver(const Offer& offer, std::uint32_t place) = 0;
+  [[nodiscard]] virtual WorkOutcome deliver(const Lease& lease, std::uint32_t place) = 0;
   /// The update will not arrive. If no other can, the chunk waits again or is lost.
-  virtual void give_up(const Offer& offer, std::uint32_t place, Retry retry) = 0;
+  virtual void give_up(const Lease& lease, std::uint32_t place, Retry retry) = 0;
   /// Whether an update of that chunk is still wanted.
-  [[nodiscard]] virtual bool is_open(const Offer& offer) const = 0;
+  [[nodiscard]] virtual bool is_open(const Lease& lease) const = 0;
   /// Only for speed: deliver() may follow soon.
-  virtual void prefetch(const Offer& /*offer*/, std::uint32_t /*place*/) const {}
+  virtual void prefetch(const Lease& /*lease*/, std::uint32_t /*place*/) const {}
 
   /// The miner is overdue or absent. From now on, others may get its work.
-  virtual void abandon(std::uint32_t place) = 0;
+  virtual void on_unavailable(std::uint32_t place) = 0;
   /// The miner has left or restarted, which explains the chunks that it has failed. It may get them again.
-  virtual void excuse(std::uint32_t place) = 0;
+  virtual void on_restart(std::uint32_t place) = 0;
   /// The miner has been heard of.
-  virtual void welcome(std::uint32_t /*place*/) {}
+  virtual void on_alive(std::uint32_t /*place*/) {}
   /// Takes the next miner that has got new work of its own from the list of such miners.
   [[nodiscard]] virtual std::optional<std::uint32_t> next_called() { return std::nullopt; }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "protocol/work/chunk_book.hpp"
+#include "protocol/work/in_flight_table.hpp"
 
 #include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/messages.hpp"
@@ -16,7 +16,7 @@
 
 namespace stakemine::protocol {
 
-ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
+InFlightTable::InFlightTable(RunParts& parts, RoundState& round, const Shape& shape)
     : parts_(parts),
       round_(round),
       deadline_(parts.setup.protocol.deadline()),
@@ -32,7 +32,7 @@ ChunkBook::ChunkBook(RunParts& parts, RoundState& round, const Shape& shape)
   if (!has_one_slot_each()) parts.path.allow_several_trips();
 }
 
-void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
+void InFlightTable::begin(std::uint64_t most_chunks, VirtualTime now) {
   first_update_ = round_.plan.size();
   end_of_updates_ = first_update_ + most_chunks;
   round_.updates.resize(end_of_updates_);
@@ -49,19 +49,19 @@ void ChunkBook::begin(std::uint64_t most_chunks, VirtualTime now) {
 }
 
 // The model travels with a miner's first chunk, and again if that was lost or the miner has failed.
-std::uint64_t ChunkBook::model_bytes(const Slot& chunk) const {
+std::uint64_t InFlightTable::model_bytes(const Slot& chunk) const {
   if (!chunk.carries_model()) return 0;
   const ModelHolders* const holders = parts_.exchange.holders();
   return holders != nullptr && chunk.found != Model::none ? holders->needed_bytes(chunk.miner)
                                                           : parts_.workload.assignment_bytes({});
 }
 
-std::uint64_t ChunkBook::shard_bytes(ShardRange shards) const {
+std::uint64_t InFlightTable::shard_bytes(ShardRange shards) const {
   return parts_.workload.assignment_bytes(shards) - parts_.workload.assignment_bytes({});
 }
 
 // The k-th messages of all miners share a tag, so that a miner's faults do not depend on the others.
-std::uint64_t ChunkBook::next_tag(Miner& own) {
+std::uint64_t InFlightTable::next_tag(Miner& own) {
   if (own.errands == round_.record.requests) {
     (void)parts_.exchange.next_tag();
     ++round_.record.requests;
@@ -69,7 +69,7 @@ std::uint64_t ChunkBook::next_tag(Miner& own) {
   return round_.record.first_request + own.errands++;
 }
 
-std::size_t ChunkBook::add_to_plan(MinerIndex miner, ShardRange shards) {
+std::size_t InFlightTable::add_to_plan(MinerIndex miner, ShardRange shards) {
   WorkPlan& plan = round_.plan;
   const double weight = parts_.assigner.weight_of(miner, shards);
   if (vacant_.empty()) {
@@ -86,7 +86,7 @@ std::size_t ChunkBook::add_to_plan(MinerIndex miner, ShardRange shards) {
   return update;
 }
 
-Errand ChunkBook::open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now) {
+Errand InFlightTable::open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now) {
   const auto [miner, place] = recipient;
   Miner& own = miners_[place];
   if (own.chunks++ > 0 && parts_.faults.fails_at(miner, own.last_sent) < now) own.model = Model::none;
@@ -118,7 +118,7 @@ Errand ChunkBook::open(std::uint32_t slot, Recipient recipient, ShardRange shard
           .is_served_by_node = has_one_slot_each() && !has_heartbeats_};
 }
 
-Errand ChunkBook::probe(std::uint32_t slot, Recipient recipient, Duration timeout, VirtualTime now) {
+Errand InFlightTable::probe(std::uint32_t slot, Recipient recipient, Duration timeout, VirtualTime now) {
   slots_[slot].sent = now;
   return {.id = errands_++,
           .target = actor_of(recipient.miner),
@@ -129,14 +129,14 @@ Errand ChunkBook::probe(std::uint32_t slot, Recipient recipient, Duration timeou
           .is_served_by_node = has_one_slot_each()};
 }
 
-std::uint32_t ChunkBook::oldest_slot(std::uint32_t worker) const {
+std::uint32_t InFlightTable::oldest_slot(std::uint32_t worker) const {
   std::uint32_t oldest = worker * depth_;
   for (std::uint32_t slot = oldest; slot < (worker + 1) * depth_; ++slot)
     if (is_open(slot) && (!is_open(oldest) || slots_[slot].tag < slots_[oldest].tag)) oldest = slot;
   return oldest;
 }
 
-std::vector<std::uint32_t> ChunkBook::open_slots(std::uint32_t worker, VirtualTime sent_before) const {
+std::vector<std::uint32_t> InFlightTable::open_slots(std::uint32_t worker, VirtualTime sent_before) const {
   std::vector<std::uint32_t> slots;
   for (std::uint32_t slot = worker * depth_; slot < (worker + 1) * depth_; ++slot)
     if (is_open(slot) && sent(slot) < sent_before) slots.push_back(slot);
@@ -144,25 +144,25 @@ std::vector<std::uint32_t> ChunkBook::open_slots(std::uint32_t worker, VirtualTi
   return slots;
 }
 
-AssignedWork ChunkBook::work_of(const Slot& chunk) const {
+AssignedWork InFlightTable::work_of(const Slot& chunk) const {
   const double share = round_.is_paused_attacker(chunk.miner) ? 1 : parts_.population.work_share(chunk.miner);
   AssignedWork work = work_on(parts_.workload, chunk.miner, chunk.shards, share);
   work.is_on_one_core = per_core_;
   return work;
 }
 
-network::TcpConnections ChunkBook::connection_of(const Slot& chunk) const {
+network::TcpConnections InFlightTable::connection_of(const Slot& chunk) const {
   return parts_.connection_of_chunk(chunk.miner, chunk.shards,
                                     {static_cast<double>(chunk.bytes), static_cast<double>(chunk.response_bytes)});
 }
 
-double ChunkBook::transfers_s(const Slot& chunk) const {
+double InFlightTable::transfers_s(const Slot& chunk) const {
   return 2 * parts_.population.latency_s[chunk.miner] +
          own_link_s(parts_.population, connection_of(chunk), chunk.miner,
                     {static_cast<double>(chunk.bytes), static_cast<double>(chunk.response_bytes)});
 }
 
-bool ChunkBook::is_too_slow(std::uint32_t slot) const {
+bool InFlightTable::is_too_slow(std::uint32_t slot) const {
   // If shards differ, the next chunk may be shorter.
   if (const ShardLengths* const lengths = parts_.workload.lengths(); lengths != nullptr && !lengths->are_equal())
     return false;
@@ -170,7 +170,7 @@ bool ChunkBook::is_too_slow(std::uint32_t slot) const {
 }
 
 // With heartbeats, the deadline covers one shard on each core, and no model.
-ChunkBook::NeededTime ChunkBook::needed_time(Slot chunk) const {
+InFlightTable::NeededTime InFlightTable::needed_time(Slot chunk) const {
   const double compute_s = parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s;
   if (!has_heartbeats_) return {compute_s, transfers_s(chunk)};
   const double cores = per_core_ ? 1 : parts_.population.groups[parts_.population.group[chunk.miner]].host.cores;
@@ -179,19 +179,19 @@ ChunkBook::NeededTime ChunkBook::needed_time(Slot chunk) const {
   return {compute_s / steps, transfers_s(chunk)};
 }
 
-bool ChunkBook::exceeds_deadline(const Slot& chunk) const {
+bool InFlightTable::exceeds_deadline(const Slot& chunk) const {
   const NeededTime needed = needed_time(chunk);
   return parts_.faults.spends_time() && needed.compute_s + needed.transfers_s >= seconds(*deadline_);
 }
 
-bool ChunkBook::makes_progress(std::uint32_t slot, VirtualTime now) const {
+bool InFlightTable::makes_progress(std::uint32_t slot, VirtualTime now) const {
   const Slot& chunk = slots_[slot];
   const Wait wait{.node = chunk.miner, .tag = chunk.tag, .sent = chunk.sent, .times = chunk.work.times, .ended = now};
   return !exceeds_deadline(chunk) && parts_.faults.reports_progress(wait);
 }
 
 // Chunks of a fixed size do not follow the weights, so a weight promises no speed there.
-bool ChunkBook::lags(std::uint32_t slot, VirtualTime now) const {
+bool InFlightTable::lags(std::uint32_t slot, VirtualTime now) const {
   constexpr double kMostSlowdown = 3;
   const Slot& chunk = slots_[slot];
   Scheduler* const sizes = parts_.chunk_sizes();
@@ -205,7 +205,7 @@ bool ChunkBook::lags(std::uint32_t slot, VirtualTime now) const {
 
 // A smaller chunk has the same model and the same result. If these are the cause, more chunks only fill the links
 // further.
-bool ChunkBook::size_mattered(std::uint32_t slot, VirtualTime now) const {
+bool InFlightTable::size_mattered(std::uint32_t slot, VirtualTime now) const {
   const Slot& chunk = slots_[slot];
   const WorkTimes& times = chunk.work.times;
   if (now < times.began) return shard_bytes(chunk.shards) > chunk.response_bytes;
@@ -214,7 +214,7 @@ bool ChunkBook::size_mattered(std::uint32_t slot, VirtualTime now) const {
 }
 
 // Counts the missed deadlines that smaller chunks cannot prevent.
-void ChunkBook::count_late(std::uint32_t slot, VirtualTime now) const {
+void InFlightTable::count_late(std::uint32_t slot, VirtualTime now) const {
   const Slot& chunk = slots_[slot];
   Shortfalls& shortfalls = parts_.exchange.shortfalls();
   if (parts_.faults.blocked_until(chunk.miner, now) > now) return;
@@ -228,7 +228,7 @@ void ChunkBook::count_late(std::uint32_t slot, VirtualTime now) const {
   }
 }
 
-bool ChunkBook::is_too_large(const Slot& chunk) const {
+bool InFlightTable::is_too_large(const Slot& chunk) const {
   Scheduler* const sizes = parts_.chunk_sizes();
   if (sizes == nullptr) return false;
   const double slower = parts_.population.nominal_speed_flops(chunk.miner) / sizes->expected_speed_flops(chunk.miner);
@@ -236,13 +236,13 @@ bool ChunkBook::is_too_large(const Slot& chunk) const {
          slower * parts_.usual_compute_s(chunk.miner, chunk.shards) + transfers_s(chunk) >= seconds(*deadline_);
 }
 
-void ChunkBook::prefetch(std::uint32_t slot) const {
+void InFlightTable::prefetch(std::uint32_t slot) const {
   __builtin_prefetch(&slots_[slot]);
   __builtin_prefetch(&slots_[slot].shards);
   __builtin_prefetch(&slots_[slot].is_open);
 }
 
-void ChunkBook::prefetch_entries(std::uint32_t slot) const {
+void InFlightTable::prefetch_entries(std::uint32_t slot) const {
   const Slot& chunk = slots_[slot];
   const Population& population = parts_.population;
   __builtin_prefetch(&miners_[chunk.place]);
@@ -258,7 +258,7 @@ void ChunkBook::prefetch_entries(std::uint32_t slot) const {
 
 // A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as
 // long again as it would alone on the miner's link.
-VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
+VirtualTime InFlightTable::can_begin(std::uint32_t slot, VirtualTime arrival) {
   Slot& chunk = slots_[slot];
   VirtualTime& model = model_arrives_[chunk.place];
   if (chunk.carries_model()) model = arrival;
@@ -278,7 +278,7 @@ VirtualTime ChunkBook::can_begin(std::uint32_t slot, VirtualTime arrival) {
   return begins;
 }
 
-std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arrival) {
+std::optional<Duration> InFlightTable::serve(const Errand& errand, VirtualTime arrival) {
   Slot& chunk = slots_[errand.slot];
   if (errand.kind == MessageKind::probe)
     return busy_time(parts_.faults.work(miner_of(errand.target), chunk.sent, arrival, {}), arrival);
@@ -290,7 +290,7 @@ std::optional<Duration> ChunkBook::serve(const Errand& errand, VirtualTime arriv
 }
 
 // A thread computes a worker's chunks one after another, and may take longer for each than the config says.
-void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
+void InFlightTable::note_real_end(std::uint32_t slot, VirtualTime done) {
   WorkTimes& times = slots_[slot].work.times;
   const VirtualTime planned = std::exchange(times.done, done);
   if (depth_ == 1) return;
@@ -317,7 +317,7 @@ void ChunkBook::note_real_end(std::uint32_t slot, VirtualTime done) {
 }
 
 // The books have the time of the whole machine, of which a core is a part.
-EndedAssignment ChunkBook::judge(Slot& chunk, Wait wait) const {
+EndedAssignment InFlightTable::judge(Slot& chunk, Wait wait) const {
   chunk.is_open = false;
   wait.node = chunk.miner;
   wait.tag = chunk.tag;
@@ -341,7 +341,7 @@ EndedAssignment ChunkBook::judge(Slot& chunk, Wait wait) const {
 }
 
 // A result is a sum, from which the shards of a piece cannot be taken out.
-void ChunkBook::replace_pieces(ShardRange shards) {
+void InFlightTable::replace_pieces(ShardRange shards) {
   const auto end = pieces_.lower_bound(shards.first + shards.count);
   for (auto piece = pieces_.lower_bound(shards.first); piece != end; piece = pieces_.erase(piece)) {
     parts_.book.revise(round_, piece->second, {.outcome = WorkOutcome::not_needed});
@@ -350,7 +350,7 @@ void ChunkBook::replace_pieces(ShardRange shards) {
   }
 }
 
-void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now) {
+void InFlightTable::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now) {
   static const MetricId kComputingOfLast{"last_compute_s"}, kTransfersOfLast{"last_transfer_s"};
   Slot& chunk = slots_[slot];
   EndedAssignment ended = judge(chunk, {.arrived = now, .ended = now});
@@ -369,7 +369,7 @@ void ChunkBook::arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now)
   round_.record.metrics.set(kTransfersOfLast, own.transfer_s);
 }
 
-void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now) {
+void InFlightTable::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now) {
   Slot& chunk = slots_[slot];
   EndedAssignment ended = judge(chunk, {.ended = now, .otherwise = otherwise});
   if (ended.record.outcome == WorkOutcome::late && deadline_) {
@@ -383,7 +383,7 @@ void ChunkBook::stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualT
   if (reuses_places_) vacant_.push_back(chunk.update);
 }
 
-void ChunkBook::enter(const Slot& chunk, const EndedAssignment& ended) {
+void InFlightTable::enter(const Slot& chunk, const EndedAssignment& ended) {
   const AssignmentRecord& record = ended.record;
   if (Model& model = miners_[chunk.place].model; chunk.carries_model() && model == Model::under_way)
     model = record.began != kNever ? Model::present : chunk.found;
@@ -400,7 +400,7 @@ void ChunkBook::enter(const Slot& chunk, const EndedAssignment& ended) {
   }
 }
 
-void ChunkBook::add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime now) const {
+void InFlightTable::add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime now) const {
   parts_.path.add_trip({.miner = chunk.miner,
                         .has_arrived = arrived != kNever,
                         .tag = chunk.tag,
@@ -415,7 +415,7 @@ void ChunkBook::add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime 
                         .ended = now});
 }
 
-void ChunkBook::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const {
+void InFlightTable::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const {
   work.round = round_.number;
   work.miner = chunk.miner;
   work.shards = chunk.shards.count;
@@ -432,7 +432,7 @@ void ChunkBook::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) c
 }
 
 // One thread computes all chunks of a miner, in their order.
-void ChunkBook::compute(std::vector<std::size_t> updates, engine::Context& context) const {
+void InFlightTable::compute(std::vector<std::size_t> updates, engine::Context& context) const {
   constexpr std::size_t kMostBlocks = 256;
   if (parts_.workload.compute_has_effects()) {  // A chunk that does not count has changed its miner's memory too.
     std::ranges::copy(in_vain_, std::back_inserter(updates));
@@ -448,7 +448,7 @@ void ChunkBook::compute(std::vector<std::size_t> updates, engine::Context& conte
   });
 }
 
-void ChunkBook::collect(engine::Context& context) {
+void InFlightTable::collect(engine::Context& context) {
   if (parts_.speeds) parts_.speeds->update_speeds();
   std::vector<std::size_t> kept(first_update_);
   std::iota(kept.begin(), kept.end(), std::size_t{0});

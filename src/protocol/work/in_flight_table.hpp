@@ -18,7 +18,7 @@ namespace stakemine::protocol {
 
 /// Each worker has `depth` neighbouring slots, and a slot has one chunk at a time.
 /// For the coordinator's thread, except serve() if each miner has only one slot and no heartbeat reads its times.
-class ChunkBook {
+class InFlightTable {
  public:
   struct Shape {
     std::uint32_t places = 0, workers = 0, depth = 1;  ///< the first workers are those of the places, in their order
@@ -29,7 +29,7 @@ class ChunkBook {
   };
 
   /// \param parts, round must outlive this.
-  ChunkBook(RunParts& parts, RoundState& round, const Shape& shape);
+  InFlightTable(RunParts& parts, RoundState& round, const Shape& shape);
 
   /// The next chunks follow the updates that the plan has now. \param most_chunks that the plan is expected to keep.
   void begin(std::uint64_t most_chunks, VirtualTime now);
@@ -89,7 +89,7 @@ class ChunkBook {
   enum class Model : std::uint8_t { none, of_last_round, under_way, present };
   struct Slot {
     OpenAssignment work{};                  // serve() writes this and the next two
-    VirtualTime reached = kNever, ready{};  // as in Trip
+    VirtualTime reached = kNever, ready{};  // as in RoundTrip
     ShardRange shards{};
     std::uint64_t tag = 0, bytes = 0, response_bytes = 0;
     VirtualTime sent{};

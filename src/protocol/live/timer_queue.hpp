@@ -12,7 +12,7 @@
 
 namespace stakemine::protocol {
 
-class Agenda {
+class TimerQueue {
  public:
   using Action = std::function<void(VirtualTime due)>;
 
