@@ -8,7 +8,9 @@ from new_machine import STAND_INS, NewMachine, write_script
 
 RUN = ("tools/run", "quickstart")
 TEST = ("tools/test",)
-LOCKED = 'echo "E: Could not get lock /var/lib/lock. It is held by process 7 (unattended-upgr)"; exit 100'
+# apt 2.6 begins this line in one way for its lists, and in another for dpkg.
+LOCKED = """[[ $1 == update ]] && printf 'E: ' || printf 'Waiting for cache lock: '
+            echo 'Could not get lock /var/lib/lock. It is held by process 7 (unattended-upgr)'; exit 100"""
 
 
 class UsedMachine(unittest.TestCase):
