@@ -13,6 +13,7 @@
 #include "config/quoted.hpp"
 #include "config/shipped_hint.hpp"
 #include "config/table/file_kinds.hpp"
+#include "core/platform/code_file.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
