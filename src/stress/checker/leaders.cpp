@@ -16,7 +16,10 @@ void check_failed_leader(const CheckedRun& run, const CheckedRound& round, const
       law.expect(not_after(row.arrived_s, fails_s), "a leader that has failed receives nothing", row, fails_s);
   }
   if (not_after(round.virtual_time_s, fails_s)) return;
-  const double given_up_s = fails_s + run.leader_timeout_s;
+  // Validators finish an attempt to vote that has begun, and each of its four phases has its own timeout.
+  const auto votes = run.config.consensus.make()->vote_options().value();
+  const double attempt_s = 4 * (votes.timeout_s + static_cast<double>(votes.attempts - 1) * votes.timeout_step_s);
+  const double given_up_s = fails_s + std::max(run.leader_timeout_s, fails_s < last_s ? 0 : attempt_s);
   // Votes that were under way can still commit the aggregate.
   if (!round.is_committed || fails_s < last_s)
     law.expect_between(round.virtual_time_s, std::min(fails_s, round.leader_may_fail_s) + run.leader_timeout_s,
