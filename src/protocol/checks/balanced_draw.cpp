@@ -72,13 +72,14 @@ void BalancedDraw::add_load(std::uint32_t index, std::uint64_t shards) {
   update(index);
 }
 
-// This is a lower bound for the miners below the node, because the first of them has the largest stake.
+// Returns a lower bound on the shards per stake that any miner below this node would have with the new copy. The bound
+// uses the first of these miners, because it has the largest stake.
 double BalancedDraw::least_load_with(std::size_t node, double shards) const {
   const std::size_t first = node * (leaves_ / std::bit_floor(node)) - leaves_;
   return first < miners_.size() ? loads_[node] + shards / static_cast<double>(miners_[first].stake) : HUGE_VAL;
 }
 
-// This is a search by branch and bound.
+// Searches the tree of loads by branch and bound.
 void BalancedDraw::find_least_loaded(std::size_t node, Search& search) const {
   const double least = least_load_with(node, search.shards);
   if (least >= search.least) return;

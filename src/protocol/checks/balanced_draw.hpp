@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Draws miners by stake for the copies of a batch, so that each gets about its share of the batch's shards.
 ///
-/// A copy is drawn among the miners that have none yet, or that stay within their share with it. If there is no such
-/// miner, it goes to the one that it overloads least.
+/// The miner for a copy is drawn among those that have no copy yet, or that would stay within their share. If there is
+/// no such miner, the copy goes to the one that would then have the fewest shards per stake.
 #pragma once
 
 #include "stakemine/core/random.hpp"
@@ -15,10 +15,10 @@
 
 namespace stakemine::protocol {
 
-/// A draw takes O(log miners) for each excluded miner. No call but the constructor visits all miners.
+/// A draw takes O(log miners) for each excluded miner. Only the constructor visits all miners.
 class BalancedDraw {
  public:
-  /// Nobody is available at first. \param stakes positive and falling; their sum fits into 64 bits.
+  /// At first, no miner is available. \param stakes are positive and descending, and their sum fits into 64 bits.
   explicit BalancedDraw(std::span<const std::uint64_t> stakes);
 
   /// Call it only between batches.
@@ -26,9 +26,10 @@ class BalancedDraw {
   [[nodiscard]] std::uint64_t available_stake(std::uint32_t miner) const { return groups_.front().stakes[miner]; }
   [[nodiscard]] std::uint64_t available_stake() const { return groups_.front().stakes.total(); }
 
-  /// \param sizes the shards of each copy.
+  /// Starts a batch of draws. \param sizes has the number of shards of each copy.
   void begin_batch(std::vector<std::uint64_t> sizes);
-  /// Returns nothing if all available miners are excluded. \param shards one of the batch's sizes.
+  /// Draws the miner for one copy, and adds the copy to its load. Returns nothing if all available miners are excluded.
+  /// \param shards must be one of the batch's sizes.
   [[nodiscard]] std::optional<std::uint32_t> draw(std::uint64_t shards, std::span<const std::uint32_t> excluded,
                                                   KeyedRandom& random);
   void end_batch();
@@ -39,7 +40,8 @@ class BalancedDraw {
     std::size_t group = 0, place = 0;  // in that group
     bool is_available = false;
   };
-  // Group 0 has the miners without a copy. Those of group k have room for the k-th largest size, and for no larger one.
+  // Miners are grouped by their spare capacity. Group 0 has the miners without a copy. The miners of group k can still
+  // take a copy of the k-th largest size, but no larger one.
   struct Group {
     WeightTree stakes;
     std::vector<std::uint32_t> miners;  // also those that have moved on, with the stake 0
@@ -53,7 +55,7 @@ class BalancedDraw {
 
   [[nodiscard]] std::size_t group_with_room(std::uint64_t shards) const;
   void set_drawn_stake(const Miner& miner, std::uint64_t stake);
-  /// Enters the miner's state into its group and into `loads_`.
+  /// Writes the miner's current stake to its group, and its load to `loads_`.
   void update(std::uint32_t index);
   void add_load(std::uint32_t index, std::uint64_t shards);
   [[nodiscard]] double least_load_with(std::size_t node, double shards) const;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Decides which miners compute the copies that verification wants.
+/// Chooses the *checkers*: the miners that compute shards again, so that verification can compare the results. Each
+/// such repeated computation is a *copy*.
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"
@@ -14,13 +15,13 @@ namespace stakemine::protocol {
 
 /// How the checkers of a round are chosen.
 enum class CheckerDraw : std::uint8_t {
-  identity,         ///< all with the same probability
-  stake,            ///< by stake, each copy on its own
-  with_repetition,  ///< by stake, and a miner may hold several votes on the same shards
-  pieces,           ///< by the CopyDealer
+  identity,         ///< Every miner has the same probability.
+  stake,            ///< Each copy's checker is drawn independently, by stake.
+  with_repetition,  ///< As `stake`, but a miner may be drawn several times for the same shards.
+  pieces,           ///< The CopyDealer draws by stake, and balances the checkers' loads.
 };
 
-/// \param rule may be null. \param miners the number of those that can work.
+/// Returns the method that this config needs. \param rule may be null. \param miners counts those that can work.
 [[nodiscard]] inline CheckerDraw checker_draw(const ProtocolConfig& protocol, const Verification* rule,
                                               std::uint64_t miners) {
   if (rule == nullptr || rule->most_updates() == 1) return CheckerDraw::identity;
@@ -30,19 +31,19 @@ enum class CheckerDraw : std::uint8_t {
   return protocol.pieces ? CheckerDraw::pieces : CheckerDraw::stake;
 }
 
-/// A miner that may be chosen. It is known by its index in a list of these.
+/// A miner that may be chosen as a checker. CheckerChoice identifies it by its index in the list of candidates.
 struct CheckerCandidate {
   std::uint64_t weight = 0;  ///< its stake, or 1; with 0, it checks nothing
   bool is_available = true;
-  bool has_share = true;  ///< whether it has a part in the round's first work
+  bool has_share = true;  ///< whether the round's allocation has given it shards
 };
 
-/// The candidates that must not get some shards, because they have had them.
+/// The candidates that have already been given a range of shards, and so must not check it.
 using ShardHolders = std::vector<std::uint32_t>;
 
 struct CopyToDeal {
   std::uint64_t shards = 0;
-  ShardHolders* holders = nullptr;  ///< grows with each choice
+  ShardHolders* holders = nullptr;  ///< deal() adds the chosen checker to this list
 };
 
 struct DealtCopy {
@@ -50,28 +51,30 @@ struct DealtCopy {
   std::uint32_t checker = 0;
 };
 
-/// Some candidates are *checkers*. The others are the *reserve*, which gets only the copies that no checker may take.
+/// A method of choosing checkers. It divides the candidates into regular checkers and a *reserve*. The reserve gets
+/// only the copies that no regular checker may take.
 class CheckerChoice {
  public:
   virtual ~CheckerChoice() = default;
 
   enum class State : std::uint8_t { unavailable, busy, free };
-  /// The available candidates are free at first.
+  /// Records a change of the candidate's state. At first, all available candidates are free.
   virtual void set_state(std::uint32_t candidate, State state) = 0;
 
   enum class Among : std::uint8_t { checkers, all };
-  /// Chooses among the available candidates. Copies that none may take are missing from the result.
+  /// Chooses an available candidate for each copy. The result omits the copies that no candidate may take.
   [[nodiscard]] virtual std::vector<DealtCopy> deal(std::span<const CopyToDeal> copies, Among among) = 0;
   /// Draws a free checker for a backup.
   [[nodiscard]] virtual std::optional<std::uint32_t> draw_free(const ShardHolders& holders) = 0;
-  /// Notes that the candidate has got these shards in another way than by deal().
+  /// Records that the candidate has been given these shards outside deal().
   virtual void add_holder(ShardHolders& holders, std::uint32_t candidate) const { holders.push_back(candidate); }
 
-  /// Whether the free checkers have half of the weight of the available ones.
+  /// Whether the free checkers hold at least half of the weight of all available checkers.
   [[nodiscard]] virtual bool is_half_free() const = 0;
-  /// Whether a copy may then move or get a backup. \param waits_for the holder from whose queue it would move.
+  /// Whether a copy may move to another checker, or get a backup. Call it only if is_half_free() is true.
+  /// \param waits_for is the checker in whose queue the copy waits, if the copy is to move.
   [[nodiscard]] virtual bool may_replace(const ShardHolders& holders, std::optional<std::uint32_t> waits_for) const = 0;
-  /// The most backups of a copy, while `open` of `all` copies have not arrived.
+  /// Returns the maximum number of backups for one copy, at a time when `open` of `all` copies are outstanding.
   [[nodiscard]] virtual std::uint32_t most_backups(std::size_t open, std::size_t all) const = 0;
 };
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The copies that verification wants under /protocol/dispatch.
+/// The work queue for the copies that verification needs under /protocol/dispatch.
 ///
-/// A checker is always drawn, and is never the first miner that is free: a fast cheat would get the copies of its own
-/// accomplices. Slow checkers are replaced only when the free ones have half of the weight, and the replacement is
-/// drawn among at least these. So no miner's chance for a copy is more than twice that of a draw among all.
+/// The checker of a copy is drawn at random. If the first free miner got it, a fast cheat would check the results of
+/// its own accomplices. Slow checkers are replaced only when the free ones hold half of the weight, and all free
+/// checkers take part in the new draw. So no miner is more than twice as likely to get a copy as in a draw among all.
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"
@@ -23,15 +23,15 @@ namespace stakemine::protocol {
 
 class CopyQueue final : public WorkQueue {
  public:
-  /// Some shards that need further copies.
+  /// A range of shards that needs further copies.
   struct Wanted {
     ShardRange shards{};
     std::uint32_t copies = 1;
-    ShardHolders holders{};               ///< the places that have had them; grows with each draw
+    ShardHolders holders{};               ///< the places of the miners that were given it; grows with each draw
     std::vector<std::uint32_t> failed{};  ///< the holders whose copy did not arrive
   };
 
-  /// Draws the checkers. \param candidates [places] those of the choice.
+  /// Draws the checkers. \param candidates has one entry for each place, and is the list from which `choice` was made.
   CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted, std::span<const CheckerCandidate> candidates,
             std::unique_ptr<CheckerChoice> choice);
 
@@ -73,11 +73,11 @@ class CopyQueue final : public WorkQueue {
 
   [[nodiscard]] ShardHolders& holders_of(const Entry& entry) { return wanted_[copies_[entry.copy].wanted].holders; }
   [[nodiscard]] bool may_check(std::uint32_t place, const Entry& entry);
-  /// Gives each entry to a checker. \return those for which there is none.
+  /// Puts each entry into the queue of a checker. Returns the entries for which no checker was found.
   [[nodiscard]] std::vector<Entry> deal(std::span<const Entry> entries, CheckerChoice::Among among);
   void deal_to_any(std::span<const Entry> entries);
   void give(std::uint32_t place, const Entry& entry);
-  /// Empties the miner's queue.
+  /// Empties the miner's queue, and returns the entries that are still needed.
   [[nodiscard]] std::vector<Entry> withdraw(std::uint32_t place);
   void update_state(std::uint32_t place);
   void note_end(std::uint32_t place);
@@ -100,8 +100,8 @@ class CopyQueue final : public WorkQueue {
   std::uint64_t sent_shards_ = 0;
   std::uint32_t most_backups_ = 0;     // of a copy, by now
   std::list<std::size_t> to_back_up_;  // all open copies with fewer, and perhaps others
-  // The copies that had to stay with their checkers. Looking at all of them after each chunk would take quadratic time,
-  // so each chunk that ends lowers this number, and the next look waits until it is small.
+  // Counts the copies that could neither move nor get a backup. Examining them again after each chunk would take
+  // quadratic time. So each chunk that ends lowers this count, and they are examined again only when it is small.
   std::size_t refused_ = 0;
 };
 

@@ -13,8 +13,8 @@
 
 namespace stakemine::protocol {
 
-// The allocation decides who has a share, since fast cheats may have taken all chunks. A miner that has joined later
-// has one if its weight is worth a shard.
+// `has_share` follows the allocation and not the work done, because fast cheats may have taken all chunks. A miner that
+// joined during the round has a share if its quota is at least one shard.
 std::vector<CheckerCandidate> DispatchedCopies::candidates(CheckerDraw how, std::span<const MinerIndex> caught,
                                                            VirtualTime now) const {
   const Dispatcher& dispatcher = *parts_.dispatcher;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Gets the copies that verification wants as chunks, through the round's Dispatcher.
+/// Sends out the copies that verification needs as chunks, through the round's Dispatcher.
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"
@@ -16,7 +16,7 @@
 
 namespace stakemine::protocol {
 
-/// A range of shards, and all updates on it.
+/// A range of shards, with all updates that were computed for it.
 struct RangeToVerify {
   UpdateList updates;                   ///< copies that have arrived
   std::uint32_t miners_asked = 1;       ///< number of miners that were asked to compute it
@@ -34,8 +34,8 @@ class DispatchedCopies {
   /// \param parts must outlive this.
   explicit DispatchedCopies(RunParts& parts) : parts_(parts) {}
 
-  /// Returns the request for the next copies of the open ranges; nothing if there are none. \param caught
-  /// ascending; these miners check nothing.
+  /// Returns the request for the next copies of the open ranges, or nothing if no range is open.
+  /// \param caught lists the miners that must not check, in ascending order.
   [[nodiscard]] std::optional<Request> request(RoundState& round, std::span<RangeToVerify> ranges,
                                                std::span<const std::size_t> open, std::span<const MinerIndex> caught,
                                                CheckerDraw how, VirtualTime now);

@@ -25,7 +25,8 @@ void DrawnCheckers::set_state(std::uint32_t candidate, State state) {
   count(free_weight_, State::free);
 }
 
-// A few draws in the whole pool nearly always find a candidate that fits. Only if they do not, all are looked at.
+// Rejection sampling nearly always finds an eligible candidate in a few draws. If it fails, one pass of weighted
+// reservoir sampling chooses among all eligible candidates.
 std::optional<std::uint32_t> DrawnCheckers::draw(const Pool& pool, const ShardHolders& holders, State least) {
   constexpr int kQuickDraws = 16;
   if (pool.total == 0) return std::nullopt;
@@ -47,7 +48,8 @@ std::optional<std::uint32_t> DrawnCheckers::draw(const Pool& pool, const ShardHo
   return drawn;
 }
 
-// Dealing evenly takes a pass over the miners, which is worth its time only for many copies.
+// With equal weights, the checkers take turns in a shuffled order, so that each gets about the same number of copies.
+// Building that order takes a pass over all miners, so it is done only if there are many copies.
 std::vector<DealtCopy> DrawnCheckers::deal(std::span<const CopyToDeal> copies, Among among) {
   constexpr std::size_t kMinersForEachCopy = 64;
   std::vector<std::uint32_t> deck;
@@ -62,7 +64,8 @@ std::vector<DealtCopy> DrawnCheckers::deal(std::span<const CopyToDeal> copies, A
       shuffle(std::span{deck}, random_);
       next = deck.begin();
     }
-    // A miner that has the shards loses its turn. Otherwise, one with many chunks would get most of the others' copies.
+    // A miner that already has these shards loses its turn. If it kept the turn, a miner that has computed many chunks
+    // would check most of the other miners' results.
     next = std::find_if(next, deck.end(), [&](std::uint32_t index) { return std::ranges::count(holders, index) == 0; });
     std::optional<std::uint32_t> checker = next != deck.end() ? *next++ : draw(checkers_, holders, State::busy);
     if (!checker && among == Among::all) checker = draw(reserve_, holders, State::busy);

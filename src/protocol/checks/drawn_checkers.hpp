@@ -8,11 +8,11 @@
 
 namespace stakemine::protocol {
 
-/// As in a round without chunks, the candidates without a share of the first work are the reserve. Otherwise, many idle
-/// identities could outvote those who work.
+/// As in a round without chunks, the candidates to which the allocation gave no shards form the reserve. Otherwise,
+/// many idle identities could outvote the miners that work.
 class DrawnCheckers final : public CheckerChoice {
  public:
-  /// \param how with CheckerDraw::identity, the weights must be 0 or 1, and the copies are dealt evenly.
+  /// If `how` is CheckerDraw::identity, the weights must be 0 or 1, and the copies are spread evenly.
   DrawnCheckers(std::span<const CheckerCandidate> candidates, CheckerDraw how, const KeyedRandom& random);
 
   void set_state(std::uint32_t candidate, State state) override;
@@ -39,7 +39,7 @@ class DrawnCheckers final : public CheckerChoice {
     }
   };
 
-  /// \param least the state that the candidate must have at least.
+  /// Draws a candidate by weight. With `least` set to `free`, it must be free; with `busy`, it may be busy or free.
   [[nodiscard]] std::optional<std::uint32_t> draw(const Pool& pool, const ShardHolders& holders, State least);
 
   CheckerDraw how_;

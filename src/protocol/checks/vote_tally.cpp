@@ -7,7 +7,8 @@
 
 namespace stakemine::protocol {
 
-// The first count finds the suspects. If the votes that they win counted, colluders would restore each other's trust.
+// The votes are counted twice. The first count finds the suspects, which are the miners that were outvoted on most of
+// their shards. The second count omits the votes that suspects have won, so that colluders cannot clear each other.
 VoteTally::VoteTally(const RunParts& parts, const RoundState& round, std::span<const RangeToVerify> ranges)
     : seed_(parts.setup.seed), round_(round.number), votes_(parts.population.size()) {
   const UpdateComparison comparison{round, parts.population};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// With /protocol/pieces, a miner has many checked results in a round. This turns their outcomes into one for the
-/// miner.
+/// With /protocol/pieces, many results of a miner are checked in each round. This class combines the outcomes of those
+/// checks into one verdict for the miner.
 ///
 /// A lost vote is no proof of cheating: colluders outvote one of a large miner's pieces in most rounds. So an offence
 /// counts by the share of the miner's checked shards that were outvoted. A threshold would make slight cheating free.
@@ -21,10 +21,10 @@ class VoteTally {
   /// \param ranges are all decided. The round's plan must still have all their copies.
   VoteTally(const RunParts& parts, const RoundState& round, std::span<const RangeToVerify> ranges);
 
-  /// Gives each offence its share, and removes those without one.
+  /// Sets the outvoted share of each offence that comes from a failed check, and removes those whose share is 0.
   void weigh(std::vector<RoundOffence>& offences) const;
-  /// Replaces the lists by the miners that pass and fail this round, ascending. A miner without a counted vote is in
-  /// neither.
+  /// Fills the lists with the miners that pass and that fail this round, in ascending order. A miner that has no
+  /// counted vote, and was not proven wrong, is in neither list.
   void list_outcomes(std::vector<MinerIndex>& passed, std::vector<MinerIndex>& failed) const;
 
  private:
@@ -39,7 +39,8 @@ class VoteTally {
   [[nodiscard]] std::vector<Votes> count(const WorkPlan& plan, const UpdateComparison& comparison,
                                          std::span<const RangeToVerify> ranges) const;
   [[nodiscard]] double share_of(MinerIndex miner) const;
-  /// One draw, with the miner's share as its probability, decides all that cannot be divided.
+  /// Draws whether the miner fails, with its outvoted share as the probability. This one draw decides all penalties
+  /// that cannot be applied in part, such as jail.
   [[nodiscard]] bool fails(MinerIndex miner) const;
 
   std::uint64_t seed_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Weights that change between draws (Fenwick 1994, doi:10.1002/spe.4380240306).
+/// A Fenwick tree, for random draws by weights that change (Fenwick 1994, doi:10.1002/spe.4380240306).
 #pragma once
 
 #include <bit>
@@ -10,7 +10,7 @@
 
 namespace stakemine::protocol {
 
-/// The weights lie side by side on a line, and their sum must fit into 64 bits. Each call takes O(log n).
+/// The sum of the weights must fit into 64 bits. Each call takes O(log n).
 class WeightTree {
  public:
   /// All weights are 0 at first.
@@ -36,7 +36,7 @@ class WeightTree {
     for (; change != 0 && index < sums_.size(); index |= index + 1) sums_[index] += change;
   }
 
-  /// Returns the index of the weight at a point of the line. \param point < total().
+  /// Returns the first index at which the cumulative weight exceeds `point`, which must be less than total().
   [[nodiscard]] std::size_t index_at(std::uint64_t point) const {
     std::size_t index = 0;
     for (std::size_t step = std::bit_floor(sums_.size()); step > 0; step /= 2) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Follows the backups of chunks whose sizes differ. Such a backup is a *piece* from the end of an open chunk. It is a
-/// chunk itself, and may get backups too, so the chunks form trees.
+/// Tracks backups when chunks differ in size. A backup then repeats only a *piece*, which is cut from the end of an
+/// open chunk. A piece is a chunk itself, and may get backups too, so the chunks form trees.
 #pragma once
 
 #include "stakemine/protocol/shard_range.hpp"
@@ -15,17 +15,17 @@
 
 namespace stakemine::protocol {
 
-/// It has entries only for pieces, and for chunks from which one was cut.
+/// Only pieces, and the chunks from which they were cut, have an entry.
 class BackupPieces {
  public:
   struct Node {
-    std::uint64_t uncut = 0;    ///< its first shards, which are in no piece and may still be needed
-    std::uint64_t missing = 0;  ///< its shards without a result
+    std::uint64_t uncut = 0;    ///< the number of its leading shards that are in no piece, and may still be needed
+    std::uint64_t missing = 0;  ///< the number of its shards that have no result yet
     std::optional<std::size_t> parent{};
     std::vector<std::size_t> pieces{};
   };
 
-  /// Null if the chunk has no entry.
+  /// Returns null if the chunk has no entry.
   [[nodiscard]] const Node* find(std::size_t chunk) const {
     const auto found = nodes_.empty() ? nodes_.end() : nodes_.find(chunk);
     return found == nodes_.end() ? nullptr : &found->second;
@@ -35,7 +35,8 @@ class BackupPieces {
     return node != nullptr ? node->parent : std::nullopt;
   }
 
-  /// Returns the shards of the new chunk `piece`. \param shards all of the chunk.
+  /// Cuts up to `most` shards from the end of the chunk's uncut part, and returns them as the new chunk `piece`.
+  /// \param shards is the whole range of `chunk`.
   [[nodiscard]] ShardRange cut(std::size_t chunk, ShardRange shards, std::size_t piece, std::uint64_t most) {
     Node& whole = nodes_.try_emplace(chunk, Node{shards.count, shards.count}).first->second;
     const std::uint64_t count = std::min(most, whole.uncut);
@@ -45,7 +46,7 @@ class BackupPieces {
     return {shards.first + whole.uncut, count};
   }
 
-  /// The result of a chunk has arrived. \return the largest chunk that this completes.
+  /// Records that a chunk's result has arrived. Returns the largest enclosing chunk that is now complete.
   [[nodiscard]] std::size_t deliver(std::size_t chunk) {
     const std::uint64_t fresh = nodes_.at(chunk).missing;
     for (std::optional next = chunk; next; next = parent_of(*next)) {
@@ -55,7 +56,7 @@ class BackupPieces {
     return chunk;
   }
 
-  /// Nothing more is cut from the chunk, and its pieces stand alone. \return these pieces.
+  /// Detaches the chunk's pieces, and returns them. No further piece can be cut from the chunk.
   [[nodiscard]] std::vector<std::size_t> dissolve(std::size_t chunk) {
     if (find(chunk) == nullptr) return {};
     Node& node = nodes_.at(chunk);

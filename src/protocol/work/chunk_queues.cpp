@@ -12,8 +12,9 @@ constexpr std::uint64_t kGuidedTurns = 12;  // A miner usually gets so many chun
 
 }  // namespace
 
-// Only the last chunk of a queue is short. Backups begin when the queues are empty, so if each miner has one open chunk
-// and none returns, there are few. A chunk that returns leaves its place in the plan to the next one.
+// Only the last chunk of each queue is shorter than the others. Backups begin when the queues are empty, so without
+// retries, prefetching and `per_core`, at most one chunk of each miner gets backups. A retry needs no further entry in
+// the plan, because it reuses that of the failed chunk.
 std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners) {
   const DispatchConfig& rules = *protocol.dispatch;
   const std::uint64_t first =
@@ -87,7 +88,7 @@ std::uint64_t ChunkQueues::uncut_shards(std::size_t chunk) const {
   return node != nullptr ? node->uncut : chunks_[chunk].shards.count;
 }
 
-// A piece that has failed may be cut again, while the chunk above it is awaited.
+// A piece that has failed can still get a backup, as long as the chunk from which it was cut is outstanding.
 std::optional<std::size_t> ChunkQueues::chunk_to_back_up(std::optional<std::uint32_t> place) {
   if (waiting_shards_ > 0 || rules_.backups == 0) return std::nullopt;
   const auto is_wanted = [this](std::size_t chunk) {
@@ -126,8 +127,8 @@ bool ChunkQueues::has_spare_work(Reach reach) {
          (reach == Reach::everything && chunk_to_back_up({}));
 }
 
-// An owner takes from the beginning of its queue, and the others from the end. A queue may continue at shard 0 after
-// the last shard, but a chunk does not.
+// The owner takes shards from the front of its queue, and other miners steal from the back. A queue may wrap around
+// from the last shard to shard 0, but a chunk never does.
 WorkQueue::Lease ChunkQueues::cut(std::size_t index, std::uint64_t most, Source source) {
   ShardRange& rest = queues_[index].shards;
   ShardRange shards{rest.first, std::min(most, rest.count)};
@@ -157,7 +158,7 @@ WorkQueue::Lease ChunkQueues::take_returned(const ReturnedChunks::Chunk& returne
   return open_chunk({taken.shards, taken.returns}, Source::returned);
 }
 
-// A chunk that has returned comes before the shared queue, and before a miner's queue that is shorter.
+// A retry has priority over the shared queue, and over any miner's queue that has fewer shards than the retry.
 std::optional<WorkQueue::Lease> ChunkQueues::take_waiting(std::uint32_t place, std::uint64_t most) {
   const std::optional<std::size_t> queue = open_queue();
   const ReturnedChunks::Chunk* const returned = returned_.next_for(place);
@@ -213,7 +214,8 @@ void ChunkQueues::close_with_pieces(std::size_t chunk) {
   for (const std::size_t piece : pieces_.dissolve(chunk)) close_with_pieces(piece);
 }
 
-// As without chunks, a replica that arrives before the round ends is paid, unless a backup has taken its place.
+// As in a round without chunks, a replica is paid if it arrives before the round ends. The exception is a replica that
+// a backup has overtaken, if all of the chunk's paid copies are used up.
 WorkOutcome ChunkQueues::deliver(const Lease& lease, std::uint32_t place) {
   holders_.erase({lease.chunk, place});
   Chunk& chunk = chunks_[lease.chunk];
@@ -228,7 +230,7 @@ WorkOutcome ChunkQueues::deliver(const Lease& lease, std::uint32_t place) {
   return WorkOutcome::counted;
 }
 
-// Only those shards return that no piece has delivered, or may still deliver.
+// Queues the shards of a failed chunk for a retry, except those that a piece has delivered or may still deliver.
 void ChunkQueues::return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed) {
   const ShardRange shards{chunks_[chunk].shards.first, uncut_shards(chunk)};
   for (const std::size_t piece : pieces_.dissolve(chunk))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The first work of a round, with its replicas, backups and retries, by the rules of /protocol/dispatch.
+/// The work queue for a round's shards under /protocol/dispatch, including their replicas, backups and retries.
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"
@@ -21,17 +21,18 @@
 
 namespace stakemine::protocol {
 
-/// The chunks and copies in a round's plan: an upper bound for a fixed size, and an estimate if a policy sizes them.
+/// Returns the number of chunks and copies in a round's plan. It is an upper bound if chunks have a fixed size, and an
+/// estimate otherwise.
 [[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
 
 /// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
 [[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
 
-/// The queues of one round. Each call takes O(log n), amortised; on_restart() looks at all retries.
+/// The queues of one round. Each call takes amortised O(log n), except on_restart(), which visits all retries.
 class ChunkQueues final : public WorkQueue {
  public:
-  /// \param own [places] the shards of each miner. Of equally long queues, the first loses shards first.
-  /// \param backups Source::backup or Source::piece.
+  /// \param own has the allocated shards for each place. Of equally long queues, the first is stolen from first.
+  /// \param backups is Source::backup if a backup repeats a whole chunk, and Source::piece if it repeats a part.
   ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
               ReturnedChunks::OthersCanWork others_can_work);
 
@@ -84,9 +85,9 @@ class ChunkQueues final : public WorkQueue {
   [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const;
   [[nodiscard]] std::uint64_t uncut_shards(std::size_t chunk) const;
   void let_others_take(std::size_t queue);
-  /// The queue from which a miner without work of its own takes.
+  /// Returns the queue from which a miner takes work when it has none of its own.
   [[nodiscard]] std::optional<std::size_t> open_queue();
-  /// \param place absent: for any miner.
+  /// These two return the next chunk that needs a further copy. With `place`, they skip the chunks that this miner has.
   [[nodiscard]] std::optional<std::size_t> chunk_to_replicate(std::optional<std::uint32_t> place);
   [[nodiscard]] std::optional<std::size_t> chunk_to_back_up(std::optional<std::uint32_t> place);
   [[nodiscard]] Lease open_chunk(const Queue& taken, Source source);
@@ -103,12 +104,13 @@ class ChunkQueues final : public WorkQueue {
   std::uint32_t most_returns_;
   std::uint8_t replicas_;  // of each chunk, besides its first copy
   std::size_t places_;
-  // Those of the miners, and then the shared one if there is one. With a shared queue, that of a miner only counts what
-  // is left of its allocation.
+  // Each miner has a queue, and the shared queue comes last if there is one. In that case, a miner's own queue only
+  // counts how much of its allocation is left.
   std::vector<Queue> queues_;
   std::priority_queue<Length> lengths_;  // of the queues that others may take from, unless there is a shared one
   std::vector<Chunk> chunks_;            // the oldest first
-  // The depth and the number of the chunks that may get a backup, and of some others. It covers the first `listed_`.
+  // The candidates for a backup, as pairs of Chunk::backups and the chunk's index. Stale entries are removed lazily.
+  // Only the first `listed_` chunks have been considered so far.
   std::set<std::pair<std::uint8_t, std::size_t>> to_back_up_;
   std::size_t listed_ = 0;
   BackupPieces pieces_;
@@ -117,7 +119,7 @@ class ChunkQueues final : public WorkQueue {
   std::map<std::size_t, ReturnedChunks::Places> failed_;  // by open chunk, if a miner has failed its shards
   std::set<std::uint32_t> with_failures_;                 // the places that have failed any chunk
   std::deque<std::size_t> to_replicate_;
-  // The chunk and the place of each copy that is under way. Empty unless a miner could be offered a second one.
+  // The chunk and the place of each copy in flight. It is kept only if a miner could be offered the same chunk twice.
   std::set<std::pair<std::size_t, std::uint32_t>> holders_;
   std::uint64_t all_shards_ = 0, waiting_shards_ = 0, open_chunks_ = 0, delivered_shards_ = 0, needed_shards_ = 0;
 };

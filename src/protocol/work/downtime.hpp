@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Finds the miners that were down in an epoch: too many of the shards that they were asked for were missed.
+/// Finds the miners that were down in an epoch, which means that they missed too many of their assigned shards.
 /// Copies and reassigned shards count like any others. A miner that was asked for nothing is not down.
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace stakemine::protocol {
 
-/// For the coordinator's thread.
+/// Only the coordinator's thread may use this class.
 class Downtime {
  public:
   /// \param missed_share the largest share of its shards that a miner may miss.
@@ -20,9 +20,10 @@ class Downtime {
     if (assigned_[miner] == 0 && shards > 0) asked_.push_back(miner);
     assigned_[miner] += shards;
   }
-  /// Counts some of those shards as missed (AssignmentRecord::is_missed).
+  /// Counts shards that were passed to count_asked() as missed (AssignmentRecord::is_missed).
   void count_missed(MinerIndex miner, std::uint64_t shards) { missed_[miner] += shards; }
-  /// Asynchronous: whether the miner has missed its last assignment. The next time limit may be many epochs away.
+  /// Records whether the miner has missed its latest assignment. Asynchronous runs need this, because the miner's next
+  /// time limit may be many epochs away.
   void set_silent(MinerIndex miner, bool is_silent) {
     silent_.resize(missed_.size());
     silent_[miner] = is_silent ? 1 : 0;

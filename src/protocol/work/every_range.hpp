@@ -14,7 +14,7 @@ namespace stakemine::protocol {
 
 class EveryRange final : public engine::WaitCondition {
  public:
-  /// \param assignments ask for all updates of the plan, and must outlive this.
+  /// \param assignments must cover all updates of the plan, and must outlive this object.
   EveryRange(const WorkPlan& plan, const Assignments& assignments) : assignments_(assignments), range_(plan.size()) {
     for_each_group(
         plan.size(), [&](std::size_t update) { return plan.shards[update].first; },

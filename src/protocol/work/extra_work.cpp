@@ -85,7 +85,8 @@ std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
 }
 
-// Each further miner is a further chance to wait for the deadline, so as few as possible get the shards.
+// The lost shards go to as few miners as possible. Each further miner could fail too, and the round would then wait for
+// another deadline.
 std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost,
                                         std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
                                         std::span<const MinerIndex> failed) const {

@@ -15,36 +15,38 @@ namespace stakemine::protocol {
 
 struct RunParts;
 
-/// The most shards of one result, so that the smallest checker can repeat it; `shards` if results need not be cut.
-/// \param rule may be null. \param stakes of the miners that work. \param shards of the round.
+/// Returns the maximum number of shards in one result, so that the smallest checker can repeat it. Returns `shards`,
+/// which is the round's total, if results need not be cut.
+/// \param rule may be null. \param stakes has the stakes of the miners that work.
 [[nodiscard]] std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* rule,
                                           std::span<const std::uint64_t> stakes, std::uint64_t shards);
 
-/// For the coordinator's thread.
+/// Only the coordinator's thread may use this class.
 class ExtraWork {
  public:
   /// \param parts must outlive this.
   explicit ExtraWork(const RunParts& parts) : parts_(parts) {}
 
-  /// largest_piece() if these miners work.
+  /// Returns largest_piece() for a round in which these miners work.
   [[nodiscard]] std::uint64_t largest_piece_among(std::span<const MinerIndex> miners) const;
 
-  // The rest is for rounds without chunks.
+  // The following functions are for rounds without chunks.
 
-  /// Cuts the round's first assignments into results of at most that size.
+  /// Cuts the round's first assignments into results of at most largest_piece() shards.
   void cut_into_pieces(RoundState& round) const;
-  /// Appends an update to the plan, and to its miner's assignment, which is the last one or a new one.
+  /// Appends an update to the plan. It joins the last assignment if that has the same miner, and else starts a new one.
   void add_update(RoundState& round, MinerIndex miner, ShardRange shards) const;
 
   /// Learns from the round's first request how much work fits into the deadline.
   void note_first_responses(std::span<const VirtualTime> arrivals, VirtualTime sent);
-  /// The most shards for a miner in one further request, ≥ 1. It is the same multiple of each miner's own shards, so a
-  /// fast cheat gains nothing.
+  /// Returns the maximum number of shards, at least 1, that the miner may get in one further request. The limit is the
+  /// same multiple of every miner's allocation, so a cheat gains nothing by responding quickly.
   [[nodiscard]] std::uint64_t room_of(MinerIndex miner) const;
 
-  /// Replaces the round's assignments by retries. \param responsive the miners that have responded, and \param idle
-  /// those that were not asked; one of the lists is not empty. \param failed the miners that have missed any request,
-  /// ascending. \return the work for which this request has no room.
+  /// Replaces the round's assignments by retries, and returns the lost work that does not fit into this request.
+  /// \param responsive lists the miners that have responded.
+  /// \param idle lists the miners that were not asked. At least one of these two lists must have a miner.
+  /// \param failed lists the miners that have missed any request, in ascending order.
   [[nodiscard]] std::vector<LostWork> divide(RoundState& round, std::vector<LostWork> lost,
                                              std::vector<MinerIndex> responsive, std::span<const MinerIndex> idle,
                                              std::span<const MinerIndex> failed) const;

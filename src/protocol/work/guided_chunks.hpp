@@ -6,8 +6,8 @@
 /// round's shards, or more, so that the miner at the weighted median gets one. Rounding down leaves the smallest miners
 /// idle; one shard more would make everybody wait for them. With several cores, the rule holds for each core.
 ///
-/// The shares count absent miners too, because a chunk cannot be taken back when they come. Only the median is among
-/// those that are present.
+/// The shares include absent miners, because a chunk that was sent cannot be taken back when they return. The median
+/// includes only the miners that are present.
 #pragma once
 
 #include "stakemine/stake/allocation_policy.hpp"
@@ -20,7 +20,8 @@
 
 namespace stakemine::protocol {
 
-/// Returns the largest value that half of the weights reach. \param weighted values with their weights; not empty.
+/// Returns the weighted median: the largest value such that at least half of the weight is at or above it.
+/// \param weighted has at least one pair of a value and its weight.
 [[nodiscard]] double median_by_weight(std::vector<std::pair<double, double>> weighted);
 
 class GuidedChunks {
@@ -29,13 +30,14 @@ class GuidedChunks {
 
   explicit GuidedChunks(std::optional<double> factor) : factor_(factor.value_or(kDefaultFactor)) {}
 
-  /// \param weights [n], which must last for the round. \param miners that take part in it.
+  /// \param weights has an entry for every miner, and must outlive the round. \param miners take part in the round.
   void begin_round(std::span<const std::uint64_t> weights, std::span<const MinerIndex> miners);
-  /// At first, nobody is present. \param change 1 if the miner is present now, −1 if it no longer is.
+  /// Records that the miner has become present (`change` is 1) or absent (−1). At first, no miner is present.
   void count_present(MinerIndex miner, int change) {
     present_ = change > 0 ? present_ + weights_[miner] : present_ - weights_[miner];
   }
-  /// O(1), and O(n log n) whenever a fifth of the weights has left or come back.
+  /// Returns the size of the miner's next chunk, in O(1). Whenever the present weight has changed by a fifth, it
+  /// computes the median again, in O(n log n).
   [[nodiscard]] std::uint64_t chunk(const stake::AllocationRound& round, const stake::FreeMiner& free);
 
  private:

@@ -14,7 +14,7 @@ namespace stakemine::protocol {
 
 inline constexpr std::uint64_t kReceiptBytes = 256;
 
-/// It lasts for one round.
+/// Tracks which models and results the miners hold during one round.
 class HeldResults {
  public:
   using Key = std::pair<MinerIndex, std::uint64_t>;  ///< a result's miner and its first shard

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Keeps the records from which the lanes of a round are drawn. Only the end of a round tells whether it is the
-/// slowest, and for whom it has waited. Keeping all records until then would slow a large run down. The log therefore
-/// keeps all records of a few *watched* miners, and those of the others only while that is cheap.
+/// Keeps the records for the timeline of a round, which has one *lane* for each miner that it shows. Only at the end of
+/// a round is it known whether the round was the slowest, and which miners it waited for. Keeping all records until
+/// then would slow a large run down. The log therefore keeps all records of a few *watched* miners, and those of the
+/// others only while that is cheap.
 #pragma once
 
 #include "protocol/waits/failed_shards.hpp"
@@ -15,7 +16,7 @@
 
 namespace stakemine::protocol {
 
-/// For the coordinator's thread. It has no state between rounds.
+/// Only the coordinator's thread may use this class. It keeps no state between rounds.
 class LaneLog {
  public:
   enum class Purpose : std::uint8_t { work, retry, check };
@@ -24,19 +25,20 @@ class LaneLog {
     Purpose purpose = Purpose::work;
   };
 
-  /// \param watched in every round. \param largest_batch the most assignments of a request that are all kept.
+  /// \param watched lists the miners that are watched in every round.
+  /// \param largest_batch is the size of the largest request whose assignments are all kept.
   LaneLog(MinerIndex miners, std::vector<MinerIndex> watched, std::size_t largest_batch);
   /// The assignments of the stage with this index are checks.
   void set_stage_of_checks(std::size_t stage) { stage_of_checks_ = stage; }
 
   // During a round:
-  /// This miner has ended a wait. It is watched for the rest of the round.
+  /// Records that the round has waited for this miner, and watches the miner for the rest of the round.
   void note_awaited(MinerIndex miner);
-  /// The records of a request follow, until end_batch(). Returns the indices of the assignments that the log wants.
+  /// Starts the records of one request. Returns the indices of the assignments to add() before end_batch().
   [[nodiscard]] std::vector<std::size_t> begin_batch(const Assignments& assignments);
   void end_batch() { takes_all_ = true; }
   void add(const RoundState& round, const AssignmentRecord& record);
-  /// These three follow the functions of WorkBook. \param refused ascending.
+  /// These three mirror the functions of WorkBook with the same names. \param refused is in ascending order.
   void revise(MinerIndex miner, ShardRange shards, const WorkBook::Revision& revision);
   void screen(std::span<const MinerIndex> refused) { refused_.assign(refused.begin(), refused.end()); }
   void lose_round() { is_void_ = true; }
@@ -46,7 +48,7 @@ class LaneLog {
   [[nodiscard]] bool is_usable() const { return !newer_.empty() && oldest_.size() < kMostOfWatched; }
   [[nodiscard]] VirtualTime round_began() const { return round_began_; }
   [[nodiscard]] std::span<const MinerIndex> awaited() const { return awaited_; }
-  /// The miners of the latest records, ascending.
+  /// Returns the miners of the most recent records, in ascending order.
   [[nodiscard]] std::vector<MinerIndex> workers() const;
   /// Whether the log may lack records of this miner.
   [[nodiscard]] bool is_partial(MinerIndex miner) const { return has_dropped_ && watch_[miner] != Watch::whole_round; }

@@ -12,19 +12,19 @@
 
 namespace stakemine::protocol {
 
-/// The time of one flop among the miners with a positive weight.
+/// The time per flop of a round, if its work could be divided exactly among the miners with a positive weight.
 struct ExactShares {
   double by_weight_s = 0;  ///< max(share of the weights / speed)
   double by_speed_s = 0;   ///< 1 / Σ speed
 };
-/// O(n).
+/// Takes O(n).
 [[nodiscard]] ExactShares exact_shares(const Population& population, std::span<const std::uint64_t> weights);
 
 struct ImbalanceTimes {
-  /// Exact shares of the weights take so much longer than shares of the speeds. If shards differ in length, it is the
-  /// whole imbalance, and includes `rounding_s`.
+  /// The time lost by dividing the work by weight instead of by speed. If shards differ in length, this is the whole
+  /// imbalance, and includes `rounding_s`.
   double mismatch_s = 0;
-  double rounding_s = 0;  ///< the whole shards of the plan take so much longer than exact shares of the weights
+  double rounding_s = 0;  ///< the time lost by rounding the exact shares to whole shards
 };
 /// \param plan has one update for each miner with work.
 [[nodiscard]] ImbalanceTimes imbalance_of(const Population& population, const Workload& workload, const WorkPlan& plan,

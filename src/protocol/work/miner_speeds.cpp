@@ -13,7 +13,7 @@
 namespace stakemine::protocol {
 namespace {
 
-// Products of speeds and weights, and their sums, stay finite.
+// This limit keeps the products of speeds and weights, and their sums, finite.
 constexpr double kFastestSpeed = 1e250;
 
 double median_of_measured(std::vector<double> speeds) {
@@ -162,7 +162,8 @@ void MinerSpeeds::add(const Assignment& assignment) {
   sum.time_s += sample.time_s;
 }
 
-// A missing update gives only an upper bound, which is far too high after a long shard or a short wait.
+// A missing update gives only an upper bound on the speed. That bound is far too high after a long shard or a short
+// wait, so it may lower the estimate but never raises it.
 double MinerSpeeds::speed_of(MinerIndex miner, double usual) const {
   constexpr double kShortestS = 1e-9;
   const auto& [arrived, missing, cut_off, earlier_speed] = tallies_[miner];
@@ -187,7 +188,8 @@ void MinerSpeeds::update_speeds() {
   for (MinerIndex miner = 0; miner < tallies_.size(); ++miner) measured_[miner] = speed_of(miner, usual);
 }
 
-// A median for each assignment would cost too much. The limit is the speed that ignores lengths and idle cores.
+// Computing the median speed for each assignment would be too slow. The limit for a miner without a measurement is
+// therefore its number of shards per time, regardless of their lengths and of idle cores.
 void MinerSpeeds::measure(const Assignment& assignment) {
   if (measured_.empty()) return;
   const MinerIndex miner = assignment.work.miner;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Work by speed: the speeds by which allocation weights are multiplied.
+/// Estimates the miners' speeds, by which their weights are multiplied when work is allocated by speed.
 #pragma once
 
 #include "stakemine/protocol/population.hpp"
@@ -20,20 +20,23 @@ class TreeNetwork;
 namespace stakemine::protocol {
 
 /// A measured speed is in shards of the mean length per second. It comes from all assignments of the miner's latest
-/// round, or in an asynchronous run from the latest one. It must not depend on their sizes, or small ones would shrink
-/// further. So it counts only the time that each further shard costs: its part of the computing that the miner
-/// reports, with all cores in use, and its way over the miner's link.
+/// round, or from its latest assignment in an asynchronous run. The estimate must not depend on the size of an
+/// assignment, because small assignments would then shrink further. So it counts only the marginal time of a shard: the
+/// reported computing time with all cores in use, plus the transfer time on the miner's link.
 ///
-/// If miners hold the data, their assignments have fixed sizes, and all the time until the update arrived counts. If
-/// the update is missing, twice the time waited counts, but this never raises a speed. A miner that has not been
-/// measured has the median of the others, or 1. For the coordinator's thread.
+/// If miners hold the data, their assignments have fixed sizes, and the whole time until the update arrives counts. A
+/// missing update counts as twice the time waited, but never raises a speed. A miner that has not been measured gets
+/// the median speed of the others, or 1 if there are none.
 ///
-/// A miner that gets no shards is not measured again. A random apportionment gives it some sooner or later. With any
-/// other, its speed counts k + 1 times after k such rounds, up to the median of the miners that have worked. It is then
-/// tried about as often as by chance.
+/// A miner that gets no shards cannot be measured again. A random apportionment gives it shards sooner or later. Under
+/// any other apportionment, its speed is multiplied by k + 1 after k rounds without shards, up to the median of the
+/// miners that have worked. It is then tried about as often as under a random apportionment.
 ///
-/// A cheat may answer without computing. So once work of a miner was rejected, only work that passes a check can raise
-/// its speed. Until then, it counts as no faster than before, and than the median of the miners that were not caught.
+/// A cheat may respond without computing, and so look fast. Once a miner's work has been rejected, only work that
+/// passes a check can therefore raise its speed. Until then, the speed is capped by its earlier value, and by the
+/// median of the miners that were not caught.
+///
+/// Only the coordinator's thread may use this class.
 class MinerSpeeds final : public WorkObserver {
  public:
   /// \param population, workload must outlive this. \param source is not `none`. \param tree if there is one, each
@@ -43,7 +46,7 @@ class MinerSpeeds final : public WorkObserver {
 
   /// Multiplies each of the weights [miners] by the miner's speed. Positive weights stay positive. O(n).
   void weigh(std::span<std::uint64_t> weights) const;
-  /// Tells by which weights [miners] a round's shards were divided, before they are sent.
+  /// Starts the measurements of a round. Call it with the allocation's weights [miners], before the shards are sent.
   void offer_work(std::span<const std::uint64_t> weights);
 
   struct Assignment {
@@ -52,15 +55,15 @@ class MinerSpeeds final : public WorkObserver {
     bool is_on_one_core = false;
     bool is_cut_off = false;  ///< It was no longer needed, and counts only if the miner has delivered nothing.
   };
-  /// Adds an assignment to those since offer_work(). It takes effect with update_speeds().
+  /// Adds an assignment to the round's measurements. The speeds change only with update_speeds().
   void add(const Assignment& assignment);
-  /// O(n).
+  /// Computes all speeds from the round's measurements, in O(n).
   void update_speeds();
   /// Measures a miner by this assignment alone.
   void measure(const Assignment& assignment);
-  /// The miner's latest work was rejected.
+  /// Caps the miner's speed, because its latest work was rejected.
   void reject(MinerIndex miner);
-  /// It has passed a check.
+  /// Moves the cap to the miner's measured speed, because its work has passed a check.
   void confirm(MinerIndex miner);
 
   void run_begins(const RunInfo& /*run*/) override {}
@@ -91,7 +94,7 @@ class MinerSpeeds final : public WorkObserver {
   /// The shards of mean length that all cores together could compute in the time that the assignment needs.
   [[nodiscard]] double load_of(const Assignment& assignment) const;
   [[nodiscard]] Sample sample_of(const Assignment& assignment) const;
-  /// \param usual the limit for a miner that has never been measured and has delivered nothing; 0: none.
+  /// \param usual caps the speed of a miner that has never been measured and has delivered nothing; 0 means no cap.
   [[nodiscard]] double speed_of(MinerIndex miner, double usual) const;
 
   const Population& population_;

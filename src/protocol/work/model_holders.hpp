@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Knows how much each miner lacks of the model. One that has the model of the round before needs only its change. One
-/// whose download was cut off needs the rest of it, and the change. All others need the whole model.
+/// Tracks how much of the model each miner must download. A miner that has the previous round's model needs only the
+/// change. A miner whose download was cut off needs the rest of it, and the change. All others need the whole model.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
@@ -22,7 +22,7 @@ class ModelHolders {
   [[nodiscard]] std::span<const std::uint8_t> lacks_model() const { return lacks_model_; }
   /// Replaces the size of the whole model in the assignments by what each miner needs.
   void send_changes(const Workload& workload, const WorkPlan& plan, Assignments& assignments) const;
-  /// So many bytes of an assignment have reached the miner. The model comes first in it.
+  /// Records that `bytes` of an assignment have reached the miner. The model is the first part of an assignment.
   void receive(MinerIndex miner, std::uint64_t bytes);
   /// The miner has failed, and lost what it had received.
   void forget(MinerIndex miner) { left_bytes_[miner] = kAll; }

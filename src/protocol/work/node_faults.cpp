@@ -66,7 +66,8 @@ AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
   return record;
 }
 
-// Without simulated times, only the real computation can have made the node late.
+// A late node is not to blame if it would have met the deadline alone on its link. Without simulated times, that cannot
+// be computed, and only a delay in the coordinator's queue excuses the node.
 bool NodeFaults::excuses_lateness(const Wait& wait) const {
   if (!wait.alone || !spends_time_)
     return queue_ != nullptr && queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended);
@@ -134,7 +135,7 @@ double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) co
   const VirtualTime stopped = std::min(record.ended, fails_at(record.miner, record.began));
   Duration worked = stopped - record.began;
   if (nodes_ != nullptr) worked -= nodes_->time_down(record.miner, network::WhenDown::pause, {record.began, stopped});
-  // A real computation can outlast its simulated time, and is still no result.
+  // A real computation can outlast its simulated time. The share stays below 1, because the work has not finished.
   return std::min(std::nextafter(1.0, 0.0), seconds(worked) / takes_s);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What outages do to a node's work, and why a response is missing. All modes, exchanges and stages ask here.
+/// Determines how outages affect a node's work, and why a response is missing. All modes, exchanges and stages use it.
 #pragma once
 
 #include "stakemine/network/availability.hpp"
@@ -16,20 +16,20 @@ namespace stakemine::protocol {
 
 class QueueTimes;
 
-/// When a node computes, unless the coordinator stops waiting first.
+/// The times at which a node begins and finishes its work. The coordinator may stop waiting before them.
 struct WorkTimes {
   VirtualTime began = kNever;  ///< kNever: the node never got the request
   VirtualTime done = kNever;   ///< kNever: it failed before it was done
 };
 
-/// How long a node would have needed for its usual work, alone on its link and without pauses.
+/// How long a node would have needed for its usual work, without other traffic and without pauses.
 struct TimesAlone {
-  VirtualTime from{};  ///< when its time began
+  VirtualTime from{};  ///< when its deadline began
   Duration download{}, computing{};
   std::optional<Duration> upload{};  ///< absent: the deadline ends with the computing, as in a ring
 };
 
-/// A request to one node, at the end of the wait for it.
+/// Describes a request to one node, at the moment when the coordinator stops waiting for it.
 struct Wait {
   std::uint32_t node = 0;
   std::uint64_t tag = 0;
@@ -38,9 +38,10 @@ struct Wait {
   VirtualTime arrived = kNever, ended{};
   WorkOutcome otherwise = WorkOutcome::late;  ///< the outcome of a missing response, if nothing has failed
   engine::Travelling travelling = engine::Travelling::both;
-  std::optional<TimesAlone> alone{};  ///< decides whether lateness is the node's fault; absent: only a queue excuses it
+  /// These times decide whether lateness is the node's fault. Without them, only the coordinator's queue excuses it.
+  std::optional<TimesAlone> alone{};
 
-  /// The part that all targets of a stage's request have in common.
+  /// Returns a Wait with the fields that are the same for all targets of the request.
   [[nodiscard]] static Wait of(const Request& request, VirtualTime sent_at, VirtualTime now) {
     const bool is_overdue = request.timeout && now >= later(sent_at, *request.timeout);
     return {.tag = request.tag,
@@ -53,17 +54,18 @@ struct Wait {
 
 class NodeFaults {
  public:
-  /// Each of the two is null if there are no such faults, and must outlive this.
-  /// \param spends_time false: work and messages need no simulated time, as under the wall clock without delay_scale.
+  /// \param nodes, messages are null if the config has no such faults. They must outlive this object.
+  /// \param spends_time is false if work and messages take no simulated time, as under the wall clock without
+  /// `delay_scale`.
   NodeFaults(network::Availability* nodes, network::MessageFaults* messages, bool spends_time = true)
       : nodes_(nodes), messages_(messages), spends_time_(spends_time) {}
-  /// From now on, a miner answers only for the hop to its aggregator. \param tree may be null, and must outlive this.
+  /// Makes each miner responsible only for the hop to its aggregator. \param tree may be null, and must outlive this.
   void follow(const network::TreeNetwork* tree) { tree_ = tree; }
   /// From now on, a node is not blamed for the coordinator's queue. \param times may be null, and must outlive this.
   void allow_for(const QueueTimes* times) { queue_ = times; }
 
-  /// The node's side, called in parallel for different nodes. A request fails if its node crashes or leaves while it
-  /// travels, and so does the work.
+  /// Returns when the node begins and finishes the work. The work fails if the node crashes or leaves at any time from
+  /// `sent` until it is done. This function may be called in parallel for different nodes.
   [[nodiscard]] WorkTimes work(std::uint32_t node, VirtualTime sent, VirtualTime arrival, Duration takes) const {
     if (!spends_time_) takes = {};
     return nodes_ == nullptr ? WorkTimes{arrival, later(arrival, takes)}
@@ -72,27 +74,27 @@ class NodeFaults {
   [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const {
     return nodes_ == nullptr ? kNever : nodes_->fails_at(node, from);
   }
-  /// The end of the pause that the node is in; `time` if there is none.
+  /// Returns the end of the node's current pause, or `time` if the node is not paused.
   [[nodiscard]] VirtualTime resumes_at(std::uint32_t node, VirtualTime time) const {
     return nodes_ == nullptr ? time : nodes_->after_pauses(node, time, {});
   }
 
   [[nodiscard]] bool spends_time() const { return spends_time_; }
 
-  // The coordinator's side:
-  /// Decides the outcome. The record has no shards yet.
+  // The following functions are for the coordinator's thread.
+  /// Decides the outcome of a request, and whether the node is to blame. The caller fills in the record's shards.
   [[nodiscard]] AssignmentRecord judge(const Wait& wait) const;
   /// Whether a heartbeat tells the coordinator, at `wait.ended`, that the node still computes or transfers. None comes
   /// from a node that is down, paused or cut off, or whose request or response was lost.
   [[nodiscard]] bool reports_progress(const Wait& wait) const {
     return blocked_until(wait.node, wait.ended) <= wait.ended && judge(wait).outcome == WorkOutcome::late;
   }
-  /// The share of its computing that the miner has done. \param takes_s all of it.
+  /// Returns the share of the computation that the miner has done. \param takes_s is the time for all of it.
   [[nodiscard]] double share_done(const AssignmentRecord& record, double takes_s) const;
-  /// When a message arrives that needs so long on the links; kNever if it does not.
+  /// Returns the arrival time of a message whose transfer lasts `takes` without faults, or kNever if it is lost.
   [[nodiscard]] VirtualTime carry(std::uint32_t node, network::Direction direction, std::uint64_t tag,
                                   VirtualTime departure, Duration takes) const;
-  /// The end of the outages that keep the node from working at `time`; `time` if there is none.
+  /// Returns the end of the outages that keep the node from working at `time`, or `time` if there are none.
   [[nodiscard]] VirtualTime blocked_until(std::uint32_t node, VirtualTime time) const;
   /// From this time on, a missing response is the fault of the round's leader.
   void let_leader_fail_at(VirtualTime time) { leader_fails_ = time; }

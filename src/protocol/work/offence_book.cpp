@@ -20,7 +20,7 @@ void keep_worst_of_each_miner(std::vector<incentive::Offence>& offences, MinerIn
 
 OffenceBook::OffenceBook(RunParts& parts)
     : parts_(parts), penalties_(parts.payroll.setup().slashing.value_or(incentive::SlashingConfig{})) {
-  // An asynchronous round does not expect every miner, so downtime there has the round in which it is judged.
+  // An asynchronous round does not expect every miner, so its downtime is dated to the round in which it is judged.
   if (penalties_.punishes_downtime() && parts.payroll.setup().has_withdrawals() &&
       !parts.setup.protocol.is_asynchronous())
     first_miss_.resize(parts.population.size());
@@ -29,7 +29,7 @@ OffenceBook::OffenceBook(RunParts& parts)
 
 OffenceBook::Judged OffenceBook::judge(const RoundState& round) {
   Judged judged;
-  // Jail and a correlated penalty cannot be divided, so a draw then decides the whole penalty.
+  // Jail and a correlated penalty cannot be applied in part, so with them a draw decides on the whole penalty.
   const bool is_divisible = penalties_.jail_rounds == 0 && penalties_.correlated.correlation == 0;
   for (const RoundOffence& offence : round.offences) {
     if (offence.is_drawn) judged.offenders.push_back(offence.holder);
@@ -75,7 +75,7 @@ void OffenceBook::count_misses(const RoundState& round) {
 
 void OffenceBook::judge_downtime(Round round, Judged& judged) {
   if (!parts_.downtime) return;
-  // Such a miner earns nothing for its weight, but only a missed time limit is slashed.
+  // A miner that is still silent loses the reward for its weight, but is slashed only when it misses a time limit.
   if (parts_.payroll.setup().rule->reads() == incentive::Evidence::weight)
     for (const MinerIndex miner : parts_.downtime->still_silent()) judged.offenders.push_back(miner);
   for (const MinerIndex miner : parts_.downtime->end_epoch()) {

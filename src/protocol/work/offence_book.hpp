@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Gives each offence its kind, its penalty and the round in which it began. Downtime and missed votes are judged at
-/// the end of an epoch, and begin with the first miss in it.
+/// Determines the kind and the penalty of each offence, and the round in which it began. Downtime and missed votes are
+/// judged at the end of an epoch, and are dated to the first miss in that epoch.
 #pragma once
 
 #include "stakemine/protocol/round_state.hpp"

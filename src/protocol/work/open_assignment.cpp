@@ -50,7 +50,7 @@ void OpenAssignment::serve(const WorkExchange& exchange, const AssignedWork& wor
   times = exchange.setup().faults->work(work.miner, start.sent, start.begins, duration_from_seconds(effort.compute_s));
 }
 
-// A miner that needs no request may begin before it is asked, so no time alone can be given for it.
+// If no request travels, a miner may begin before it is asked, so TimesAlone cannot be computed for it.
 EndedAssignment OpenAssignment::judge(const WorkExchange& exchange, Wait wait, const UsualWork& usual) const {
   const WorkExchange::Setup& setup = exchange.setup();
   wait.times = times;

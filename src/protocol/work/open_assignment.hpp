@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// One assignment, from its miner's work to its entry in the WorkBook. Whole rounds, chunks and asynchronous runs all
-/// use this, and differ only in when they send and how long they wait.
+/// Follows one assignment from the start of its miner's work to its entry in the WorkBook. Whole rounds, chunks and
+/// asynchronous runs all use this code. They differ only in when they send, and in how long they wait.
 #pragma once
 
 #include "stakemine/network/tcp_config.hpp"
@@ -17,7 +17,7 @@ namespace stakemine::protocol {
 
 class WorkExchange;
 
-/// \param shards must outlive the result. \param share as in AssignedWork.
+/// Describes the work on one range. \param shards must outlive the result. \param share is AssignedWork::share.
 [[nodiscard]] inline AssignedWork work_on(const Workload& workload, MinerIndex miner, const ShardRange& shards,
                                           double share) {
   return {.miner = miner,
@@ -31,10 +31,10 @@ class WorkExchange;
 /// link would have been too slow for this, with shards of the mean length.
 struct UsualWork {
   ShardRange shards{};  ///< its own allocation, or one chunk
-  Round round = 0;      ///< keys its slowdown
-  double share = 1;     ///< as in AssignedWork, like the next one
+  Round round = 0;      ///< the key for the random draw of the miner's slowdown
+  double share = 1;     ///< This field and the next are those of AssignedWork.
   bool is_on_one_core = false;
-  std::optional<std::uint64_t> model_bytes{};    ///< that it has to download; absent: the whole model
+  std::optional<std::uint64_t> model_bytes{};    ///< the bytes to download; absent means the whole model
   VirtualTime from{};                            ///< when the deadline began
   std::optional<network::TcpConnections> tcp{};  ///< absent: as in a usual round
 };
@@ -45,7 +45,7 @@ struct EndedAssignment {
   Effort effort;
   double share_done = 0;
 
-  /// Enters its computing once, and a record for each of its ranges.
+  /// Enters the computing time once, and one record for each range of shards.
   void enter(WorkBook& book, RoundState& round, std::span<const ShardRange> ranges) const;
   void serialize(Archive& archive) { archive(record, effort, share_done); }
 };
@@ -58,9 +58,10 @@ struct OpenAssignment {
   WorkTimes times;
   Effort effort;
 
-  /// The miner's side. May run in parallel for different miners. \param round keys the miner's slowdown.
+  /// Computes when the miner begins and finishes. It may run in parallel for different miners.
+  /// \param round is the key for the random draw of the miner's slowdown.
   void serve(const WorkExchange& exchange, const AssignedWork& work, Round round, const Start& start);
-  /// The coordinator's side: decides the outcome. The record has no shards yet. \param wait without its `times`.
+  /// Decides the outcome, on the coordinator's thread. It fills in `wait.times` itself. The record has no shards yet.
   [[nodiscard]] EndedAssignment judge(const WorkExchange& exchange, Wait wait, const UsualWork& usual) const;
 
   void serialize(Archive& archive) { archive(times, effort); }

@@ -17,12 +17,12 @@ namespace stakemine::protocol {
 
 class PaidLengths {
  public:
-  /// The units of all shards together. Their sum over an epoch fits in 64 bits.
+  /// Returns the number of units for all shards of a round. It is small enough that an epoch's sum fits in 64 bits.
   [[nodiscard]] static std::uint64_t units_of_round(std::uint64_t rounds_per_epoch) {
     return std::clamp<std::uint64_t>((std::uint64_t{1} << 58) / rounds_per_epoch, 1, 1'000'000'000'000);
   }
 
-  /// \param work unequal; it must outlive this.
+  /// \param work has the unequal work of the shards, and must outlive this object.
   PaidLengths(const ShardAmounts& work, MinerIndex miners, std::uint64_t rounds_per_epoch)
       : work_(&work),
         total_flop_(work.sum({.first = 0, .count = work.shards()})),
@@ -33,7 +33,7 @@ class PaidLengths {
   /// Takes back an accept() with the same arguments.
   void refuse(MinerIndex miner, ShardRange shards) { units_[miner] -= units_of(shards); }
   void clear() { std::ranges::fill(units_, 0U); }
-  /// [miners]
+  /// Returns the accepted units of each miner.
   [[nodiscard]] std::span<const std::uint64_t> units() const { return units_; }
 
  private:

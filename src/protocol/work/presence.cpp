@@ -45,7 +45,7 @@ Duration Presence::latency(MinerIndex miner) const {
   return std::max(Duration{1}, duration_from_seconds(setup_.population->latency_s[miner]));
 }
 
-// A miner that has crashed says nothing, but the coordinator learns of a leave in any case.
+// A miner that leaves sends a goodbye, which always reaches the coordinator. A miner that crashes sends nothing.
 VirtualTime Presence::leave_known_at(MinerIndex miner, VirtualTime from) const {
   if (!miners_can_leave()) return kNever;
   return later(setup_.availability->down_at(miner, network::WhenDown::leave, from), latency(miner));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Decides who may work. Both coordinators and all stages ask here.
+/// Tracks the network's membership, and so decides which miners may work. Both coordinators and all stages use it.
 ///
 /// A miner is *admitted* unless it is in jail, has less than the minimum stake, or has lost the stake by which it
 /// would get work or by which its updates would count. It is *present* unless it has left (network::WhenDown::leave).
@@ -21,21 +21,21 @@
 
 namespace stakemine::protocol {
 
-/// The admitted miners at one moment.
+/// Says whether any of the admitted miners have left, at one moment.
 struct Attendance {
   bool some_have_left = false;
   bool all_have_left = false;
-  VirtualTime first_return = kNever;  ///< of those that have left
+  VirtualTime first_return = kNever;  ///< the earliest time at which one of them comes back
 };
 
-/// A time for which a miner has crashed or left.
+/// A period in which a miner is away, because it has crashed or left.
 struct Absence {
   VirtualTime fails = kNever, back = kNever;
   VirtualTime known = kNever;  ///< when the miner's goodbye, or else the notice of its return, reaches the coordinator
 };
 
-/// For the coordinator's thread. The times in calls must not decrease. If nobody can leave and no stake changes, it has
-/// no memory and no pass over the miners.
+/// Only the coordinator's thread may use this class, and the times in its calls must not decrease. If no miner can
+/// leave and no stake changes, it stores nothing for each miner, and makes no pass over them.
 class Presence {
  public:
   /// Everything that this refers to must outlive the run.
@@ -48,9 +48,9 @@ class Presence {
     bool notices_leave = false;                     ///< as in ProtocolConfig
     /// All outages, if miners announce their return from a crash; else null. Presence makes its own copy.
     const network::Availability* announced = nullptr;
-    network::MessageFaults* messages = nullptr;  ///< whose partitions delay such a notice; may be null
-    MinerSpeeds* speeds = nullptr;               ///< that multiply the weights; may be null
-    Scheduler* scheduler = nullptr;              ///< has the last word on the weights; may be null
+    network::MessageFaults* messages = nullptr;  ///< its partitions delay the notice of a return; may be null
+    MinerSpeeds* speeds = nullptr;               ///< multiplies the weights by speeds; may be null
+    Scheduler* scheduler = nullptr;              ///< makes the final change to the weights; may be null
   };
   explicit Presence(const Setup& setup) : setup_(setup) {
     if (setup.announced != nullptr) outages_ = *setup.announced;
@@ -69,7 +69,7 @@ class Presence {
   [[nodiscard]] VirtualTime next_return(MinerIndex miner, VirtualTime now) const {
     return miners_can_leave() ? setup_.availability->next_return(miner, now) : kNever;
   }
-  /// Whether all miners were away or in jail at the latest plan. Only then does a round without work wait.
+  /// Whether all miners were away or not admitted at the latest assign(). Only then does a round without work wait.
   [[nodiscard]] bool nobody_can_work() const { return attendance_.all_have_left || !somebody_is_admitted(); }
   /// Removes the miners that may not work from the list.
   void keep_working(std::vector<MinerIndex>& miners, VirtualTime now) const;
@@ -85,37 +85,37 @@ class Presence {
            setup_.assigner->weights_of_clients().empty() &&
            (setup_.scheduler == nullptr || setup_.scheduler->weight(miner) > 0);
   }
-  /// The miners that may get further work in this round, except `busy`, the largest stake first. O(n log n).
-  /// \param busy ascending. \param tie_seed orders equal stakes.
+  /// Returns the miners that are not busy and may get further work in this round, by descending stake. O(n log n).
+  /// \param busy is in ascending order. \param tie_seed orders equal stakes.
   [[nodiscard]] std::vector<MinerIndex> idle_miners(std::span<const MinerIndex> busy, VirtualTime now,
                                                     std::uint64_t tie_seed) const;
-  /// If all admitted miners have left, when the first comes back, or kNever. Otherwise `now`. O(n).
+  /// Returns the first time from `now` on at which an admitted miner is present, or kNever. O(n).
   [[nodiscard]] VirtualTime first_present(VirtualTime now) const;
 
   [[nodiscard]] bool notices_leave() const { return setup_.notices_leave; }
   /// When the goodbye of a miner's first leave at or after `from` reaches the coordinator; kNever if there is none.
   [[nodiscard]] VirtualTime leave_known_at(MinerIndex miner, VirtualTime from) const;
-  /// The same if the coordinator then stops waiting for the miner; else kNever.
+  /// Returns leave_known_at() if the coordinator stops waiting for miners that leave, and kNever otherwise.
   [[nodiscard]] VirtualTime given_up_at(MinerIndex miner, VirtualTime from) const {
     return setup_.notices_leave ? leave_known_at(miner, from) : kNever;
   }
-  /// Whether next_absence() can find any.
+  /// Whether next_absence() can ever find an absence.
   [[nodiscard]] bool miners_can_fail() const { return outages_.has_value(); }
   /// The miner's first absence at or after `from`.
   [[nodiscard]] Absence next_absence(MinerIndex miner, VirtualTime from);
 
-  /// The stakes that count, and who is excluded, by the payroll's accounts. Valid until the next call. O(n).
+  /// Returns the effective stakes and the excluded miners of the payroll, valid until the next call. O(n).
   [[nodiscard]] Assigner::Standing standing();
 
   struct Occasion {
     Round draw = 1;  ///< the round whose random numbers are used
     VirtualTime now{};
-    const Reputations* reputations = nullptr;  ///< that affect the allocation; may be null
+    const Reputations* reputations = nullptr;  ///< they multiply the weights; may be null
     BlockRunner runner{};
     Round round = draw;
     std::span<const double> scores{};  ///< [miners] the reputations that a policy sees; may be empty
   };
-  /// Gives work to the miners that may work. If all have left, gives it as if none had.
+  /// Divides the shards among the miners that may work. If all miners have left, it treats them all as present.
   void assign(const Occasion& occasion, WorkPlan& plan, Assignments& assignments);
   /// [miners] the weights of the last call of assign(); empty if they were the assigner's own.
   [[nodiscard]] std::span<const std::uint64_t> changed_weights() const {
@@ -127,13 +127,14 @@ class Presence {
     return changed_weights().empty() ? setup_.assigner->weights() : changed_weights();
   }
 
-  /// Notes that a round has ended with the last assignment. O(1), as one assignment may serve many rounds.
+  /// Records that a round has used the latest allocation. It takes O(1), because one allocation may serve many rounds.
   void end_round(Round round);
-  /// Gives the quotas of those rounds to the assigner. Call it before that is reweighed, saved or read. O(n).
+  /// Adds the quotas of the recorded rounds to the assigner, in O(n). Call it before the assigner gets new weights, is
+  /// saved, or is read.
   void count_quotas();
-  /// As the last call of assign() found it.
+  /// Returns the attendance at the latest call of assign().
   [[nodiscard]] const Attendance& attendance() const { return attendance_; }
-  /// Saves or restores the last call of assign(), which an asynchronous run uses for several rounds.
+  /// Saves or restores the latest allocation, because an asynchronous run uses it for several rounds.
   void serialize(Archive& archive);
 
  private:

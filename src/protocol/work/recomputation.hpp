@@ -62,8 +62,8 @@ class UpdateComparison {
   const UpdateStore& updates_ = round_.updates;
 };
 
-/// Recomputes updates to find out whether they are correct: for audits, and for metrics on how many wrong updates
-/// verification has missed, which no node could know. If the task cannot do that, the behaviours decide.
+/// Recomputes updates to find out whether they are correct. Audits use it, and so do the metrics that count the wrong
+/// updates that verification has missed. If the task cannot recompute, an update is correct if its miner is honest.
 class Recomputation {
  public:
   Recomputation(const RoundState& round, const Population& population, const Workload& workload)
@@ -71,7 +71,7 @@ class Recomputation {
 
   [[nodiscard]] bool confirms(std::size_t update) {
     if (result_.empty() || !workload_.can_recompute()) return UpdateComparison{round_, population_}.is_honest(update);
-    // Only honest miners keep a residual of error feedback, and an audit that has it repeats their steps.
+    // Only honest miners keep a residual for error feedback. An audit fetches it, and so would get the same update.
     if (workload_.compute_has_effects() && population_.behavior(round_.plan.miner[update]).is_honest()) return true;
     if (round_.true_updates.rows > 0) return equal_bits(round_.true_updates.row(update), round_.updates.row(update));
     workload_.recompute(round_.plan.miner[update], round_.plan.shards[update], result_);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// With error feedback, an update depends on its miner's residual. The miner has sent a hash of it with its last
-/// update, so it cannot invent one; an audit must fetch the numbers.
+/// Fetches the miners' residuals for an audit. With error feedback, an update can be recomputed only from its miner's
+/// residual. The miner cannot invent a residual, because it has sent its hash with the previous update.
 #pragma once
 
 #include "protocol/run_parts.hpp"

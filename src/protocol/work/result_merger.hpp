@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The side of a workload whose results are merged. An update is then one number: the hash of a result, or 0 for an
-/// empty one. So copies, majorities and audits work as they do for vectors.
+/// The interface of a workload whose results are merged instead of aggregated. Its update is one number: the hash of
+/// the result, or 0 for an empty result. So copies, majorities and audits work as they do for vectors.
 #pragma once
 
 #include "stakemine/protocol/work_plan.hpp"
@@ -19,28 +19,28 @@ struct MinerShards {
   std::optional<double> update{};  ///< what the miner has sent; absent if that is not known, or not stored
 };
 
-/// These functions belong to the coordinator's thread, and are collective.
+/// Only the coordinator's thread may call these functions. They are collective: all ranks must call them together.
 class ResultMerger {
  public:
   virtual ~ResultMerger() = default;
   /// In virtual time, computes these updates of the plan on all threads and ranks. Otherwise each rank would compute
   /// all of them in Workload::compute().
   virtual void compute_ahead(const WorkPlan& plan, std::span<const std::size_t> updates) = 0;
-  /// The same for a request. \return [assignments] the size of each response in bytes.
+  /// Computes ahead for a whole request, and returns the size in bytes of the response to each assignment.
   [[nodiscard]] virtual std::vector<std::uint64_t> expect(const WorkPlan& plan, const Assignments& assignments) = 0;
-  /// Merges the accepted results, for Workload::apply(). \return false if there is none that is not empty.
+  /// Merges the accepted results for Workload::apply(). Returns false if all of them are empty.
   [[nodiscard]] virtual bool merge(std::vector<MinerShards> accepted) = 0;
 
   /// The size of a response with the result of these shards, as far as it is known before they are computed.
   [[nodiscard]] virtual std::uint64_t expected_bytes(ShardRange shards) const = 0;
-  /// By how much the results of the latest merge() were larger than their responses were counted; may be negative.
+  /// Returns the true size of the results of the latest merge(), minus the size that was simulated for their responses.
   [[nodiscard]] virtual double uncounted_bytes() const = 0;
-  /// Enters that the coordinator merges so many results, and applies the sum. \return the simulated time of that.
+  /// Records that the coordinator merges this many results and applies their sum. Returns the simulated duration.
   [[nodiscard]] virtual Duration spend_merging(std::uint64_t results) = 0;
   /// Whether the work may set columns of rounds.csv.
   [[nodiscard]] virtual bool has_metrics() const = 0;
-  /// The value of the column for "stop_when" in this round; absent if the round has applied nothing. \throws UserError
-  /// if the work has set other columns only.
+  /// Returns this round's value of a column, for "stop_when". It is absent if the round has applied no result.
+  /// \throws UserError if the workload has set other columns, but not this one.
   [[nodiscard]] virtual std::optional<double> metric(std::string_view name) const = 0;
 };
 

@@ -24,8 +24,8 @@ class ReturnedChunks {
   struct Chunk {
     ShardRange shards{};
     std::uint32_t returns = 0;  ///< the retries that it has used
-    Places failed{};            ///< each at most once
-    std::uint64_t number = 0;   ///< grows with the time of its return
+    Places failed{};            ///< the distinct places of the miners that have failed it
+    std::uint64_t number = 0;   ///< a sequence number, in the order in which chunks were returned
   };
 
   ReturnedChunks(Order order, OthersCanWork others_can_work)

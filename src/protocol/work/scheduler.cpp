@@ -80,7 +80,7 @@ void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights
   }
   if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
   plain_weights_.clear();
-  // If a user's policy has chosen other weights, the part of reputation in them is not known.
+  // If a user's policy has changed the weights, the factor of reputation can no longer be divided out.
   if (sizes_chunks() && occasion.weighed_by != nullptr && std::ranges::equal(weights, weights_))
     remove_reputation(*occasion.weighed_by);
   std::ranges::copy(weights_, weights.begin());
@@ -169,7 +169,7 @@ double Scheduler::promised_speed_flops(MinerIndex miner) {
 std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now) {
   free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
   if (guided_) free.usual = guided_->chunk(known({}, now), free);
-  // Reputation alone leaves nobody idle. Without work there is no check, so a score could never rise again.
+  // A low reputation alone must not leave a miner idle. An idle miner is never checked, so its score could not recover.
   if (plain_guided_ && free.usual == 0) free.usual = std::min(free.cores, plain_guided_->chunk(known({}, now), free));
   if (chunk_policy_ == nullptr) return free.usual;
   std::vector<stake::PastAssignment> ended;

@@ -23,7 +23,7 @@ namespace stakemine::protocol {
 
 class Reputations;
 
-/// For the coordinator's thread.
+/// Only the coordinator's thread may use this class.
 class Scheduler final : public HistoryObserver {
  public:
   struct Setup {
@@ -34,7 +34,7 @@ class Scheduler final : public HistoryObserver {
   };
   explicit Scheduler(const Setup& setup);
 
-  /// Whether it wants the record of every assignment.
+  /// Whether there is a user's policy, which needs the record of every assignment.
   [[nodiscard]] bool has_users_policy() const { return policy_ != nullptr; }
   void assignments_ended(Round round, std::span<const AssignmentRecord> records) override;
   /// The number of assignments that have ended since the last call of weigh().
@@ -47,33 +47,34 @@ class Scheduler final : public HistoryObserver {
     std::span<const std::uint64_t> stakes;    ///< [n] in units
     std::span<const double> reputation;       ///< [n] or empty
     std::span<const std::uint8_t> absent;     ///< [n] or empty
-    const Reputations* weighed_by = nullptr;  ///< whose factors are part of the weights; may be null
+    const Reputations* weighed_by = nullptr;  ///< the reputations that have multiplied the weights; may be null
   };
-  /// Begins an allocation. \param[in,out] weights [n], also of the absent miners, who may come back. A weight of 0
-  /// stays 0.
+  /// Begins an allocation, and lets the user's policy change the weights. A weight of 0 stays 0.
+  /// \param[in,out] weights has an entry for every miner, because absent miners may come back.
   void weigh(const Occasion& occasion, std::span<std::uint64_t> weights);
-  /// The result of the latest call of weigh(); 0 before the first.
+  /// Returns the miner's weight after the latest call of weigh(), or 0 before the first call.
   [[nodiscard]] std::uint64_t weight(MinerIndex miner) const { return weights_[miner]; }
 
-  // The rest is for the chunks of a round.
+  // The following functions are for rounds with chunks.
   [[nodiscard]] bool sizes_chunks() const { return guided_ || chunk_policy_ != nullptr; }
-  /// Nobody is present after this call, until count_worker() says so. \param miners that take part in the round.
+  /// Starts a round in which these miners take part. Each counts as absent until count_worker() adds a worker for it.
   void begin_chunks(std::span<const MinerIndex> miners);
-  /// \param change 1 if one more worker of the miner can get chunks, −1 if one fewer can.
+  /// Records that a worker of the miner has become usable (`change` is 1) or unusable (−1).
   void count_worker(MinerIndex miner, int change);
-  /// Whether a quarter of the weights has failed or left since this last returned true.
+  /// Whether the present weight has fallen by more than a quarter from its peak. A true result resets the peak.
   [[nodiscard]] bool has_lost_much_weight();
-  /// \param free all but its share. \param of_round the records of this round so far.
+  /// Returns the size of the free miner's next chunk. It fills in `free.share` itself.
+  /// \param of_round has the records of this round so far.
   [[nodiscard]] std::uint64_t chunk(stake::FreeMiner free, std::span<const AssignmentRecord> of_round, VirtualTime now);
-  /// Only for speed: chunk() will follow soon.
+  /// Loads the data for a coming call of chunk() into the CPU's cache.
   [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
     __builtin_prefetch(&weights_[miner]);
     __builtin_prefetch(&cores_[miner]);
   }
-  /// The speed that the miner would have at the median speed per weight.
+  /// Returns the speed that the miner would have at the median speed per weight.
   [[nodiscard]] double expected_speed_flops(MinerIndex miner);
-  /// The speed that the miner would have at the mean speed per weight, before reputation. The median would be that of a
-  /// slow miner with half of the weights.
+  /// Returns the speed that the miner would have at the mean speed per weight, with the weights before reputation. It
+  /// does not use the median, because one slow miner with half of the weight would set that itself.
   [[nodiscard]] double promised_speed_flops(MinerIndex miner);
   /// Ends the run with an error. \param what continues a sentence whose subject is the user's policy.
   [[noreturn]] void fail(std::string_view what) const;

@@ -12,10 +12,10 @@ namespace stakemine::protocol {
 
 class Workload;
 
-/// A number for each shard. Equal numbers take no memory. Immutable, thread-safe.
+/// Holds one number for each shard, and stores only one if all are equal. It is immutable and thread-safe.
 class ShardAmounts {
  public:
-  /// The memory of unequal numbers.
+  /// The memory needed for each shard if the numbers differ.
   static constexpr double kBytesPerShard = 8.6;
 
   /// \param shards ≥ 1.
@@ -26,7 +26,7 @@ class ShardAmounts {
   [[nodiscard]] bool are_equal() const { return levels_.empty(); }
   [[nodiscard]] std::uint64_t shards() const { return shards_; }
   [[nodiscard]] double of(std::uint64_t shard) const { return are_equal() ? mean_ : levels_.front()[shard]; }
-  /// After the last shard, the range continues at shard 0. O(log count).
+  /// Returns the sum over a range, which may wrap around from the last shard to shard 0. O(log count).
   [[nodiscard]] double sum(ShardRange range) const;
   [[nodiscard]] double mean() const { return mean_; }
   [[nodiscard]] double largest() const { return largest_; }
@@ -36,8 +36,8 @@ class ShardAmounts {
  private:
   std::uint64_t shards_, largest_shard_ = 0;
   double largest_ = 0, mean_ = 0;
-  // The numbers themselves, and on each further level the sums of blocks of the one before. A difference of prefix sums
-  // would lose the digits of a short shard behind a very long one.
+  // Level 0 has the numbers, and each further level has the sums of blocks of the level before. Prefix sums would be
+  // simpler, but their differences would lose the digits of a short shard that follows a very long one.
   std::vector<std::vector<double>> levels_;
 };
 
@@ -48,7 +48,7 @@ struct ShardLengths {
   [[nodiscard]] bool are_equal() const { return work_flop.are_equal() && size_bytes.are_equal(); }
 };
 
-/// Null if all shards of the workload have the same work.
+/// Returns the work of each shard, or null if all shards have the same work.
 [[nodiscard]] const ShardAmounts* unequal_work(const Workload& workload);
 
 /// The work of the core that ends last, if equal cores take the shards in order, each when it is free (list scheduling;
@@ -56,7 +56,7 @@ struct ShardLengths {
 [[nodiscard]] double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange> ranges,
                                           std::uint64_t cores);
 
-/// Workload::flops() and Workload::assignment_bytes() if each of these shards had the mean length.
+/// These two return what Workload::flops() and Workload::assignment_bytes() would if each shard had the mean length.
 [[nodiscard]] double flops_at_mean_length(const Workload& workload, std::uint32_t miner, ShardRange shards);
 [[nodiscard]] std::uint64_t bytes_at_mean_length(const Workload& workload, ShardRange shards);
 

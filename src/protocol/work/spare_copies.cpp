@@ -11,7 +11,8 @@
 namespace stakemine::protocol {
 namespace {
 
-// The aggregation finds the invalid updates among the chosen ones. A miner has one such offence in a round.
+// Records an offence for each miner with an invalid spare copy. A miner gets at most one such offence in a round, so it
+// is skipped if one of its chosen updates is invalid too: the aggregation will find that one.
 void note_invalid_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
   std::set<MinerIndex> offenders;
   for (std::size_t update = 0; update < round.plan.size(); ++update)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Only one copy of replicated shards enters the aggregate. The miners of the others still answer for theirs.
+/// Only one copy of replicated shards enters the aggregate. The miners of the other copies remain accountable for them.
 #pragma once
 
 #include "stakemine/protocol/round_state.hpp"

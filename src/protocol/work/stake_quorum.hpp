@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// With a quorum of stake, the coordinator waits until the miners that have responded hold a share of the stake of all
-/// that it has asked.
+/// With a quorum of stake, the coordinator waits until the miners that have responded hold a given share of the stake
+/// of all miners that it has asked.
 #pragma once
 
 #include "stakemine/engine/scatter_gather.hpp"
@@ -13,7 +13,8 @@ namespace stakemine::protocol {
 
 class StakeQuorum final : public engine::WaitCondition {
  public:
-  /// \param stakes [miners]. \param other also ends the wait; may be null. All of them must outlive the request.
+  /// \param stakes has an entry for every miner. \param other is a second condition that also ends the wait, or null.
+  /// The arguments must outlive the request.
   StakeQuorum(double share, std::span<const engine::ActorId> asked, std::span<const std::uint64_t> stakes,
               engine::WaitCondition* other)
       : asked_(asked), stakes_(stakes), other_(other) {
@@ -22,7 +23,7 @@ class StakeQuorum final : public engine::WaitCondition {
     needed_ *= share * (1 - kRounding);
   }
 
-  /// If none of the miners has stake, it is never met.
+  /// If none of the asked miners has stake, the quorum is never reached.
   [[nodiscard]] bool is_met_by(std::uint64_t index) override {
     held_ += static_cast<double>(stakes_[miner_of(asked_[index])]);
     return (other_ != nullptr && other_->is_met_by(index)) || is_reached();

@@ -46,7 +46,7 @@ void SumRequests::begin(Post& post, VirtualTime now) {
   post.send(*this, errands);
 }
 
-// Without this limit, one thin link would hold up everybody.
+// Returns the longest upload whose deadline heartbeats may renew. Without a limit, one slow link would delay all.
 double SumRequests::longest_renewed_upload_s(VirtualTime now) const {
   constexpr double kTimesMedian = 3;
   std::vector<std::pair<double, double>> uploads;
@@ -55,7 +55,8 @@ double SumRequests::longest_renewed_upload_s(VirtualTime now) const {
   return std::max(seconds(now - round_.began), kTimesMedian * median_by_weight(std::move(uploads)));
 }
 
-// The k-th requests of all miners share a tag, so that a miner's faults do not depend on the others.
+// The tag is a key of the random draws for faults. The k-th requests of all miners share a tag, so that one miner's
+// faults do not depend on how often the others were asked.
 Errand SumRequests::open(std::uint32_t slot, Post& post, VirtualTime now) {
   MinerSum& sum = sums_[slot];
   OpenRequest& request = requests_[slot];

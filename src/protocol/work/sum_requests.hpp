@@ -15,15 +15,15 @@ namespace stakemine::protocol {
 /// The sum of one miner's accepted results.
 struct MinerSum {
   MinerIndex miner = 0;
-  std::uint64_t shards = 0;      ///< of the results that the miner still has
-  std::uint64_t bytes = 0;       ///< of its answer
-  Wait wait{};                   ///< for the latest request
+  std::uint64_t shards = 0;      ///< the number of shards whose results the miner still has
+  std::uint64_t bytes = 0;       ///< the size of its response
+  Wait wait{};                   ///< describes the latest request
   VirtualTime reached = kNever;  ///< when that request reached the miner
-  AssignmentRecord record{};     ///< of the latest request that has ended
+  AssignmentRecord record{};     ///< the outcome of the latest request that has ended
 
-  /// The miner's side of a request, as RoundStage::respond().
+  /// Handles a request on the miner's side, and returns what RoundStage::respond() would.
   [[nodiscard]] std::optional<Duration> serve(const NodeFaults& faults, VirtualTime arrival);
-  /// The time of its answer alone on the miner's link, without the latency.
+  /// Returns the time to upload the sum without other traffic, and without the latency.
   [[nodiscard]] double upload_s(const RunParts& parts) const;
   /// Ends the wait, decides its outcome, and enters it in the history.
   void conclude(RunParts& parts, const RoundState& round, VirtualTime now);

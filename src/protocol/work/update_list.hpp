@@ -13,7 +13,7 @@
 
 namespace stakemine::protocol {
 
-/// Holds indices into a plan. Most ranges of shards have at most three updates, and then it allocates no memory.
+/// Holds indices into a plan. It allocates no memory for up to three updates, which is enough for most ranges.
 class UpdateList {
  public:
   void push_back(std::size_t update) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Counts the work that was really computed, and reached the model unforged.
+/// Counts useful work: work that was really computed, and whose true result has reached the model.
 #pragma once
 
 #include "stakemine/core/archive.hpp"
@@ -30,11 +30,11 @@ class UsefulTally {
   /// Counts accepted work, whether it is useful or not, until its round is closed or discarded.
   void add_open(double flop) { open_flop_ += flop; }
   [[nodiscard]] double open_flop() const { return open_flop_; }
-  /// \param miners ascending.
+  /// Removes the updates of these miners, which are in ascending order.
   void reject(std::span<const MinerIndex> miners) {
     std::erase_if(examined_, [&](const Update& update) { return std::ranges::binary_search(miners, update.miner); });
   }
-  /// Nothing of the current round reaches the model.
+  /// Discards the work of the current round, because none of it reaches the model.
   void discard_round() {
     of_round_ = {};
     open_flop_ = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Keeps the books of all assignments. The work that is paid, downtime, computing time, the shards of each outcome and
-/// the history follow from its entries. It stores single records only if somebody wants the history.
+/// Records the outcome of every assignment. Paid work, downtime, computing time, the shards of each outcome and the
+/// history are all derived from its entries. It stores single records only for the history or for a user's policy.
 #pragma once
 
 #include "stakemine/protocol/round_state.hpp"
@@ -22,31 +22,31 @@ class LaneLog;
 /// The computing that an assignment asks of its miner.
 struct Effort {
   double compute_s = 0;
-  double shards = 0;      ///< that it really works on; unequal ones count as multiples of their mean
+  double shards = 0;      ///< the shards really computed; unequal ones count as multiples of their mean
   double idle_cores = 0;  ///< the share of the miner's cores that have no shard, on average over `compute_s`
 
   void serialize(Archive& archive) { archive(compute_s, shards, idle_cores); }
 };
 
-/// For the coordinator's thread, unless stated otherwise.
+/// Only the coordinator's thread may use this class, unless a function says otherwise.
 class WorkBook {
  public:
   /// \param downtime, history may be null, and must outlive this.
   WorkBook(MinerIndex miners, Downtime* downtime, HistoryObserver* history)
       : downtime_(downtime), history_(history), results_(miners), compute_s_(miners), shards_done_(miners) {}
 
-  /// Counts computing, as far as it went. May run in parallel for different miners.
+  /// Counts the part of a computation that the miner has done. It may run in parallel for different miners.
   void count_effort(MinerIndex miner, const Effort& effort, double share_done) {
     compute_s_[miner] += share_done * effort.compute_s;
     shards_done_[miner] += share_done * effort.shards;
     if (!idle_cores_s_.empty()) idle_cores_s_[miner] += share_done * effort.compute_s * effort.idle_cores;
     if (share_done == 1) ++results_[miner];
   }
-  /// A fault has destroyed the result of so much of that computing.
+  /// Counts computing time whose result a fault has destroyed.
   void count_destroyed(double compute_s) { destroyed_s_ += compute_s; }
   /// The computing time that no fault has destroyed. O(miners).
   [[nodiscard]] double surviving_s() const;
-  /// Only for speed: count_effort() will follow soon.
+  /// Loads the data for a coming call of count_effort() into the CPU's cache.
   [[gnu::always_inline]] void prefetch(MinerIndex miner) const {
     __builtin_prefetch(&compute_s_[miner]);
     __builtin_prefetch(&shards_done_[miner]);
@@ -65,15 +65,15 @@ class WorkBook {
   /// From here on, the log gets the records and their revisions. \param lanes may be null, and must outlive this.
   void log_to(LaneLog* lanes) { lanes_ = lanes; }
   [[nodiscard]] LaneLog* lanes() const { return lanes_; }
-  /// From here on, this function learns whose work is rejected.
+  /// Sets the function that is called with each miner whose work is rejected.
   void on_rejection(std::function<void(MinerIndex)> tell) { tell_rejection_ = std::move(tell); }
-  /// From here on, a range that continues at shard 0 has two records in the history. \param shards of a round.
+  /// Makes the history show a range that wraps around to shard 0 as two records. \param shards is a round's total.
   void split_ranges_at(std::uint64_t shards) { wraps_at_ = shards; }
-  /// Those of the current round, if keeps_history().
+  /// Returns the records of the current round. There are none unless keeps_history() is true.
   [[nodiscard]] std::span<const AssignmentRecord> records() const { return records_; }
-  /// Enters all updates of the last request as counted, without their times. Only without a history.
+  /// Enters all updates of the latest request as counted, without their times. Use it only if no history is kept.
   void enter_all(RoundState& round);
-  /// The same for the updates from `first` to before `end`.
+  /// Works like enter_all(), for the updates in [first, end).
   void enter_counted(RoundState& round, std::size_t first, std::size_t end);
 
   /// What has become of an update after it was entered as counted.
@@ -85,15 +85,15 @@ class WorkBook {
 
     void apply_to(AssignmentRecord& record) const;
   };
-  /// \param update in the round's plan, before the updates of a miner are merged.
+  /// Changes the outcome of a counted update. \param update is its index in the plan, before updates are merged.
   void revise(RoundState& round, std::size_t update, const Revision& revision);
   /// From here on, paid_work() follows the lengths of the shards.
   void pay_by(PaidLengths lengths) { paid_lengths_ = std::move(lengths); }
-  /// [miners] numbers in proportion to the accepted work of the round.
+  /// Returns a number for each miner that is proportional to its accepted work in the round.
   [[nodiscard]] std::span<const std::uint64_t> paid_work(const RoundState& round) const {
     return paid_lengths_ ? paid_lengths_->units() : round.accepted_work;
   }
-  /// Whether work of the miner has not counted in this round, for a cause that is not its own.
+  /// Whether some of the miner's work in this round has not counted, through no fault of its own.
   [[nodiscard]] bool is_excused(MinerIndex miner) const { return !excused_.empty() && excused_[miner] != 0; }
   /// Rejects the work of the miners whose updates the aggregation has refused.
   void screen(const RoundState& round);

@@ -36,7 +36,7 @@ class WorkerPool {
   /// At first, all workers are usable. \param miners in the order of their places.
   WorkerPool(const RunParts& parts, std::vector<MinerIndex> miners);
 
-  /// [places]
+  /// Returns the miner at each place.
   [[nodiscard]] std::span<const MinerIndex> miners() const { return miners_; }
   [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(workers_.size()); }
   [[nodiscard]] const Worker& operator[](WorkerIndex index) const { return workers_[index]; }
@@ -58,7 +58,7 @@ class WorkerPool {
   }
   [[nodiscard]] std::uint64_t open_chunks() const { return open_chunks_; }
 
-  /// These two say whether the worker may get chunks. Both remove it from the idle lists.
+  /// These two allow or forbid new chunks for the worker. Both remove it from the idle lists.
   void enable(WorkerIndex index);
   void disable(WorkerIndex index);
   [[nodiscard]] bool has_trusted_workers() const { return trusted_ > 0; }

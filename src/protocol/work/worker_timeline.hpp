@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// When a worker with prefetched chunks has computed on a real thread. Responses can be lost or overtake each other, so
-/// the coordinator learns of the chunks' ends in any order.
+/// Records the intervals in which a worker with prefetched chunks has computed on a real thread. Responses can be lost
+/// or overtake each other, so the intervals may be added in any order.
 #pragma once
 
 #include "stakemine/core/time.hpp"
@@ -19,8 +19,8 @@ class WorkerTimeline {
     VirtualTime ready{};  ///< when the chunk before it was done
   };
 
-  /// Shortens a chunk's computing so that it overlaps no other. \param done kNever if it is unfinished.
-  /// \param latest when an unfinished chunk after it has begun.
+  /// Adds the interval of a chunk, and returns it, shortened so that it overlaps no other.
+  /// \param done is kNever if the chunk is unfinished. \param latest is the start of a later, unfinished chunk.
   Interval add(VirtualTime began, VirtualTime done, std::optional<VirtualTime> latest = std::nullopt) {
     const auto next = std::ranges::upper_bound(intervals_, done, {}, &Interval::done);
     if (next != intervals_.end()) done = std::min(done, next->began);
