@@ -9,6 +9,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/config/stop_condition.hpp"
+#include "experiment/summary/chance_faults.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
@@ -179,7 +180,8 @@ study::RunFacts facts_of_stored_run(const StoredRun& run) try {
   if (run.config_text.empty()) return {};
   const experiment::ExperimentConfig config =
       experiment::read_config_text(run.config_text, "config.json", run.directory);
-  return study::facts_in({}, {}, study::facts_to_store({}, config, run.result));
+  // A run's folder does not say which faults have struck.
+  return study::facts_in({}, {}, study::facts_to_store({}, config, run.result, experiment::no_strikes(config)));
 } catch (const UserError&) {
   return {.has_random_draws = true};
 }
