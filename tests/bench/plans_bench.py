@@ -3,6 +3,7 @@
 """Measures how far `plan`, goals and the advice of `scale` can be trusted, and what their checks cost.
 
 answers  whether the answers of 40 noisy studies hold on 300 other seeds, and their CPU time beside an older program
+warm-up  whether ten plans with a slow start are confirmed wrongly, and how many sound studies get a false alarm
 time     the CPU time of the shipped sweeps and plans, beside an older program
 """
 
@@ -23,6 +24,7 @@ from scale_bench import Json, Program
 
 CONFIGS = Path(__file__).resolve().parents[2] / "configs"
 OTHER_SEEDS, FIRST_OTHER_SEED = 300, 100_000
+LONG_RUN_ROUNDS = 20_000
 STUDENT_T = 1.97  # for a 95 % interval of 300 values
 MOST_MISSES, LEAST_ANSWERED, MOST_TIME = 2 / 40, 30 / 40, 1.5
 PLANS = {
@@ -76,6 +78,40 @@ def random_question(draw: random.Random, case: int) -> Question:
         Question("advice against noise and loss", lossy | slowdown, *size, study="scale"),
     ]
     return questions[case % len(questions)]
+
+
+def plain_network(seed: int) -> Json:
+    task = {"type": "synthetic", "shards": 24, "shard_time": 1}
+    return {"seed": seed, "rounds": 3, "task": task, "miners": [{"count": 6}]}
+
+
+def random_case(case: int) -> tuple[Question, Json]:
+    draw = random.Random(case)
+    question = random_question(draw, case)
+    return question, plain_network(draw.randrange(10_000)) | question.changes
+
+
+def slow_starts() -> list[Question]:
+    """All these outages last far longer than the three rounds of a plan."""
+
+    def outages(key: str = "churn", retries: int = 0, **process: object) -> Json:
+        faults = {key: [{"type": "exponential", "up": 600, "down": 200} | process]}
+        return {"faults": faults, "protocol": {"deadline": 30, "reassign": retries, "notice_leave": True}}
+
+    leaves = outages(effect="leave")
+    size = ("least", "/miners/0/count", "2,48", "round_s")
+    return [
+        Question("leaves, size", leaves, *size, 4.5),
+        Question("leaves, deadline", leaves, "least", "/protocol/deadline", "1,60", "lost_share", 0.05),
+        Question("leaves, shards", leaves, "most", "/task/shards", "6,100", "round_s", 8),
+        Question("leaves, plan of a file", leaves, *size, 4.5, study="plan"),
+        Question("leaves, sweep", leaves, *size, 3.5, study="sweep"),
+        Question("crashes, copies", outages(), "least", "/protocol/replication/copies", "1,5", "lost_share", 0.02),
+        Question("crashes, retries", outages(retries=2), *size, 12),
+        Question("ageing miners", outages(type="weibull", up_shape=3, effect="leave"), *size, 4.5),
+        Question("long pauses", outages(effect="pause"), *size, 10),
+        Question("outages of the hub", outages("hub_outage"), *size, 5),
+    ]
 
 
 def clearly_exceeds(values: list[float], limit: float) -> bool:
@@ -144,11 +180,7 @@ def measure_answers(new: Program, old: Program | None, cases: range) -> bool:
     misses: list[bool] = []
     new_s = old_s = 0.0
     for case in cases:
-        draw = random.Random(case)
-        question = random_question(draw, case)
-        task = {"type": "synthetic", "shards": 24, "shard_time": 1}
-        network = {"seed": draw.randrange(10_000), "rounds": 3, "task": task, "miners": [{"count": 6}]}
-        network |= question.changes
+        question, network = random_case(case)
         new_s += ask(new, network, question)
         old_s += ask(old, network, question) if old else 0
         words = "not confirmed"
@@ -160,6 +192,37 @@ def measure_answers(new: Program, old: Program | None, cases: range) -> bool:
     print(f"time: {new_s:.1f} s" + (f", {new_s / old_s:.2f} times that of the older program" if old else ""))
     holds = sum(misses) <= MOST_MISSES * len(cases) and len(misses) >= LEAST_ANSWERED * len(cases)
     return holds and (not old or new_s <= MOST_TIME * old_s)
+
+
+def measure_slow_starts(program: Program) -> bool:
+    wrong = 0
+    for seed, question in enumerate(slow_starts()):
+        ask(program, plain_network(seed) | question.changes, question)
+        words = "not confirmed"
+        if (value := confirmed_value(program, question)) is not None:
+            reference = program.in_folder("reference")
+            change = f"--set={question.pointer}={value:g}"
+            reference.call("run", "../network.json", change, "--rounds", LONG_RUN_ROUNDS, "--seed", FIRST_OTHER_SEED)
+            share = reference.read("summary.json")[question.figure] / question.limit
+            wrong += share > 1
+            words = f"{value:g} takes {share:.0%} of the limit"
+        print(f"{question.kind}: {words}", flush=True)
+    print(f"slow starts: {wrong} of {len(slow_starts())} are confirmed wrongly")
+    return wrong <= 1
+
+
+def measure_false_alarms(program: Program, cases: range) -> bool:
+    """The noisy questions have no slow start: their rounds are independent, or their outages last five seconds."""
+    alarms = 0
+    for case in cases:
+        question, network = random_case(case)
+        ask(program, network, question)
+        for finding in program.read("findings.json"):
+            if "warm-up distorts" in finding["clause"]:
+                alarms += 1
+                print(f"case {case}, {question.kind}: {finding['clause']}", flush=True)
+    print(f"false alarms: {alarms} of {len(cases)}")
+    return alarms <= len(cases) / 20
 
 
 def measure_time(new: Program, old: Program, names: list[str]) -> bool:
@@ -181,7 +244,7 @@ def measure_time(new: Program, old: Program, names: list[str]) -> bool:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("measure", choices=["answers", "time"])
+    parser.add_argument("measure", choices=["answers", "warm-up", "time"])
     parser.add_argument("program")
     parser.add_argument("older_program", nargs="?", help="default: the program itself")
     parser.add_argument("--cases", type=int, default=40, help="number of noisy plans (default: 40)")
@@ -190,6 +253,8 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder:
         new = Program(arguments.program, Path(folder))
         old = Program(arguments.older_program or arguments.program, Path(folder)).in_folder("older")
+        if arguments.measure == "warm-up":
+            return 0 if all([measure_slow_starts(new), measure_false_alarms(new, range(arguments.cases))]) else 1
         if arguments.measure == "answers":
             return 0 if measure_answers(new, old if arguments.older_program else None, range(arguments.cases)) else 1
         return 0 if measure_time(new, old, arguments.only) else 1

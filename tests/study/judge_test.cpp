@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/judge.hpp"
 
+#include "study/old_formats.hpp"
+
 #include <cmath>
 #include <utility>
 #include <vector>
@@ -51,7 +53,30 @@ TEST(Judge, CountsEverySeed) {
   EXPECT_EQ(of({5, 6, 7, NAN}), Ruling::refuted);
 }
 
-TEST(Judge, WaitsForEachKindOfFaultHoweverNoisyTheSeedsAre) {
+TEST(Judge, NeedsTheSeedsOfItsTable) {
+  const JudgeRules all{.has_rare_faults = true, .tests_margin = true, .most_seeds = 320};
+  EXPECT_EQ(fewest_new_seeds(all, {.has_unobserved_fault = true}), 320U);
+  EXPECT_EQ(fewest_new_seeds({.most_seeds = 20}, {.has_unobserved_fault = true}), 160U);
+  EXPECT_EQ(fewest_new_seeds(all, {.has_varied = true}), 40U);
+  EXPECT_EQ(fewest_new_seeds({.has_rare_faults = true, .most_seeds = 25}, {}), 25U);
+  EXPECT_EQ(fewest_new_seeds({.tests_margin = true}, {.has_varied = true}), 20U);
+  EXPECT_EQ(fewest_new_seeds({}, {.has_varied = true}), 10U);
+  EXPECT_EQ(fewest_new_seeds({}, {}), 3U);
+  EXPECT_EQ(fewest_new_seeds({.has_rare_faults = true, .is_at_boundary = false}, {.has_varied = true}), 1U);
+}
+
+TEST(Judge, AsksAnOldJournalOnlyForItsOwnRuns) {
+  Scripted unlucky, unstruck;
+  unlucky.margin = [](std::uint64_t seed) { return seed == 6 ? -10.0 : 1.0; };
+  Judge first, second;
+  EXPECT_TRUE(decide_as_old_judge(first, unlucky, {5, 5}));
+  EXPECT_EQ(unlucky.tested, (Ranges{{5, 5}}));
+  EXPECT_TRUE(decide_as_old_judge(second, unstruck, {5, 5}));
+  EXPECT_EQ(unstruck.last, Ruling::confirmed);
+  EXPECT_EQ(unstruck.tested.back().second, 40U);
+}
+
+TEST(Judge, WaitsForEachFaultHoweverNoisyTheSeedsAre) {
   Scripted noisy;
   noisy.unobserved = [](std::uint64_t seed) { return seed == 7 ? 1U : 3U; };
   noisy.expect(Ruling::confirmed, 320);
