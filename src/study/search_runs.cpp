@@ -11,7 +11,8 @@
 
 namespace stakemine::study {
 
-// A study with a cell for each request. Its repetitions are places among the runs of that request.
+// Presents the missing runs as a study. It has a cell for each request, and a repetition is an index into that
+// request's runs.
 class SearchRuns::Batch final : public Study, public TrialObserver {
  public:
   Batch(SearchRuns& runs, std::span<const RunRequest> requests, std::vector<Trial> trials)

@@ -21,7 +21,8 @@ struct RunRequest {
   };
   std::function<experiment::ExperimentConfig()> config;  ///< is called from several threads at once
   std::vector<Run> runs{};
-  /// Such runs only fill free threads. They count when the search wants them, so no journal depends on the threads.
+  /// Whether the runs are speculative, and only fill free threads. They enter the journal when the search asks for
+  /// them, so that no journal depends on the number of threads.
   bool is_ahead = false;
   bool may_fail = false;  ///< an error is recorded, even if StudyOptions::failures would let it end the study
 };

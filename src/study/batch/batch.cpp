@@ -59,8 +59,8 @@ void sleep_until_true(const std::function<bool()>& is_done) {
                                                                    kShortestPause, kLongestPause));
 }
 
-// These are no tasks of oneTBB. It counts a worker in a long task as available to the pool that the run opens, so a run
-// on the wall clock would wait for ever for its first thread.
+// These threads are not oneTBB's. It would count a worker that is busy with a run as available to that run's own pool,
+// so a run on the wall clock would wait for ever for its first thread.
 void on_batch_threads(const RunBatch& batch, const BatchLimits& limits, const std::function<void()>& work) {
   const auto threads = static_cast<unsigned>(std::min<std::size_t>(limits.threads, batch.count));
   (void)engine::run_jobs(threads, threads, {}, [&](std::uint64_t /*thread*/) -> std::function<void()> {

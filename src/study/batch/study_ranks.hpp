@@ -14,7 +14,7 @@
 
 namespace stakemine::study {
 
-/// Adds messages for which nobody waits. They keep their order with those of exchange(). Its own functions are
+/// Extends Ranks by non-blocking messages. They keep their order with those of exchange(). The added functions are
 /// thread-safe.
 class StudyRanks : public Ranks {
  public:

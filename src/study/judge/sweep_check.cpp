@@ -8,11 +8,12 @@
 namespace stakemine::study {
 namespace {
 
-// From here on, each pass over the grid has a block of numbers for each kind of hardware.
+// The runs on new seeds have the numbers from here on. Each further set of repetitions, called a pass, has one block of
+// numbers for each kind of hardware.
 constexpr std::uint64_t kFirstCheckTrial = std::uint64_t{1} << 62U, kKindsOfHardware = 3;
 static_assert(is_search_trial(kFirstCheckTrial));
 
-// Each pass adds this to the seeds.
+// Returns the distance between the seeds of two passes. It exceeds the span of the sweep's own seeds, so none repeats.
 std::uint64_t seed_shift_of(const Sweep& sweep) {
   const std::uint64_t repetitions = sweep.sweep_config().repetitions;
   std::uint64_t least = sweep.first_seed(), most = least;

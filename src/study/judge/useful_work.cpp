@@ -16,8 +16,8 @@
 namespace stakemine::study {
 namespace {
 
-// The values of the regions come first. Then come the useful flop and their rate, the other five of RunWork, the number
-// of the first, and a mark. The journals of 0.6.0 have another mark, and no flop.
+// A record ends with these values: the lost shares of regions, the useful flop and their rate, five further members of
+// RunWork, the number of the regions' values, and a marker. The journals of 0.6.0 have another marker, and no flop.
 constexpr double kWorkMark = -0x1.776f726cp+40, kMarkWithoutFlop = -0x1.776f726bp+40;
 constexpr std::size_t kValuesOfWork = 7, kValuesOfFlop = 2;
 
@@ -64,7 +64,7 @@ bool changes_number_of_miners(const std::vector<std::string>& path) {
   return !path.empty() && path[0] == "miners" && (path.size() < 3 || path[2] == "count" || path[2] == "identities");
 }
 
-// More miners then make each shard smaller.
+// Whether more miners make each shard smaller, because the job has a fixed size.
 bool divides_job_among_miners(const experiment::ExperimentConfig& config) {
   const auto* const timing = config.task.options_as<tasks::TimingTask::Options>();
   return timing != nullptr ? timing->scaling == tasks::Scaling::strong : config.task.is<tasks::LearningTask>();
@@ -257,7 +257,7 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
   return measures;
 }
 
-// Nine of ten shards must not fall short by more than a tenth through rounding.
+// The result is rounded, so that nine of ten shards fall short by exactly a tenth, which is still tolerated.
 double shortfall_of(double work, double most) {
   constexpr double kSteps = 1e9;
   return work > 0 ? std::round(kSteps * (1 - work / std::max(work, most))) / kSteps : 1;

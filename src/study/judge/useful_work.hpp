@@ -17,8 +17,9 @@ class Sweep;
 /// A design may do this share less useful work than the one that does most.
 inline constexpr double kToleratedShortfall = 0.1;
 
-/// Asynchronous miners begin together. If they wait for a shared link for over this share of the time, they drift
-/// apart only slowly, and the start can cost each of them a tenth of this many turns.
+/// Asynchronous miners begin together. If they wait for a shared link for over kNotableLinkWait of the time, they drift
+/// apart only slowly. A run then needs kTurnsOnSharedLink updates from each miner, a tenth of which the warm-up may
+/// cost.
 inline constexpr double kNotableLinkWait = 0.05, kTurnsOnSharedLink = 100;
 
 /// What a run has done. A journal keeps it behind the other values of the run.
@@ -40,7 +41,7 @@ struct RunWork {
 /// or an asynchronous run has too few turns of each miner, or is still getting faster on a shared link.
 [[nodiscard]] bool is_decided_by_start(const experiment::RunResult& result);
 
-/// Has nothing about the start and the regions. Before 0.6.0, all accepted shards count as useful.
+/// Leaves `is_decided_by_start` and `lost_in_region` unset. Before 0.6.0, all accepted shards count as useful.
 [[nodiscard]] RunWork work_of(const experiment::Summary& summary);
 
 /// \param figures the paths in summary.json of what the study measures.

@@ -65,8 +65,8 @@ class DesignSource final : public CandidateSource {
     lacks_runs_ = lacks_runs_ || check.long_run->lacks_runs;
   }
 
-  // Some designs would pass by luck although they are no safer than the failed one. The study's own seeds can tell
-  // that, unless a rare fault or a time limit is the cause.
+  // Whether the next design has more slack than the failed one under the study's own seeds. If not, it could pass only
+  // by luck. These seeds say nothing if a rare fault or a time limit has caused the failure.
   [[nodiscard]] bool may_be_safer(const Sample& next) const {
     const Sample fresh = sample_of(goal_, present().design), own = sample_of(goal_, result_.designs[present().index]);
     if (own.runs.front().unobserved_faults || !present().slower.runs.empty()) return true;

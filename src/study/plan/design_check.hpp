@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Brings the best design of a sweep file before the judge, and then the next best ones until one holds.
+/// Lets the judge test the best design of a sweep file, and then the next best ones until one holds.
 #pragma once
 
 #include "study/judge/long_run.hpp"
@@ -27,7 +27,7 @@ struct SearchResult {
   [[nodiscard]] const DesignCheck* check_of(std::optional<std::size_t> index) const;
 };
 
-/// The services of a study. Designs are named by their indices.
+/// The functions by which the test reaches the study. They identify a design by its index.
 struct DesignTools {
   std::function<experiment::ExperimentConfig(std::size_t)> config;
   /// Appends the runs of a design to this one. Returns false if some are missing.
@@ -38,7 +38,7 @@ struct DesignTools {
   SearchRuns* long_runs = nullptr;  ///< makes the longer runs; null: there are none
 };
 
-/// Has a constraint for each requirement, and then the one that the design has a result.
+/// Returns one constraint for each requirement. A last one says whether the design has a result at all.
 [[nodiscard]] Sample sample_of(const Goal& goal, const Design& design);
 
 /// Adds the checks, and makes the design to use the chosen one. \param seeds the first new ones; all earlier ones are

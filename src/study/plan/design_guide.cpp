@@ -15,7 +15,7 @@ namespace {
 constexpr double kNoPromise = -std::numeric_limits<double>::infinity();
 // The figures of a network have kinks, which a smooth model does not expect.
 constexpr double kDoubt = 1.5;
-// Further out, the formulas for the tails are exact enough, and the plain ones underflow.
+// Beyond this distance from the mean, the plain formulas underflow, and those for the tails are exact enough.
 constexpr double kFarTail = -6;
 
 double log_normal_density(double z) {
@@ -74,7 +74,8 @@ SeedCorrection::SeedCorrection(const Goal& goal, std::span<const Design> designs
     for (const auto& [first, mean] : pairs)
       squares += std::pow(scaled(i, mean[i]) - scaled(i, first[i]) - scales_[i].offset, 2);
     scales_[i].deviation = pairs.size() < kFewestPairs ? kUnknownDeviation : std::sqrt(squares / (count - 1));
-    // Designs with all seeds are often alike, and others need not get as much worse with further seeds.
+    // The designs that have all seeds are often similar, so their shift from the first seed may overstate that of
+    // others.
     scales_[i].deviation = std::max(scales_[i].deviation, scales_[i].offset / 2);
   }
 }
@@ -148,7 +149,7 @@ DesignGuide::Target DesignGuide::target_of(const Goal& goal) const {
   return target;
 }
 
-// Each factor only lowers the promise, so the rest is skipped once it is below `to_beat`.
+// The expected gain is a product with probabilities, so it can only fall. The loop ends once it is below `to_beat`.
 double DesignGuide::log_promise(const Target& target, const DesignPoint& point, double to_beat) const {
   if (known_.empty()) return 0;
   const Surrogate::Position position = space_->positions(point);
@@ -159,7 +160,7 @@ double DesignGuide::log_promise(const Target& target, const DesignPoint& point, 
   return promise;
 }
 
-// The next proposals count on the predicted result, so that they differ from this one.
+// The models now treat their prediction as an observation, so that the next proposals lie elsewhere.
 void DesignGuide::assume(const DesignPoint& point) {
   taken_.insert(point);
   if (known_.empty()) return;

@@ -30,7 +30,8 @@ constexpr std::uint64_t kFirstValues = 9;
 constexpr double kPlanTolerance = 0.01;
 // Next to 0, two values never differ by less than 1 %.
 constexpr int kMostBisections = 64;
-// Geometric means stand in for further halvings. Instead of 0, they use this number, which as a time is one tick.
+// After so many halvings, the search takes geometric means. It then replaces an end of 0 by this number, which as a
+// time is one tick of the clock.
 constexpr double kSmallestPlanNumber = 1e-9;
 
 config::AxisConfig axis_of_plan(const PlanConfig& plan) {
@@ -211,8 +212,9 @@ class PlanSearch {
     one.meets = misses_of(one) == 0;
   }
 
-  // The values of the check. The first is the next of the nine values that fails, or else the end of the range. Each
-  // further one is half as far from the answer. For a time limit, they approach the limit with its margin instead.
+  // Returns the values that the judge may test, the safest first and the answer last. The safest is the next initial
+  // value that fails, or else the end of the range. Each further one halves the distance to the answer, or for a time
+  // limit to the answer plus its margin.
   [[nodiscard]] std::vector<config::Value> values_to_check(const PlanAttempt& answer, const StoredRules& rules) const {
     constexpr std::size_t kMostValues = 7, kMostWithSteps = 16;
     constexpr double kLargestStep = 3;
@@ -375,8 +377,8 @@ class PlanSearch {
             conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - conditions_[0].limit)};
   }
 
-  // A figure that falls and rises may meet its limit only beside the closest value, so both gaps there are halved.
-  // This ends when the figure changes less among the neighbours than it would still have to.
+  // A figure that falls and rises again may meet its limit only in a narrow dip. So this halves the gaps on both sides
+  // of the closest value, until the curve there is too flat to reach the limit.
   void search_dip() {
     constexpr int kMostSteps = 6;
     const auto remoteness = std::bind_front(&PlanSearch::remoteness_of, this);

@@ -19,7 +19,7 @@ class ValueSource final : public CandidateSource {
       : rules_(rules), tools_(std::move(tools)), result_(&result) {}
 
   bool run(const PlanConfig& plan) && {
-    // A miss tells the size of a rare loss only at a value that is about as safe.
+    // A bad run shows the cost of a rare loss only if its value is about as safe as the answer.
     const double edge = result_->fails.value_or(answer()).number;
     for (const PlanAttempt& one : result_->attempts) {
       const bool is_near = plan.goal == PlanGoal::least ? one.number >= edge : one.number <= edge;
@@ -85,7 +85,8 @@ class ValueSource final : public CandidateSource {
     return true;
   }
 
-  // A step may have jumped over the safe values, as from a deadline that waits too long to one that loses the work.
+  // Adds a value between two rejected ones, because a step may have jumped over all safe values. For example, one
+  // deadline may wait too long, and the next one may lose the work.
   bool step_back() {
     constexpr int kMostStepsBack = 3;
     if (++steps_back_ > kMostStepsBack) return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Brings the answer of a plan of one field before the judge, and then ever safer values until one holds.
+/// Lets the judge test the answer of a plan of one field, and then ever safer values until one holds.
 #pragma once
 
 #include "study/judge/long_run.hpp"
@@ -7,7 +7,7 @@
 
 namespace stakemine::study {
 
-/// The services of the search.
+/// The functions by which the test reaches the search.
 struct CheckTools {
   /// Absent if a run is missing.
   std::function<std::optional<PlanAttempt>(const config::Value&, SeedRange, Hardware)> measure;
@@ -20,7 +20,7 @@ struct CheckTools {
   std::function<std::shared_ptr<const LongRun>(const config::Value&, SeedRange)> repeat;
 };
 
-/// Has a constraint for each condition, and then one for the implied conditions.
+/// Returns one constraint for each condition. A last one stands for all implied conditions.
 [[nodiscard]] Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt);
 
 /// The nearest number with so many significant digits.

@@ -21,7 +21,7 @@ constexpr double kLeastPromise = 1e-3;
 // Ends a search that was interrupted, or that has reached the end of its journal.
 struct RunsAreMissing : std::exception {};
 
-// The number of designs after which the first step ends: a sixth of a grid with five values for each range.
+// The exploration ends after so many designs: a sixth of a grid that has five values for each range.
 std::size_t most_explored(const DesignSpace& space) {
   constexpr double kValuesOfRange = 5, kShare = 1.0 / 6, kFewest = 64, kMost = 200;
   double cells = 1;
@@ -114,8 +114,9 @@ class SizingSearch {
     return points_.size() > before;
   }
 
-  // All designs are compared with the one that does most work, so it needs all seeds. The first seed chooses it. If it
-  // does less under the others, a few of its rivals get them too.
+  // The useful work of each design is compared with that of the design that does most, so this reference needs all
+  // seeds. It is chosen by the first seed. If it does less under the other seeds, a few of its rivals get all seeds
+  // too.
   void measure_most_work(const WorkMeasure& measure) {
     constexpr double kLeastLead = 1.01;
     const auto first_work = [&](const Design& design) {
@@ -144,7 +145,7 @@ class SizingSearch {
     }
   }
 
-  // The measure of work stays once a design is chosen.
+  // The reference for useful work must not change once a design has been chosen.
   void complete(const Goal& goal) {
     complete_likely_designs(goal);
     if (result_.chosen) return;
@@ -251,7 +252,7 @@ class SizingSearch {
         if (space_.axes()[axis].is_range()) slide(goal, axis, direction);
   }
 
-  // A move along one range can make slack on another. Further passes would only creep along a limit.
+  // A move along one range can create slack for another. Further passes would only make tiny steps along a limit.
   void polish(const Goal& goal) {
     constexpr int kMostPasses = 2;
     for (int pass = 0; pass < kMostPasses; ++pass) slide_along_ranges(goal);
@@ -322,7 +323,8 @@ class SizingSearch {
     complete(goal_);
   }
 
-  // Searches with limits that leave slack for the difference that a failed check has shown, and for so many errors.
+  // Searches again with stricter limits. Each limit moves by the difference between the study's seeds and the new ones,
+  // plus `errors` standard errors.
   std::optional<std::size_t> with_more_slack(Goal& stricter, const DesignCheck& failed, double errors) {
     const std::optional<Criteria> fresh = criteria_of(goal_, failed.design);
     const std::optional<Criteria> searched = criteria_of(goal_, result_.designs[failed.index]);

@@ -33,7 +33,7 @@ experiment::ExperimentConfig Sweep::config_with(const std::vector<config::Overri
   config::Value document = base_;
   for (const config::Override& change : of_axes) config::apply_override(document, change);
   const std::string folder = std::filesystem::path{config_.base.path}.parent_path();
-  // Only a reader that sees the changes resizes the counts of places.
+  // The changes go through the config's reader, because only it adapts the counts of places to a new number of miners.
   const config::Value* const network = document.find("network");
   const bool has_places =
       network != nullptr && (network->find("regions") != nullptr || network->find("nodes") != nullptr);

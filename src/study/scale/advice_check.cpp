@@ -22,14 +22,14 @@ std::optional<BeforeAndAfter> paired_mean(std::span<const ProbePair> pairs,
   return mean;
 }
 
-// Geometric means have the factor as their quotient.
+// The quotient of the two geometric means equals the mean factor, so the printed numbers agree.
 std::optional<BeforeAndAfter> geometric_mean(std::span<const ProbePair> pairs, std::optional<double> Probe::*figure) {
   const auto mean = paired_mean(pairs, [&](const Probe& one) { return std::log((one.*figure).value_or(NAN)); });
   if (std::isnan(mean->before + mean->after)) return std::nullopt;
   return BeforeAndAfter{std::exp(mean->before), std::exp(mean->after)};
 }
 
-// All key figures but the quality are better if they are less.
+// Lists the key figures that the change makes worse. For all but the model's quality, lower is better.
 std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
   constexpr double kClearlyMore = 1.05, kLeastRise = 0.01;
   const std::string quality{experiment::path_of(pairs.front().first.measure)};
@@ -51,8 +51,8 @@ std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
 
 }  // namespace
 
-// The times tell the gain if the work stays. The speed-up tells it only if its unit, the median speed, and the share of
-// committed rounds stay.
+// If both runs do the same work, the gain is the ratio of their times. Otherwise it is the ratio of their speed-ups,
+// provided that the median speed and the share of committed rounds are equal, or else that of their useful rates.
 ComparedFigure compare(const Probe& before, const Probe& after) {
   // Faults and quorums hit other updates if the timing changes, so the work of two runs differs by chance.
   constexpr double kSameWork = 0.05, kStalledRate = 1e-12;
@@ -85,7 +85,7 @@ std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs) {
   return factors.size() == 1 ? SpeedFactor{factors.front()} : mean_of_factors(std::move(factors));
 }
 
-// The time to a target already tells what less work costs in the mean.
+// With a target, less work in a round is acceptable, because the time to the target includes its effect.
 bool loses_work(std::span<const ProbePair> pairs) {
   const double useful = paired_mean(pairs, &Probe::useful_share)->after;
   const BeforeAndAfter work = *paired_mean(pairs, &Probe::work);

@@ -32,7 +32,7 @@ struct ComparedFigure {
 /// The aim with the best evidence, and the constraint that the change achieves it.
 [[nodiscard]] std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs);
 
-/// Has only the factor and the means, also those of `check`. \param pairs at least one.
+/// Returns a remedy in which only the factor and the means are set, also those of `check`. \param pairs at least one.
 [[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);
 
 }  // namespace stakemine::study

@@ -31,7 +31,7 @@ struct ImbalanceLimits {
 /// Work by speed, D'Hondt's rule, and the same job in finer shards.
 [[nodiscard]] std::vector<DesignOption> balance_designs(const experiment::ExperimentConfig& config, const Probe& base);
 
-/// The queue "guided", as a remedy of the part that costs more.
+/// Returns the queue "guided". It counts as a remedy of mismatch or of rounding, whichever costs more time.
 [[nodiscard]] DesignOption guided_design(const experiment::ExperimentConfig& config, ChangeJudge& judge);
 /// The recommended queue, with backups. Empty if the config has both, or if the miners hold the data.
 [[nodiscard]] Candidates guided_with_backups(const experiment::ExperimentConfig& config);

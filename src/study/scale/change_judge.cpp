@@ -13,15 +13,15 @@
 namespace stakemine::study {
 namespace {
 
-// A few rounds may be too few to learn anything. That is no reason against a change which does not cause it.
+// A change is not blamed for a model that learns nothing, if the unchanged network learns nothing either.
 bool has_not_failed(const Probe& before, const Probe& after) {
   using experiment::Outcome;
   if (after.outcome == Outcome::not_learned) return before.outcome != Outcome::learned;
   return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
 }
 
-// The number of rounds in which the search screens its changes. A model travels whole in the first round, whatever
-// the compression, so it needs several. A search with cheap runs takes only seconds, and leaves out no round.
+// The number of rounds in which the search screens its changes. A task with a model needs several, because the first
+// round sends the model uncompressed. Cheap runs are not shortened at all.
 std::uint64_t screening_rounds(const experiment::ExperimentConfig& config) try {
   constexpr double kCheapRunS = 0.04, kScreenedRunS = 0.005, kFewestWithModel = 5;
   const double whole_s = estimate(config).seconds;
@@ -196,7 +196,8 @@ std::optional<Candidate> ChangeJudge::lengthened(Candidate time_limit) {
   return time_limit;
 }
 
-// Claims that the change achieves an aim, does no harm, and keeps its work on other hardware.
+// Presents a change to the judge with three constraints: it achieves an aim, does no harm, and keeps its useful work on
+// slower hardware. The safer candidates have longer time limits.
 class ChangeJudge::ChangeSource final : public CandidateSource {
  public:
   ChangeSource(ChangeJudge& judge, Candidates& change, const JudgeRules& rules)
@@ -217,7 +218,7 @@ class ChangeJudge::ChangeSource final : public CandidateSource {
     // A time limit or a quorum may cut off much work only under a rare seed.
     const auto added_loss = [](const ProbePair& pair) { return pair.second.lost_share - pair.first.lost_share; };
     const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
-    // A tuned limit has no slack to spare, so a smaller loss is enough to lengthen it once.
+    // A time limit that was tuned to the study's seeds has no slack, so even a small loss lengthens it once.
     is_tight_ = loses_work(tested) || (rules_.tests_margin && steps_ == 0 && added_loss(most) > kNotableLoss);
     const bool does_harm = changes_design(change_) ? is_tight_ || learns_less(tested) : gives_up_sooner(tested);
     const double slack = kept_share(tested, made) - (1 - kLossOnSlowerHardware);

@@ -40,15 +40,16 @@ class ChangeJudge {
   [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
   /// The share of the shards that the changed network loses under the first seed.
   [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
-  /// The share of them that is useful.
+  /// The share of its shards that become useful work under the first seed.
   [[nodiscard]] double useful_share(const Candidates& change) { return run(change, 0).value_or(base_).useful_share; }
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
   /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
   /// one loses everything; absent if it does not matter.
   [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
-  /// Brings a change that has an aim before the judge, and lengthens its time limits if they are too tight. Returns its
-  /// figures; absent if it does not hold. \param config of the unchanged network.
+  /// Tests a change on new seeds and in longer runs, and lengthens its time limits if they are too tight. Returns its
+  /// figures, or nothing if the new seeds reject it. \param change must have an aim(). \param config of the unchanged
+  /// network.
   [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change, const experiment::ExperimentConfig& config);
 
  private:

@@ -26,8 +26,8 @@ Candidates with_addition(Candidates change, const Candidates& addition) {
   return change;
 }
 
-// A number of a tree's shape with the round value near nodes^(twelfths / 12). With √nodes, no parent of two levels has
-// many children.
+// Sets the number of aggregators or the fan-in to a round value near nodes^(twelfths / 12). For a tree of two levels,
+// the square root gives every parent equally many children.
 Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
   const double value = std::pow(static_cast<double>(nodes), twelfths / 12.0);
   number.target = std::max(number.field->range.minimum, std::round(round_number(step_at_most(1.1 * value))));
@@ -335,7 +335,8 @@ class DesignSearch {
     return option.relieves.empty() || judge_.is_stalled() || judge_.gain(option.relieves) >= kLeastGain;
   }
 
-  // A sample without any gain may only have gone too far.
+  // Whether the sampled variant shows that an option is useless. A gain of 0 means that the variant is illegal or
+  // harmful, and then a milder one may still help.
   bool fails_in_sample(const DesignOption& option, const Candidates& change, double gain) {
     const double sampled = option.sample ? gain_of(with_addition(change, option.variants[*option.sample])) : 0;
     return sampled > 0 && sampled < kLeastGain * gain;
@@ -366,7 +367,8 @@ class DesignSearch {
     return mildest == gains.end() ? nullptr : &option.variants[static_cast<std::size_t>(mildest - gains.begin())];
   }
 
-  // Smaller messages can gain more than the end of any one link's limit, since they relieve all links.
+  // Whether the change counts as a limit of its own. Compression, for example, relieves all links at once, so it can
+  // gain more than unlimited bandwidth on any one of them.
   bool is_own_limit(const Candidates& change, const Candidates& relieved) {
     if (relieved.empty()) return true;
     return change.front().limit() != relieved.front().limit() && !judge_.is_stalled() &&
@@ -380,7 +382,7 @@ class DesignSearch {
       const Candidates& complete = is_own_limit(*chosen, option.relieves) ? *chosen : option.relieves;
       alone = Change{complete, *chosen, judge_.gain(*chosen), AdviceKind::design, complete.front().limit()};
     }
-    // Beside other changes, only one of many variants is worth a run.
+    // To save runs, only one of many variants is later combined with other changes.
     if (option.variants.size() > kFewVariants) {
       Candidates kept = alone ? alone->moderate : option.variants[option.sample.value_or(kFewVariants)];
       option = {.variants = {std::move(kept)}};

@@ -20,7 +20,7 @@ Candidates dispatch_setting(const char* key, double number) {
   return {Candidate{.path = {"protocol", "dispatch", key}, .field = &kSetting, .target = number}};
 }
 
-// They replace the queue "guided", if the config has it.
+// Returns the change to chunks of a fixed size. It also replaces the queue "guided", if the config has it.
 Candidates fixed_chunks(const experiment::ExperimentConfig& config, double chunk) {
   Candidates change = dispatch_setting("chunk", chunk);
   if (!protocol::queue_of(config.protocol).sizes_chunks) return change;
@@ -48,7 +48,7 @@ DesignOption probing() {
   return {.variants = {change}, .relieves = change};
 }
 
-// Without it, all cores of a miner wait for the slowest shard of their chunk.
+// Without `per_core`, all cores of a miner wait for the slowest shard of their chunk.
 DesignOption fetching_by_core() {
   static const config::FieldOptions kPerCore{.relief =
                                                  config::becomes("true", "the wait for each chunk's slowest shard")};

@@ -21,7 +21,7 @@ namespace stakemine::study {
 /// Whether a run under the queue "guided" is cheap enough to simulate.
 [[nodiscard]] bool affords_guided(const experiment::ExperimentConfig& config, const Probe& base, double most_chunks);
 
-/// The candidates of the limit whose end gains most; empty if the network has none of them.
+/// Returns the candidates of the limit whose removal gains most; empty if the network has none of these limits.
 [[nodiscard]] Candidates strongest_of(std::initializer_list<std::string_view> limits, const Candidates& reliefs,
                                       ChangeJudge& judge);
 

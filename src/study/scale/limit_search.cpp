@@ -31,7 +31,7 @@ namespace {
 // A run with `dispatch` may have so many chunks at the main size, and at each other one.
 constexpr double kChunksOfMainSize = 5e6, kChunksOfOtherSizes = 2e5;
 
-// Such a change is worth more than its speed, because it completes the job.
+// Whether the change retries lost work. That is useful even without a gain in speed, because it completes the job.
 bool repeats_lost_work(const Change& change) {
   return std::ranges::any_of(change.moderate, [](const Candidate& one) { return one.path.back() == "reassign"; });
 }
@@ -56,7 +56,8 @@ bool adds_nothing_to(const Change& change, const Change& earlier) {
          });
 }
 
-// Without this field, they would get a default that may be faster than any link of the network.
+// Such a field must stay in the advice. Without it, new aggregators get a default link that may be faster than any
+// other.
 bool is_link_of_new_aggregators(const Candidate& field) {
   return field.kind() == config::Relief::Kind::balances && field.field->dimension == config::Dimension::bandwidth;
 }
@@ -68,7 +69,7 @@ void name_links(const Change& change, const experiment::ExperimentConfig& config
   if (std::erase(limits, of_nodes) == 0) return;
   std::map<Limit, Candidates> kinds;
   for (const Candidate& field : of_limit(change.complete, of_nodes)) kinds[limit_of_link(field)].push_back(field);
-  // Links that gain nothing alone count only if all hide each other.
+  // A kind of link that gains nothing alone is named only if no kind does, which means that they all limit together.
   const auto is_idle = [&](const auto& kind) { return judge.gain(kind.second) < kLeastGain; };
   if (kinds.size() > 1 && !std::ranges::all_of(kinds, is_idle)) std::erase_if(kinds, is_idle);
   for (const auto& kind : kinds)
@@ -133,7 +134,8 @@ class SizeSearch {
   SizeSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge)
       : config_(config), judge_(judge), reliefs_(config, judge) {}
 
-  // Returns the advice, the first one first. Another size needs no later kind once an earlier one gains clearly.
+  // Returns the advice, beginning with the recommended change. A size that gets only one change skips the costlier
+  // kinds of advice as soon as a cheaper kind gains clearly.
   std::vector<Change> run(SizeRole role, SizeLimits& found) {
     const bool is_main = role != SizeRole::other;
     if (role == SizeRole::largest) found.gains = reliefs_.measure_limits();
@@ -153,7 +155,8 @@ class SizeSearch {
     });
   }
 
-  // Halving can leave a field without an effect, and moderate values can take the effect of another away.
+  // Removes the fields that contribute nothing to the gain. The search for few fields may have left some, and others
+  // lose their effect when the values become moderate.
   void drop_idle_fields(Change& change) {
     constexpr std::size_t kMostFields = 6;
     constexpr double kKept = 0.99;
@@ -209,7 +212,7 @@ class SizeSearch {
   std::vector<Change> advice_;
 };
 
-// Measures the best few of the screened changes in whole runs. Absent if the first one does not keep its promise.
+// Measures the best few of the screened changes in whole runs. Absent if the first one gains much less there.
 std::optional<std::vector<Change>> in_whole_runs(ChangeJudge& judge, std::vector<Change> screened, SizeRole role) {
   constexpr std::size_t kMostKept = 3;
   constexpr double kKeptOfPromise = 0.8;
@@ -322,7 +325,8 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
   if (work > 0) size.advised_speed_up = work / time_s;
 }
 
-// Fewer miners need longer for the same job. Called from the largest size down, it names the first that loses work.
+// Adds a caution to advice whose time limit is too short for this smaller size. It is called from the largest size
+// downwards, so the caution names the largest size that loses work.
 void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const Probe& base, Probes& probes) {
   constexpr const char* kLoses = "Over a tenth of the work is lost with ";
   const auto cuts_off = [](const config::Override& one) {

@@ -211,8 +211,8 @@ experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t
   return sized;
 }
 
-// The trials of the study itself are runs of the search too: the unchanged networks, and most of the released limits.
-// That does not hold with a target accuracy, at which only the runs of the search stop.
+// The search reuses the study's own trials: the unchanged networks, and most of those without a limit. With a target
+// accuracy it cannot, because only its own runs stop at the target.
 Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator)
     : study_(study),
       simulator_(simulator),

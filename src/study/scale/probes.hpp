@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The runs of the search for limits.
+/// Runs the networks that `scale` compares in its search for limits. Such a run is called a *probe*.
 #pragma once
 
 #include "stakemine/study/limit_search.hpp"
@@ -56,9 +56,9 @@ struct Probe {
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
 void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
                          std::vector<std::optional<double>>& values);
-/// Whether a record has them.
+/// Whether a record has the values of append_probe_values().
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);
-/// Absent if it has none, or has failed.
+/// Reads the figures of a probe. Absent if the record lacks them, or its run has failed.
 [[nodiscard]] std::optional<Probe> probe_of(const TrialRecord& record);
 
 /// The figure of a trial that has this name in scale.csv, wherever the record keeps it. Absent if it has none.

@@ -11,7 +11,8 @@
 namespace stakemine::study {
 namespace {
 
-// These are shares of another gain.
+// A change must keep these shares of its gain when it loses fields or gets moderate values. A further limit is advised
+// if it has the last share of the best gain.
 constexpr double kKeptByFewerFields = 0.9, kKeptByModerateValues = 0.95, kSecondaryGain = 0.25;
 
 // Finds few of the parts that together still reach a gain, by halving (QuickXplain; Junker 2004). One part among n
@@ -182,7 +183,8 @@ Change ReliefSearch::smallest(const Candidates& all, double most_factor) {
   Change change;
   change.complete = Narrowing{judge_, fields, wanted(all, kKeptByFewerFields)}.run();
   change.moderate = within_factor(change.complete, most_factor);
-  // A field that takes all the time must change by the gain, and one that takes a part of it by much more.
+  // A field that causes all of the time must change by the factor of the gain. One that causes only a part must change
+  // by much more, so ever larger factors are tried.
   const double least_factor = judge_.is_stalled() ? 4 : std::max(1.0, judge_.gain(change.moderate));
   const double wanted_gain = wanted(change.moderate, kKeptByModerateValues);
   for (const double more : {1, 4, 20, 100, 1000}) {

@@ -17,7 +17,7 @@ inline constexpr double kClearGain = 2;
 /// Changes gain alike if the weaker one has this share of the gain of the other.
 inline constexpr double kAlikeGain = 0.75;
 
-/// The gain of a change is measured from 1, which is none.
+/// Returns a share of a gain. A gain of 1 is no gain, so half of a gain of 3 is 2.
 [[nodiscard]] inline double part_of_gain(double gain, double share) {
   return 1 + share * (gain - 1);
 }
