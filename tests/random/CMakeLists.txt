@@ -29,3 +29,9 @@ set_tests_properties(RandomRuns.ForHundredsOfConfigs RandomRuns.ForHalfAnHour PR
 stakemine_test(NAME random_answers_test
   SOURCES random_answers_test.cpp random_leaks_test.cpp summary_laws.cpp
   LIBRARIES random_configs stakemine::config stakemine::statistics)
+
+# The recommended protocol finishes its work, and its checks are fair.
+set(random_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
+add_test(NAME RandomLaws.OfLiveness COMMAND ${random_python}/liveness_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME RandomLaws.OfFairChecks COMMAND ${random_python}/fair_checks_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(RandomLaws.OfLiveness RandomLaws.OfFairChecks PROPERTIES LABELS random TIMEOUT 1800)

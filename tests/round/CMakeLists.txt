@@ -77,6 +77,11 @@ set_tests_properties(Round.GuidedChunksFollowTheModel PROPERTIES LABELS random T
 add_test(NAME Round.UnequalMinersGetPieces COMMAND ${round_python}/unequal_miners_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.UnequalMinersGetPieces PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.DeadlinesSpareHealthyMiners COMMAND ${round_python}/deadlines_test.py $<TARGET_FILE:stakemine>)
+add_test(NAME Round.LargeModelsAreShardedAndSummed COMMAND ${round_python}/large_models_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.DeadlinesSpareHealthyMiners Round.LargeModelsAreShardedAndSummed
+  PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RetriesFindAnotherMiner COMMAND ${round_python}/retries_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RetriesFindAnotherMiner PROPERTIES LABELS random TIMEOUT 600)
 

@@ -21,8 +21,11 @@ const std::vector<std::vector<Changes>>& example_pairs() {
   static const auto pairs = [] {
     std::set<Changes> examples;
     // draw_variants() adds the quorum of stake to all kinds of quorum, and pieces to all extra work.
+    // draw_large_model() adds sums to all that allows them.
+    const std::set<std::string> added_later{"a quorum of stake", "pieces", "accumulate", "accumulate in a tree",
+                                            "compression with verification"};
     for (const auto& example : small::feature_examples())
-      if (example.first != "a quorum of stake" && example.first != "pieces") examples.insert(example.second);
+      if (!added_later.contains(example.first)) examples.insert(example.second);
     std::vector<std::vector<Changes>> all;
     for (auto first = examples.begin(); first != examples.end(); ++first)
       for (auto second = std::next(first); second != examples.end(); ++second) all.push_back({*first, *second});
@@ -53,6 +56,7 @@ class CaseDrawer {
     draw_faults();
     draw_coordinator();
     draw_variants();
+    draw_large_model();
     return case_;
   }
 
@@ -189,6 +193,16 @@ class CaseDrawer {
       add(0.6, {R"(/task/shard_work=)" + one_of({"50", R"({"type": "lognormal", "median": 40, "sigma": 0.8})"}),
                 "/task/shard_size=6", "/task/shards=" + whole(100, 400),
                 R"(/miners/0/stake={"type": "lognormal", "median": 1, "sigma": 1.2})"});
+  }
+
+  void draw_large_model() {
+    if (sets(R"(/task={"type": "synthetic")"))
+      add(0.2, {R"(/task={"type": "timing", "parameters": 200, "step_work": 20000, "shard_size": 6})",
+                "/task/shards=" + whole(20, 200)});
+    if (sets("/protocol/dispatch") && sets("/protocol/deadline"))
+      add(0.4, {"/protocol/dispatch/heartbeat=true", "/protocol/deadline=" + whole(2, 5)});
+    add(0.3, {"/protocol/accumulate=true"});
+    if (sets("/protocol/accumulate")) add_new(0.3, {"/exchange/type=all_reduce"});
   }
 
   KeyedRandom random_;

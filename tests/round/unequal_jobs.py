@@ -83,3 +83,28 @@ def wrong_share_by_stake(stakes, cheats):
     """The chance that two of three independent draws by stake are cheats."""
     share = sum(stakes[miner] for miner in cheats) / sum(stakes)
     return 3 * share**2 - 2 * share**3
+
+
+class Training(NamedTuple):
+    model_bytes: float
+    hub_bps: float
+    design: Design
+    exchange: str = "hub"
+
+
+SUMS = {"accumulate": True}
+TRAININGS = {
+    "200 MB, exact speeds": Training(2e8, 1e11, Design({})),
+    "200 MB, majority, accumulate": Training(2e8, 1e11, Design(MAJORITY | SUMS, lambda miner: miner % 10 == 2, behavior="sign_flip")),
+    "2 GB, guided, accumulate, ring": Training(2e9, 1e10, Design(GUIDED | SUMS, sigma=0.5), "all_reduce"),
+}
+
+
+def training_job(stakes, training, shards=20_000, seed=1):
+    """Returns two rounds of training a model, whose computing ideally takes 2 * IDEAL_S."""
+    return job(stakes, training.design, shards, seed) | {
+        "rounds": 2,
+        "task": {"type": "timing", "parameters": int(training.model_bytes / 2), "number_size": 2, "step_work": 2e9 * shards, "shards": shards},
+        "network": {"hub": {"bandwidth": training.hub_bps}, "link": {"bandwidth": 1e9, "latency": "20 ms"}},
+        "exchange": training.exchange,
+    }

@@ -165,6 +165,44 @@ class Checks(unittest.TestCase):
         self.assertEqual(len(set(run([WHALE, {"count": 5}], rules).column("miners", "reputation"))), 1)
 
 
+class FairChecks(unittest.TestCase):
+    def test_votes_that_suspects_win_cost_honest_miners_nothing(self):
+        miners = [{"count": 6, "stake": 100}, {"count": 2, "stake": 100, "behavior": "sign_flip"}]
+        for jail_rounds in (0, 1):
+            result = run(miners, NO_BACKUPS | MAJORITY, incentives={"slashing": {"wrong_result": 0.1, "jail_rounds": jail_rounds}})
+            self.assertGreater(result.summary["verification"]["right_rejected"], 0)
+            self.assertEqual(result.column("miners", "stake_at_end"), [100] * 6 + [90] * 2)
+
+    def test_a_slash_is_weighed_by_the_outvoted_share(self):
+        # With half of the miners in each camp, most miners win more votes than they lose.
+        miners = [{"count": 4, "stake": 100}, {"count": 4, "stake": 100, "behavior": "sign_flip"}]
+        result = run(miners, NO_BACKUPS | MAJORITY, 4000, incentives={"slashing": {"wrong_result": 0.1}})
+        shards = Counter()
+        for row in result.tables["history"]:
+            shards[int(row["miner"]), row["outcome"]] += int(row["shards"])
+        for miner, stake in enumerate(result.column("miners", "stake_at_end")):
+            self.assertAlmostEqual(stake, 100 - 10 * shards[miner, "rejected"] / (shards[miner, "rejected"] + shards[miner, "counted"]), places=5)
+        jailing = run(miners, NO_BACKUPS | MAJORITY, 4000, incentives={"slashing": {"wrong_result": 0.1, "jail_rounds": 1}})
+        self.assertEqual(set(jailing.column("miners", "stake_at_end")), {90, 100})
+
+    def test_noise_and_infinities_outvote_nobody(self):
+        learning = {"type": "learning", "data": "make_classification", "placement": {"type": "coordinator", "shards": 20}}
+        for behavior in ("gaussian_noise", "infinite"):
+            for fields in ({}, {"task": learning}):
+                summary = run([{"count": 6}, {"count": 4, "behavior": behavior}], {"verification": "majority"}, rounds=5, **fields).summary
+                self.assertEqual((summary["verification"]["right_rejected"], summary["verification"]["accepted_wrong"]), (0, 0))
+                self.assertGreater(summary["lost_share"], 0)
+
+    def test_reputation_shuts_out_no_honest_miner(self):
+        rules = NO_BACKUPS | PIECES | {"verification": {"type": "audit", "probability": 0.2}, "reputation": {}}
+        self.assertEqual(min(run([{"count": 20}], rules, 80, rounds=60).column("rounds", "participants")), 20)
+
+    def test_a_new_identity_steals_nothing_before_it_has_passed_a_check(self):
+        rules = {"dispatch": {"chunk": 10}, "verification": {"type": "audit", "probability": 1}, "reputation": {}}
+        result = run([{"count": 9}, {"behavior": "free_rider", "whitewash": True}], rules, rounds=2)
+        self.assertLessEqual(sum(int(row["shards"]) for row in result.tables["history"] if (row["round"], row["miner"]) == ("2", "9")), 100)
+
+
 class Speeds(unittest.TestCase):
     def test_a_cheat_that_was_caught_gains_no_work(self):
         for more in ({}, {"reputation": {}}, {"dispatch": {"chunk": 1000, "steal": False}}):
