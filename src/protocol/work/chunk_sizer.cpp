@@ -4,6 +4,8 @@
 #include "protocol/work/shard_lengths.hpp"
 
 #include <algorithm>
+#include <cmath>
+#include <limits>
 #include <utility>
 
 #include <fmt/core.h>
@@ -34,24 +36,49 @@ std::uint64_t ChunkSizer::largest_chunk() const {
   return (fit_into_deadline(parts_.extra_work.largest_piece_among(workers_.miners())) + cores - 1) / cores * cores;
 }
 
-// A copy cannot be halved, so without heartbeats its original must fit into the smallest checker's deadline. At the
+// A copy cannot be halved, so without heartbeats its original should fit into the smallest checker's deadline. At the
 // mean speed per stake, that checker needs the ideal round divided by `factor` for the largest piece.
 std::uint64_t ChunkSizer::fit_into_deadline(std::uint64_t piece) const {
   constexpr double kUsedShare = 0.8;
   const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
   const std::uint64_t shards = parts_.workload.shards();
   if (piece >= shards || !deadline_s || rules_.heartbeat) return piece;
-  double shards_per_s = 0;
-  for (WorkerIndex index = 0; index < workers_.size(); ++index) {
-    const MinerIndex miner = workers_[index].miner;
-    const Computing shard{.miner = miner, .flops = flops_at_mean_length(parts_.workload, miner, {0, 1}), .shards = 1};
-    if (shard.flops == 0) return piece;
-    shards_per_s += static_cast<double>(cores_of(index)) / parts_.population.usual_compute_s(shard);
-  }
-  const double piece_s =
-      static_cast<double>(shards) / shards_per_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
-  const double part = std::min(1.0, kUsedShare * *deadline_s / piece_s);
-  return static_cast<std::uint64_t>(std::max(1.0, part * static_cast<double>(piece)));
+  double all_per_s = 0;
+  for (WorkerIndex index = 0; index < workers_.size(); ++index) all_per_s += shards_per_s(index);
+  if (std::isinf(all_per_s)) return piece;
+  const double piece_s = static_cast<double>(shards) / all_per_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
+  const double time_s = kUsedShare * *deadline_s, most = static_cast<double>(piece);
+  return static_cast<std::uint64_t>(std::min(most, std::max({1.0, most * time_s / piece_s, least_piece(time_s)})));
+}
+
+// With smaller pieces, the largest miner would spend most of its time on messages. Doing without the slowest checkers
+// is then the smaller loss, provided that half of the other stake can still check a piece within this time.
+double ChunkSizer::least_piece(double time_s) const {
+  const auto stake_of = [this](WorkerIndex index) { return parts_.payroll.effective_stakes()[workers_[index].miner]; };
+  WorkerIndex largest = 0;
+  for (WorkerIndex index = 0; index < workers_.size(); ++index)
+    if (stake_of(index) > stake_of(largest)) largest = index;
+  std::vector<std::pair<double, double>> others;  // the shards that a miner can check in time, and its stake
+  for (WorkerIndex index = 0; index < workers_.miners().size(); ++index)
+    if (index != largest)
+      others.emplace_back((time_s - messages_s(index)) * shards_per_s(index), static_cast<double>(stake_of(index)));
+  if (others.empty()) return 0;
+  return std::min(messages_s(largest) * shards_per_s(largest), median_by_weight(std::move(others)));
+}
+
+double ChunkSizer::shards_per_s(WorkerIndex index) const {
+  const MinerIndex miner = workers_[index].miner;
+  const Computing shard{.miner = miner, .flops = flops_at_mean_length(parts_.workload, miner, {0, 1}), .shards = 1};
+  if (shard.flops == 0) return std::numeric_limits<double>::infinity();
+  return static_cast<double>(cores_of(index)) / parts_.population.usual_compute_s(shard);
+}
+
+double ChunkSizer::messages_s(WorkerIndex index) const {
+  const MinerIndex miner = workers_[index].miner;
+  const std::uint64_t bytes =
+      parts_.exchange.held() != nullptr ? kReceiptBytes : parts_.workload.update_message_bytes();
+  return 2 * parts_.population.latency_s[miner] +
+         parts_.population.transmission_s(miner, {0, static_cast<double>(bytes)});
 }
 
 std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now) {

@@ -40,7 +40,10 @@ void Dispatcher::begin(Post& post, VirtualTime now) {
   if (parts_.leadership)
     post.remind({.key = DispatchTimer{DispatchTimer::Event::leader_given_up}.key(),
                  .due = std::max(parts_.leadership->given_up_at(), now)});
-  for (WorkerIndex index = 0; index < workers_.size(); ++index) update_usable(index);
+  for (WorkerIndex index = 0; index < workers_.size(); ++index) {
+    update_usable(index);
+    await_absent_checker(index);
+  }
   send_first_chunks();
   for (WorkerIndex index = 0; index < workers_.size(); ++index) workers_.mark_idle(index);
   wake_idle_workers();
@@ -258,11 +261,15 @@ void Dispatcher::on_deadline(WorkerIndex index) {
   if (renews_deadline(oldest)) return detector_.restart_deadline(index, now_);
   detector_.miss_deadline(index, in_flight_.sent(oldest), now_);
   update_usable(index);
+  // Heartbeats tell a checker that was cut off from one that is too slow. Only the first may get the same copies again.
+  const bool was_cut_off = in_flight_.has_checks() && parts_.setup.protocol.has_heartbeats() &&
+                           !in_flight_.lags(oldest, now_) && !in_flight_.is_too_slow(oldest);
   // If the chunk was too large, neither its miner nor its shards are to blame.
   const bool has_halved = cancel_and_halve(oldest);
   if (!has_halved) detector_.count_miss(index);
   lose_chunks(in_flight_.open_slots(index, kNever), has_halved ? spared : used);
   queue_->on_unavailable(workers_[index].place);
+  if (was_cut_off) queue_->on_restart(workers_[index].place);
   wake_idle_workers();
   if (detector_.deserves_probe(index) && (has_halved || !in_flight_.is_too_slow(oldest)) && !queue_->is_settled())
     send_probe(index);
@@ -280,15 +287,22 @@ void Dispatcher::on_absence(WorkerIndex index) {
   const std::vector<std::uint32_t> lost = in_flight_.open_slots(index, reachable);
   if (!lost.empty()) {
     // A round has only so many halvings and results, so it ends although these failures use no retry.
-    const bool is_spared =
-        cancel_and_halve(lost.front()) || (parts_.chunk_sizes() != nullptr && in_flight_.was_overtaken(lost.front()));
+    const bool has_halved = !in_flight_.is_mostly_result(lost.front()) && cancel_and_halve(lost.front());
+    const bool is_spared = has_halved || (parts_.chunk_sizes() != nullptr && in_flight_.was_overtaken(lost.front()));
     lose_chunks(lost, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
   }
   queue_->on_restart(worker.place);
   if (worker.open > 0) detector_.watch(index, reachable, now_);
   cancel_probe(index);
   const bool has_failed = !lost.empty() || detector_.is_overdue(index);
+  await_absent_checker(index);
   has_failed && !detector_.is_away(index) ? resume(index) : wake_idle_workers();
+}
+
+// Other work is offered to idle miners, which reveals that they are back. Copies are dealt only to those that are known
+// to be present, so a checker must announce its return.
+void Dispatcher::await_absent_checker(WorkerIndex index) {
+  if (in_flight_.has_checks() && parts_.presence.has_left(workers_[index].miner, now_)) await_return(index);
 }
 
 bool Dispatcher::cancel_and_halve(std::uint32_t slot) {

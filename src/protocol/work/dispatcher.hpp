@@ -96,6 +96,7 @@ class Dispatcher final : private Conversation {
   /// Gives up these chunks of one worker, the oldest first. \param retry says whether the oldest uses a retry.
   void lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry);
   void await_return(WorkerIndex index);
+  void await_absent_checker(WorkerIndex index);
   void send_probe(WorkerIndex index);
   void cancel_probe(WorkerIndex index);
 

@@ -203,6 +203,14 @@ bool InFlightTable::lags(std::uint32_t slot, VirtualTime now) const {
          sizes->promised_speed_flops(chunk.miner);
 }
 
+bool InFlightTable::is_mostly_result(std::uint32_t slot) const {
+  const Slot& chunk = slots_[slot];
+  const Population& population = parts_.population;
+  return population.transmission_s(chunk.miner, {0, static_cast<double>(chunk.response_bytes)}) >
+         population.transmission_s(chunk.miner, {static_cast<double>(shard_bytes(chunk.shards)), 0}) +
+             parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s;
+}
+
 // A smaller chunk has the same model and the same result. If these are the cause, more chunks only fill the links
 // further.
 bool InFlightTable::size_mattered(std::uint32_t slot, VirtualTime now) const {

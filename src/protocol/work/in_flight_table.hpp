@@ -58,6 +58,9 @@ class InFlightTable {
   [[nodiscard]] bool makes_progress(std::uint32_t slot, VirtualTime now) const;
   /// Whether the miner is computing at under a third of the speed that its weight promises.
   [[nodiscard]] bool lags(std::uint32_t slot, VirtualTime now) const;
+  /// Whether the chunk's result travels for longer than its shards travel and compute. Half of such a chunk is hardly
+  /// more likely to escape a crash, but needs twice as many results.
+  [[nodiscard]] bool is_mostly_result(std::uint32_t slot) const;
   /// Whether the chunk has failed in a phase that fewer shards would shorten.
   [[nodiscard]] bool size_mattered(std::uint32_t slot, VirtualTime now) const;
   /// Whether any result has counted since the chunk was sent.

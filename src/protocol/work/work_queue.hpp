@@ -55,7 +55,8 @@ class WorkQueue {
 
   /// The miner is overdue or absent. From now on, others may get its work.
   virtual void on_unavailable(std::uint32_t place) = 0;
-  /// The miner has left or restarted, which explains the chunks that it has failed. It may get them again.
+  /// The miner has left, restarted or been cut off, which explains the chunks that it has failed. It may get them
+  /// again.
   virtual void on_restart(std::uint32_t place) = 0;
   /// The coordinator has received a message from the miner, so the miner is available again.
   virtual void on_alive(std::uint32_t /*place*/) {}

@@ -21,6 +21,19 @@ Known size_mattered(const CheckedRun& run, const Assignment& work) {
   return work.done_s > long_from_s ? Known::yes : Known::no;
 }
 
+// A known crash or leave halves no chunk whose result takes longer than its shards.
+Known outweighs_result(const CheckedRun& run, const Assignment& work) {
+  constexpr double kTolerance = 1e-3;
+  const protocol::Population& miners = run.population;
+  if (!run.costs.knows_sizes() || !run.costs.knows_work() || miners.work_share(work.miner) != 1) return Known::maybe;
+  const double result_s = miners.transmission_s(work.miner, {0, run.costs.update_bits() / kBitsPerByte});
+  const double shards_s =
+      miners.transmission_s(work.miner, {run.costs.bits(work) / kBitsPerByte, 0}) +
+      run.costs.flop_of_busiest_core(work.ranges, run.cores_of_assignment(work.miner)) / *run.core_flops(work);
+  if (std::abs(shards_s - result_s) <= kTolerance * result_s) return Known::maybe;
+  return shards_s > result_s ? Known::yes : Known::no;
+}
+
 /// A moment at which a miner's limit changes or applies. At equal times, the order of the kinds gives the largest
 /// limit.
 struct LimitEvent {
@@ -55,7 +68,8 @@ Known ChunkRound::halves(const Assignment& work) const {
       static_cast<double>(work.shards) <= run.cores_of_assignment(work.miner))
     return Known::no;
   const bool may_end_with_wait = work.ended_s >= round.waits.front().ended_s || outlives_leader(round, work);
-  return std::min({size_mattered(run, work), is_oldest(work), may_end_with_wait ? Known::maybe : Known::yes});
+  return std::min({size_mattered(run, work), is_oldest(work), may_end_with_wait ? Known::maybe : Known::yes,
+                   is_known_to_be_down(work) ? outweighs_result(run, work) : Known::yes});
 }
 
 bool ChunkRound::may_spare_retry(const Assignment& work) const {
