@@ -2,6 +2,7 @@
 """Measures what checks, backups and retries cost on unequal stakes.
 
 rounds:  the mean round time of three seeds, for a job of 100,000 shards whose ideal round takes 50 s
+models:  the same for the training of a large model in 20,000 shards, whose computing ideally takes 100 s
 attacks: the wrong work that `majority` accepts from colluders with the stake s, divided by 3s² - 2s³
 growth:  the CPU time of each design with 10,000 and with 100,000 miners, whose stakes are drawn from the list"""
 
@@ -15,14 +16,39 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1] / "round"))
 
 from dispatch_bench import run
-from unequal_jobs import DESIGNS, GUIDED, MAJORITY, Design, colluders, job, skewed_stakes, wrong_share_by_stake
+from unequal_jobs import (
+    DESIGNS,
+    GUIDED,
+    MAJORITY,
+    TRAININGS,
+    Design,
+    colluders,
+    job,
+    skewed_stakes,
+    training_job,
+    wrong_share_by_stake,
+)
+
+
+def print_mean(program: str, name: str, configs: list[dict]) -> None:
+    runs = [run(program, config)[1] for config in configs]
+    round_s, lost = (statistics.mean(one[key] for one in runs) for key in ("round_s", "lost_share"))
+    print(f"{name:36}{round_s:9,.0f} s, {lost:.1%} lost", flush=True)
+
+
+def print_growth(program: str, name: str, configs: list[dict]) -> None:
+    small_s, large_s = (run(program, config)[0] for config in configs)
+    print(f"{name:36}{small_s:7.2f} s,{large_s:7.2f} s, {large_s / small_s:.1f} times", flush=True)
 
 
 def rounds(program: str, stakes: list[float]) -> None:
     for name, design in DESIGNS.items():
-        runs = [run(program, job(stakes, design, seed=seed))[1] for seed in (1, 2, 3)]
-        round_s, lost = (statistics.mean(one[key] for one in runs) for key in ("round_s", "lost_share"))
-        print(f"{name:36}{round_s:9,.0f} s, {lost:.1%} lost", flush=True)
+        print_mean(program, name, [job(stakes, design, seed=seed) for seed in (1, 2, 3)])
+
+
+def models(program: str, stakes: list[float]) -> None:
+    for name, training in TRAININGS.items():
+        print_mean(program, name, [training_job(stakes, training, seed=seed) for seed in (1, 2, 3)])
 
 
 def attacks(program: str, stakes: list[float]) -> None:
@@ -36,8 +62,9 @@ def attacks(program: str, stakes: list[float]) -> None:
 def growth(program: str, stakes: list[float]) -> None:
     lists = [sorted(random.Random(1).choices(stakes, k=count), reverse=True) for count in (10_000, 100_000)]
     for name, design in DESIGNS.items():
-        small_s, large_s = (run(program, job(drawn, design, shards=100 * len(drawn)))[0] for drawn in lists)
-        print(f"{name:36}{small_s:7.2f} s,{large_s:7.2f} s, {large_s / small_s:.1f} times", flush=True)
+        print_growth(program, name, [job(drawn, design, shards=100 * len(drawn)) for drawn in lists])
+    for name, training in TRAININGS.items():
+        print_growth(program, name, [training_job(drawn, training, shards=20 * len(drawn)) for drawn in lists])
 
 
 def read_stakes(file: Path) -> list[float]:
@@ -45,7 +72,7 @@ def read_stakes(file: Path) -> list[float]:
 
 
 if __name__ == "__main__":
-    measures = {measure.__name__: measure for measure in (rounds, attacks, growth)}
+    measures = {measure.__name__: measure for measure in (rounds, models, attacks, growth)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program")
     parser.add_argument("stakes", type=Path, nargs="?", help='a CSV file with the column "stake"; default: lognormal')

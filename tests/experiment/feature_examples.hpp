@@ -21,7 +21,9 @@ inline bool needs_python(std::string_view feature) {
          feature == "an attack on the rows" ||
          // tests/own_work/own_work_test.py tries these.
          feature == "a custom workload" || feature == "an attack on updates or rows" ||
-         feature == "verification that compares miners" || feature == "a weighting of updates";
+         feature == "verification that compares miners" || feature == "a weighting of updates" ||
+         // This task takes none of the other examples. tests/round/large_models_test.py tries it.
+         feature == R"(the task "row_times_stake")";
 }
 
 /// The words of the refusals that two examples can cause without a conflict.
@@ -44,6 +46,7 @@ inline std::map<std::string, Changes> feature_examples() {
   const Changes leaders{R"(/validators=[{"count": 1}, {"count": 3}])", "/consensus/type=quorum",
                         "/consensus/leader={}"};
   const Changes feedback{R"(/exchange/compression=[{"type": "quantize", "bits": 8}])", "/exchange/error_feedback=1"};
+  const Changes sums = central + set("/protocol/accumulate=true"), quantized{feedback.front()};
   const Changes graph{R"(/network={"type": "graph", "nodes": [{"name": "x"}]})"};
   return {
       // These have no conflicts of their own.
@@ -63,6 +66,8 @@ inline std::map<std::string, Changes> feature_examples() {
       {"per_core", central + set("/protocol/dispatch/per_core=true")},
       {"prefetch", central + set("/protocol/dispatch/prefetch=1")},
       {"pieces", set("/protocol/pieces=true")},
+      {"accumulate", sums},
+      {"accumulate in a tree", sums + set("/exchange/type=tree")},
       {"notice_leave", set("/protocol/notice_leave=true")},
       {"match_speed", training("match_speed=true")},
       {"a majority of replicated copies", copies + set("/protocol/replication/take=majority")},
@@ -80,12 +85,17 @@ inline std::map<std::string, Changes> feature_examples() {
       {R"(the exchange "tree")", set("/exchange/type=tree")},
       {"an exchange among miners", set("/exchange/type=all_gather")},
       {"an exchange in rings", {"/exchange/type=all_gather", "/exchange/ring=true"}},
+      {"an exchange in rings without accumulate", all_reduce},
+      {"an exchange among miners without accumulate", set("/exchange/type=all_gather")},
+      {R"(the exchange "all_gather" or "gossip")", set("/exchange/type=all_gather")},
       {"an exchange that adds up in rings", all_reduce},
       {R"(the exchange "all_reduce")", all_reduce},
       {R"(the exchange "gossip")", gossip},
       {R"("gossip" in a task that learns)", gossip},
       {"compression", set(R"(/exchange/compression=[{"type": "quantize", "bits": 8}])")},
       {R"(the compression "top_k")", set(R"(/exchange/compression=[{"type": "top_k", "count": 3}])")},
+      {"compression with verification", audit + quantized},
+      {"compression in a task that learns", quantized},
       {"download_compression", set(R"(/exchange/download_compression=[{"type": "quantize", "bits": 8}])")},
       {"fragments", set("/exchange/fragments=2")},
       {"overlap.steps", set("/exchange/overlap/steps=1")},

@@ -206,7 +206,7 @@ TEST(Pairs, EachRowOfTheTableRefusesItsPairsAtTheirPlace) {
   const auto examples = feature_examples();
   for (const Conflict& row : conflicts())
     for (const Feature* refused : row.refused) {
-      if (needs_python(row.with->name)) continue;
+      if (needs_python(row.with->name) || needs_python(refused->name)) continue;
       const Changes first = examples.at(std::string{row.with->name}), second = examples.at(std::string{refused->name});
       // One example may undo the other, so both orders are tried.
       const std::vector<std::string> lines = try_to_run(first + second) + try_to_run(second + first);
