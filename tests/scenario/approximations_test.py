@@ -2,6 +2,7 @@
 """Where a rounding or a simplification would mislead, a run is exact or warns."""
 
 import json
+import re
 import subprocess
 import unittest
 from pathlib import Path
@@ -51,19 +52,28 @@ class Approximations(InFolder):
         self.assertIn("trims nothing", done.stderr)
 
     def test_no_buffer_hides_that_the_data_of_a_slow_miner_count_less(self):
-        def said(speed, buffer, rounds):
-            miners = [{"count": 4, "speed": 600}, {"speed": speed, "stake": 6}]
-            protocol = {"mode": "asynchronous", "asynchronous": {"buffer": buffer}} if buffer else {}
-            rule = {"type": "mean", "weighting": "stake"}
-            return self.warnings(task=LEARNING, miners=miners, protocol=protocol, rounds=rounds, aggregation=rule)
+        rows = [f"{site},{x},{x}\n" for site in "abcdeeeeee" for x in (-1, 1)]
+        Path("stays.csv").write_text("site,x,days\n" + "".join(rows))
+        data = {"type": "csv", "path": "stays.csv", "label": "days", "test_share": 0}
+        task = LEARNING | {"data": data, "model": "linear_regression", "placement": {"type": "column", "column": "site"}}
 
-        # The slow miner sends one of 25 updates, which has the weight of six.
-        for buffer, share in ((1, r"(3\.[6-9]|4\.0)"), (50, r"(1[89]\.\d|20\.0)")):
-            expected = f"1 miner have {share} % of the aggregation weight instead of 60.0 %.*synchronous"
-            self.assertRegex(said(100, buffer, 1000 // buffer), expected)
-        self.assertNotIn("aggregation weight", said(100, None, 5))
-        self.assertNotIn("aggregation weight", said(600, 5, 20))
-        self.assertIn("raise /protocol/asynchronous/buffer", said(600, 1, 100))
+        def said(buffer, weighting="samples", speed=1):
+            miners = [{"count": 4, "speed": "1 flop/s"}, {"speed": f"{speed} flop/s", "stake": 6}]
+            protocol = {"mode": "asynchronous", "asynchronous": {"buffer": buffer}} if buffer else {}
+            rule = {"type": "mean", "weighting": weighting}
+            rounds = 1000 // (buffer or 200)
+            return self.warnings(task=task, miners=miners, protocol=protocol, rounds=rounds, aggregation=rule)
+
+        # The last miner has six times the rows. It sends one of 25 updates, which has the weight of six.
+        for buffer, weighting, share in ((1, "samples", 4), (50, "samples", 20), (1, "stake", 4)):
+            found = re.search(r"1 miner have (\S+) % .* instead of (\S+) %.*synchronous", said(buffer, weighting))
+            self.assertAlmostEqual(float(found[1]), share, delta=share / 10)
+            self.assertAlmostEqual(float(found[2]), 60, delta=1)
+        self.assertNotIn("aggregation weight", said(None))
+        for weighting in ("stake", "equal"):  # A miner counts once in a buffer, and each buffer has all miners.
+            self.assertNotIn("aggregation weight", said(50, weighting))
+        self.assertNotIn("aggregation weight", said(5, speed=6))
+        self.assertIn("raise /protocol/asynchronous/buffer", said(1, speed=6))
 
     def test_many_retransmissions(self):
         for rate, is_notable in ((0.3, True), (0.01, False)):

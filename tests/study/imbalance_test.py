@@ -56,6 +56,8 @@ class Runs(Case):
         said, summary = self.run_of(config)
         self.assertAlmostEqual(summary["imbalance"]["rounding"], (2 - 1.2) / 2, places=4)
         self.assertIn("rounding to whole shards costs 40 %", said)
+        whole_quotas = config | {"miners": [{"count": 9, "stake": listed(2, *[1] * 8), "speed": BY_STAKE}]}
+        self.assertIn("exact share; divide", self.run_of(whole_quotas, "/miners/0/speed/value=1 flop/s")[0])
         # Each miner computes a whole batch, which is no loss by rounding.
         batches = ("/task/data/n_samples=100", "/task/placement/shards=100")
         training = '/task/training={"type": "distributed_gradient", "batch_size": 4}'

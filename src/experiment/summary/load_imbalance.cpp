@@ -7,6 +7,7 @@
 #include "protocol/work/queue_properties.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
 
 #include <fmt/core.h>
@@ -34,7 +35,12 @@ bool has_rounded_quotas(const Summary& summary) {
 
 void warn_of_rounding(const ExperimentConfig& config, RunResult& result) {
   const std::vector<double>& quotas = result.miners.quota;
-  const bool is_of_lengths = result.summary.lengths && !has_rounded_quotas(result.summary);
+  // If the quotas of a round are whole, every rule gives the same shards, and only their rows differ.
+  const auto is_whole = [&](double quota) {
+    return std::abs(std::remainder(quota / static_cast<double>(result.summary.rounds), 1.0)) < 1e-6;
+  };
+  const bool is_of_lengths =
+      result.summary.lengths ? !has_rounded_quotas(result.summary) : std::ranges::all_of(quotas, is_whole);
   const bool may_round_better = !is_of_lengths && !config.allocation_or_default().rule.is<stake::Dhondt>() &&
                                 std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
   std::string text = fmt::format(

@@ -100,6 +100,29 @@ double shortfall_by_chance(const NetworkRun& run, const protocol::Workload& work
   return workload.clients() ? 0.5 / std::sqrt(turns) : 0.25 / turns;
 }
 
+// The weights in a synchronous round of the miners that hold data and have sent updates. Empty if they are not known.
+std::vector<double> synchronous_weights(const Network& network, const NetworkRun& run,
+                                        const protocol::Workload& workload, std::vector<double> of_an_update) {
+  using aggregation::WeightSource;
+  constexpr double kLittleChange = 0.02;
+  if (run.weighting == WeightSource::samples && !run.privacy) return of_an_update;
+  // Here the updates of a miner in one buffer share one weight, so the mean weight of an update is too low.
+  if (network.config.protocol.reputation) return {};
+  const auto weights_with = [&](std::span<const std::uint64_t> stakes) {
+    std::vector<double> weights(of_an_update.size());
+    for (MinerIndex miner = 0; miner < weights.size(); ++miner) {
+      if (of_an_update[miner] == 0) continue;
+      weights[miner] = run.weighting == WeightSource::stake ? static_cast<double>(stakes[miner]) : 1;
+      if (run.weighting == WeightSource::samples) weights[miner] = workload.samples(workload.shards_of_miners()[miner]);
+    }
+    return weights;
+  };
+  std::vector<double> first = weights_with(network.population.stake.units);
+  if (!run.stakes_at_end.empty() && shortfall_of(weights_with(run.stakes_at_end), first).width() > kLittleChange)
+    return {};
+  return first;
+}
+
 std::string seldom_updates_text(const WeightGap& gap) {
   return fmt::format(
       "the data of {} miner{} have {:.1f} % of the aggregation weight instead of {:.1f} %, because others send updates "
@@ -124,11 +147,14 @@ std::string shifted_weights(const Network& network, const NetworkRun& run, const
   for (MinerIndex miner = 0; miner < of_an_update.size(); ++miner)
     of_an_update[miner] /= std::max(1.0, static_cast<double>(run.results[miner]));
   const WeightGap gap = widest_gap(measured, weights.given, of_an_update);
-  if (rules.is_asynchronous() && !workload.shards_of_miners().empty()) {
-    // The largest buffer would give the shares of `given`, so it is advised only if these are right.
+  std::vector<double> promised;
+  if (rules.is_asynchronous() && !workload.shards_of_miners().empty())
+    promised = synchronous_weights(network, run, workload, of_an_update);
+  if (!promised.empty()) {
+    // A larger buffer is advised only if the updates that arrived have the right weights.
     const double by_chance = shortfall_by_chance(run, workload);
-    const bool buffer_helps = gap.is_wide(0) && !shortfall_of(weights.given, of_an_update).is_wide(by_chance);
-    if (const WeightGap shortfall = shortfall_of(measured, of_an_update); !buffer_helps)
+    const bool buffer_helps = gap.is_wide(0) && !shortfall_of(weights.given, promised).is_wide(by_chance);
+    if (const WeightGap shortfall = shortfall_of(measured, promised); !buffer_helps)
       return shortfall.is_wide(by_chance) ? seldom_updates_text(shortfall) : "";
   }
   if (!gap.is_wide(0)) return {};
