@@ -24,8 +24,8 @@ void check_deviation(const experiment::ExperimentConfig& config, const experimen
   }
 }
 
-void check_repair(const experiment::ExperimentConfig& config, const config::AxisConfig& rule,
-                  const std::string& place) {
+void check_repair(const experiment::ExperimentConfig& config, config::AxisConfig rule, const std::string& place) {
+  infer_whole_numbers(config, rule);
   const config::Axis axis = config::make_axis(rule, place);
   // The first value stands for the present rules, and is never applied.
   for (const config::AxisPoint& point : axis.points | std::views::drop(1) | std::views::reverse)

@@ -178,6 +178,8 @@ void begin_at_present_value(const Value& document, AxisConfig& rule) {
   }
 }
 
+}  // namespace
+
 void infer_whole_numbers(const ExperimentConfig& config, AxisConfig& rule) {
   if (!rule.range || rule.range->whole || !rule.range->from.is_number() || !rule.range->to.is_number()) return;
   const auto read = [&](const Value& value) {
@@ -186,8 +188,6 @@ void infer_whole_numbers(const ExperimentConfig& config, AxisConfig& rule) {
   const auto [low, high] = std::ranges::minmax(rule.range->from, rule.range->to, {}, &Value::number);
   rule.range->whole = config::is_range_of_whole_numbers(low, high, read).value_or(false);
 }
-
-}  // namespace
 
 std::vector<std::string> cheating_groups(const ExperimentConfig& config) {
   std::vector<std::string> names;

@@ -46,6 +46,8 @@ struct RuleLimits {
   double largest_stake = 0;
 };
 
+/// Makes the range of a user's rule one of whole numbers, if its field takes no others.
+void infer_whole_numbers(const experiment::ExperimentConfig& config, config::AxisConfig& rule);
 /// The rules that may change, with their ranges from the present value to the strictest.
 [[nodiscard]] std::vector<config::AxisConfig> repairs_of(const experiment::ExperimentConfig& config,
                                                          const RuleLimits& limits);

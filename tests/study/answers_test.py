@@ -54,7 +54,7 @@ class UsefulWork(Case):
             text = self.study(command, {}, *MODES, least="cost/per_round")
             self.assertRegex(text, "conditions: `mode = synchronous`.*require `useful_shards >= 0`")
             text = self.study(command, {}, *MODES, least="cost/per_round", require=["useful_shards >= 0"])
-            self.assertRegex(text, ": `mode = asynchronous`.*the start of the run")
+            self.assertRegex(text, ": `mode = asynchronous`.*warm-up distorts")
 
     def test_options_that_only_do_less_work_have_not_failed(self):
         text = self.study("sweep", UNEQUAL, "/protocol/quorum", [0.4, 0.5, 0.6, 0.7, 1], metrics=["round_s"])
@@ -88,8 +88,8 @@ class UsefulWork(Case):
         rounding = [{"type": "quantize", "bits": 8}]
         exchange = {"exchange": {"type": "hub", "compression": rounding, "download_compression": rounding}}
         search = ("--least", "/network/hub/bandwidth=1e9,1e11", "--require", "round_s <= 1 h", "--seeds", "1")
-        self.assertIn("the start of the run", self.on_network("plan", exchange, *search))
-        self.assertNotIn("the start of the run", self.on_network("plan", exchange, *search, "--rounds", "50"))
+        self.assertIn("warm-up distorts", self.on_network("plan", exchange, *search))
+        self.assertNotIn("warm-up distorts", self.on_network("plan", exchange, *search, "--rounds", "50"))
 
     def test_a_deadline_that_nobody_meets_is_not_fast_on_average(self):
         ends = {"pointer": "/protocol", "values": [{"deadline": "30 s"}, {"quorum": 0.5}], "labels": ["time", "half"]}
@@ -282,7 +282,7 @@ class Scale(Case):
 
     def test_a_short_asynchronous_run_is_named(self):
         text = self.on_network("scale", {"protocol": {"mode": "asynchronous"}}, "--nodes", "20", "--repetitions", "1")
-        self.assertIn("warm-up distorts the round time of 20 nodes", text)
+        self.assertIn("warm-up distorts the result with 20 nodes", text)
 
     def test_votes_that_commit_nothing_get_a_longer_timeout(self):
         self.on_network("scale", VOTES, "--nodes", "20", "--repetitions", "1")

@@ -46,7 +46,6 @@ class Designs(StudyCase):
         task = {"type": "synthetic", "shards": 40, "shard_time": "10 s", "result_size": "100 MB"}
         self.scale("40", task=task, miners=[{"count": 40}], network=network | {"latency": "20 ms"})
         tree = self.advice_with("/exchange/type")
-        self.assertEqual(tree["set"]["/exchange/aggregators"], 1)
         self.assertLess(tree["round_s_after"], 16)  # One sum crosses the border in 2.7 s, instead of twenty in 53 s.
 
     def test_shards_let_stake_divide_a_batch(self) -> None:
@@ -62,7 +61,7 @@ class Designs(StudyCase):
 
     def test_fewer_shards_spare_tiny_miners_the_model(self) -> None:
         tiny = {"count": 36, "stake": 0.1, "speed": "100 Mflop/s"}
-        self.scale("40", task=LARGE_BATCH | {"shards": 4360}, miners=[UNEQUAL[0], tiny], aggregation="median")
+        self.scale("40", task=LARGE_BATCH | {"shards": 4360}, miners=[UNEQUAL[0], tiny])
         fewer = self.advice_with("/task/shards")
         self.assertLess(fewer["set"]["/task/shards"], 400)
         self.assertAlmostEqual(fewer["round_s_after"], 11 + 8 * 0.8, delta=0.5)

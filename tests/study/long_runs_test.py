@@ -6,7 +6,7 @@ import unittest
 
 from study_case import StudyCase
 
-TASK = {"type": "synthetic", "shards": 240, "shard_time": "0.5 s"}
+TASK = {"type": "synthetic", "shards": 240, "shard_time": "0.5 s", "shard_size": 0, "result_size": 100}
 CALM = {"seed": 1, "rounds": 3, "task": TASK, "miners": [{"count": 12}]}
 # A third of the miners are away in the long run, so a round of 10 s then takes over 15 s.
 LEAVES = {"type": "exponential", "up": 1200, "down": 600, "effect": "leave"}
@@ -16,7 +16,7 @@ FEWEST_MINERS = ("--least=/miners/0/count=6,40", "--require=round_s <= 12 s")
 LEARNS_SPEEDS = CALM | {
     "rounds": 2,
     "miners": [{"count": 2, "speed": "4 Gflop/s", "stake": 2}, {"count": 2, "speed": "1 Gflop/s", "stake": 1}],
-    "task": {"type": "synthetic", "shards": 120, "shard_work": "1 Gflop"},
+    "task": {"type": "synthetic", "shards": 120, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 100},
     "allocation": {"weighting": "measured_speed"},
 }
 SUBNET = {

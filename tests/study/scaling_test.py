@@ -96,7 +96,7 @@ class Curve(Case):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
         self.assertIn("Fastest: 100 nodes, 0.203 s.", text)
         self.assertEqual(self.curve("round time"), ["1.01 s", "0.203 s", "2 s"])
-        self.assertEqual(len(self.journal()), 3)
+        self.assertEqual(len(self.journal()), 3 + 2)  # The best and the largest size also run for longer.
         self.assertEqual(self.read("out/advice.json"), [])
 
     def test_sizes_within_one_percent_tie(self):
@@ -265,7 +265,9 @@ class Causes(Case):
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
-        self.assertIn("use `--rounds 1000`", self.scale(network, "20", "--no-advice"))
+        self.assertIn("use `--rounds 1000`", self.scale(network, "20", "--no-advice", "--rounds", "12"))
+        episode = network | {"stop_when": "virtual_time_s > 1 h"}  # It gets no longer run.
+        self.assertIn("use `--rounds 1000`", self.scale(episode, "20", "--no-advice", "--force"))
         self.assertNotIn("warm-up", self.scale(network, "20", "--no-advice", "--rounds", "1000", "--force"))
 
     def test_a_start_on_a_shared_link_takes_many_turns(self):
@@ -273,18 +275,18 @@ class Causes(Case):
         network = MODEL | {"task": MODEL["task"] | {"step_time": "0.4 s"}, "protocol": {"mode": "asynchronous"}}
         words = ("16,64", "--no-advice", "--set", NOISE, "--force", "--rounds")
         text = self.scale(network, *words, "1280")
-        self.assertIn("use `--rounds 6400`", text)
-        self.assertRegex(text, "undecided against|tied with")
+        self.assertIn("use `--rounds 10000`", text)
+        self.assertIn("in longer runs, the best size is 64 nodes", text)
         self.assertNotIn("--rounds", self.scale(network, *words, "6400"))
 
     def test_a_plan_warns_of_a_start_on_a_shared_link(self):
         task = MODEL["task"] | {"step_time": "1.6 s"}
         self.write("network.json", MODEL | {"task": task, "protocol": {"mode": "asynchronous"}})
         plan = ("plan", "network.json", "--set", NOISE, "--seeds", "1", "--require", "efficiency >= 70%", "--most")
-        self.assertIn("the start of the run", self.call(*plan, "/miners/0/count=30,50", "--rounds", "500"))
+        self.assertIn("warm-up distorts", self.call(*plan, "/miners/0/count=30,50", "--rounds", "500"))
         self.assertIn("the start of the run", self.call(*plan, "/miners/0/count=55,60", "--rounds", "500", status=1))
         self.assertIn("the start of the run", self.call(*plan[:2], *plan[4:], "/miners/0/count=4,50", "--rounds=500"))
-        self.assertNotIn("the start of the run", self.call(*plan, "/miners/0/count=30,50", "--rounds", "5000"))
+        self.assertNotRegex(self.call(*plan, "/miners/0/count=30,50", "--rounds", "5000"), "warm-up|the start of")
 
     def test_short_asynchronous_rounds_do_not_blame_the_upload(self):
         miners = [{"speed": {"type": "lognormal", "median": 1e9, "sigma": 0.3}}]

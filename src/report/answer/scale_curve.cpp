@@ -223,12 +223,17 @@ class CurveVerdict {
                    measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : scope()));
   }
 
-  // All miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
+  // Whether the warm-up can explain why a size is slower than the best one. Without longer runs, this is an estimate:
+  // all miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
   // them a few turns, and a larger network has fewer turns in the same rounds.
   [[nodiscard]] bool may_be_slower_by_start(const ScaleSize& size, const ScaleSize& best, double ratio) const {
+    if (const auto own = long_run_of(report_, size), of_best = long_run_of(report_, best);
+        study::has_tested_warm_up(own) && study::has_tested_warm_up(of_best)) {
+      const double catches_up = own->throughput_factor() / of_best->throughput_factor();
+      return catches_up > 1 && ratio < (1 + study::kNotableDrift) * catches_up;
+    }
     const double lost_turns = queues_on_link(size) ? study::kTurnsOnSharedLink / 10 : 3;
     if (!report_.is_asynchronous || report_.target || size.nodes() <= best.nodes()) return false;
-    if (study::has_tested_warm_up(long_run_of(report_, size))) return false;
     const double turns =
         size.mean("participants").value_or(0) * size.mean("rounds").value_or(0) / static_cast<double>(size.nodes());
     return turns > 0 && ratio * turns / (turns + lost_turns) < 1;
@@ -265,12 +270,13 @@ class CurveVerdict {
       verdict += say("; {}undecided against {} (use more `--repetitions`)",
                      has_one_seed(leader) || std::ranges::all_of(few_seeds, has_one_seed) ? kRestsOnOneSeed : "",
                      nodes_of(few_seeds));
-    if (!few_rounds.empty()) verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));
+    const std::string overtaken =
+        long_run_winner(sizes, best, [&](const ScaleSize& size) { return std::pow(mean(size), is_time ? -1 : 1); });
+    if (!few_rounds.empty() && overtaken.empty())
+      verdict += say("; undecided against {} (use more `--rounds`)", nodes_of(few_rounds));
     const auto may_hide_fault = [&](const ScaleSize& size) { return size.estimate(column).may_hide_rare_fault; };
-    const auto speed = [&](const ScaleSize& size) { return std::pow(mean(size), is_time ? -1 : 1); };
-    return join_clauses({verdict, long_run_winner(sizes, best, speed),
-                         rare_fault_doubt(nodes_of(sizes_where(sizes, may_hide_fault)))},
-                        "; ") += ".";
+    return join_clauses({verdict, overtaken, rare_fault_doubt(nodes_of(sizes_where(sizes, may_hide_fault)))}, "; ") +=
+           ".";
   }
 
   const ScaleReport& report_;

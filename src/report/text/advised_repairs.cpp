@@ -20,9 +20,9 @@ std::vector<const game::RepairReport*> advised_repairs(const game::Report& repor
   std::ranges::stable_sort(advised, {}, [](const game::RepairReport* repair) {
     const game::RuleCosts& costs = repair->costs_after;
     return std::tuple{-std::ssize(repair->against),
-                      repair->long_run.has_value(),
                       causes_losses(*repair),
                       repair->shut_out,
+                      repair->long_run.has_value(),
                       smallest_coalition(repair->coalitions) != nullptr,
                       std::max(costs.pay, repair->costs_before.pay),
                       costs.extra_work,

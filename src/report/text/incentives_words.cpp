@@ -221,7 +221,7 @@ std::string long_run_gain_text(const game::LongRunGain& gain) {
 }
 
 std::string short_lived_repair_text(const game::RepairReport& repair) {
-  return fmt::format("{} stops {} only in a short run: {}; {}", set_arguments(repair.changes()),
+  return fmt::format("only in a short run, {} stops {}: {}; {}", set_arguments(repair.changes()),
                      repair.against.empty() ? "the gains" : deviation_names(repair.against),
                      long_run_gain_text(*repair.long_run), costs_text(repair));
 }

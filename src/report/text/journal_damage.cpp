@@ -24,6 +24,10 @@ std::string describe_damage(const std::filesystem::path& journal, const study::D
     has_result[record.trial] = true;
   }
   if (damaged.count == 0) return "";
+  // A scaling study gives most of its limits only the first seed.
+  if (const auto* const scale = dynamic_cast<const study::ScaleStudy*>(&study))
+    for (std::uint64_t index = scale->grid_trials(); index < has_result.size(); ++index)
+      if (study.trial(index).repetition > 0) has_result[index] = true;
   std::string line =
       fmt::format("{}: {} damaged, the first is line {}", journal.string(),
                   damaged.count == 1 ? "1 line is" : format_count(damaged.count) + " lines are", damaged.first);
