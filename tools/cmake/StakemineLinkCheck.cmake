@@ -7,7 +7,6 @@ function(stakemine_check_libraries)
 #include <iostream>
 #include <fmt/core.h>
 #include <iconv.h>
-#include <oneapi/tbb/version.h>
 #include <zlib.h>
 #ifdef HAS_EXPAT
 #include <expat.h>
@@ -15,6 +14,7 @@ function(stakemine_check_libraries)
 #ifdef HAS_MINIZIP
 #include <minizip/unzip.h>
 #endif
+extern "C" int TBB_runtime_interface_version();
 int main() {
   std::mutex mutex;  // An older C++ library in the run path lacks the current version of `wait`.
   std::unique_lock lock{mutex};
