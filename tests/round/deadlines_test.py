@@ -87,6 +87,16 @@ class SizesOfChunks(unittest.TestCase):
         self.assertEqual(result.column("history", "shards")[:3], [400, 200, 100])
         self.assertIn(max(result.column("history", "shards")[2:]), range(112, 200))
 
+    def test_a_restart_halves_no_chunk_that_is_mostly_its_result(self):
+        for result_size, shards in ((1e8, [10, 5]), (1e9, [10, 10])):  # The upload takes 8 s or 80 s.
+            result = run([{}], guided(1e4), 30, result_size, faults={"churn": [{"from": 1, "until": 2}]})
+            self.assertEqual(result.column("history", "shards")[:2], shards)
+
+    def test_pieces_are_not_cut_below_their_messages_for_a_few_small_checkers(self):
+        miners = [WHALE | {"count": 4}, {"count": 5}]
+        for result_size, shards in ((0, 8), (2.55e7, 20)):
+            self.assertEqual(max(run(miners, guided(10.5) | MAJORITY, 4050, result_size).column("history", "shards")), shards)
+
     def test_without_reassign_nothing_is_repeated(self):
         self.assertAlmostEqual(run([{}], guided(reassign=0), 300).summary["lost_share"], 1 / 3)
 
@@ -96,6 +106,21 @@ class SizesOfChunks(unittest.TestCase):
         self.assertEqual(renewed.summary["round_s"], patient.summary["round_s"])
         self.assertRegex(warnings(strict), "transfers missed the deadline.*/protocol/deadline.*heartbeat.*accumulate")
         self.assertNotIn("missed the deadline", warnings(renewed))
+
+
+class ReturningCheckers(unittest.TestCase):
+    """Two whales need 100 s for the work, and as long for its copies. The third miner would need hours for those."""
+
+    MINERS = (WHALE | {"name": "first"}, WHALE, {"stake": 0.1, "speed": 1e8})
+
+    def test_a_checker_that_was_away_or_cut_off_takes_its_copies_back(self):
+        def outage(from_s, until_s):
+            return {"groups": ["first"], "from": from_s, "until": until_s}
+
+        for faults in ({"churn": [outage(95, 120) | {"effect": "leave"}]}, {"partitions": [outage(105, 125)]}):
+            summary = run(self.MINERS, guided(20, backups=8, heartbeat=True, prefetch=1) | MAJORITY, 2000, faults=faults).summary
+            self.assertEqual(summary["lost_share"], 0)
+            self.assertLess(summary["round_s"], 400)
 
 
 class PlainRounds(unittest.TestCase):
