@@ -7,6 +7,17 @@
 
 namespace stakemine::config {
 
+/// Returns the cause and the remedy if the parser has stopped at text that begins with the bytes `last`, or nothing.
+[[nodiscard]] inline std::string_view mistake_of_unknown_literal(std::string_view last) {
+  if (last.starts_with('\'')) return R"(single quotes; write names and texts in double quotes ("))";
+  if (last.starts_with('#')) return "a comment with #; in a file, begin a comment with //";
+  if (last.starts_with('/')) return "a comment, which only a file may have; remove it";
+  if (last.starts_with('`')) return "a code fence (```); remove the lines with it";
+  if (last.starts_with("\u00A0")) return "a no-break space, as web pages have them; replace it by an ordinary space";
+  if (last == "Tru" || last == "Fal" || last == "Non") return "a word of Python; write true, false or null";
+  return {};
+}
+
 /// \param message of nlohmann's parser. \param token what it read last. \param upcoming the bytes after the token.
 /// \return cause and remedy; empty for any other mistake.
 [[nodiscard]] inline std::string_view usual_json_mistake(std::string_view message, std::string_view token,
@@ -31,14 +42,7 @@ namespace stakemine::config {
   if (has(message, "ill-formed UTF-8")) return "a text that is not UTF-8; save the file with the encoding UTF-8";
   if (has(message, "after backslash") || has(message, "must be followed by 4 hex digits"))
     return R"(a backslash in a text; write it twice (\\), or write a path with "/")";
-  if (!is_unknown) return {};
-  if (last.starts_with('\'')) return R"(single quotes; write names and texts in double quotes ("))";
-  if (last.starts_with('#')) return "a comment with #; in a file, begin a comment with //";
-  if (last.starts_with('/')) return "a comment, which only a file may have; remove it";
-  if (last.starts_with('`')) return "a code fence (```); remove the lines with it";
-  if (last.starts_with("\u00A0")) return "a no-break space, as web pages have them; replace it by an ordinary space";
-  if (last == "Tru" || last == "Fal" || last == "Non") return "a word of Python; write true, false or null";
-  return {};
+  return is_unknown ? mistake_of_unknown_literal(last) : std::string_view{};
 }
 
 }  // namespace stakemine::config

@@ -120,6 +120,24 @@ void copy_json_item(const Value& value, GraphItem& item, GraphFile& graph) {
   }
 }
 
+// Whether a table whose header names the two ends of a link really lists links.
+bool lists_links_between(const TableReader& table, EndColumns ends) {
+  constexpr std::size_t kFewColumns = 8;
+  const std::vector<std::string>& header = table.header();
+  const auto is_label = [&](const ColumnMatch& match) { return match.column != ends.to; };
+  if (header.size() > kFewColumns && std::ranges::any_of(columns_for(header, ColumnRole::label), is_label))
+    return false;
+  for (const ColumnRole role : {ColumnRole::latency, ColumnRole::link_bandwidth})
+    for (const ColumnMatch& match : columns_for(header, role))
+      if (match.is_usual || !unit_in_name(header[match.column], dimension_of(role)).empty()) return true;
+  // A table to learn from may have a "source" and a "target" that are both 0 or 1.
+  const auto loops =
+      std::ranges::count_if(table.sample(), [&](const auto& row) { return row[ends.from] == row[ends.to]; });
+  const bool has_rates = column_for(header, ColumnRole::latency) || column_for(header, ColumnRole::link_bandwidth);
+  return (header.size() <= kFewColumns || has_rates) && has_common_ends(table, ends) &&
+         10 * loops < std::ssize(table.sample());
+}
+
 }  // namespace
 
 std::string_view GraphItem::text(std::string_view name) const {
@@ -196,23 +214,9 @@ GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
 }
 
 bool looks_like_edge_list(const TableReader& table) {
-  constexpr std::size_t kFewColumns = 8;
   const std::vector<std::string>& header = table.header();
   if (header.size() < 2 || table.sample().empty()) return false;
-  if (const auto ends = end_columns(header)) {
-    const auto is_label = [&](const ColumnMatch& match) { return match.column != ends->to; };
-    if (header.size() > kFewColumns && std::ranges::any_of(columns_for(header, ColumnRole::label), is_label))
-      return false;
-    for (const ColumnRole role : {ColumnRole::latency, ColumnRole::link_bandwidth})
-      for (const ColumnMatch& match : columns_for(header, role))
-        if (match.is_usual || !unit_in_name(header[match.column], dimension_of(role)).empty()) return true;
-    // A table to learn from may have a "source" and a "target" that are both 0 or 1.
-    const auto loops =
-        std::ranges::count_if(table.sample(), [&](const auto& row) { return row[ends->from] == row[ends->to]; });
-    const bool has_rates = column_for(header, ColumnRole::latency) || column_for(header, ColumnRole::link_bandwidth);
-    return (header.size() <= kFewColumns || has_rates) && has_common_ends(table, *ends) &&
-           10 * loops < std::ssize(table.sample());
-  }
+  if (const auto ends = end_columns(header)) return lists_links_between(table, *ends);
   if (const auto& first = table.sample().front(); header.size() == 4 && header[0] == "column_1")
     return is_measurement(first[2]) && is_measurement(first[3]) && !is_measurement(first[1]) &&
            has_common_ends(table, {0, 1});

@@ -64,9 +64,7 @@ struct NumberEvidence {
   }
 };
 
-}  // namespace
-
-void find_number_styles(const std::string& path, const TableRequest& request, TableLayout& layout) {
+std::vector<NumberEvidence> evidence_of_columns(const TableLayout& layout) {
   std::vector<NumberEvidence> columns(layout.names.size());
   for (std::size_t row = 0; row < layout.sample.size(); ++row)
     for (std::size_t column = 0; column < columns.size(); ++column) {
@@ -77,6 +75,13 @@ void find_number_styles(const std::string& path, const TableRequest& request, Ta
         columns[column].add(text);
       }
     }
+  return columns;
+}
+
+}  // namespace
+
+void find_number_styles(const std::string& path, const TableRequest& request, TableLayout& layout) {
+  const std::vector<NumberEvidence> columns = evidence_of_columns(layout);
   bool has_points = false, has_commas = false;
   for (const NumberEvidence& column : columns) {
     if (column.texts > column.numbers) continue;

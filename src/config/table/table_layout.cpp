@@ -108,35 +108,18 @@ std::size_t agreeing_rows(const Probe& probe) {
   }));
 }
 
-// The best separator gives a header with the wanted column, and then the most records of one width.
-Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableRequest& request,
-                     std::optional<TableSeparator> given, std::uint64_t first_line) {
-  const auto probe_with = [&](TableSeparator separator) {
-    Probe probe = read_head(head, separator, kProbedRecords, first_line);
-    prefer_aligned_columns(head, first_line, probe);
-    find_header(request.text, probe);
-    return probe;
-  };
-  const auto fits = [](const Probe& probe) {
-    return probe.has_wanted && probe.records[probe.header].cells.size() == probe.width;
-  };
-  const auto rank = [&](const Probe& probe) {
-    const bool is_divided = probe.has_wanted ? fits(probe) : probe.width > 1;
-    return std::array<std::size_t, 3>{probe.has_wanted ? 1U : 0U, is_divided ? 1U : 0U,
-                                      is_divided ? probe.agreeing : 0};
-  };
-  Probe best = probe_with(given.value_or(request.usual_separator));
-  if (given || (fits(best) && (best.width > 1 || best.agreeing == best.records.size()))) return best;
-  for (const TableSeparator separator :
-       {TableSeparator::comma, TableSeparator::bar, TableSeparator::semicolon, TableSeparator::tab}) {
-    Probe probe = probe_with(separator);
-    // In a tie, the commas are decimal commas.
-    const bool wins_tie = best.separator == TableSeparator::comma && probe.width > 1;
-    if (rank(probe) > rank(best) || (wins_tie && rank(probe) == rank(best))) best = std::move(probe);
-  }
-  if (best.has_wanted) return best;
+bool has_fitting_header(const Probe& probe) {
+  return probe.has_wanted && probe.records[probe.header].cells.size() == probe.width;
+}
+
+// A separator with a greater rank is better.
+std::array<std::size_t, 3> rank_of_separator(const Probe& probe) {
+  const bool is_divided = probe.has_wanted ? has_fitting_header(probe) : probe.width > 1;
+  return {probe.has_wanted ? 1U : 0U, is_divided ? 1U : 0U, is_divided ? probe.agreeing : 0};
+}
+
+bool spaces_divide_better(const Probe& spaced, const Probe& best) {
   // Spaces also stand within texts, so they must divide nearly all records alike.
-  Probe spaced = probe_with(TableSeparator::spaces);
   const bool is_regular = spaced.width > 1 && 10 * spaced.agreeing >= 9 * spaced.records.size();
   // In "Oslo,Norway Lima,Peru 7", the commas belong to the names.
   const bool frees_numbers =
@@ -146,8 +129,31 @@ Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableR
       best.separator == TableSeparator::comma && (agreeing_rows(spaced) > agreeing_rows(best) || frees_numbers);
   // In "down_from [min];up_at;node", a space sets a wanted name apart only by chance.
   const bool divides_less = spaced.width < best.width && best.agreeing == best.records.size();
-  const bool is_better = best.width <= 1 || (fits(spaced) && !divides_less) || beats_commas;
-  if (is_regular && is_better) return spaced;
+  return is_regular && (best.width <= 1 || (has_fitting_header(spaced) && !divides_less) || beats_commas);
+}
+
+// The best separator gives a header with the wanted column, and then the most records of one width.
+Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableRequest& request,
+                     std::optional<TableSeparator> given, std::uint64_t first_line) {
+  const auto probe_with = [&](TableSeparator separator) {
+    Probe probe = read_head(head, separator, kProbedRecords, first_line);
+    prefer_aligned_columns(head, first_line, probe);
+    find_header(request.text, probe);
+    return probe;
+  };
+  Probe best = probe_with(given.value_or(request.usual_separator));
+  if (given || (has_fitting_header(best) && (best.width > 1 || best.agreeing == best.records.size()))) return best;
+  for (const TableSeparator separator :
+       {TableSeparator::comma, TableSeparator::bar, TableSeparator::semicolon, TableSeparator::tab}) {
+    Probe probe = probe_with(separator);
+    // In a tie, the commas are decimal commas.
+    const bool wins_tie = best.separator == TableSeparator::comma && probe.width > 1;
+    const auto rank = rank_of_separator(probe), best_rank = rank_of_separator(best);
+    if (rank > best_rank || (wins_tie && rank == best_rank)) best = std::move(probe);
+  }
+  if (best.has_wanted) return best;
+  Probe spaced = probe_with(TableSeparator::spaces);
+  if (spaces_divide_better(spaced, best)) return spaced;
   return best;
 }
 
