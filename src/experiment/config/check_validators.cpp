@@ -78,6 +78,17 @@ void refuse_steps_that_need_ratings(const ExperimentConfig& config, config::Read
                                   step.name()));
 }
 
+void check_favoured_groups(const ExperimentConfig& config, config::Reader& reader) {
+  const config::Value place;
+  for (std::size_t index = 0; index < config.validators.size(); ++index) {
+    const std::string favoured = config.validators[index].behavior.make()->favours();
+    if (favoured.empty() || has_group(config.miners, favoured)) continue;
+    const auto list = reader.enter("validators");
+    const auto item = reader.enter(index);
+    reader.error_at("behavior", place, fmt::format("no group of miners has the name \"{}\"", favoured));
+  }
+}
+
 }  // namespace
 
 void check_validators(const ExperimentConfig& config, config::Reader& reader) {
@@ -87,13 +98,7 @@ void check_validators(const ExperimentConfig& config, config::Reader& reader) {
     reader.error_at("consensus", place, "needs validators; add a section \"validators\"");
   if (!has_consensus && !config.validators.empty())
     reader.error_at("validators", place, "have no effect without a consensus; add a section \"consensus\"");
-  for (std::size_t index = 0; index < config.validators.size(); ++index) {
-    const std::string favoured = config.validators[index].behavior.make()->favours();
-    if (favoured.empty() || has_group(config.miners, favoured)) continue;
-    const auto list = reader.enter("validators");
-    const auto item = reader.enter(index);
-    reader.error_at("behavior", place, fmt::format("no group of miners has the name \"{}\"", favoured));
-  }
+  check_favoured_groups(config, reader);
   const auto rule = has_consensus ? config.consensus.make() : nullptr;
   const auto ratings = has_consensus ? rule->ratings() : std::nullopt;
   const bool votes = has_consensus && rule->vote_options().has_value();
