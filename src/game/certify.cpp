@@ -116,6 +116,19 @@ class Certification {
       if (candidate->measured.failure.empty()) tried_.push_back(row_of(*candidate));
   }
 
+  // Returns the members that deserve more pairs after the first few, by descending gain.
+  static std::vector<Candidate*> promising_members(Members& members) {
+    std::vector<Candidate*> ranked, promising;
+    for (Candidate& candidate : members.candidates)
+      if (is_profitable(candidate) || is_undecided(candidate)) ranked.push_back(&candidate);
+    std::ranges::stable_sort(ranked, std::greater<>{}, [](const Candidate* one) { return gain_of(*one); });
+    const std::size_t quarter = members.each.size() / 4 + 1;
+    for (std::size_t i = 0; i < ranked.size(); ++i)
+      if (i < quarter || is_profitable(*ranked[i]) || members.each.size() <= kMostNamedMembers)
+        promising.push_back(ranked[i]);
+    return promising;
+  }
+
   // Tries each member in a few pairs, and the promising ones in more. Returns those that are worth a certification.
   std::vector<Candidate*> screen_members() {
     std::vector<Candidate*> all, promising, chosen;
@@ -128,16 +141,8 @@ class Certification {
       for (Candidate& candidate : members.candidates) all.push_back(&candidate);
     }
     extend(runs_, all, kFirstPairs, task_.tolerance);
-    for (Members& members : members_) {
-      std::vector<Candidate*> ranked;
-      for (Candidate& candidate : members.candidates)
-        if (is_profitable(candidate) || is_undecided(candidate)) ranked.push_back(&candidate);
-      std::ranges::stable_sort(ranked, std::greater<>{}, [](const Candidate* one) { return gain_of(*one); });
-      const std::size_t quarter = members.each.size() / 4 + 1;
-      for (std::size_t i = 0; i < ranked.size(); ++i)
-        if (i < quarter || is_profitable(*ranked[i]) || members.each.size() <= kMostNamedMembers)
-          promising.push_back(ranked[i]);
-    }
+    for (Members& members : members_)
+      for (Candidate* const candidate : promising_members(members)) promising.push_back(candidate);
     extend(runs_, promising, kSecondPairs, task_.tolerance);
     for (const Candidate* candidate : all) log_search(*candidate, tried_);
     for (Members& members : members_) {
