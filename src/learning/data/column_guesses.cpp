@@ -200,6 +200,40 @@ bool has_histogram_of_amounts(const ColumnProfile& column) {
   return peak > kLeastPeakOverTail * last && steps + last <= kMostRoughness * 2 * peak && 2 * peak < all;
 }
 
+// Returns the column of the first fitting candidate that mentions a word. Earlier words have priority.
+std::optional<std::size_t> first_mentioning(std::span<const LabelCandidate> candidates, WordList words,
+                                            bool (*fits)(const LabelCandidate&)) {
+  for (const std::string_view word : words)
+    for (const LabelCandidate& candidate : candidates)
+      if (candidate.mentions(word) && fits(candidate)) return candidate.column;
+  return std::nullopt;
+}
+
+bool is_likely_label(const LabelCandidate& candidate) {
+  return !candidate.is_unlikely;
+}
+
+bool is_likely_pair(const LabelCandidate& candidate) {
+  return candidate.has_two_classes && !candidate.is_unlikely;
+}
+
+// A death stays the outcome even if it is rare.
+bool is_fate_of_pair(const LabelCandidate& candidate) {
+  return candidate.has_two_classes && !candidate.mentions_any(kFeatureParts);
+}
+
+// Uses weaker hints than a label's usual name: parts of names, and the last place.
+// \param last is the last describing column if that is a likely label, and null otherwise.
+std::optional<std::size_t> label_by_weak_hints(const CsvProfile& profile, std::span<const LabelCandidate> candidates,
+                                               const LabelCandidate* last) {
+  if (last != nullptr && last->mentions_any(kLabelParts) && profile.columns[last->column].kind == FieldKind::text)
+    return last->column;
+  if (const auto column = first_mentioning(candidates, kLabelParts, is_likely_pair)) return column;
+  if (const auto column = first_mentioning(candidates, kFates, is_likely_label)) return column;
+  if (last != nullptr) return last->column;
+  return first_mentioning(candidates, kLabelParts, is_likely_label);
+}
+
 }  // namespace
 
 bool is_name_of_amount(std::string_view name) {
@@ -274,35 +308,16 @@ std::optional<std::size_t> guess_label(const CsvProfile& profile) {
   }
   const std::vector<std::size_t> describing = describing_columns(profile);
   if (describing.empty()) return candidates.back().column;
-  const auto first_with = [&](WordList words, auto fits) -> std::optional<std::size_t> {
-    for (const std::string_view word : words)
-      for (const LabelCandidate& candidate : candidates)
-        if (candidate.mentions(word) && fits(candidate)) return candidate.column;
-    return std::nullopt;
-  };
-  const auto is_likely = [](const LabelCandidate& candidate) { return !candidate.is_unlikely; };
-  const auto is_likely_pair = [](const LabelCandidate& candidate) {
-    return candidate.has_two_classes && !candidate.is_unlikely;
-  };
-  const auto last = std::ranges::find(candidates, describing.back(), &LabelCandidate::column);
-  const bool is_last = last != candidates.end() && is_likely(*last);
-  // A death stays the outcome even if it is rare.
-  const auto is_fate_of_pair = [](const LabelCandidate& candidate) {
-    return candidate.has_two_classes && !candidate.mentions_any(kFeatureParts);
-  };
-  if (const auto column = first_with(kFates, is_fate_of_pair)) return column;
+  if (const auto column = first_mentioning(candidates, kFates, is_fate_of_pair)) return column;
   if (quantity) return quantity;
   for (const LabelCandidate& candidate : candidates)
     if (is_likely_pair(candidate) && has_word_of(profile.columns[candidate.column], kSureLabelWords))
       return candidate.column;
+  const auto last = std::ranges::find(candidates, describing.back(), &LabelCandidate::column);
+  const bool is_last = last != candidates.end() && is_likely_label(*last);
   if (is_last && last->has_two_classes) return last->column;
   if (diagnosis) return diagnosis;
-  if (is_last && last->mentions_any(kLabelParts) && profile.columns[last->column].kind == FieldKind::text)
-    return last->column;
-  if (const auto column = first_with(kLabelParts, is_likely_pair)) return column;
-  if (const auto column = first_with(kFates, is_likely)) return column;
-  if (is_last) return last->column;
-  if (const auto column = first_with(kLabelParts, is_likely)) return column;
+  if (const auto column = label_by_weak_hints(profile, candidates, is_last ? &*last : nullptr)) return column;
   return label_by_place(profile, candidates, describing);
 }
 

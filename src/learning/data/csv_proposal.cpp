@@ -321,6 +321,37 @@ std::optional<std::size_t> find_split(const CsvProposal& proposal) {
   return std::nullopt;
 }
 
+std::size_t column_of_option(const ProposalRequest& request, const std::string& name, std::string_view option) {
+  try {
+    return open_again(request, request.file).column_index(name);
+  } catch (const UserError& error) {
+    throw UserError(fmt::format("{}: {}", option, error.what()));
+  }
+}
+
+std::size_t choose_label(const ProposalRequest& request, const CsvProfile& profile) {
+  if (!request.label.empty()) return column_of_option(request, request.label, "--label");
+  if (const std::optional<std::size_t> label = guess_label(profile)) return *label;
+  if (profile.columns.size() == 1)
+    throw UserError(
+        fmt::format("{}: has only one column; expected features and a label, so check the file, or set "
+                    "--format separator=…",
+                    request.file));
+  throw UserError(fmt::format("{}: no column has 2 to {} different values; name the one to predict with --label",
+                              request.file, CsvProposal::kMostClasses));
+}
+
+// With several files, a guessed column names the rows' holders only if it has one value in each file.
+std::optional<std::size_t> choose_holder(const ProposalRequest& request, const std::vector<std::string>& files,
+                                         const CsvProposal& proposal) {
+  if (!request.holder.empty()) return column_of_option(request, request.holder, "--miners");
+  const std::optional<std::size_t> holder = guess_holder(proposal.profile, proposal.label);
+  if (!holder || files.size() == 1) return holder;
+  for (const std::string& file : files)
+    if (!has_one_value(open_again(request, file), proposal.profile.columns[*holder].name)) return std::nullopt;
+  return holder;
+}
+
 }  // namespace
 
 CsvProposal propose_learning(const ProposalRequest& request) {
@@ -330,37 +361,16 @@ CsvProposal propose_learning(const ProposalRequest& request) {
   files.insert(files.end(), request.more_files.begin(), request.more_files.end());
   (void)names_of_files(files);  // refuses a file that is listed twice
   profile = profile_csv_files(files, {.format = request.format, .column = request.label});
-  const auto named = [&](const std::string& name, std::string_view option) {
-    try {
-      return open_again(request, request.file).column_index(name);
-    } catch (const UserError& error) {
-      throw UserError(fmt::format("{}: {}", option, error.what()));
-    }
-  };
-  const std::optional<std::size_t> label =
-      request.label.empty() ? guess_label(profile) : named(request.label, "--label");
-  if (!label && profile.columns.size() == 1)
-    throw UserError(
-        fmt::format("{}: has only one column; expected features and a label, so check the file, or set "
-                    "--format separator=…",
-                    request.file));
-  if (!label)
-    throw UserError(fmt::format("{}: no column has 2 to {} different values; name the one to predict with --label",
-                                request.file, CsvProposal::kMostClasses));
-  proposal.label = *label;
-  proposal.holder = request.holder.empty() ? guess_holder(profile, *label) : named(request.holder, "--miners");
-  if (files.size() > 1 && request.holder.empty())
-    for (const std::string& file : files)
-      if (proposal.holder && !has_one_value(open_again(request, file), profile.columns[*proposal.holder].name))
-        proposal.holder.reset();
-  const ColumnProfile& predicted = profile.columns[*label];
+  proposal.label = choose_label(request, profile);
+  proposal.holder = choose_holder(request, files, proposal);
+  const ColumnProfile& predicted = profile.columns[proposal.label];
   proposal.is_label_by_place = request.label.empty() && !has_name_of_label(predicted);
   proposal.predicts_number = request.target ? request.target == Target::numbers : holds_quantity(predicted);
   proposal.split = find_split(proposal);
   settle_stray_texts(proposal);
   settle_markers(proposal);
   for (std::size_t i = 0; i < profile.columns.size(); ++i)
-    proposal.reasons_to_ignore.push_back(i == *label || i == proposal.holder || i == proposal.split
+    proposal.reasons_to_ignore.push_back(i == proposal.label || i == proposal.holder || i == proposal.split
                                              ? ""
                                              : reason_to_ignore(profile.columns[i], profile.rows));
   if (files.size() > 1 && request.holder.empty()) place_by_files(files, proposal);
