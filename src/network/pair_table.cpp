@@ -251,48 +251,57 @@ bool PairTable::warn_of_unequal_directions(const Region& from, const Region& to)
   return true;
 }
 
+void PairTable::warn_of_value(const Region& from, const Region& to, std::optional<double> found, Warned& warned) const {
+  constexpr double kUnlikelyDelay_s = 5;
+  if (found == 0.0 && !std::exchange(warned.of_zero, true))
+    warn_of_input(path_, fmt::format(R"(the only latency between "{}" and "{}" is 0, and is used; if such zeros )"
+                                     "stand for pairs that were not measured, replace them by estimates",
+                                     config::shown_text(from.text), config::shown_text(to.text)));
+  if (values_.dimension != config::Dimension::duration) return;
+  if (found > kUnlikelyDelay_s && !std::exchange(warned.of_length, true))
+    warn_of_input(path_, fmt::format(R"(a latency of {} between "{}" and "{}" is unlikely; check "unit")",
+                                     config::format_rounded_quantity(*found, values_.dimension),
+                                     config::shown_text(from.text), config::shown_text(to.text)));
+  if (&from < &to && !warned.of_directions) warned.of_directions = warn_of_unequal_directions(from, to);
+}
+
+void PairTable::add_gap(const Region& from, const Region& to, Gaps& gaps) const {
+  const bool is_unknown = from.names.empty() || to.names.empty();
+  if (gaps.count++ > 0 && !is_unknown) return;
+  gaps.first = fmt::format(R"(has no value between "{}" and "{}", in either direction)", config::shown_text(from.text),
+                           config::shown_text(to.text));
+  gaps.advice = advice_for_gap(from, to);
+  if (is_unknown) throw UserError(fmt::format("{}: {}; {}", path_, gaps.first, gaps.advice));
+}
+
+void PairTable::report_gaps(const Gaps& gaps, double stand_in) const {
+  std::string text = gaps.first;
+  if (gaps.count > 1)
+    text += fmt::format(", and none for {} other {}", gaps.count - 1, gaps.count == 2 ? "pair" : "pairs");
+  if (!fills_gaps_ || !values_.range.contains(stand_in))
+    throw UserError(fmt::format(R"({}: {}; {}, or set "missing" to a value or to "median")", path_, text, gaps.advice));
+  warn_of_input(
+      path_,
+      fmt::format(R"({}; {}{}{} stands in, as "missing" says)", text, stand_in_ ? "" : "the median of ",
+                  config::format_rounded_quantity(stand_in, values_.dimension), is_round_trip_ ? " one way" : ""));
+}
+
 RegionMatrix::Rows PairTable::rows_for(std::span<const std::string> regions, double neutral) const {
   const std::vector<Region> all = find_regions(regions);
-  RegionMatrix::Rows rows;
-  constexpr double kUnlikelyDelay_s = 5;
-  bool has_told_zero = false, has_told_length = false, has_told_directions = false;
   const double stand_in = fills_gaps_ && !stand_in_ ? median() : stand_in_.value_or(0);
-  std::size_t gaps = 0;
-  std::string first_gap, advice;
+  RegionMatrix::Rows rows;
+  Gaps gaps;
+  Warned warned;
   for (const Region& from : all) {
     std::vector<double>& row = rows.emplace_back();
     for (const Region& to : all) {
       const std::optional<double> found = value(from, to);
-      if (!found && &from < &to) {
-        const bool is_unknown = from.names.empty() || to.names.empty();
-        if (gaps++ == 0 || is_unknown)
-          first_gap = fmt::format(R"(has no value between "{}" and "{}", in either direction)",
-                                  config::shown_text(from.text), config::shown_text(to.text));
-        if (is_unknown) throw UserError(fmt::format("{}: {}; {}", path_, first_gap, advice_for_gap(from, to)));
-        if (gaps == 1) advice = advice_for_gap(from, to);
-      }
-      if (found == 0.0 && !std::exchange(has_told_zero, true))
-        warn_of_input(path_, fmt::format(R"(the only latency between "{}" and "{}" is 0, and is used; if such zeros )"
-                                         "stand for pairs that were not measured, replace them by estimates",
-                                         config::shown_text(from.text), config::shown_text(to.text)));
-      if (values_.dimension == config::Dimension::duration && found > kUnlikelyDelay_s &&
-          !std::exchange(has_told_length, true))
-        warn_of_input(path_, fmt::format(R"(a latency of {} between "{}" and "{}" is unlikely; check "unit")",
-                                         config::format_rounded_quantity(*found, values_.dimension),
-                                         config::shown_text(from.text), config::shown_text(to.text)));
-      if (values_.dimension == config::Dimension::duration && &from < &to && !has_told_directions)
-        has_told_directions = warn_of_unequal_directions(from, to);
+      if (!found && &from < &to) add_gap(from, to, gaps);
+      warn_of_value(from, to, found, warned);
       row.push_back(found.value_or(&from == &to ? neutral : stand_in));
     }
   }
-  if (gaps == 0) return rows;
-  if (gaps > 1) first_gap += fmt::format(", and none for {} other {}", gaps - 1, gaps == 2 ? "pair" : "pairs");
-  if (!fills_gaps_ || !values_.range.contains(stand_in))
-    throw UserError(fmt::format(R"({}: {}; {}, or set "missing" to a value or to "median")", path_, first_gap, advice));
-  warn_of_input(
-      path_,
-      fmt::format(R"({}; {}{}{} stands in, as "missing" says)", first_gap, stand_in_ ? "" : "the median of ",
-                  config::format_rounded_quantity(stand_in, values_.dimension), is_round_trip_ ? " one way" : ""));
+  if (gaps.count > 0) report_gaps(gaps, stand_in);
   return rows;
 }
 

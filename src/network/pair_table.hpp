@@ -64,6 +64,15 @@ class PairTable {
     std::optional<double> mean;  ///< of the values that are not 0
     std::optional<Ends> zero;    ///< an entry that is 0
   };
+  /// The pairs of regions that have no value.
+  struct Gaps {
+    std::size_t count = 0;
+    std::string first, advice;  ///< the texts about the first such pair
+  };
+  /// The warnings that rows_for() has given. Each is given only for the first pair that needs it.
+  struct Warned {
+    bool of_zero = false, of_length = false, of_directions = false;
+  };
 
   void read_matrix(config::TableReader& table, const config::TableFormat& format, const std::string& unit);
   void read_pairs(config::TableReader& table, std::span<const std::string> columns,
@@ -81,6 +90,11 @@ class PairTable {
   /// \return whether the latencies differ so much that it has warned.
   [[nodiscard]] bool warn_of_unequal_directions(const Region& from, const Region& to) const;
   [[noreturn]] void refuse_value(Ends ends, const Region& from, const Region& to) const;
+  void warn_of_value(const Region& from, const Region& to, std::optional<double> found, Warned& warned) const;
+  /// \throws UserError if the table does not know one of the regions.
+  void add_gap(const Region& from, const Region& to, Gaps& gaps) const;
+  /// Warns that `stand_in` fills the gaps. \throws UserError if it must not.
+  void report_gaps(const Gaps& gaps, double stand_in) const;
   [[nodiscard]] std::string advice_for_gap(const Region& from, const Region& to) const;
 
   std::string path_;

@@ -111,6 +111,22 @@ bool may_name_rows(const config::TableReader& table, std::size_t column) {
          sampled_texts(table, column).size() == table.sample().size();
 }
 
+// The order of the times tells sessions from outages. Without one order, these are no periods: "repair_time" may be
+// a length, and "up" a bandwidth.
+std::optional<TraceColumns> as_sessions_or_outages(const config::TableReader& table, TraceColumns columns) {
+  std::size_t sessions = 0, outages = 0;
+  const TraceDates dates{table, columns};
+  for (const auto& row : table.sample())
+    if (const auto from = dates.sampled_time(row[columns.time]), until = dates.sampled_time(row[columns.up_at]);
+        from && until && from != until)
+      ++(from < until ? outages : sessions);
+  if (sessions == 0) return columns;
+  if (outages > 0 || speaks_of_faults(table.header()[columns.time])) return std::nullopt;
+  std::swap(columns.time, columns.up_at);
+  columns.period = TraceColumns::Period::session;
+  return columns;
+}
+
 // Columns such as "fault_start" and "fault_end", "start" and "duration", or "joined_at" and "left_at".
 std::optional<TraceColumns> columns_of_periods(const config::TableReader& table, std::size_t miner) {
   std::optional<std::size_t> down = config::column_for(table.header(), ColumnRole::down_from), up, length;
@@ -126,19 +142,7 @@ std::optional<TraceColumns> columns_of_periods(const config::TableReader& table,
   columns.is_named_plainly = first && first->kind == TraceWord::Kind::period;
   if (!up) columns.period = TraceColumns::Period::start_and_length;
   if (!up || !first || first->kind != TraceWord::Kind::state) return columns;
-  // The order of the times tells sessions from outages. Without one order, these are no periods: "repair_time" may be
-  // a length, and "up" a bandwidth.
-  std::size_t sessions = 0, outages = 0;
-  const TraceDates dates{table, columns};
-  for (const auto& row : table.sample())
-    if (const auto from = dates.sampled_time(row[columns.time]), until = dates.sampled_time(row[columns.up_at]);
-        from && until && from != until)
-      ++(from < until ? outages : sessions);
-  if (sessions == 0) return columns;
-  if (outages > 0 || speaks_of_faults(table.header()[columns.time])) return std::nullopt;
-  std::swap(columns.time, columns.up_at);
-  columns.period = TraceColumns::Period::session;
-  return columns;
+  return as_sessions_or_outages(table, columns);
 }
 
 // Finds a miner by its name, or else by its index.

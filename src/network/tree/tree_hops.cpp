@@ -95,6 +95,27 @@ void run_border_flows(std::span<const double> capacities, std::span<BorderFlow> 
   }
 }
 
+double capacity_of_hub_link(const HubConfig& link, Direction direction) {
+  return (direction == Direction::to_node ? link.from_hub_bps() : link.to_hub_bps()) / kBitsPerByte;
+}
+
+// Returns the order in which the transfers start. With fewer than two entries, it is the order of the children.
+std::vector<KeyedIndex> starting_order(Direction direction, const HopTransfers& transfers, const TcpConnections& tcp) {
+  if (direction != Direction::to_node) return {};
+  auto turns = in_order_of_time(transfers.starts);
+  if (turns.size() == 1 && tcp.config != nullptr)
+    turns = in_drawn_order(transfers.children.size(), {.tie_seed = transfers.tie_seed});
+  return turns;
+}
+
+// The time that TCP's slow start adds to a transfer between a parent and this child.
+Duration restart_delay(const TcpConnections& tcp, Direction direction, std::uint32_t child, double bytes,
+                       const TcpPath& down, const TcpPath& up) {
+  const Halvings halvings = halvings_of(tcp, child, down, up);
+  return duration_from_seconds(direction == Direction::to_node ? restart_s(*tcp.config, bytes, down, halvings.to_node)
+                                                               : restart_s(*tcp.config, bytes, up, halvings.to_hub));
+}
+
 }  // namespace
 
 void HopTransfers::break_off(std::size_t index, VirtualTime time) {
@@ -358,14 +379,13 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
       side_by_side(tcp.config != nullptr ? *tcp.config : TcpConfig{}, parent.link.servers.value_or(1));
   if (tcp.config != nullptr) tcp.config = &of_all_servers;
   const HubConfig link = usable_hub(parent.link, miners_);
-  const double link_Bps = (is_downward ? link.from_hub_bps() : link.to_hub_bps()) / kBitsPerByte;
+  const double link_Bps = capacity_of_hub_link(link, direction);
   const ResourceUse own_link{static_cast<std::uint32_t>(traffic.capacities_Bps.size())};
   traffic.capacities_Bps.push_back(link_Bps);
   FirstWindows windows{of_all_servers, link_Bps};
   const auto path_of = [&](Direction way, std::uint32_t child) -> TcpPath {
     const Hop one = hop(way, parent, child);
-    const double common_bps = way == Direction::to_node ? link.from_hub_bps() : link.to_hub_bps();
-    double part_Bps = common_bps / kBitsPerByte / static_cast<double>(transfers.children.size());
+    double part_Bps = capacity_of_hub_link(link, way) / static_cast<double>(transfers.children.size());
     for (const ResourceUse& border : borders_of(one))
       part_Bps = std::min(part_Bps, traffic.capacities_Bps[border.resource] / traffic.hops(way)[border.resource]);
     return {one.latency_s,
@@ -373,9 +393,7 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
   };
   transfers.arrivals.assign(transfers.children.size(), kNever);
   const bool shares_links_of_children = repeats_children(transfers);
-  auto turns = is_downward ? in_order_of_time(transfers.starts) : std::vector<KeyedIndex>{};
-  if (turns.size() == 1 && tcp.config != nullptr)
-    turns = in_drawn_order(transfers.children.size(), {.tie_seed = transfers.tie_seed});
+  const std::vector<KeyedIndex> turns = starting_order(direction, transfers, tcp);
   for (std::size_t turn = 0; turn < transfers.children.size(); ++turn) {
     const std::size_t i = turns.size() > 1 ? turns[turn].index : turn;
     const Hop way = hop(direction, parent, transfers.children[i]);
@@ -387,9 +405,7 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
       if (is_downward) start = windows.start(start, bytes);
       const TcpPath down = path_of(Direction::to_node, transfers.children[i]);
       const TcpPath up = path_of(Direction::to_hub, transfers.children[i]);
-      const Halvings halvings = halvings_of(tcp, transfers.children[i], down, up);
-      start = later(start, duration_from_seconds(is_downward ? restart_s(*tcp.config, bytes, down, halvings.to_node)
-                                                             : restart_s(*tcp.config, bytes, up, halvings.to_hub)));
+      start = later(start, restart_delay(tcp, direction, transfers.children[i], bytes, down, up));
     }
     BorderFlow flow{.begins = later(start, whole_latency(way.latency_s)),
                     .cancelled = transfers.cancelled,
@@ -398,11 +414,10 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
                     .arrival = &transfers.arrivals[i]};
     for (const ResourceUse& border : borders_of(way)) flow.uses.push_back(border);
     if (!is_downward) std::reverse(flow.uses.begin() + 1, flow.uses.end());
-    if (shares_links_of_children) {
-      if (i == 0 || transfers.children[i] != transfers.children[i - 1])
-        traffic.capacities_Bps.push_back(payload_share(miners_) * way.bandwidth_bps / kBitsPerByte);
-      flow.uses.push_back({static_cast<std::uint32_t>(traffic.capacities_Bps.size() - 1)});
-    }
+    const bool is_next_child = i == 0 || transfers.children[i] != transfers.children[i - 1];
+    if (shares_links_of_children && is_next_child)
+      traffic.capacities_Bps.push_back(payload_share(miners_) * way.bandwidth_bps / kBitsPerByte);
+    if (shares_links_of_children) flow.uses.push_back({static_cast<std::uint32_t>(traffic.capacities_Bps.size() - 1)});
     traffic.penalties.include(way.latency_s);
     if (flow.begins < flow.cancelled) traffic.flows.push_back(std::move(flow));
   }

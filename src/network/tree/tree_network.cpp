@@ -65,20 +65,21 @@ TreePassage TreeNetwork::passage_of(std::uint32_t miner) const {
   return passage;
 }
 
+const TreeNetwork::State::Parent& TreeNetwork::State::first_to_stop(std::uint32_t from) const {
+  std::uint32_t first = from;
+  for (std::uint32_t above = from; above != shape.coordinator();) {
+    above = substitute[shape.parent_of(above)];
+    if (parents[above].stops < parents[first].stops) first = above;
+  }
+  return parents[first];
+}
+
 // The lowest hop that an update has not passed decides. A parent that stops also ends all waits below it.
 TreePassage TreeNetwork::State::passage_of(std::uint32_t aggregator, std::uint32_t index) const {
   using Fate = TreePassage::Fate;
   const auto parent_of = [&](std::uint32_t child) { return substitute[shape.parent_of(child)]; };
-  const auto first_to_stop = [&](std::uint32_t from) {
-    std::uint32_t first = from;
-    for (std::uint32_t above = from; above != shape.coordinator();) {
-      above = parent_of(above);
-      if (parents[above].stops < parents[first].stops) first = above;
-    }
-    return &parents[first];
-  };
   const auto has_crashed = [](const State::Parent& one) { return one.fails <= one.stops; };
-  const State::Parent &own = parents[aggregator], &ender = *first_to_stop(aggregator);
+  const State::Parent &own = parents[aggregator], &ender = first_to_stop(aggregator);
   TreePassage passage{.fate = has_crashed(ender) ? Fate::failed : Fate::held_up,
                       .was_taken = own_hops[index].was_taken,
                       .stopped = ender.stops,
@@ -91,7 +92,7 @@ TreePassage TreeNetwork::State::passage_of(std::uint32_t aggregator, std::uint32
     return passage;
   }
   for (std::uint32_t child = aggregator; child != shape.coordinator(); child = parent_of(child)) {
-    const State::Parent &hop = parents[child], &above = *first_to_stop(parent_of(child));
+    const State::Parent &hop = parents[child], &above = first_to_stop(parent_of(child));
     if (hop.taken <= above.stops || parents[parent_of(child)].received > above.stops) continue;
     const bool is_lost = hop.has_lost_request || (hop.answers < above.stops && hop.has_lost_answer);
     passage.fate = is_lost || hop.fails <= above.stops || has_crashed(above) ? Fate::failed : Fate::held_up;

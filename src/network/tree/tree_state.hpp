@@ -55,6 +55,8 @@ class TreeNetwork::State {
     TreeTraffic traffic;
     Awaited awaited;
   };
+  /// Returns the parent that stops waiting first, among `from` and those above it.
+  [[nodiscard]] const Parent& first_to_stop(std::uint32_t from) const;
 
   TreeShape shape;
   std::vector<std::uint32_t> home_of_miner;  ///< [miners] its parent while that has not left
