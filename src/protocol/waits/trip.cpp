@@ -6,6 +6,15 @@
 #include <algorithm>
 
 namespace stakemine::protocol {
+namespace {
+
+// Whether the cut has stopped a missing message. A message that was lost by chance says nothing about a later cut.
+bool is_stopped_by(const network::FirstCut& cut, const network::MessageFate& fate, VirtualTime departure,
+                   VirtualTime limit) {
+  return fate.lost ? cut.time == departure : cut.time < limit;
+}
+
+}  // namespace
 
 // If only a part of the transfer counts, both causes have their shares of that part.
 VirtualTime TripDivider::add_own_part(const Crossing& crossing) {
@@ -39,9 +48,8 @@ bool TripDivider::add_message(network::Direction direction) {
   if (network::MessageFaults* const faults = parts_.setup.messages) {
     network::MessageFate fate = faults->fate(trip_.miner, direction, trip_.tag, crossing.from);
     const network::MessageHop hop = faults->hop_of(trip_.miner);
-    // A message that was lost by chance says nothing about a later cut.
     if (const auto cut = faults->first_cut(hop, crossing.from);
-        crossing.until == kNever && (fate.lost ? cut.time == crossing.from : cut.time < limit_))
+        crossing.until == kNever && is_stopped_by(cut, fate, crossing.from, limit_))
       cut_ = cut.entry;
     const VirtualTime arrival = faults->arrival_on(hop, fate, crossing.from, alone.value_or(Duration{0}));
     if (crossing.until == kNever && arrival == kNever) return false;

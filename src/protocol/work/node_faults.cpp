@@ -9,6 +9,29 @@
 #include <cmath>
 
 namespace stakemine::protocol {
+namespace {
+
+struct MissingMessage {
+  network::Direction direction;
+  VirtualTime departure;
+  bool waits_in_queue;  // The response has reached the coordinator, which has not handled it yet.
+};
+
+// Returns the request or the response that has left its sender and is still awaited. There is none while the node
+// computes. \param queue may be null.
+std::optional<MissingMessage> missing_message(const Wait& wait, const AssignmentRecord& record,
+                                              const QueueTimes* queue) {
+  const bool is_request = record.began == kNever;
+  const Duration queued = queue != nullptr ? queue->delay(wait.node, wait.tag) : Duration{0};
+  const VirtualTime departure = is_request ? wait.sent + queued : std::max(wait.sent, record.done);
+  const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
+  if (!travels || departure > wait.ended) return std::nullopt;
+  return MissingMessage{.direction = is_request ? network::Direction::to_node : network::Direction::to_hub,
+                        .departure = departure,
+                        .waits_in_queue = queue != nullptr && queue->has_reached(wait.node, wait.tag)};
+}
+
+}  // namespace
 
 WorkTimes NodeFaults::work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
                                         Duration takes) const {
@@ -99,29 +122,27 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
   if (record.done > wait.ended) record.done = kNever;
   if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
   const bool is_down = fails_at(wait.node, record.sent) < wait.ended;
-  if (is_down) nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
-  record.outcome = is_down ? WorkOutcome::down : wait.otherwise;
-  record.is_missed = record.outcome != WorkOutcome::not_needed;
-  if (!is_down && leader_fails_ <= wait.ended) {
+  if (is_down) {
+    nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
+    record.outcome = WorkOutcome::down;
+    record.is_missed = true;
+    return record;
+  }
+  if (leader_fails_ <= wait.ended) {
     record.outcome = WorkOutcome::lost;
     record.is_missed = false;
     return record;
   }
+  record.outcome = wait.otherwise;
+  record.is_missed = record.outcome != WorkOutcome::not_needed;
   if (record.outcome == WorkOutcome::late && excuses_lateness(wait)) record.is_missed = false;
-  if (is_down || messages_ == nullptr) return record;
+  if (messages_ == nullptr) return record;
 
-  const bool is_request = record.began == kNever;  // the message that is missing, unless the node still computes
-  const Duration queued = queue_ != nullptr ? queue_->delay(wait.node, wait.tag) : Duration{0};
-  const VirtualTime departure = is_request ? wait.sent + queued : std::max(wait.sent, record.done);
-  const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
-  if (travels && departure <= wait.ended) {
-    const auto direction = is_request ? network::Direction::to_node : network::Direction::to_hub;
-    const bool waits_in_queue = queue_ != nullptr && queue_->has_reached(wait.node, wait.tag);
-    if ((!waits_in_queue && is_cut_during(wait.node, {departure, wait.ended})) ||
-        messages_->fate(wait.node, direction, wait.tag, departure).lost) {
-      record.outcome = WorkOutcome::lost;
-      record.is_missed = true;
-    }
+  const std::optional<MissingMessage> message = missing_message(wait, record, queue_);
+  if (message && ((!message->waits_in_queue && is_cut_during(wait.node, {message->departure, wait.ended})) ||
+                  messages_->fate(wait.node, message->direction, wait.tag, message->departure).lost)) {
+    record.outcome = WorkOutcome::lost;
+    record.is_missed = true;
   }
   const VirtualTime hub_fails = messages_->hub_fails_at(wait.sent);
   if (hub_fails < wait.ended || hub_fails == wait.sent) record.is_missed = false;
