@@ -51,15 +51,19 @@ std::string slashed_share(const ShareHolder& row) {
   return row.amounts[0] > 0 ? format_percent(row.slashed / row.amounts[0]) : "";
 }
 
-ResultTable shares_table(const JudgedRun& run) {
+constexpr std::size_t kOtherHolders = SIZE_MAX;  // the index of the row for all that are not listed
+constexpr std::array kShareHeads{"stake", "work", "pay"};
+
+struct ShareRows {
+  bool by_group = false;
+  std::vector<ShareHolder> rows;
+  ShareHolder all;
+};
+
+ShareRows share_rows(const JudgedRun& run) {
   constexpr std::size_t kLargestMiners = 3;
   constexpr double kEqualGini = 1e-3;
-  constexpr std::array kHeads{"stake", "work", "pay"};
   const experiment::MinerTable& miners = run.result.miners;
-  const auto is_done = [](std::uint64_t assigned, double done) { return static_cast<double>(assigned) == done; };
-  // miners.csv has the column shards_done only if it differs.
-  const std::array columns{
-      "stake", std::ranges::equal(miners.shards, miners.shards_done, is_done) ? "shards" : "shards_done", "reward"};
   // Among many equal miners, none is the largest.
   const bool are_equal =
       miners.size() > kMostListed && std::max(run.summary.stake.gini, run.summary.rewards.gini) < kEqualGini;
@@ -71,8 +75,7 @@ ResultTable shares_table(const JudgedRun& run) {
   for (const std::size_t index : by_group ? listed_holders(group_stakes, {}, kMostListed)
                                           : listed_holders(miners.stake, miners.reward, kLargestMiners))
     rows.push_back({index});
-  constexpr std::size_t kOthers = SIZE_MAX;
-  rows.push_back({kOthers});
+  rows.push_back({kOtherHolders});
   ShareHolder all;
   for (std::size_t miner = 0; miner < miners.size(); ++miner) {
     std::ranges::find(rows.begin(), rows.end() - 1, by_group ? miners.group[miner] : miner, &ShareHolder::index)
@@ -80,39 +83,57 @@ ResultTable shares_table(const JudgedRun& run) {
     all.add(miners, miner);
   }
   std::erase_if(rows, [](const ShareHolder& row) { return row.miners == 0; });
+  return {by_group, std::move(rows), all};
+}
 
+std::string name_of_holder(const experiment::MinerTable& miners, const ShareRows& shares, const ShareHolder& row) {
+  if (row.index == kOtherHolders) return shares.by_group ? "others" : plural(row.miners, "other");
+  return shares.by_group ? config::shown_text(miners.group_names[row.index])
+                         : miner_words(miners, static_cast<MinerIndex>(row.index));
+}
+
+// \param column is an index into kShareHeads. \param stored is the name of that column in miners.csv.
+Clause share_of_holder(const JudgedRun& run, const ShareRows& shares, const ShareHolder& row, std::size_t column,
+                       const char* stored) {
+  const experiment::MinerTable& miners = run.result.miners;
+  const ShareHolder& all = shares.all;
+  if (column == 1 && miners.shards_done.empty()) return {};
+  if (all.amounts.at(column) <= 0) return "none";
+  const double share = row.amounts.at(column) / all.amounts.at(column);
+  if (row.index == kOtherHolders) return format_percent(share);
+  if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kShareHeads.at(column)); run.number(path))
+    return run.at(path);
+  config::Value own = config::Value::make_object();
+  const Clause mean = figure_in_table("miners.csv", stored, own, 0, "");
+  own.set(shares.by_group ? "group" : "miner",
+          shares.by_group ? miners.group_names[row.index] : std::to_string(row.index));
+  return derived_figure(format_percent(share), share, fmt::format("a * {} / (b * {})", row.miners, all.miners),
+                        {figure_in_table("miners.csv", stored, own, 0, ""), mean});
+}
+
+ResultTable shares_table(const JudgedRun& run) {
+  const experiment::MinerTable& miners = run.result.miners;
+  const auto is_done = [](std::uint64_t assigned, double done) { return static_cast<double>(assigned) == done; };
+  // miners.csv has the column shards_done only if it differs.
+  const std::array columns{
+      "stake", std::ranges::equal(miners.shards, miners.shards_done, is_done) ? "shards" : "shards_done", "reward"};
+  const ShareRows shares = share_rows(run);
+  const std::vector<ShareHolder>& rows = shares.rows;
+  const char* const head_of_miners = miners.size() > kMostListed ? "largest miners" : "miner";
   ResultTable table{.topic = "pay"};
-  table.add_words(by_group                      ? "group"
-                  : miners.size() > kMostListed ? "largest miners"
-                                                : "miner",
-                  rows, [&](const ShareHolder& row) {
-                    if (row.index == kOthers) return by_group ? "others" : plural(row.miners, "other");
-                    return by_group ? config::shown_text(miners.group_names[row.index])
-                                    : miner_words(miners, static_cast<MinerIndex>(row.index));
-                  });
-  if (by_group) table.add_column("miners", rows, [](const ShareHolder& row) { return format_count(row.miners); });
-  if (by_group && run.summary.attack)
+  table.add_words(shares.by_group ? "group" : head_of_miners, rows,
+                  [&](const ShareHolder& row) { return name_of_holder(miners, shares, row); });
+  if (shares.by_group)
+    table.add_column("miners", rows, [](const ShareHolder& row) { return format_count(row.miners); });
+  if (shares.by_group && run.summary.attack)
     table.add_words("behaviour", rows, [&](const ShareHolder& row) {
       return row.index < miners.behavior_names.size() ? miners.behavior_names[row.index] : "";
     });
-  for (std::size_t column = 0; column < kHeads.size(); ++column) {
+  for (std::size_t column = 0; column < kShareHeads.size(); ++column)
     table.add_column(
-        column == 0 && run.summary.money.stakes_moved ? "initial stake" : kHeads.at(column), rows,
-        [&](const ShareHolder& row) -> Clause {
-          if (column == 1 && miners.shards_done.empty()) return {};
-          if (all.amounts.at(column) <= 0) return "none";
-          const double share = row.amounts.at(column) / all.amounts.at(column);
-          if (row.index == kOthers) return format_percent(share);
-          if (const std::string path = fmt::format("pay/groups/{}/{}", row.index, kHeads.at(column)); run.number(path))
-            return run.at(path);
-          config::Value own = config::Value::make_object();
-          const Clause mean = figure_in_table("miners.csv", columns.at(column), own, 0, "");
-          own.set(by_group ? "group" : "miner", by_group ? miners.group_names[row.index] : std::to_string(row.index));
-          return derived_figure(format_percent(share), share, fmt::format("a * {} / (b * {})", row.miners, all.miners),
-                                {figure_in_table("miners.csv", columns.at(column), own, 0, ""), mean});
-        });
-  }
-  if (all.slashed > 0) table.add_column("stake slashed", rows, slashed_share);
+        column == 0 && run.summary.money.stakes_moved ? "initial stake" : kShareHeads.at(column), rows,
+        [&](const ShareHolder& row) { return share_of_holder(run, shares, row, column, columns.at(column)); });
+  if (shares.all.slashed > 0) table.add_column("stake slashed", rows, slashed_share);
   return table;
 }
 

@@ -105,13 +105,18 @@ std::string longest_wait(const ScaleSize& size) {
   return path.empty() ? "" : path.front().name;
 }
 
-// It has a row for each size. Under the wall clock, each number of threads has its own.
-ResultTable curve_table(const ScaleReport& report) {
-  const std::size_t threads = std::max<std::size_t>(1, report.network_by_threads.size());
+// The curve has a row for each size. Under the wall clock, each number of threads has its own.
+ScaleSizes rows_of_curve(const ScaleReport& report, std::size_t threads) {
   ScaleSizes rows;
   for (std::size_t size = 0; size < report.network.cells.size(); ++size)
     for (std::size_t place = 0; place < threads; ++place)
       rows.emplace_back(threads > 1 ? report.network_by_threads[place] : report.network, size);
+  return rows;
+}
+
+ResultTable curve_table(const ScaleReport& report) {
+  const std::size_t threads = std::max<std::size_t>(1, report.network_by_threads.size());
+  const ScaleSizes rows = rows_of_curve(report, threads);
   ResultTable table{.topic = "curve"};
   table.add_column("nodes", rows, [](const ScaleSize& size) { return format_count(size.nodes()); });
   if (threads > 1) table.add_column("threads", report.simulator.cells, [](const auto& cell) { return cell[1]; });
@@ -239,14 +244,22 @@ class CurveVerdict {
     return turns > 0 && ratio * turns / (turns + lost_turns) < 1;
   }
 
-  [[nodiscard]] Clause best_of(const ScaleSizes& sizes, const std::string& column, const std::string& measure) const {
+  // Names the sizes that the leader may beat only because the study has too few seeds.
+  static Clause undecided_by_seeds(const ScaleSize& leader, const ScaleSizes& few_seeds) {
+    const auto has_one_seed = [](const ScaleSize& size) { return size.runs() == 1; };
+    return say("; {}undecided against {} (use more `--repetitions`)",
+               has_one_seed(leader) || std::ranges::all_of(few_seeds, has_one_seed) ? kRestsOnOneSeed : "",
+               nodes_of(few_seeds));
+  }
+
+  // The sizes that the leader does not clearly beat, by the reason for that.
+  struct Rivals {
+    ScaleSizes tied, few_seeds, few_rounds;
+  };
+
+  [[nodiscard]] Rivals rivals_of(const ScaleSize& leader, const ScaleSizes& sizes, const std::string& column,
+                                 const auto& mean, const auto& estimate) const {
     const bool is_time = column != "speed_up";
-    const bool is_rate = !is_time && report_.fits.has_unlike_medians;
-    const auto estimate = [&](const ScaleSize& size) { return is_rate ? size.throughput() : size.estimate(column); };
-    const auto mean = [&](const ScaleSize& size) {
-      return is_rate ? estimate(size).value : size.mean(column).value_or(0);
-    };
-    const ScaleSize leader = is_time ? std::ranges::min(sizes, {}, mean) : std::ranges::max(sizes, {}, mean);
     ScaleSizes tied, few_seeds, few_rounds;
     for (const ScaleSize& size : sizes) {
       const ScaleSize &more = is_time ? size : leader, &less = is_time ? leader : size;
@@ -258,6 +271,18 @@ class CurveVerdict {
         few_seeds.push_back(size);
       }
     }
+    return {tied, few_seeds, few_rounds};
+  }
+
+  [[nodiscard]] Clause best_of(const ScaleSizes& sizes, const std::string& column, const std::string& measure) const {
+    const bool is_time = column != "speed_up";
+    const bool is_rate = !is_time && report_.fits.has_unlike_medians;
+    const auto estimate = [&](const ScaleSize& size) { return is_rate ? size.throughput() : size.estimate(column); };
+    const auto mean = [&](const ScaleSize& size) {
+      return is_rate ? estimate(size).value : size.mean(column).value_or(0);
+    };
+    const ScaleSize leader = is_time ? std::ranges::min(sizes, {}, mean) : std::ranges::max(sizes, {}, mean);
+    auto [tied, few_seeds, few_rounds] = rivals_of(leader, sizes, column, mean, estimate);
     const ScaleSize best = tied.empty() ? leader : tied.front();  // Further nodes gain nothing.
     std::erase_if(tied, [&](const ScaleSize& size) { return size.nodes() == best.nodes(); });
     Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time || is_rate ? "" : "speed-up ",
@@ -265,11 +290,7 @@ class CurveVerdict {
                          harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
     if (report_.network_by_threads.size() > 1) verdict += say(" (threads: {})", report_.simulator.cells.front()[1]);
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
-    const auto has_one_seed = [](const ScaleSize& size) { return size.runs() == 1; };
-    if (!few_seeds.empty())
-      verdict += say("; {}undecided against {} (use more `--repetitions`)",
-                     has_one_seed(leader) || std::ranges::all_of(few_seeds, has_one_seed) ? kRestsOnOneSeed : "",
-                     nodes_of(few_seeds));
+    if (!few_seeds.empty()) verdict += undecided_by_seeds(leader, few_seeds);
     const std::string overtaken =
         long_run_winner(sizes, best, [&](const ScaleSize& size) { return std::pow(mean(size), is_time ? -1 : 1); });
     if (!few_rounds.empty() && overtaken.empty())

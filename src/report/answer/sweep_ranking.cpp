@@ -147,6 +147,21 @@ void describe_best(const SweepReport& report, const JudgedSweep& judged, Ranking
     ranking.unfit = "this metric counts only unpaid miners that got work, and " + ranking.shut_out;
 }
 
+// The accuracy of a model that has diverged can be averaged, but its loss and its error would swamp all others.
+bool can_be_averaged(std::optional<double> value, experiment::Outcome outcome, const ResultFigure& figure) {
+  return value && std::isfinite(*value) &&
+         (outcome != experiment::Outcome::diverged || std::isfinite(range_of(figure.unit).high));
+}
+
+study::ProblemSize problem_size_of_sweep(const SweepReport& report) {
+  std::vector<config::Axis> choices;
+  for (const std::size_t axis : choice_axes(*report.sweep)) choices.push_back(report.sweep->axes()[axis]);
+  const bool adds_spares =
+      study::adds_only_miners(study::varied_paths(report.sweep->axes())) &&
+      std::ranges::any_of(report.result.records, study::has_counted_quorum, &study::TrialRecord::figures);
+  return choices.empty() && !adds_spares ? study::ProblemSize::varies : study::problem_size_of(choices);
+}
+
 }  // namespace
 
 // Easier data, a smaller model or a weaker guarantee give better figures, but they solve another problem.
@@ -206,23 +221,14 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
   }
   for (Trial& trial : trials_) {
     const std::optional<double> value = replacement_.empty() ? trial.first_metric : trial.judgement.value;
-    // The accuracy of a model that has diverged can be averaged, but its loss and its error would swamp all others.
-    const bool is_meaningful =
-        trial.judgement.outcome != experiment::Outcome::diverged || std::isfinite(range_of(figure_.unit).high);
-    if (value && std::isfinite(*value) && is_meaningful) trial.value = value;
+    if (can_be_averaged(value, trial.judgement.outcome, figure_)) trial.value = value;
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target_ && !value));
   }
   if (figure_.path == "useful_rate" || figure_.path == "useful_shards") compare_flop(report);
   estimator_ = estimator_of(figure_.path);
   std::vector<study::JudgedFigure> figures{{figure_.path}};
   if (stop < metrics.size()) figures.push_back({"stop_when/reached", stop});
-  std::vector<config::Axis> choices;
-  for (const std::size_t axis : choice_axes(*sweep_)) choices.push_back(sweep_->axes()[axis]);
-  const bool adds_spares =
-      study::adds_only_miners(study::varied_paths(sweep_->axes())) &&
-      std::ranges::any_of(report.result.records, study::has_counted_quorum, &study::TrialRecord::figures);
-  const study::ProblemSize size =
-      choices.empty() && !adds_spares ? study::ProblemSize::varies : study::problem_size_of(choices);
+  const study::ProblemSize size = problem_size_of_sweep(report);
   for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) compare_work(report, measure);
 }
 

@@ -164,6 +164,21 @@ std::string describe_columns(const CsvProposal& proposal, const InspectOptions& 
   return text + describe_trial(proposal);
 }
 
+// Writes the members of the section "data" that name its files.
+void write_data_files(JsonMembers& members, const learning::FieldFormat& format, const InspectOptions& options) {
+  if (options.more_files.empty()) {
+    members.text("type", "csv");
+    members.text("path", options.file);
+    for (const auto& [name, separator] : enum_names(format.separator))
+      if (separator == format.separator && separator != learning::Separator::comma) members.text("separator", name);
+  } else {  // Each file shows its own separator.
+    std::vector<std::string> paths{options.file};
+    paths.insert(paths.end(), options.more_files.begin(), options.more_files.end());
+    members.text("type", "csv_files");
+    members.texts("paths", paths);
+  }
+}
+
 // The section "data" of the config, on one line.
 std::string data_section(const CsvProposal& proposal, const InspectOptions& options) {
   const CsvProfile& profile = proposal.profile;
@@ -182,17 +197,7 @@ std::string data_section(const CsvProposal& proposal, const InspectOptions& opti
   };
   const learning::FieldFormat& format = profile.format;
   json.begin_object();
-  if (options.more_files.empty()) {
-    members.text("type", "csv");
-    members.text("path", options.file);
-    for (const auto& [name, separator] : enum_names(format.separator))
-      if (separator == format.separator && separator != learning::Separator::comma) members.text("separator", name);
-  } else {  // Each file shows its own separator.
-    std::vector<std::string> paths{options.file};
-    paths.insert(paths.end(), options.more_files.begin(), options.more_files.end());
-    members.text("type", "csv_files");
-    members.texts("paths", paths);
-  }
+  write_data_files(members, format, options);
   if (const config::Value file = section_of_file(options.file, options.format); file.find("format") != nullptr) {
     json.key("format");
     json.value(*file.find("format"));

@@ -99,6 +99,23 @@ NameSet names_in_stored_file(const std::filesystem::path& file) {
   return names;
 }
 
+// A column's indices in two tables.
+struct ComparedColumn {
+  std::string name;
+  std::size_t left = 0, right = 0;
+};
+
+std::vector<ComparedColumn> compared_columns(const NamedTable& first, const NamedTable& second, ComparedNames names) {
+  std::vector<ComparedColumn> columns;
+  for (const NamedTable* table : {&first, &second})
+    for (const std::string& name : table->columns()) {
+      const ComparedColumn column{name, first.index_of(name), second.index_of(name)};
+      const bool is_shared = column.left != SIZE_MAX && column.right != SIZE_MAX;
+      if (is_shared ? table == &first : names == ComparedNames::all) columns.push_back(column);
+    }
+  return columns;
+}
+
 }  // namespace
 
 std::vector<std::vector<std::string>> lost_names(const std::filesystem::path& before,
@@ -128,23 +145,13 @@ TableDifference table_difference(const std::filesystem::path& left, const std::f
     std::ranges::set_symmetric_difference(measures_in_table(left), measures_in_table(right),
                                           std::inserter(unshared_measures, unshared_measures.end()));
   NamedTable first{left}, second{right};
-  struct Column {
-    std::string name;
-    std::size_t left = 0, right = 0;
-  };
-  std::vector<Column> columns;
-  for (const NamedTable* table : {&first, &second})
-    for (const std::string& name : table->columns()) {
-      const Column column{name, first.index_of(name), second.index_of(name)};
-      const bool is_shared = column.left != SIZE_MAX && column.right != SIZE_MAX;
-      if (is_shared ? table == &first : names == ComparedNames::all) columns.push_back(column);
-    }
+  const std::vector<ComparedColumn> columns = compared_columns(first, second, names);
+  const auto differs = [&](const ComparedColumn& one) { return first.cell(one.left) != second.cell(one.right); };
   TableDifference difference;
   NameSet study_cells, different_study_cells;
   while (true) {
     const bool has_left = first.next_without(unshared_measures), has_right = second.next_without(unshared_measures);
     if (!has_left && !has_right) return difference;
-    const auto differs = [&](const Column& one) { return first.cell(one.left) != second.cell(one.right); };
     const bool names_left = has_left && (!has_right || first.axis_count() <= second.axis_count());
     const std::string axes = (names_left ? first : second).axes();
     if (study_cells.insert(axes).second) ++difference.study_cells;
@@ -153,7 +160,7 @@ TableDifference table_difference(const std::filesystem::path& left, const std::f
     if (difference.lines++ > 0) continue;
     difference.axes = axes;
     difference.first = has_left ? first.line() : second.line();
-    for (const Column& one : columns)
+    for (const ComparedColumn& one : columns)
       if (differs(one))
         difference.cells.push_back({one.name, std::string{first.cell(one.left)}, std::string{second.cell(one.right)}});
   }

@@ -143,31 +143,36 @@ std::vector<TextColumn> fitted_columns(const TextTable& table, std::size_t width
   return columns;
 }
 
-std::string lines_of_columns(const std::vector<TextColumn>& columns, std::size_t width) {
+// A last cell of words that does not fit into the width goes below its row.
+std::string lines_of_row(const std::vector<TextColumn>& columns, const std::vector<std::size_t>& widths,
+                         std::size_t row, std::size_t width) {
   constexpr std::size_t kBelowRow = 6;
+  std::vector<std::string> lines;
+  std::string below;
+  for (std::size_t index = 0, left = kColumnGap; index < columns.size(); left += widths[index++] + kColumnGap) {
+    const TextColumn& column = columns[index];
+    const std::vector<std::string> own = column.lines_of(row);
+    if (index + 1 == columns.size() && !column.is_number && left + width_of_text(own.front()) > width) {
+      if (!own.front().empty()) below = wrapped_lines(std::string(kBelowRow, ' '), column.cells[row], kBelowRow, width);
+      continue;
+    }
+    lines.resize(std::max(lines.size(), own.size()));
+    for (std::size_t line = 0; line < own.size(); ++line) {
+      const std::size_t begin = left + (column.is_number ? widths[index] - width_of_text(own[line]) : 0);
+      if (!own[line].empty()) lines[line].append(begin - width_of_text(lines[line]), ' ').append(own[line]);
+    }
+  }
+  std::string text;
+  for (const std::string& line : lines) text += line.empty() ? "" : line + '\n';
+  return text + below;
+}
+
+std::string lines_of_columns(const std::vector<TextColumn>& columns, std::size_t width) {
   std::vector<std::size_t> widths(columns.size());
   std::ranges::transform(columns, widths.begin(), &TextColumn::width);
   std::string text;
-  for (std::size_t row = 0; row < columns.front().cells.size(); ++row) {
-    std::vector<std::string> lines;
-    std::string below;
-    for (std::size_t index = 0, left = kColumnGap; index < columns.size(); left += widths[index++] + kColumnGap) {
-      const TextColumn& column = columns[index];
-      const std::vector<std::string> own = column.lines_of(row);
-      if (index + 1 == columns.size() && !column.is_number && left + width_of_text(own.front()) > width) {
-        if (!own.front().empty())
-          below = wrapped_lines(std::string(kBelowRow, ' '), column.cells[row], kBelowRow, width);
-        continue;
-      }
-      lines.resize(std::max(lines.size(), own.size()));
-      for (std::size_t line = 0; line < own.size(); ++line) {
-        const std::size_t begin = left + (column.is_number ? widths[index] - width_of_text(own[line]) : 0);
-        if (!own[line].empty()) lines[line].append(begin - width_of_text(lines[line]), ' ').append(own[line]);
-      }
-    }
-    for (const std::string& line : lines) text += line.empty() ? "" : line + '\n';
-    text += below;
-  }
+  for (std::size_t row = 0; row < columns.front().cells.size(); ++row)
+    text += lines_of_row(columns, widths, row, width);
   return text;
 }
 
