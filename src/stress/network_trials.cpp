@@ -38,6 +38,18 @@ class RoundBudget {
   std::int64_t first_ns_ = 0, latest_ns_ = 0;
 };
 
+void add_run_to_coverage(NetworkCoverage& coverage, const RunVariation& variation, Round rounds,
+                         const protocol::ProvokedEvents& provoked) {
+  ++coverage.runs;
+  coverage.rounds += rounds;
+  coverage.late += provoked.late;
+  coverage.duplicates += provoked.duplicates;
+  coverage.overlapping += provoked.overlapping;
+  if (variation.pace == 0) return;
+  coverage.least_pace = coverage.most_pace > 0 ? std::min(coverage.least_pace, variation.pace) : variation.pace;
+  coverage.most_pace = std::max(coverage.most_pace, variation.pace);
+}
+
 }  // namespace
 
 NetworkTrials::NetworkTrials(experiment::ExperimentConfig config, const StressOptions& options, Verdicts& verdicts,
@@ -157,6 +169,26 @@ std::function<bool()> NetworkTrials::end_of_recorded_run(const CheckedHistory& h
   };
 }
 
+std::optional<std::string> NetworkTrials::check_by_replay(const experiment::ExperimentConfig& config,
+                                                          const Ending& real, CheckedHistory& history,
+                                                          const experiment::SimulateOptions& options) {
+  // A long history is checked in the replay, where that takes no time from a round.
+  CheckedHistory of_replay;
+  experiment::SimulateOptions replay_options{.stop = options.stop};
+  if (history.is_long())
+    of_replay.follow(config, replay_options, verdicts_, experiment::real_time_factor(config, recording_.pace));
+  const std::optional<Ending> again = play_again(config, replay_options);
+  if (options.stop.stop_requested()) return std::nullopt;
+  check_books(config, real, history.is_long() && again ? of_replay : history);
+  has_long_history_ = has_long_history_ || history.is_long();
+  most_recorded_rounds_ = std::max(most_recorded_rounds_, real.result.summary.rounds);
+  has_whole_run_ = has_whole_run_ || !is_cut_short_ || real.result.summary.rounds == config.rounds;
+  const bool has_cause =
+      !real.error.empty() && !real.error.ends_with(experiment::explain_standstill({}, config.runtime.clock));
+  if (!recording_.has_ended && !has_cause) return "the run has stopped with nothing left to do";
+  return again && again->error == real.error ? "" : real.error;
+}
+
 void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptions options, double longest_s,
                         StressCell& cell) {
   const experiment::ExperimentConfig config = prepare(variation);
@@ -185,36 +217,16 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
     compare_with_simulation();
     if (verdicts_.clean()) compare_networks(real.result, simulated_, verdicts_);
   } else {
-    // A long history is checked in the replay, where that takes no time from a round.
-    CheckedHistory of_replay;
-    experiment::SimulateOptions replay_options{.stop = options.stop};
-    if (history.is_long())
-      of_replay.follow(config, replay_options, verdicts_, experiment::real_time_factor(config, recording_.pace));
-    const std::optional<Ending> again = play_again(config, replay_options);
-    if (again && again->error == real.error) own_error.clear();
-    if (options.stop.stop_requested()) return;
-    check_books(config, real, history.is_long() && again ? of_replay : history);
-    has_long_history_ = has_long_history_ || history.is_long();
-    most_recorded_rounds_ = std::max(most_recorded_rounds_, real.result.summary.rounds);
-    has_whole_run_ = has_whole_run_ || !is_cut_short_ || real.result.summary.rounds == config.rounds;
-    const bool has_cause =
-        !real.error.empty() && !real.error.ends_with(experiment::explain_standstill({}, config.runtime.clock));
-    if (!recording_.has_ended && !has_cause) own_error = "the run has stopped with nothing left to do";
+    const std::optional<std::string> error = check_by_replay(config, real, history, options);
+    if (!error) return;
+    own_error = *error;
   }
   verdicts_.expect(Invariant::quiescent, own_error.empty(), [&] { return own_error; });
   if (verdicts_.clean()) verdicts_.checked(Invariant::not_duplicated, provoked.duplicates);
   if (!verdicts_.clean()) cell.failed_run = {recording_text(variation, recording_), history.records()};
-
-  NetworkCoverage& coverage = cell.coverage ? *cell.coverage : cell.coverage.emplace();
   ++runs_;
-  ++coverage.runs;
-  coverage.rounds += real.result.summary.rounds;
-  coverage.late += provoked.late;
-  coverage.duplicates += provoked.duplicates;
-  coverage.overlapping += provoked.overlapping;
-  if (variation.pace == 0) return;
-  coverage.least_pace = coverage.most_pace > 0 ? std::min(coverage.least_pace, variation.pace) : variation.pace;
-  coverage.most_pace = std::max(coverage.most_pace, variation.pace);
+  add_run_to_coverage(cell.coverage ? *cell.coverage : cell.coverage.emplace(), variation, real.result.summary.rounds,
+                      provoked);
 }
 
 void NetworkTrials::replay(std::string_view text, const experiment::SimulateOptions& options, StressCell& cell) {

@@ -57,6 +57,11 @@ class NetworkTrials {
   [[nodiscard]] std::optional<Ending> play_again(experiment::ExperimentConfig config,
                                                  const experiment::SimulateOptions& options);
   [[nodiscard]] std::function<bool()> end_of_recorded_run(const CheckedHistory& history, double longest_s);
+  /// Replays the recorded run on one thread, and checks its books. Returns the error that only the run on threads had,
+  /// which may be empty. Returns nothing if the test was stopped.
+  [[nodiscard]] std::optional<std::string> check_by_replay(const experiment::ExperimentConfig& config,
+                                                           const Ending& real, CheckedHistory& history,
+                                                           const experiment::SimulateOptions& options);
   void compare_with_simulation();
   void check_books(const experiment::ExperimentConfig& config, const Ending& ending, CheckedHistory& history);
 

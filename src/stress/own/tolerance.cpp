@@ -39,21 +39,22 @@ std::string shown_leaf(const Leaves& leaves, const std::string& pointer) {
 }
 
 // \param is_rounding gets a pointer and two finite numbers that differ.
-ValueDifference first_difference(const Leaves& found, const Leaves& expected, const auto& is_rounding) {
+ValueDifference::Kind difference_at(const std::string& pointer, const Leaves& found, const Leaves& expected,
+                                    const auto& is_rounding) {
   using Kind = ValueDifference::Kind;
-  const auto kind_at = [&](const std::string& pointer) {
-    if (!found.contains(pointer) || !expected.contains(pointer)) return Kind::real;
-    const config::Value &a = found.at(pointer), &b = expected.at(pointer);
-    if (!a.is_number() || !b.is_number() || (a.is_integer() && b.is_integer()) ||
-        !std::isfinite(a.number() - b.number()))
-      return config::to_json(a) == config::to_json(b) ? Kind::none : Kind::real;
-    if (a.number() == b.number()) return Kind::none;
-    return is_rounding(pointer, a.number(), b.number()) ? Kind::rounding : Kind::real;
-  };
+  if (!found.contains(pointer) || !expected.contains(pointer)) return Kind::real;
+  const config::Value &a = found.at(pointer), &b = expected.at(pointer);
+  if (!a.is_number() || !b.is_number() || (a.is_integer() && b.is_integer()) || !std::isfinite(a.number() - b.number()))
+    return config::to_json(a) == config::to_json(b) ? Kind::none : Kind::real;
+  if (a.number() == b.number()) return Kind::none;
+  return is_rounding(pointer, a.number(), b.number()) ? Kind::rounding : Kind::real;
+}
+
+ValueDifference first_difference(const Leaves& found, const Leaves& expected, const auto& is_rounding) {
   ValueDifference worst;
   for (const Leaves* side : {&expected, &found})
     for (const auto& [pointer, value] : *side) {
-      if (const Kind kind = kind_at(pointer); kind > worst.kind)
+      if (const ValueDifference::Kind kind = difference_at(pointer, found, expected, is_rounding); kind > worst.kind)
         worst = {kind, shown_leaf(found, pointer), shown_leaf(expected, pointer),
                  pointer.empty() ? "" : " at " + printable(pointer)};
       if (worst.is_real()) return worst;
