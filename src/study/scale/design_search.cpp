@@ -419,6 +419,22 @@ class DesignSearch {
   std::map<std::string, bool> is_legal_;
 };
 
+// A later variant wins only with a better aim, with clearly more work, or with as much work in much less time.
+bool is_better_remedy(ChangeJudge& judge, const Candidates& one, const Candidates& other) {
+  constexpr double kMuchFaster = 1.25;
+  const double more = judge.useful_share(one) - judge.useful_share(other);
+  if (judge.aim(one) != judge.aim(other)) return judge.aim(one) < judge.aim(other);
+  return more > kNotableLoss || (more >= 0 && judge.gain(one) > kMuchFaster * judge.gain(other));
+}
+
+void add_best_remedy(ChangeJudge& judge, const std::vector<Candidates>& variants, std::vector<Change>& found) {
+  judge.prepare(variants);
+  Candidates best;
+  for (const Candidates& one : variants)
+    if (judge.aim(one) && (best.empty() || is_better_remedy(judge, one, best))) best = one;
+  if (!best.empty()) found.push_back({best, best, judge.gain(best), AdviceKind::design});
+}
+
 }  // namespace
 
 std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
@@ -439,20 +455,7 @@ std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, 
     return Candidates{{.path = std::move(path), .field = &kLostWork, .target = number}};
   };
   std::vector<Change> found;
-  // A later variant wins only with a better aim, with clearly more work, or with as much work in much less time.
-  const auto try_variants = [&](const std::vector<Candidates>& variants) {
-    constexpr double kMuchFaster = 1.25;
-    const auto is_better = [&](const Candidates& one, const Candidates& other) {
-      const double more = judge.useful_share(one) - judge.useful_share(other);
-      if (judge.aim(one) != judge.aim(other)) return judge.aim(one) < judge.aim(other);
-      return more > kNotableLoss || (more >= 0 && judge.gain(one) > kMuchFaster * judge.gain(other));
-    };
-    judge.prepare(variants);
-    Candidates best;
-    for (const Candidates& one : variants)
-      if (judge.aim(one) && (best.empty() || is_better(one, best))) best = one;
-    if (!best.empty()) found.push_back({best, best, judge.gain(best), AdviceKind::design});
-  };
+  const auto try_variants = [&](const std::vector<Candidates>& variants) { add_best_remedy(judge, variants, found); };
   const bool misses_target = judge.base().target_figure && !judge.base().time_to_target_s;
   const bool loses = 1 - judge.base().useful_share > (misses_target ? 0 : kNotableLoss);
   const auto times = static_cast<double>(config.protocol.reassign);

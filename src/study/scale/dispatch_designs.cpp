@@ -83,6 +83,47 @@ DesignOption with_sums(DesignOption guided, const experiment::ExperimentConfig& 
   return guided;
 }
 
+// Adds a design whose variants set one key of `dispatch` to each of these numbers.
+void add_dispatch_design(std::vector<DesignOption>& designs, const experiment::ExperimentConfig& config,
+                         const char* key, std::vector<double> numbers, const Candidates& relieves) {
+  numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
+  if (numbers.empty() || relieves.empty()) return;
+  DesignOption& design = designs.emplace_back();
+  design.relieves = relieves;
+  for (const double number : numbers)
+    design.variants.push_back(std::string_view{key} == "chunk" ? fixed_chunks(config, number)
+                                                               : dispatch_setting(key, number));
+}
+
+// Adds the designs that tune the `dispatch` that the config has already. \param present is the size of its chunks.
+void add_dispatch_tunings(std::vector<DesignOption>& designs, const experiment::ExperimentConfig& config,
+                          const Candidates& reliefs, const Candidates& imbalance, ChangeJudge& judge, double present) {
+  const std::optional<protocol::DispatchConfig>& rules = config.protocol.dispatch;
+  const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
+  const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
+    add_dispatch_design(designs, config, key, std::move(numbers), relieves);
+  };
+  const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
+  if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
+  if (!rules->steal) add("steal", {0}, imbalance);
+  if (rules->backups == 0)
+    add("backups", {sizes_chunks ? 8.0 : 1.0}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
+  if (rules->prefetch == 0)
+    add("prefetch", {1, 4}, strongest_of({name_of(Limit::latency), name_of(Limit::links)}, reliefs, judge));
+  std::vector<double> larger;
+  for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})
+    if (const double chunk = chunk_for_turns(config, judge.base().shards, turns); chunk > present)
+      larger.push_back(chunk);
+  const Candidates overhead = strongest_of(
+      {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)}, reliefs, judge);
+  add("chunk", larger, overhead);
+  if (const double factor = rules->factor.value_or(3); sizes_chunks) {
+    add("factor", {2 * factor, 4 * factor},
+        strongest_of({name_of(Limit::stake), kSlowMiners, "faults"}, reliefs, judge));
+    add("factor", {std::max(1.0, factor / 2), 1}, overhead);
+  }
+}
+
 }  // namespace
 
 bool affords_guided(const experiment::ExperimentConfig& config, const Probe& base, double most_chunks) {
@@ -110,49 +151,24 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
   size.skipped.clear();  // A search in whole runs may follow the screening.
   if (rules && !rules->probe && judge.base().lost_share > 0) designs.push_back(probing());
   if (judge.is_stalled() || config.task.make()->miners_hold_data()) return designs;
-  const auto add = [&](const char* key, std::vector<double> numbers, const Candidates& relieves) {
-    numbers.erase(std::unique(numbers.begin(), numbers.end()), numbers.end());
-    if (numbers.empty() || relieves.empty()) return;
-    DesignOption& design = designs.emplace_back();
-    design.relieves = relieves;
-    for (const double number : numbers)
-      design.variants.push_back(std::string_view{key} == "chunk" ? fixed_chunks(config, number)
-                                                                 : dispatch_setting(key, number));
-  };
 
   if (DesignOption guided = guided_design(config, judge); !guided.variants.empty()) {
     affords_guided(config, judge.base(), most_chunks) ? designs.push_back(with_sums(std::move(guided), config, judge))
                                                       : size.skipped.push_back(overrides_of(guided.relieves));
   }
   const Candidates imbalance = strongest_of({name_of(Limit::stake), kSlowMiners}, reliefs, judge);
-  std::vector<double> smaller, larger;
+  std::vector<double> smaller;
   for (const double turns : {4, 16})
     if (const double chunk = chunk_for_turns(config, shards, turns);
         chunk < present && shards / chunk <= affordable_chunks(config, most_chunks))
       smaller.push_back(chunk);
-  if (!smaller.empty()) add("chunk", smaller, cause_of_imbalance(config, imbalance, smaller.back(), judge));
+  if (!smaller.empty())
+    add_dispatch_design(designs, config, "chunk", smaller,
+                        cause_of_imbalance(config, imbalance, smaller.back(), judge));
   if (const double chunk = chunk_for_turns(config, shards, 4);
       !sizes_chunks && smaller.empty() && chunk < present && ends_unevenly(judge.base()))
     size.skipped.push_back(overrides_of(fixed_chunks(config, chunk)));
-  if (!rules) return designs;
-
-  const auto has_cores = [](const experiment::MinerGroup& group) { return group.cores > 1; };
-  if (!rules->per_core && std::ranges::any_of(config.miners, has_cores)) designs.push_back(fetching_by_core());
-  if (!rules->steal) add("steal", {0}, imbalance);
-  if (rules->backups == 0)
-    add("backups", {sizes_chunks ? 8.0 : 1.0}, strongest_of({kSlowMiners, "faults"}, reliefs, judge));
-  if (rules->prefetch == 0)
-    add("prefetch", {1, 4}, strongest_of({name_of(Limit::latency), name_of(Limit::links)}, reliefs, judge));
-  for (const double turns : {64.0, 16.0, 4.0, 2.0, 1.0, 0.25})
-    if (const double chunk = chunk_for_turns(config, shards, turns); chunk > present) larger.push_back(chunk);
-  const Candidates overhead = strongest_of(
-      {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)}, reliefs, judge);
-  add("chunk", larger, overhead);
-  if (const double factor = rules->factor.value_or(3); sizes_chunks) {
-    add("factor", {2 * factor, 4 * factor},
-        strongest_of({name_of(Limit::stake), kSlowMiners, "faults"}, reliefs, judge));
-    add("factor", {std::max(1.0, factor / 2), 1}, overhead);
-  }
+  if (rules) add_dispatch_tunings(designs, config, reliefs, imbalance, judge, present);
   return designs;
 }
 
