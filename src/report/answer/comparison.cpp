@@ -15,6 +15,7 @@
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/store/figure_table.hpp"
+#include "report/store/old_formats.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/useful_work.hpp"
 
@@ -276,10 +277,9 @@ Findings findings_of(const std::vector<StoredRun>& runs, const std::vector<std::
     if (run.result.summary.cost) currencies.insert(run.result.summary.currency);
   std::vector<study::TrialRecord> records;
   for (const StoredRun& run : runs) {
-    constexpr std::uint32_t kFirstWithDestroyedWork = 7;
     std::erase_if(records.emplace_back(record_of(run.result)).key_figures, [&](const auto& figure) {
       if (figure.path == "cost/total") return currencies.size() > 1;  // Such costs cannot be compared.
-      return figure.path == "destroyed_work" && run.manifest.results_version < kFirstWithDestroyedWork;
+      return figure.path == "destroyed_work" && !counts_destroyed_work(run.manifest);
     });
   }
   const std::vector<SeedGroup> groups = seed_groups(runs);

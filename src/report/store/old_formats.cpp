@@ -46,6 +46,16 @@ bool has_findings(const Manifest& manifest) {
   return std::ranges::count(manifest.files, kFindingsName, &NamedHash::name) > 0;
 }
 
+bool predates_findings(const Manifest& manifest) {
+  constexpr std::uint64_t kFirstResultsWithFindings = 4;
+  return manifest.results_version < kFirstResultsWithFindings;
+}
+
+bool counts_destroyed_work(const Manifest& manifest) {
+  constexpr std::uint64_t kFirstResultsWithDestroyedWork = 7;
+  return manifest.results_version >= kFirstResultsWithDestroyedWork;
+}
+
 // While a sweep writes its tables, its manifest lists only its definition.
 bool lacks_conclusions(const Manifest& manifest) {
   return !manifest.finished.empty() && std::ranges::none_of(manifest.files, [](const NamedHash& file) {

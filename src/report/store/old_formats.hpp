@@ -21,6 +21,10 @@ void upgrade_columns(std::vector<std::string>& columns);
 [[nodiscard]] bool has_input_hashes(const Manifest& manifest);
 /// Whether the folder was written with findings.json. Today's scripts can then draw the data of its page.
 [[nodiscard]] bool has_findings(const Manifest& manifest);
+/// Whether the folder's release never wrote findings.json.
+[[nodiscard]] bool predates_findings(const Manifest& manifest);
+/// Whether a summary without `destroyed_work` means that no work was destroyed.
+[[nodiscard]] bool counts_destroyed_work(const Manifest& manifest);
 /// Whether a study ended without writing conclusions.json, as all did up to 0.5.0.
 [[nodiscard]] bool lacks_conclusions(const Manifest& manifest);
 /// Whether manifest.json was written with a hash of itself.

@@ -12,6 +12,7 @@
 
 #include "core/lock_file.hpp"
 #include "report/store/findings_name.hpp"
+#include "report/store/old_formats.hpp"
 #include "report/store/unfinished_run.hpp"
 
 #include <algorithm>
@@ -212,9 +213,8 @@ void refuse_config_of_user(const fs::path& study, FolderKind kind) {
 
 // Releases before 0.5.0 wrote no findings. A later one may have been killed before it listed them in its manifest.
 void refuse_findings_of_user(const fs::path& study) {
-  constexpr std::uint64_t kFirstResultsWithFindings = 4;
   const Manifest manifest = manifest_in(study);
-  if (is_unlisted(study, kFindingsName, manifest.files) && manifest.results_version < kFirstResultsWithFindings)
+  if (is_unlisted(study, kFindingsName, manifest.files) && predates_findings(manifest))
     refuse_file_of_user(study / kFindingsName);
 }
 
