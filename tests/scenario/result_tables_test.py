@@ -389,7 +389,7 @@ class Results(unittest.TestCase):
         task = {"type": "synthetic", "shards": 6, "shard_work": "60 Gflop"}
         self.write({"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 2, "speed": 1e9}]})
         page = self.drawn_page("scale net.json --nodes 2,6 --repetitions 1 --no-advice")
-        chart = next(one for one in page.split("<figure") if "Duration of a round" in one)
+        chart = next(one for one in page.split("<figure")[1:] if ">Round time<" in one)
         self.assertEqual(re.findall(r">([\d,]+)\ss</text>", chart), ["50", "100", "200"])
 
     @needs("Chromium", shutil.which("chromium"))

@@ -67,7 +67,7 @@ function addAdvisedCharts(id) {
   if (data.target) return;  // Shorter rounds need not reach it sooner.
   const gist = `Each size with the first change for ${nodeCount(largest)}; smaller sizes have their own advice under “More figures”. ` +
       'Where a point is missing, the change fails or loses work.';
-  for (const [title, measure, key] of [['Speed-up with the advice', 'speed_up', 'speed_up'], ['Duration of a round with the advice', 'round_time_s', 'round_s']]) {
+  for (const [title, measure, key] of [['Speed-up with the advice', 'speed_up', 'speed_up'], ['Round time with the advice', 'round_time_s', 'round_s']]) {
     const advised = (data.advised ?? []).filter((size) => size[key] > 0).map((size) => ({x: size.nodes, y: size[key]}));
     if (!advised.length || (measure === 'speed_up' && data.has_unlike_medians)) continue;
     addNodeChart(id, {title, measure, gist, series: [
@@ -109,7 +109,7 @@ function addNetwork() {
         `${significant(ends[1].y)} with ${nodeCount(ends[1].x)}. The bars are 95 % intervals over the seeds (Student’s t).`});
   }
   const times = known(withLosses('round_time_s'));
-  addNodeChart(id, {title: 'Duration of a round', measure: 'round_time_s', series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}],
+  addNodeChart(id, {title: 'Round time', measure: 'round_time_s', series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}],
     gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`});
   for (const {measure, label} of data.metrics ?? []) {
     const points = ofNetwork(measure);
@@ -184,7 +184,7 @@ function addTables() {
   const column = (head, measure, write, wide = true) => ({head, number: true, wide, cell: cell(measure, write), by: (i) => at(measure, i)});
   details.append(sortableTable({caption: 'The simulated network (means from summary.csv; every run is in scale.csv)', rows: nodes.map((_, i) => i), columns: [
     {head: 'Nodes', number: true, cell: (i) => count(nodes[i]), by: (i) => nodes[i]}, {head: 'Seeds', number: true, wide: true, cell: (i) => count(network.round_time_s.count[i]), by: (i) => network.round_time_s.count[i]},
-    column('Duration of a round', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), network.parallel_efficiency?.count.some(Boolean) ? column('Parallel efficiency', 'parallel_efficiency', finePercent) : column('Efficiency', 'efficiency', finePercent),
+    column('Round time', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), network.parallel_efficiency?.count.some(Boolean) ? column('Parallel efficiency', 'parallel_efficiency', finePercent) : column('Efficiency', 'efficiency', finePercent),
     ...(data.target ? [{...column('Time to the target', 'time_to_target_s', duration, false), cell: (i) => (reachesTarget(i) ? duration(at('time_to_target_s', i)) : 'not always reached')}] : []),
     ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
