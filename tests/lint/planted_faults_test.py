@@ -31,6 +31,12 @@ OLDER = {
 PROJECT = "cmake_minimum_required(VERSION 3.25)\nproject(tiny CXX)\nadd_library(a src/a/old.cpp)\n"
 
 
+def function_with_branches(count):
+    """Its cognitive complexity is `count`."""
+    branches = "".join(f"  if (x == {number}) return {2 * number};\n" for number in range(count))
+    return f"int branches_{count}(int x) {{\n{branches}  return x;\n}}\n"
+
+
 def pages(**scripts):
     return {"src/report/page/pages.json": json.dumps({page: {"script": names} for page, names in scripts.items()})}
 
@@ -62,6 +68,8 @@ class Lint(unittest.TestCase):
         files = {
             "src/a/one.cpp": same_name,
             "src/a/two.cpp": same_name,
+            "src/a/branches.cpp": function_with_branches(25),
+            "tests/branches_test.cpp": function_with_branches(26),
             "src/a/three.cpp": '#include "only_gcc.hpp"\n',
             "src/report/page/new.js": "function shared() { return [kShared, document]; }\n",
             **pages(run=["old.js", "new.js"]),
@@ -75,6 +83,7 @@ class Lint(unittest.TestCase):
             "src/a/format.cpp": ("int  one();\n", r"format.cpp:1:.*clang-format"),
             "src/a/name.hpp": ("#pragma once\nint WrongName();\n", r"name.hpp:2:.*identifier-naming"),
             "src/a/using.cpp": ("namespace a {\nint b();\n}\nusing a::b;\n", r"using.cpp:4:.*unused-using"),
+            "src/a/branches.cpp": (function_with_branches(26), r"branches.cpp:1:.*cognitive complexity of 26"),
             "src/a/throws.cpp": ("int main() {\n  throw 1;\n}\n", r"throws.cpp:1:.*exception-escape"),
             "src/a/program.cpp": ("int main() {}\nint WrongName();\n", r"program.cpp:2:.*identifier-naming"),
             "src/report/page/new.js": ("function f() { return kShared == 1; }\n", r"eqeqeq"),

@@ -27,6 +27,7 @@ DIAGNOSTIC = re.compile(r"^(?:(\S.*?):(\d+):\d+: )?(?:fatal )?(?:error|warning):
 PLACE = re.compile(r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning|note): ", re.MULTILINE)
 MAIN = re.compile(r"^int main\(", re.MULTILINE)
 COMPILER_ERROR = "[clang-diagnostic-error]"
+COMPLEXITY = "[readability-function-cognitive-complexity"
 
 Flags = dict[Path, list[str]]
 
@@ -134,6 +135,8 @@ def sort_diagnostics(output: str, files: list[Path]) -> Outcome:
     starts = [match.start() for match in DIAGNOSTIC.finditer(output)]
     for start, end in zip(starts, [*starts[1:], None]):
         text = output[start:end].rstrip()
+        if COMPLEXITY in text and places_in(text)[0].is_relative_to("tests"):
+            continue  # Each assertion of GoogleTest expands to several nested branches.
         is_new = [place in files for place in places_in(text)]
         if not is_new or is_new[0]:
             outcome.remarks.append(text)
