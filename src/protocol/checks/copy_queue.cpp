@@ -49,7 +49,8 @@ std::vector<CopyQueue::Entry> CopyQueue::deal(std::span<const Entry> entries, Ch
   return left;
 }
 
-// If no other checker is available, those that have failed the shards may try again.
+// Draws among all candidates, including the reserve. If an entry finds no checker, it waits for the next miner that may
+// take it, and the miners that have failed its shards may try again.
 void CopyQueue::deal_to_any(std::span<const Entry> entries) {
   for (const Entry& entry : deal(entries, CheckerChoice::Among::all)) {
     undrawn_.push_back(entry);

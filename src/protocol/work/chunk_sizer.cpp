@@ -29,7 +29,7 @@ std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
   return static_cast<std::uint64_t>(population.groups[population.group[workers_[index].miner]].host.cores);
 }
 
-// Rounding up to the cores of the smallest machine costs no checker any time.
+// The limit is rounded up to a multiple of the smallest number of cores, which only fills cores that would be idle.
 std::uint64_t ChunkSizer::largest_chunk() const {
   std::uint64_t cores = UINT32_MAX;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) cores = std::min(cores, cores_of(index));

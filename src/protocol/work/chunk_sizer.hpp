@@ -12,7 +12,7 @@
 
 namespace stakemine::protocol {
 
-/// It lasts for one round.
+/// Each round has its own ChunkSizer.
 class ChunkSizer {
  public:
   /// The arguments must outlive this.
@@ -20,7 +20,8 @@ class ChunkSizer {
 
   /// \param scheduler null if the chunks of this request have a fixed size, or that of their originals.
   void begin_request(Scheduler* scheduler);
-  /// Returns the most shards for a responsive worker. After a size of 0, the worker is *parked*: it stays idle.
+  /// Returns the maximum size of a responsive worker's next chunk. A size of 0 *parks* the worker: it stays idle until
+  /// unpark() returns it.
   /// \param under_way the number of chunks and probes for which the round waits.
   [[nodiscard]] std::uint64_t size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now);
   void prefetch(WorkerIndex index) const {
@@ -33,7 +34,7 @@ class ChunkSizer {
 
   /// Halves the miner's limit after it has lost a chunk of this size. Returns false if no chunk can be smaller.
   [[nodiscard]] bool halve(WorkerIndex index, std::uint64_t shards);
-  /// Raises that limit after the result of a chunk, which took so long from its sending.
+  /// Raises the miner's limit after a result. \param took is the time from sending the chunk to that result.
   void grow(WorkerIndex index, std::uint64_t shards, Duration took);
 
   [[nodiscard]] bool has_parked_workers() const { return !parked_.empty(); }

@@ -182,7 +182,7 @@ void Dispatcher::send_chunk(WorkerIndex index, std::uint64_t most) {
   if (lease.source == returned) round_.record.metrics.add(kReassignedShards, lease.shards.count);
 
   Errand errand = in_flight_.open(slot, {worker.miner, worker.place}, lease.shards, now_);
-  // Stake is the first right to work: a miner takes its own shards before another one steals at the same moment.
+  // The rank orders simultaneous responses, so that a miner takes its own shards before another miner can steal them.
   errand.rank = worker.place + (has_own_shards(worker) ? 0 : workers_.miners().size());
   errand.may_be_cancelled = detector_.has_deadline_timers();
   if (!detector_.has_deadline_timers()) errand.timeout = parts_.setup.protocol.deadline();
@@ -201,7 +201,8 @@ void Dispatcher::take_result(std::uint32_t slot) {
   const WorkOutcome outcome = queue_->deliver(lease, workers_[index].place);
   in_flight_.arrive(slot, outcome, now_);
   if (outcome == WorkOutcome::counted && lease.source == WorkQueue::Source::piece) in_flight_.note_piece(slot);
-  // With faults, a chunk may overtake one that was sent with it, but later ones must not keep a lost one open.
+  // With faults, results may arrive out of order. A result restarts the deadline only if no open chunk was sent
+  // earlier. Otherwise a stream of later results would keep a lost chunk from ever timing out.
   if (workers_[index].open == 0 || in_flight_.sent(slot) <= in_flight_.sent(in_flight_.oldest_slot(index)))
     detector_.restart_deadline(index, now_);
 }
@@ -246,7 +247,8 @@ void Dispatcher::update_usable(WorkerIndex index) {
   }
 }
 
-// A copy cannot be halved, and all its checkers may lag. So its retry is left with a laggard.
+// A miner that lags loses its chunk, unless that is the retry of a copy. A copy cannot be halved, and all possible
+// checkers may lag, so taking it away again would not help.
 bool Dispatcher::renews_deadline(std::uint32_t slot) {
   if (!parts_.setup.protocol.has_heartbeats() || !queue_->is_open(leases_[slot])) return false;
   if (post_->has_lost(*this, slot) || !in_flight_.makes_progress(slot, now_)) return false;
@@ -286,7 +288,8 @@ void Dispatcher::on_absence(WorkerIndex index) {
       reachable = std::min(reachable, in_flight_.sent(slot));
   const std::vector<std::uint32_t> lost = in_flight_.open_slots(index, reachable);
   if (!lost.empty()) {
-    // A round has only so many halvings and results, so it ends although these failures use no retry.
+    // These failures use no retry. The round still ends, because each needs a halving or a new result, and a round has
+    // only a finite number of those.
     const bool has_halved = !in_flight_.is_mostly_result(lost.front()) && cancel_and_halve(lost.front());
     const bool is_spared = has_halved || (parts_.chunk_sizes() != nullptr && in_flight_.was_overtaken(lost.front()));
     lose_chunks(lost, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);

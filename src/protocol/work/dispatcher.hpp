@@ -27,19 +27,19 @@
 
 namespace stakemine::protocol {
 
-/// It lasts for one round.
+/// Each round has its own Dispatcher.
 class Dispatcher final : private Conversation {
  public:
-  /// \param miners those that may get work, in a drawn order that decides all ties. The other parameters must outlive
-  /// this.
+  /// \param miners lists those that may get work, in a drawn order that decides all ties.
+  /// The other arguments must outlive this object.
   Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& totals, std::vector<MinerIndex> miners);
 
   [[nodiscard]] const WorkerPool& workers() const { return workers_; }
   [[nodiscard]] const FailureDetector& detector() const { return detector_; }
 
-  /// Returns the request that hands out the queue's chunks. They are appended to the round's plan. \param queue must
-  /// live until it has ended. \param most_chunks as in InFlightTable::begin(). \param sizes decides the sizes of the
-  /// chunks; null: the config's `chunk` does.
+  /// Returns the request that hands out the queue's chunks, and appends them to the round's plan.
+  /// \param queue must outlive the request. \param most_chunks is passed to InFlightTable::begin().
+  /// \param sizes chooses the sizes of the chunks. If it is null, the config's `chunk` applies.
   [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now,
                                  Scheduler* sizes = nullptr);
   /// Call it when that request has ended. Only the chunks that count stay in the plan.
@@ -63,11 +63,11 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] Computation computation(const Errand& errand) override;
   void take_values(const Errand& errand, std::vector<double>& values) override;
 
-  /// A leader that has failed notices no event.
+  /// Whether the round's leader is still alive. After it has failed, it reacts to no event.
   [[nodiscard]] bool has_leader() const { return now_ < parts_.faults.leader_fails(); }
   /// The number of chunks and probes for which the round waits.
   [[nodiscard]] std::uint64_t under_way() const { return workers_.open_chunks() + detector_.awaited_probes(); }
-  /// Follows each event, and decides whether the request is complete.
+  /// Decides whether the request is complete. It is called after each event.
   void check_end();
   [[nodiscard]] bool expects_a_return() const;
 

@@ -39,13 +39,13 @@ struct DispatchTimer {
   }
 };
 
-/// It lasts for one round.
+/// Each round has its own FailureDetector.
 class FailureDetector {
  public:
   /// The arguments must outlive this.
   FailureDetector(const ProtocolConfig& protocol, Presence& presence, const WorkerPool& workers);
 
-  /// The timers of the last request are gone. \param post takes the new ones.
+  /// Starts a request. The timers of the previous request have ended with it, and new ones are set through `post`.
   void begin_request(Post& post, VirtualTime now);
 
   [[nodiscard]] bool is_responsive(WorkerIndex index) const { return health_[index].state == State::responsive; }
@@ -70,7 +70,7 @@ class FailureDetector {
   void restart_deadline(WorkerIndex index, VirtualTime now);
   /// Returns false for a timer that restart_deadline() has replaced.
   [[nodiscard]] bool is_due(WorkerIndex index, VirtualTime now) const { return timings_[index].due == now; }
-  /// \param sent when the overdue chunk was sent.
+  /// Marks the worker as overdue. \param sent is the time at which the overdue chunk was sent.
   void miss_deadline(WorkerIndex index, VirtualTime sent, VirtualTime now);
   /// The longest time for which this request has waited for a miner whose goodbye had arrived.
   [[nodiscard]] Duration longest_wait_for_leaver() const { return longest_wait_for_leaver_; }

@@ -60,7 +60,8 @@ std::uint64_t InFlightTable::shard_bytes(ShardRange shards) const {
   return parts_.workload.assignment_bytes(shards) - parts_.workload.assignment_bytes({});
 }
 
-// The k-th messages of all miners share a tag, so that a miner's faults do not depend on the others.
+// The tag is a key of the random draws for faults. The k-th messages of all miners share a tag, so that one miner's
+// faults do not depend on how many messages the others get.
 std::uint64_t InFlightTable::next_tag(Miner& own) {
   if (own.errands == round_.record.requests) {
     (void)parts_.exchange.next_tag();
@@ -169,7 +170,7 @@ bool InFlightTable::is_too_slow(std::uint32_t slot) const {
   return exceeds_deadline(slots_[slot]);
 }
 
-// With heartbeats, the deadline covers one shard on each core, and no model.
+// With heartbeats, a deadline must cover only one shard on each core, and not the download of the model.
 InFlightTable::NeededTime InFlightTable::needed_time(Slot chunk) const {
   const double compute_s = parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s;
   if (!has_heartbeats_) return {compute_s, transfers_s(chunk)};
@@ -190,7 +191,7 @@ bool InFlightTable::makes_progress(std::uint32_t slot, VirtualTime now) const {
   return !exceeds_deadline(chunk) && parts_.faults.reports_progress(wait);
 }
 
-// Chunks of a fixed size do not follow the weights, so a weight promises no speed there.
+// Chunks of a fixed size do not follow the weights, so no speed is expected of a miner, and none counts as lagging.
 bool InFlightTable::lags(std::uint32_t slot, VirtualTime now) const {
   constexpr double kMostSlowdown = 3;
   const Slot& chunk = slots_[slot];
@@ -211,8 +212,8 @@ bool InFlightTable::is_mostly_result(std::uint32_t slot) const {
              parts_.exchange.effort_of(work_of(chunk), round_.number).compute_s;
 }
 
-// A smaller chunk has the same model and the same result. If these are the cause, more chunks only fill the links
-// further.
+// The model and the result are just as large for a smaller chunk. If their transfer caused the failure, smaller chunks
+// would only put more load on the links.
 bool InFlightTable::size_mattered(std::uint32_t slot, VirtualTime now) const {
   const Slot& chunk = slots_[slot];
   const WorkTimes& times = chunk.work.times;
@@ -264,8 +265,8 @@ void InFlightTable::prefetch_entries(std::uint32_t slot) const {
   asm volatile("");  // Without it, g++ removes the calls of a function that only prefetches.
 }
 
-// A chunk waits for the worker's earlier ones, and for the model. If it has overtaken the model, that needs at most as
-// long again as it would alone on the miner's link.
+// A chunk waits for the worker's earlier chunks, and for the model. If it arrives before the chunk that carries the
+// model, the wait is taken to be the model's transfer time on the miner's own link.
 VirtualTime InFlightTable::can_begin(std::uint32_t slot, VirtualTime arrival) {
   Slot& chunk = slots_[slot];
   VirtualTime& model = model_arrives_[chunk.place];
@@ -307,7 +308,7 @@ void InFlightTable::note_real_end(std::uint32_t slot, VirtualTime done) {
   WorkerTimeline& timeline = timelines_[slot / depth_];
   const bool has_begun = times.began != kNever;
   if (has_begun) {
-    // If it has overtaken an unfinished chunk, the books already say that that one began as planned.
+    // If this chunk has overtaken an unfinished one, that one's planned start is already recorded and cannot move.
     const WorkerTimeline::Interval interval =
         timeline.add(times.began, done, follows_unfinished ? std::optional{planned} : std::nullopt);
     times.began = interval.began;
@@ -324,7 +325,7 @@ void InFlightTable::note_real_end(std::uint32_t slot, VirtualTime done) {
   timeline.forget_before(oldest_sent);
 }
 
-// The books have the time of the whole machine, of which a core is a part.
+// The WorkBook counts the time of whole machines, so with `per_core`, a chunk's time is divided by the number of cores.
 EndedAssignment InFlightTable::judge(Slot& chunk, Wait wait) const {
   chunk.is_open = false;
   wait.node = chunk.miner;
@@ -348,7 +349,7 @@ EndedAssignment InFlightTable::judge(Slot& chunk, Wait wait) const {
   return ended;
 }
 
-// A result is a sum, from which the shards of a piece cannot be taken out.
+// A chunk's result is a sum over all its shards, and cannot be split. So it replaces the results of its backup pieces.
 void InFlightTable::replace_pieces(ShardRange shards) {
   const auto end = pieces_.lower_bound(shards.first + shards.count);
   for (auto piece = pieces_.lower_bound(shards.first); piece != end; piece = pieces_.erase(piece)) {

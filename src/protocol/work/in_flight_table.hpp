@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Follows each chunk of a round from its message to its entry in the WorkBook, and measures the round.
+/// Tracks each chunk of a round from its sending to its entry in the WorkBook, and records the round's metrics.
 #pragma once
 
 #include "stakemine/protocol/round_state.hpp"
@@ -17,7 +17,8 @@
 namespace stakemine::protocol {
 
 /// Each worker has `depth` neighbouring slots, and a slot has one chunk at a time.
-/// For the coordinator's thread, except serve() if each miner has only one slot and no heartbeat reads its times.
+/// Only the coordinator's thread may use this class. The exception is serve(), which the miners' threads may call if
+/// each miner has only one slot and there are no heartbeats.
 class InFlightTable {
  public:
   struct Shape {
@@ -31,7 +32,7 @@ class InFlightTable {
   /// \param parts, round must outlive this.
   InFlightTable(RunParts& parts, RoundState& round, const Shape& shape);
 
-  /// The next chunks follow the updates that the plan has now. \param most_chunks that the plan is expected to keep.
+  /// Starts a request, whose chunks are appended to the plan. \param most_chunks is the number to reserve memory for.
   void begin(std::uint64_t most_chunks, VirtualTime now);
   /// Adds a chunk to the round's plan, and returns its message, which has no timeout yet.
   [[nodiscard]] Errand open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now);
@@ -67,25 +68,25 @@ class InFlightTable {
   [[nodiscard]] bool was_overtaken(std::uint32_t slot) const { return last_counted_ > slots_[slot].sent; }
 
   void prefetch(std::uint32_t slot) const;
-  /// Loads what arrive() will need of the slot's miner.
+  /// Loads the miner's data for a coming call of arrive() into the CPU's cache.
   void prefetch_entries(std::uint32_t slot) const;
-  /// As Conversation::serve().
+  /// Implements Conversation::serve() for chunks and probes.
   [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival);
-  /// As Errand::really_done.
+  /// Records when a real thread has finished the chunk (Errand::really_done). It does nothing in virtual time.
   void note_end(std::uint32_t slot, std::optional<VirtualTime> really_done) {
     if (really_done) note_real_end(slot, *really_done);
   }
 
-  /// \param outcome `counted` or `not_needed`.
+  /// Records that the chunk's result has arrived. \param outcome is `counted` or `not_needed`.
   void arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now);
   /// The chunk that has just counted is a piece. A later result that covers its shards replaces it.
   void note_piece(std::uint32_t slot) { pieces_.emplace(slots_[slot].shards.first, slots_[slot].update); }
-  /// Ends the wait for a chunk whose errand has ended. \param otherwise as in Wait.
+  /// Records that the chunk's result will not arrive. \param otherwise is the outcome if no fault explains that.
   void stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now);
   /// Tells the critical path that the round has waited for this chunk in vain.
   void note_missing(std::uint32_t slot, VirtualTime now) const { add_to_path(slots_[slot], kNever, now); }
 
-  /// Computes the updates since begin(), and removes those that do not count from the round. No chunk may be open.
+  /// Computes the updates of this request, and removes those that do not count from the round. No chunk may be open.
   void collect(engine::Context& context);
 
  private:
