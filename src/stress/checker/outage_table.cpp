@@ -41,6 +41,17 @@ Periods periods_of(network::Availability& schedule, std::uint32_t miner, double 
   return Periods{std::move(periods)};
 }
 
+Periods outages_until(double end_s, const network::OutageProcess& process, const network::OutageKey& key) {
+  std::vector<Periods::Period> periods;
+  network::Outage outage = process.next(key, 0, {});
+  for (; seconds(outage.from) <= end_s && periods.size() < kMostOutages;
+       outage = process.next(key, periods.size(), outage.until)) {
+    periods.push_back({seconds(outage.from), outage.until == kNever ? kNoTime : seconds(outage.until)});
+    if (outage.until == kNever) break;
+  }
+  return Periods{std::move(periods)};
+}
+
 }  // namespace
 
 Periods::Periods(std::vector<Period> periods) {
@@ -93,14 +104,7 @@ std::vector<Cut> list_cuts(const experiment::ExperimentConfig& config, const pro
   std::vector<Cut> cuts;
   network::OutageKey key{.seed = config.seed, .stream = std::uint64_t{1} << 16};  // as the run draws them
   const auto add = [&](Cut::Kind kind, const network::OutageProcess& process, std::vector<bool> inside) {
-    std::vector<Periods::Period> periods;
-    network::Outage outage = process.next(key, 0, {});
-    for (; seconds(outage.from) <= end_s && periods.size() < kMostOutages;
-         outage = process.next(key, periods.size(), outage.until)) {
-      periods.push_back({seconds(outage.from), outage.until == kNever ? kNoTime : seconds(outage.until)});
-      if (outage.until == kNever) break;
-    }
-    cuts.push_back({kind, Periods{std::move(periods)}, std::move(inside)});
+    cuts.push_back({kind, outages_until(end_s, process, key), std::move(inside)});
     ++key.stream;
   };
   for (const auto& outage : faults.hub_outage) add(Cut::Kind::hub, *outage.process.make(), named({}, {}));

@@ -107,16 +107,40 @@ void check_busy_miner(const ChunkRound& chunks, const Chunks& own, const LawChec
     law.expect(count.open(work->sent_s) <= room, "a miner gets a chunk only after its response or deadline", *work);
 }
 
-// Probes are not in the history, but they take time. A miner that has delivered a chunk is fast enough for another one
-// of that size, so the round must not give up shards without waiting for its probes.
-void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double waiting_until_s, const LawCheck& law) {
+// Checks a chunk that was sent to a miner whose last chunks have missed their deadlines.
+void check_probe_before(const CheckedRun& run, const Assignment& work, const Assignment& overdue, const LawCheck& law) {
+  if (!run.is_simulated) return;
+  law.expect(not_after(overdue.ended_s + 2 * run.population.latency_s[work.miner], work.sent_s),
+             "an overdue miner gets a chunk only after a probe", work, overdue.ended_s);
+}
+
+// Counts the deadlines that a miner has missed since its last result. An absence does not reset this count, because a
+// return earns one more chunk, but no more probes.
+std::uint64_t misses_since_last_result(const ChunkRound& chunks, const Chunks& own) {
+  std::uint64_t missed = 0;
+  for (const Assignment* work : own) {
+    if (work->arrived_s != kNoTime) {
+      missed = 0;
+    } else if (chunks.is_overdue(*work)) {
+      ++missed;
+    }
+  }
+  return missed;
+}
+
+// A miner's state after its last chunk of a round.
+struct MissedChunks {
+  const Assignment* overdue = nullptr;  // the last chunk that it has missed
+  std::uint64_t missed = 0, largest_delivered = 0;
+};
+
+// Checks that the miner was allowed to get each of its chunks, in view of those that it had missed before.
+MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& own, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
   std::uint64_t missed = 0, largest_delivered = 0;
-  std::uint64_t halvings = 0;         // among these misses; they use no patience
-  std::uint64_t missed_in_a_row = 0;  // A return from an absence earns one more chunk, but no more probes.
+  std::uint64_t halvings = 0;  // among these misses; they use no patience
   for (const Assignment* work : own) {
-    missed_in_a_row = work->arrived_s != kNoTime ? 0 : missed_in_a_row + (chunks.is_overdue(*work) ? 1 : 0);
     // A response that overtakes the overdue chunk ends the series of misses before that chunk.
     if (missed > 0 && work->arrived_s <= overdue->ended_s) missed = 1;
     // It was prefetched, or taken back at once.
@@ -125,15 +149,22 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
     if (missed > 0 && may_have_failed(run, work->miner, overdue->sent_s, work->sent_s)) missed = 0;
     halvings = std::min(halvings, missed);
     law.expect(missed - halvings < patience_of(run), "a miner that misses too many chunks gets no more", *work);
-    if (missed > 0 && run.is_simulated)
-      law.expect(not_after(overdue->ended_s + 2 * run.population.latency_s[work->miner], work->sent_s),
-                 "an overdue miner gets a chunk only after a probe", *work, overdue->ended_s);
+    if (missed > 0) check_probe_before(run, *work, *overdue, law);
     missed = work->arrived_s == kNoTime && chunks.is_overdue(*work) ? missed + 1 : 0;
     if (missed > 0) overdue = work;
     if (missed > 0 && chunks.rules.probe && chunks.halves(*work) != Known::no) ++halvings;
     if (work->arrived_s != kNoTime) largest_delivered = std::max(largest_delivered, work->shards);
   }
+  return {overdue, missed, largest_delivered};
+}
+
+// Probes are not in the history, but they take time. A miner that has delivered a chunk is fast enough for another one
+// of that size, so the round must not give up shards without waiting for its probes.
+void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double waiting_until_s, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, own, law);
   if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
+  const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, own);
   if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
       !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
     law.expect(not_after(overdue->ended_s + patience_of(run) * run.deadline_s, chunks.round.virtual_time_s),
