@@ -108,6 +108,14 @@ std::vector<KeyedIndex> starting_order(Direction direction, const HopTransfers& 
   return turns;
 }
 
+// Returns the link that all transfers of one child share. The child's first transfer adds it to the capacities.
+ResourceUse link_of_child(const HopTransfers& transfers, std::size_t transfer, double capacity_Bps,
+                          std::vector<double>& capacities_Bps) {
+  if (transfer == 0 || transfers.children[transfer] != transfers.children[transfer - 1])
+    capacities_Bps.push_back(capacity_Bps);
+  return {static_cast<std::uint32_t>(capacities_Bps.size() - 1)};
+}
+
 // The time that TCP's slow start adds to a transfer between a parent and this child.
 Duration restart_delay(const TcpConnections& tcp, Direction direction, std::uint32_t child, double bytes,
                        const TcpPath& down, const TcpPath& up) {
@@ -414,10 +422,9 @@ void TreeHops::add_flows(Direction direction, HopTransfers& transfers, BorderTra
                     .arrival = &transfers.arrivals[i]};
     for (const ResourceUse& border : borders_of(way)) flow.uses.push_back(border);
     if (!is_downward) std::reverse(flow.uses.begin() + 1, flow.uses.end());
-    const bool is_next_child = i == 0 || transfers.children[i] != transfers.children[i - 1];
-    if (shares_links_of_children && is_next_child)
-      traffic.capacities_Bps.push_back(payload_share(miners_) * way.bandwidth_bps / kBitsPerByte);
-    if (shares_links_of_children) flow.uses.push_back({static_cast<std::uint32_t>(traffic.capacities_Bps.size() - 1)});
+    if (shares_links_of_children)
+      flow.uses.push_back(link_of_child(transfers, i, payload_share(miners_) * way.bandwidth_bps / kBitsPerByte,
+                                        traffic.capacities_Bps));
     traffic.penalties.include(way.latency_s);
     if (flow.begins < flow.cancelled) traffic.flows.push_back(std::move(flow));
   }
