@@ -4,6 +4,7 @@
 #include "stakemine/config/distributions.hpp"
 #include "stakemine/core/error.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <deque>
 #include <functional>
@@ -18,24 +19,20 @@ namespace {
 
 class HashWalk final : public StructWalk {
  public:
-  explicit HashWalk(const Field* ignored) : ignored_(ignored) {}
+  explicit HashWalk(std::span<const Field* const> ignored) : ignored_(ignored) {}
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
 
   void visit(const ObjectDescription& description, const void* object) override {
     if (description.inline_choice().family != nullptr) write_choice(description.inline_choice().chosen(object), *this);
     for (const auto& field : description.fields()) {
-      if (field.get() == ignored_ || !field->present(object)) continue;
+      if (!field->present(object) || std::ranges::count(ignored_, field.get()) > 0) continue;
       mix(std::bit_cast<std::uintptr_t>(field.get()));
       field->write(object, *this);
     }
   }
 
  private:
-  void mix(std::uint64_t bits) {
-    constexpr std::uint64_t kOddFactor = 0x9E3779B97F4A7C15;
-    hash_ = (hash_ ^ bits) * kOddFactor;
-    hash_ ^= hash_ >> 32;
-  }
+  void mix(std::uint64_t bits) { hash_ = mixed_into(hash_, bits); }
   void quantity(double value, const FieldOptions& /*options*/) override { number(value); }
   void begin_object() override { mix('{'); }
   void key(std::string_view name) override { string(name); }
@@ -49,7 +46,7 @@ class HashWalk final : public StructWalk {
   void number(double value) override { mix(std::bit_cast<std::uint64_t>(value)); }
   void string(std::string_view value) override { mix(std::hash<std::string_view>{}(value)); }
 
-  const Field* ignored_;
+  std::span<const Field* const> ignored_;
   std::uint64_t hash_ = 1;
 };
 
@@ -139,14 +136,16 @@ class CheckWalk final : public StructWalk {
 
 }  // namespace
 
-std::uint64_t fingerprint_of(const ObjectDescription& description, const void* object, const Field* ignored) {
+std::uint64_t fingerprint_of(const ObjectDescription& description, const void* object,
+                             std::span<const Field* const> ignored) {
   HashWalk walk{ignored};
   walk.visit(description, object);
   return walk.hash();
 }
 
 void check_struct(const ObjectDescription& description, const void* object, Reader& reader) {
-  CheckWalk{reader}.visit(description, object);
+  CheckWalk walk{reader};
+  walk.visit(description, object);
 }
 
 }  // namespace stakemine::config

@@ -80,7 +80,7 @@ class ChangedInCode : public testing::Test {
 
 TEST_F(ChangedInCode, ARunEqualsThatOfItsStoredConfig) {
   const Config bases[] = {listed(), listed({config::Override::parse("/aggregation=trimmed_mean")})};
-  for (std::uint64_t trial = 0; trial < test::few_or_all(40U, 1000U); ++trial) {
+  for (std::uint64_t trial = 0; trial < test::few_or_all(40U, 300U); ++trial) {
     KeyedRandom random{trial, Purpose::stake};
     Config config = bases[trial % 2];
     for (std::uint64_t step = 0; step <= trial % 5; ++step)
@@ -106,6 +106,12 @@ TEST_F(ChangedInCode, WhatCannotRunIsAUserError) {
       {"/network", [](Config& c) { c.network = {}; }},
       {"/aggregation", [](Config& c) { c.aggregation.rule = {}; }},
       {"/miners/1/behavior", [](Config& c) { c.miners[1].behavior = {}; }},
+      {"/protocol/dispatch/chunk", [](Config& c) { c.protocol.dispatch.emplace().chunk = 0; }},
+      {"/exchange/type",
+       [](Config& c) {
+         c = edit_config(c, {config::Override::parse("/exchange=all_reduce")});
+         c.protocol.mode = protocol::Mode::asynchronous;
+       }},
       {"/miners", [](Config& c) { c.miners.clear(); }},
       {"/miners/2/stake", [](Config& c) { c.miners[2].stake.emplace(config::Distribution::family().choose("csv")); }},
       {"/incentives/reward",

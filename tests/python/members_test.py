@@ -360,7 +360,7 @@ class Classes(InFolder):
 
 class Mistakes(InFolder):
     def write_sweep(self, name):
-        sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [2]}], "repetitions": 1}
+        sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [2]}], "repetitions": 1, "metrics": ["round_s"]}
         pathlib.Path(self.folder, "base.json").write_text(json.dumps({**THREE, "incentives": {"reward": name}}))
         pathlib.Path(self.folder, "sweep.json").write_text(json.dumps(sweep))
         return f"{self.folder}/sweep.json"
@@ -391,7 +391,7 @@ class Mistakes(InFolder):
             self.assertRegex(stress.answer, f"^The fault is in your code.*in round {last}, your policy")
 
     def test_stress_blames_a_rule_that_fails_only_on_threads_also_in_the_replay(self):
-        rule = "lambda r: r.weights * (r.round < 3 or r.now_s > 900)"  # A simulated round takes 500 s.
+        rule = "lambda r: r.weights * (r.round != 3 or abs(r.now_s - 1000.08) < 1e-6)"  # This time is simulated.
         script = f"import stakemine as sm\nsm.add_member('policy', 'mine')({rule})\nsm.main()"
         pathlib.Path(self.folder, "rules.py").write_text(script)
         pathlib.Path(self.folder, "c.json").write_text(json.dumps({**THREE, "allocation": {"policy": "mine"}}))

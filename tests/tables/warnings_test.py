@@ -136,7 +136,7 @@ class Results(InFolder):
         rows = [[link, link + 1, 0, 10, 100] for link in range(5)]
         config = self.inspect(write_csv("a.csv", [["id", "u", "v", "latency_ms", "bandwidth_mbps"], *rows]), "--as=links")[0]
         self.assert_shown_once(["taken for the ends of the links"], "run", config, "--rounds=1")
-        write_csv("b.csv", [["vote", "blocks", "productivity"], *([row * 7 % 31, row, row / 3] for row in range(40))])
+        write_csv("b.csv", [["vote", "blocks", "productivity"], *([row * 7 % 31, row * 5 % 23, row % 3] for row in range(40))])
         self.assert_shown_once(["is to be predicted"], "run", self.inspect("b.csv")[0], "--rounds=1")
         self.assertNotIn("predicted", str(self.inspect("b.csv", "--label=productivity")[0]))
 

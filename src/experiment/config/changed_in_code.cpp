@@ -6,9 +6,12 @@
 #include "config/struct_walk.hpp"
 #include "core/illegal_input.hpp"
 #include "experiment/config/check_config.hpp"
+#include "experiment/config/features.hpp"
 #include "experiment/summary/input_notes.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,9 +22,39 @@ namespace {
 
 constexpr std::string_view kMistakeMark = " (set in code; a file would be refused, and the result may be wrong)";
 
+// A config may have a million groups, so those with only numbers are hashed without their description. The binding
+// stops the compiler if the struct gets another member.
+std::uint64_t hash_of_group(const MinerGroup& group) {
+  const auto& [name, count, share, identities, stake, speed, cores, background, slowdown, latency, bandwidth, upload,
+               download, behavior, work_cost, whitewash, first_member, rows, capacity, confirmed, machines, table,
+               shuffle] = group;
+  bool is_plain = !share && !shuffle && table == nullptr && !capacity.get() && !confirmed.get() &&
+                  slowdown.options() == MinerGroup::no_slowdown().options() &&
+                  behavior.options() == MinerGroup::honest().options();
+  std::uint64_t hash = std::hash<std::string>{}(name);
+  const auto add_quantity = [&](const config::Quantity& quantity) {
+    is_plain = is_plain && quantity.is_constant();
+    hash = config::mixed_into(hash, std::bit_cast<std::uint64_t>(quantity.constant()));
+  };
+  add_quantity(speed);
+  add_quantity(work_cost);
+  for (const auto* const quantity : {&stake, &latency, &bandwidth, &upload, &download}) {
+    hash = config::mixed_into(hash, quantity->has_value() ? 1 : 2);
+    if (quantity->has_value()) add_quantity(**quantity);
+  }
+  for (const std::uint64_t bits :
+       {count.value_or(UINT64_MAX), identities, cores, std::bit_cast<std::uint64_t>(background),
+        static_cast<std::uint64_t>(whitewash), static_cast<std::uint64_t>(machines)})
+    hash = config::mixed_into(hash, bits);
+  return is_plain ? hash : config::fingerprint_of(MinerGroup::description(), &group);
+}
+
 std::uint64_t hash_of_values(const ExperimentConfig& config) {
   const config::ObjectDescription& description = ExperimentConfig::description();
-  return config::fingerprint_of(description, &config, description.find("seed"));
+  const std::array ignored{description.find("seed"), description.find("miners")};
+  std::uint64_t hash = config::fingerprint_of(description, &config, ignored);
+  for (const MinerGroup& group : config.miners) hash = config::mixed_into(hash, hash_of_group(group));
+  return hash;
 }
 
 // Adds the errors that a step reports. Each begins with its pointer. \return whether there was none.
@@ -41,6 +74,26 @@ bool collect_mistakes(std::vector<std::string>& mistakes, const std::function<vo
   if (!config.file.empty())
     for (std::string& line : mistakes) line.insert(0, config.file + ": ");
   throw UserError(std::move(mistakes));
+}
+
+// Most mistakes with which no run is possible meet an assertion. These would divide by zero, or never end.
+bool is_fatal_zero(const std::string& mistake) {
+  constexpr std::array kDivisors{"/fragments", "/size", "/rounds_per_epoch", "/batch_size", "/chunk"};
+  const std::string place = mistake.substr(0, mistake.find(": 0 is not legal"));
+  return std::ranges::any_of(kDivisors, [&](const char* key) { return place.ends_with(key); }) ||
+         (place.find("compression/") != std::string::npos && place.ends_with("/count"));
+}
+
+// With these conflicts, a run would use a part that it has not built.
+bool has_fatal_conflict(const ExperimentConfig& config) {
+  using namespace features;
+  const auto task = config.task.make();
+  const auto has = [&](const Feature& feature) { return feature.is_on({.config = config, .task = *task}); };
+  const bool aggregators_fail = std::ranges::any_of(
+      config.faults.churn, [](const network::ChurnConfig& churn) { return static_cast<bool>(churn.aggregators); });
+  return (has(kPrivacy) && has(kCentralRecords)) || (has(kGossipOfModels) && has(kCentralData)) ||
+         (has(kRings) && has(kAsynchronous)) || (has(kTree) && has(kMesh)) ||
+         (has(kTree) && aggregators_fail && (has(kOverlapSteps) || has(kOverlapBackward) || has(kWallClock)));
 }
 
 // Counts and stakes may have changed, so the rows of files are divided anew, unless a variant has split the groups.
@@ -84,8 +137,10 @@ std::vector<std::string> complete_and_find_mistakes(ExperimentConfig& config) {
     collect_mistakes(mistakes, [&](config::Reader& reader) {
       config::check_struct(ExperimentConfig::description(), &config, reader);
     });
+    if (std::ranges::any_of(mistakes, is_fatal_zero)) refuse_mistakes(config, mistakes);
     complete_again(config, mistakes);
     collect_mistakes(mistakes, [&](config::Reader& reader) { check_sections(config, reader); });
+    if (!mistakes.empty() && has_fatal_conflict(config)) refuse_mistakes(config, mistakes);
     mark_as_checked(config);
   } catch (const FailedAssertion& failure) {
     refuse_mistakes(config, mistakes.empty() ? failure.lines() : mistakes);
