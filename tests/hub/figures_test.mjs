@@ -69,6 +69,15 @@ await runTests({
     assert.ok(citation.startsWith(`${author}. ${title}. Version `), citation);
   },
 
+  async 'the ideal speed-up is the total computing power'() {
+    const miners = [{count: 3}, {stake: 5, speed: '5 Gflop/s'}], task = {type: 'synthetic', shards: 160, shard_work: '1 Gflop'};
+    writeFileSync(join(folder, 'unequal.json'), JSON.stringify({seed: 1, rounds: 1, task, miners}));
+    stakemine('scale', 'unequal.json', '--nodes', '4,8', '--repetitions', '1', '--no-advice', '--out', 'unequal');
+    const page = await open(`file://${folder}/unequal/report.html`);
+    const rows = await page.evaluate('charts.find(({figure}) => figure.name === "Speed-up").figure.values()');
+    assert.deepEqual(rows.filter(([name]) => name.startsWith('ideal')).map((row) => row[2].toFixed(3)), ['8.000', '16.000']);
+  },
+
   async 'the charts of a sweep show no impossible values and no noise, and say what was not measured'() {
     writeFileSync(join(folder, 'sweep.json'), JSON.stringify({base: config, repetitions: 2, target: 0.9, set: {'/rounds': 3},
       axes: [{name: 'rule', pointer: '/aggregation', values: rules}], metrics: ['test_accuracy', 'train_loss', 'time_to_target_s', 'miners']}));

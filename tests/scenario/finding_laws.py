@@ -182,8 +182,9 @@ def answers_the_question(summary: Finding, findings: list[Finding]) -> list[str]
 def readable(text: str) -> list[str]:
     """Law 5, for what a terminal shows: short lines, shares within their limits, and nothing that says nothing."""
     lines = [line for line in text.splitlines() if not line.startswith("  report")]
-    # A single option is never broken, so that it can be copied.
-    broken = [f"too long: {line}" for line in lines if len(line) > (120 if line.count("--set ") == 1 else 80)]
+    # A single option is never broken, so that it can be copied. A table of four or more columns may be wider too.
+    wide = [line for line in lines if line.count("--set ") == 1 or re.search(r"(\S  +\S.*){3}|^ {30}", line)]
+    broken = [f"too long: {line}" for line in lines if len(line) > (120 if line in wide else 80)]
     for share, margin in re.findall(r"(?<![-+\d.])([\d.]+) % ± ([\d.]+)", text):
         if not float(margin) <= float(share) <= 100 + 1e-9 - float(margin):
             broken.append(f"{share} % ± {margin} leaves the range")

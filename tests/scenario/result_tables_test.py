@@ -281,6 +281,34 @@ class Results(unittest.TestCase):
             narrow, wide = (self.call(line, columns) for columns in ("80", "300"))
             self.assertEqual(narrow.count("\n\n"), wide.count("\n\n"), narrow)
 
+    def test_a_narrow_terminal_keeps_the_columns_that_answer_the_question(self):
+        losses = {"faults": {"loss": {"rate": 0.2}}, "protocol": {"deadline": 100}, "prices": {"miner": 1}}
+        self.write(PLAIN | losses)
+        axis = {"pointer": "/network/hub/bandwidth", "values": ["1 Mbit/s", "10 Gbit/s"]}
+        metrics = ["round_s", "bytes", "messages"]
+        self.write({"base": "net.json", "axes": [axis], "repetitions": 2, "metrics": metrics}, "sweep.json")
+        for line, heads in (
+            ("scale net.json --nodes 4,8 --no-advice", ["speed-up over", "median miner", "efficiency"]),
+            ("sweep sweep.json", ["messages"]),
+        ):
+            table = self.call(line).split("\n\n")[1].split("more with")[0]
+            for head in (*heads, "lost", "cost"):
+                self.assertIn(head, table)
+
+    def test_a_run_shows_slashed_stake_and_accepted_wrong_work(self):
+        miners = [{"name": "good", "count": 3}, {"name": "bad", "stake": 2, "behavior": "sign_flip"}]
+        config = {"seed": 1, "rounds": 2, "task": PLAIN["task"], "miners": miners}
+        config["protocol"] = {"verification": {"type": "audit", "probability": 1}}
+        self.write(config)
+        self.assertNotIn("slashed", self.call("run net.json"))
+        self.write(config | {"incentives": {"slashing": {"wrong_update": 0.1}}})
+        parts = self.parts("run net.json")
+        table = next(part for part in parts if "rows" in part)
+        self.assertEqual([row[-1] for row in (table["heads"], *table["rows"])], ["stake slashed", "0 %", "19.0 %"])
+        self.assertEqual([part["rank"] for part in parts if "error rate" in part["label"] + part["text"]], ["card"])
+        self.call("report out --out again.html")
+        self.assertIn('"19.0 %"', (self.folder / "again.html").read_text(encoding="utf-8"))
+
     def test_the_width_is_that_of_columns_or_of_the_terminal(self):
         def widest(text):
             return max(map(len, text.splitlines()))

@@ -126,6 +126,31 @@ class InFolder(unittest.TestCase):
 
 
 class Answers(InFolder):
+    def test_retries_are_told_from_first_attempts(self):
+        # One miner computes its own shard in 10 s, and then that of a miner which has crashed.
+        task = {"type": "synthetic", "shards": 2, "shard_work": "10 Gflop"}
+        config = {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 1}, {"name": "odd"}]}
+        config["faults"] = outage("crash", 4, 1000)
+        for dispatch in ({}, {"dispatch": {}}):
+            config["protocol"] = {"deadline": 11, "reassign": 1} | dispatch
+            self.assertRegex(self.start(config), r"critical path retries \d+ %")
+            self.assertAlmostEqual(self.stored()["waits"]["retry_s"], 10)
+        self.assertIn(" retries ", self.start(config, "--nodes=2", "--no-advice", "--verbose", command="scale"))
+
+    def test_a_saturated_coordinator_is_the_longest_wait(self):
+        # It handles 500 chunks a second, and 40 miners could compute 667.
+        task = {"type": "synthetic", "shards": 2000, "shard_work": "60 Mflop", "shard_size": 1, "result_size": 1}
+        config = {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 4}], "network": {"link": {"latency": 1e-4}}}
+        config["protocol"] = {"message_time": "1 ms", "dispatch": {"queue": "shared"}}
+        printed = self.start(config, "--nodes=4,40", "--no-advice", "--repetitions=1", command="scale")
+        self.assertRegex(printed, r"% computing 40 [^%]*% busy coordinator")
+
+    def test_exact_quotas_are_not_blamed_for_unequal_shards(self):
+        task = {"type": "synthetic", "shards": 200, "shard_time": {"type": "lognormal", "median": 60, "sigma": 1.5}}
+        printed = self.start({"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 50}]})
+        self.assertIn("warning: unequal shard lengths cost", printed)
+        self.assertNotIn("rounding", printed)
+
     def test_a_planted_cause_is_named_with_its_miner(self):
         for case in range(few_or_all(14, 200)):
             cause = list(CAUSES)[case % len(CAUSES)]
