@@ -18,7 +18,7 @@ function rowsOf(name) {
 const kCrashS = 1.5;
 const network = (others, more = {}) => ({
   seed: 1, rounds: 2, task: {type: 'synthetic', shards: 10 * others, shard_work: '0.3 Gflop'},
-  miners: [{name: 'others', count: others, speed: {type: 'uniform', min: '0.5 Gflop/s', max: '1 Gflop/s'}},
+  miners: [{name: 'others', count: others, speed: {type: 'uniform', minimum: '0.5 Gflop/s', maximum: '1 Gflop/s'}},
            {name: 'whale', stake: 4, speed: '4 Gflop/s'}], ...more});
 const outage = (effect) => ({churn: [{type: 'window', from: `${kCrashS} s`, until: '9 s', groups: ['whale'], effect}]});
 const cheat = {name: 'cheat', behavior: 'sign_flip'};
@@ -33,7 +33,6 @@ async function start(settings) {
   const {duration_s: duration, virtual_time_s: end} = rounds[round - 1];
   assert.equal(duration, Math.max(...rounds.map((row) => row.duration_s)));
   const page = await open(`file://${folder}/plain/report.html`);
-  await page.setViewport({width: 1200, height: 900});
   const history = rowsOf('full/history.csv').filter((row) => row.round === round);
   return {page, lanes, duration, began: end - duration, history, bars: await page.evaluate(measureBars)};
 }
@@ -113,6 +112,21 @@ await runTests({
     assert.deepEqual([run.lanes.length, run.lanes[0].miner], [40, 3000]);
     assert.deepEqual(run.lanes.filter((lane) => lane.is_awaited).map((lane) => [lane.miner, lane.is_partial]),
         [[last.miner, false]]);
+  },
+
+  async 'sums are transfers, to the coordinator and in a ring'() {
+    const task = {type: 'timing', parameters: 5e6, step_time: '20 s', shards: 70}, protocol = {accumulate: true};
+    for (const exchange of ['hub', 'all_reduce']) {
+      const {lanes, bars, duration} = await start(network(3, {task, protocol, exchange}));
+      const sums = bars.filter(({name, from, until}) => name === 'transfer' && from < duration - 1 && until > duration - 0.1);
+      assert.deepEqual([sums.length, lanes.every(({activity}) => activity.includes('sum')), totalOf(lanes, 'work')], [4, true, 70]);
+    }
+  },
+
+  'the work of a miner without rows is no sum'() {
+    stakemine('run', 'one-digit-each', '--rounds', '1', '--out', 'digits');
+    const {lanes} = JSON.parse(read('digits/timeline.json'));
+    assert.deepEqual(lanes.find(({shards}) => shards[0] === 0).activity, ['download', 'upload']);
   },
 
   async 'a pause is told from slow work'() {

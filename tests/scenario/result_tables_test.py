@@ -282,7 +282,7 @@ class Results(unittest.TestCase):
             self.assertEqual(narrow.count("\n\n"), wide.count("\n\n"), narrow)
 
     def test_a_narrow_terminal_keeps_the_columns_that_answer_the_question(self):
-        losses = {"faults": {"loss": {"rate": 0.2}}, "protocol": {"deadline": 100}, "prices": {"miner": 1}}
+        losses = {"faults": {"loss": {"rate": 0.2}}, "protocol": {"deadline": 100}, "prices": {"miner_hour": 1}}
         self.write(PLAIN | losses)
         axis = {"pointer": "/network/hub/bandwidth", "values": ["1 Mbit/s", "10 Gbit/s"]}
         metrics = ["round_s", "bytes", "messages"]
@@ -301,13 +301,14 @@ class Results(unittest.TestCase):
         config["protocol"] = {"verification": {"type": "audit", "probability": 1}}
         self.write(config)
         self.assertNotIn("slashed", self.call("run net.json"))
-        self.write(config | {"incentives": {"slashing": {"wrong_update": 0.1}}})
+        self.write(config | {"incentives": {"slashing": {"wrong_result": 0.1}}})
         parts = self.parts("run net.json")
         table = next(part for part in parts if "rows" in part)
         self.assertEqual([row[-1] for row in (table["heads"], *table["rows"])], ["stake slashed", "0 %", "19.0 %"])
         self.assertEqual([part["rank"] for part in parts if "error rate" in part["label"] + part["text"]], ["card"])
-        self.call("report out --out again.html")
-        self.assertIn('"19.0 %"', (self.folder / "again.html").read_text(encoding="utf-8"))
+        (self.folder / "out/report.html").unlink()
+        self.call("report out")
+        self.assertIn('"19.0 %"', (self.folder / "out/report.html").read_text(encoding="utf-8"))
 
     def test_the_width_is_that_of_columns_or_of_the_terminal(self):
         def widest(text):

@@ -135,6 +135,7 @@ class Answers(InFolder):
             config["protocol"] = {"deadline": 11, "reassign": 1} | dispatch
             self.assertRegex(self.start(config), r"critical path retries \d+ %")
             self.assertAlmostEqual(self.stored()["waits"]["retry_s"], 10)
+        shutil.rmtree(self.out)
         self.assertIn(" retries ", self.start(config, "--nodes=2", "--no-advice", "--verbose", command="scale"))
 
     def test_a_saturated_coordinator_is_the_longest_wait(self):

@@ -36,7 +36,7 @@ void LaneBars::add_assignment(const protocol::LaneLog::Entry& entry) {
     stopped = std::min(stopped, record.began == kNever ? record.sent : record.done);
   add_bar("timeout", {stopped, record.ended}, record.shards);
   stopped = std::min(stopped, record.arrived);
-  if (record.shards.count == 0) return add_bar("sum", {record.sent, stopped}, {});
+  if (entry.purpose == protocol::LaneLog::Purpose::sum) return add_bar("sum", {record.sent, stopped}, {});
   add_bar("download", {record.sent, std::min(record.began, stopped)}, record.shards);
   add_bar(activity_of_computing(entry), {record.began, std::min(record.done, stopped)}, record.shards);
   add_bar("upload", {record.done, stopped}, record.shards);

@@ -41,7 +41,8 @@ std::vector<MinerIndex> largest_and_spread(const stake::StakeTable& stakes) {
 // A round with a single request knows for whom it has waited before it makes any record. Other rounds learn that later.
 std::size_t largest_logged_batch(const ExperimentConfig& config) {
   constexpr std::size_t kOfSingleRequest = 100, kOfSeveralRequests = 10'000;
-  const bool has_several = config.protocol.reassign > 0 || config.protocol.verification || config.exchange.is_direct();
+  const bool has_several = config.protocol.reassign > 0 || config.protocol.verification || config.protocol.accumulate ||
+                           config.exchange.is_direct();
   return has_several ? kOfSeveralRequests : kOfSingleRequest;
 }
 

@@ -45,6 +45,11 @@ void LaneLog::add(const RoundState& round, const AssignmentRecord& record) {
   newer_.push_back({record, round.stage == stage_of_checks_ ? Purpose::check : Purpose::work});
 }
 
+void LaneLog::add_sum(const RoundState& round, const AssignmentRecord& record) {
+  add(round, record);
+  newer_.back().purpose = Purpose::sum;
+}
+
 void LaneLog::begin_generation() {
   has_dropped_ = has_dropped_ || !older_.empty();
   for (const Entry& entry : older_)

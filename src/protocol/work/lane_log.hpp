@@ -19,7 +19,7 @@ namespace stakemine::protocol {
 /// Only the coordinator's thread may use this class. It keeps no state between rounds.
 class LaneLog {
  public:
-  enum class Purpose : std::uint8_t { work, retry, check };
+  enum class Purpose : std::uint8_t { work, retry, check, sum };
   struct Entry {
     AssignmentRecord record;
     Purpose purpose = Purpose::work;
@@ -38,6 +38,8 @@ class LaneLog {
   [[nodiscard]] std::vector<std::size_t> begin_batch(const Assignments& assignments);
   void end_batch() { takes_all_ = true; }
   void add(const RoundState& round, const AssignmentRecord& record);
+  /// Adds the transfer of a sum, outside any batch.
+  void add_sum(const RoundState& round, const AssignmentRecord& record);
   /// These three mirror the functions of WorkBook with the same names. \param refused is in ascending order.
   void revise(MinerIndex miner, ShardRange shards, const WorkBook::Revision& revision);
   void screen(std::span<const MinerIndex> refused) { refused_.assign(refused.begin(), refused.end()); }

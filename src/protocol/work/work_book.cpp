@@ -50,7 +50,7 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
 }
 
 void WorkBook::enter_sum(const RoundState& round, const AssignmentRecord& record) {
-  if (lanes_ != nullptr) lanes_->add(round, record);
+  if (lanes_ != nullptr) lanes_->add_sum(round, record);
   if (history_ != nullptr) sums_.push_back(record);
 }
 

@@ -40,7 +40,7 @@ Clause note_of_epsilon(const JudgedRun& run) {
 Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
   if (path == "attack/reward_share") return say("for {} of the stake", run.at("attack/stake_share"));
-  if (path == "verification/error_rate") return "share of the accepted work that is wrong";
+  if (path == "verification/error_rate") return "of the accepted work is wrong";
   if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));
   if (path == "privacy/group_epsilon") return say("for up to {} rows", run.at("privacy/group_rows"));
   if (path == "privacy/epsilon") return note_of_epsilon(run);

@@ -178,7 +178,7 @@ function valueAxis(values, {log = false, isShare = false, least}) {
 function lineOption(colours, {series, xName, write, writeAxis = write, xTitle, xMin = 'dataMin', log = false, isShare = false, joined = false}) {
   const longest = Math.max(...series.map((one) => one.y.length));
   const first = series[0].x[0];
-  const ends = longest < 2 ? {min: first - 1, max: first + 1, interval: 1} : {min: xMin, max: 'dataMax'};
+  const ends = longest < 2 ? {min: first - 1, max: first + 1, interval: 1} : {min: xMin, max: 'dataMax', minInterval: xName === 'round' ? 1 : 0};
   return {
     ...baseOption(colours, {trigger: 'axis', formatter: (shown) => hint(colours, xTitle(shown[0].value[0]),
         [...shown].sort((a, b) => a.seriesIndex - b.seriesIndex).filter((p) => p.value[1] !== null)

@@ -27,7 +27,7 @@ function fillHead({title, kicker: [kind, ...facts], story, notice = false, answe
 
 function addCard(name, value, note = '') {
   byId('cards').append(element('div', {}, element('dt', {}, name), element('dd', {class: 'value'}, value),
-      note ? element('dd', {class: 'note'}, note) : null));
+      note ? element('dd', {class: 'note'}, note.replace(kJoiningSpace, '\u00a0')) : null));
   byId('cards').classList.toggle('by-three', [3, 5, 6].includes(byId('cards').children.length));
 }
 

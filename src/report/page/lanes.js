@@ -40,8 +40,15 @@ function barHint(colours, bar, style) {
   ].filter(Boolean));
 }
 
-// The shapes of one bar within its box. A merged bar is as high as the share of its time that it fills.
-function barShapes(colours, style, {x, y, width, height}, busy) {
+// Returns the top and the height of a bar, as shares of its lane. A merged bar is as high as the share of its time that
+// it fills. Merged transfers lie at the edges, because the computing between them would hide them.
+function placeInLane(style, {activity, busy}) {
+  const filled = style.symbol === 'slim' ? Math.min(busy, 0.6) : busy;
+  const edge = busy < 1 ? {download: 0, upload: 1}[activity] : undefined;
+  return [(edge ?? 0.5) * (1 - filled), filled];
+}
+
+function barShapes(colours, style, {x, y, width, height}, bar) {
   const colour = colours[style.colour], middle = y + height / 2;
   const stroke = (pathData, more) => ({type: 'path', shape: {pathData}, style: {fill: 'none', ...more}});
   if (style.dash) {
@@ -49,9 +56,14 @@ function barShapes(colours, style, {x, y, width, height}, busy) {
             stroke(`M${x} ${middle}h${width}`, {stroke: colour, lineWidth: 2.5, lineDash: kDashes[style.dash]}),
             stroke(`M${x - 4} ${middle - 4}l8 8m0 -8l-8 8`, {stroke: colours.ink, lineWidth: 2})];
   }
-  const filled = height * busy * (style.symbol === 'slim' ? 0.6 : 1), top = middle - filled / 2;
+  const [above, filled] = placeInLane(style, bar).map((share) => share * height), top = y + above;
   const paint = style.symbol === 'hollow' ? {fill: colours.paper, stroke: colour, lineWidth: 1} : {fill: colour};
   const shapes = [{type: 'rect', shape: {x, y: top, width, height: filled}, style: paint}];
+  // The size of a long assignment tells a slow miner from one with much work.
+  if (bar.activity === 'work' && bar.busy === 1 && width > 110 && height > 8) {
+    shapes.push({type: 'text', style: {text: plural(bar.shards, 'shard'), x: x + 5, y: middle, verticalAlign: 'middle',
+                                       fill: colours.paper, fontSize: Math.min(12, height), fontFamily: colours.font}});
+  }
   let marks = style.symbol === 'split' ? `M${x} ${middle}h${width}` : '';
   if (style.symbol === 'hatched')
     for (let left = x + 2; left + 4 < x + width; left += 7) marks += `M${left} ${top + filled}l4 ${-filled}`;
@@ -60,11 +72,12 @@ function barShapes(colours, style, {x, y, width, height}, busy) {
 
 function laneSeries(colours, style, seconds) {
   const renderItem = ({dataIndex}, api) => {
-    const {row, from, until, busy} = style.bars[dataIndex];
+    const bar = style.bars[dataIndex], {row, from, until} = bar;
     const [x, middle] = api.coord([from / seconds, row]), whole = api.coord([until / seconds, row])[0] - x;
-    const height = 0.8 * api.size([0, 1])[1], width = whole > 3 ? whole - 0.6 : whole;  // A gap separates two chunks.
-    const shapes = barShapes(colours, style, {x, y: middle - height / 2, width, height}, busy);
-    return {type: 'group', children: shapes};
+    const height = 0.8 * api.size([0, 1])[1];
+    // A gap separates two chunks, and the shortest computing can still be seen.
+    const width = whole > 3 ? whole - 0.6 : Math.max(whole, style.symbol === 'slim' ? 0 : 0.9);
+    return {type: 'group', children: barShapes(colours, style, {x, y: middle - height / 2, width, height}, bar)};
   };
   return {type: 'custom', name: style.name, renderItem, progressive: 0, encode: {x: [0, 1], y: 2},
           data: style.bars.map(({from, until, row}) => [from / seconds, until / seconds, row])};
@@ -77,8 +90,10 @@ function laneLabel(lane) {
 }
 
 function lanesOption(colours, lanes, styles) {
-  const {unit, seconds} = timeUnit(summary.longest_round_s / 5), fontSize = lanes.length > 28 ? 10 : 12;
-  const share = {width: 5.6 * fontSize, align: 'right', fontSize};
+  const end = summary.longest_round_s;
+  const {unit, seconds} = timeUnit(end < 60 ? end : end / 5);  // Up to ten minutes are written in seconds.
+  const fontSize = lanes.length > 28 ? 10 : 12;
+  const share = {width: 6 * fontSize, align: 'right', fontSize};
   const awaited = {color: colours.ink, fontWeight: 'bold', fontSize};
   const idle = {type: 'custom', silent: true, encode: {x: 0, y: 1},
     data: lanes.flatMap((lane, row) => (lane.activity.length || lane.is_partial ? [] : [[0, row]])),
@@ -88,7 +103,7 @@ function lanesOption(colours, lanes, styles) {
     ...baseOption(colours, {trigger: 'item', formatter: ({seriesIndex, dataIndex}) =>
       barHint(colours, styles[seriesIndex].bars[dataIndex], styles[seriesIndex])}),
     xAxis: axis(colours, {
-      axis: {type: 'value', name: `time in the round, ${unit}`, min: 0, max: summary.longest_round_s / seconds},
+      axis: {type: 'value', name: `time in the round, ${unit}`, min: 0, max: end / seconds},
       label: {formatter: (x) => significant(x, 3), showMaxLabel: false}}),
     yAxis: axis(colours, {
       axis: {type: 'category', inverse: true, data: lanes.map(laneLabel), axisTick: {show: false},

@@ -69,8 +69,8 @@ function addGroups() {
   const colour = (row) => (row.honest ? 'run' : 'bad');
   const columns = [{head: 'Group', cell: (row) => row.name}, {head: 'Behaviour', wide: true, cell: (row) => row.honest ? 'honest' : element('span', {class: 'dishonest'}, row.behavior)},
                    {head: 'Miners', number: true, cell: (row) => count(row.miners)},
-                   {head: 'Stake', cell: (row) => shareBar(row.stake, colour(row))}, {head: 'Work', cell: (row) => shareBar(row.work, colour(row))}];
-  if (data.groups.some((row) => Math.abs(row.done - row.work) > 0.005)) columns.push({head: 'Work done', cell: (row) => shareBar(row.done, colour(row))});
+                   {head: 'Stake', cell: (row) => shareBar(row.stake, colour(row))}, {head: 'Work', cell: (row) => shareBar(row.done, colour(row))}];
+  if (data.groups.some((row) => Math.abs(row.done - row.work) > 0.005)) columns.push({head: 'Assigned work', wide: true, cell: (row) => shareBar(row.work, colour(row))});
   if (isPaid) columns.push({head: 'Rewards', cell: (row) => shareBar(row.rewards, colour(row))});
   if (data.groups.some((row) => row.slashed > 0)) columns.push({head: 'Stake slashed', cell: (row) => shareBar(row.slashed, 'bad')});
   const groups = data.groups_total > 30 ? [...data.groups].sort((a, b) => b.stake - a.stake).slice(0, 30) : data.groups;

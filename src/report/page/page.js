@@ -66,20 +66,18 @@ function addAxisSwitch() {
   });
 }
 
-function addAttackShares() {
+function addAttack() {
   const shares = [['stake', attack.stake_share], ['assigned work', attack.work_share], ['aggregation weight', attack.weight_share]];
   if (summary.rewards.nakamoto) shares.push(['rewards', attack.reward_share]);
   moreFigures().append(table({caption: 'The attackers’ shares', rows: shares,
       columns: [{head: 'Share of', cell: (row) => row[0]}, {head: 'Attackers', cell: (row) => shareBar(row[1], 'bad')}]}));
-}
-
-function addAttack() {
+  if (attack.baselines.length < 2) return;
   const rows = attack.baselines.map((baseline, i) => ({...baseline, own: i === 0}));
   const columns = [{head: 'Run', cell: (row) => row.name},
                    {head: 'Aggregation rule', cell: (row) => row.aggregation, wide: true},
                    {head: 'Attacked', cell: (row) => row.attacked ? element('span', {class: 'dishonest'}, 'yes') : 'no', wide: true}];
   columns.push({head: 'Training loss', number: true, cell: (row) => row.train_loss === undefined ? '–' : finite(row.train_loss) === null ? 'not finite' : significant(row.train_loss)});
-  byId('attack-tables').append(table({caption: 'Comparison with other runs of the same network', columns, rows, rowClass: (row) => row.own ? 'own' : ''}));
+  moreFigures().append(table({caption: 'Comparison with other runs of the same network', columns, rows, rowClass: (row) => row.own ? 'own' : ''}));
 }
 
 function addRun() {
@@ -126,8 +124,7 @@ const kContents = [
   ['classes', () => summary.scores?.roc, addRocCurve],
   ['classes', () => summary.scores?.risk_groups, addRiskGroups],
   ['classes', () => summary.scores || summary.data_by_miner, addClasses],
-  ['tables', () => attack, addAttackShares],
-  ['attack', () => attack?.baselines.length > 1, addAttack],
+  ['tables', () => attack, addAttack],
   ['tables', () => data.groups.length > 1, addGroups],
   ['work', () => differ('stake', 'work'), () => addScatter('work-charts', {title: 'Work and stake', x: 'stake', y: 'work', idle: 'got no work'})],
   ['work', () => [summary.stake, summary.work_share, ...(data.is_about_pay || attack ? [summary.rewards] : [])].some(({gini}) => gini > 0.05), addLorenz],

@@ -19,7 +19,7 @@ function replaceByLine(box) {
   const {name, rows: [heads, cells]} = box.querySelector('table').content();
   const values = cells.map((cell, i) => (cell && cells.length > 2 ? `${heads[i].toLowerCase()} ${cell}` : cell));
   const caption = box.querySelector('caption').lastChild.textContent;
-  const label = name === caption ? [element('b', {}, caption), '. ', cells[0]] : [capitalised(values[0])];
+  const label = name === caption ? [element('b', {}, caption), '. ', capitalised(cells[0])] : [capitalised(values[0])];
   box.before(element('p', {class: 'lone-row'}, ...label, `: ${values.slice(1).filter(Boolean).join(', ')}`));
   box.hidden = true;
 }

@@ -105,7 +105,7 @@ function addNetwork() {
     if (limit.length > 1) series.push({name: 'limit set by the coordinator’s link', colour: 'fifth', dash: 'long', symbol: 'none', points: limit});
     series.push({...idealSpeedUp(), colour: 'soft', dash: 'mixed', symbol: 'none'});
     const ends = [speedUps[0], speedUps[speedUps.length - 1]];
-    addNodeChart(id, {title: 'Speed-up', quantity: 'speed-up over the median miner', measure: 'speed_up', series, gist: `Work per second, divided by that of the median miner: ${significant(ends[0].y)} with ${nodeCount(ends[0].x)}, ` +
+    addNodeChart(id, {title: 'Speed-up', measure: 'speed_up', series, gist: `Work per second, divided by that of the median miner: ${significant(ends[0].y)} with ${nodeCount(ends[0].x)}, ` +
         `${significant(ends[1].y)} with ${nodeCount(ends[1].x)}. The bars are 95 % intervals over the seeds (Student’s t).`});
   }
   const times = known(withLosses('round_time_s'));

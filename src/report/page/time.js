@@ -78,7 +78,7 @@ function addFaults() {
     ['Time in which no miner could take work', summary.waits?.absent_s ?? 0, duration],
   ].filter(([, value]) => value > 0);
   byId('fault-tables').append(rows.length ? table({caption: 'Faults', rows, columns: [
-    {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: ([, value, write]) => write(value)}, {head: 'Remark', cell: (row) => row[3] ?? '', wide: true}]}) : element('p', {}, 'No message or shard was lost.'));
+    {head: 'Fault', cell: (row) => row[0]}, {head: 'Amount', number: true, cell: ([, value, write]) => write(value)}, {head: 'Remark', cell: (row) => row[3] ?? '', wide: true}].slice(0, rows.some((row) => row[3]) ? 3 : 2)}) : element('p', {}, 'No message or shard was lost.'));
   addOutcomes();
   if (!faults.baselines || !faults.baselines.length) return;
   const own = {without: 'none (this run)', virtual_time_s: summary.virtual_time_s, train_loss: summary.train_loss, test_accuracy: summary.test_accuracy, own: true};
