@@ -399,7 +399,7 @@ class Mistakes(InFolder):
             words = [sys.executable, "rules.py", "stress", "c.json", *more]
             done = subprocess.run(words, cwd=self.folder, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 1, done.stderr)
-            self.assertIn("The fault is in your code. A run on threads ended: in round 3", done.stdout)
+            self.assertRegex(done.stdout, "The fault is in your code. A run on threads ended: .*your policy")
 
     def test_an_exception_tells_of_memory_from_an_earlier_call(self):
         memory = {"score": 0}
