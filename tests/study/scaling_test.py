@@ -277,7 +277,9 @@ class Causes(Case):
         text = self.scale(network, *words, "1280")
         self.assertIn("use `--rounds 10000`", text)
         self.assertIn("in longer runs, the best size is 64 nodes", text)
-        self.assertNotIn("--rounds", self.scale(network, *words, "6400"))
+        episode = network | {"stop_when": "virtual_time_s > 1 h"}  # It gets no longer run.
+        self.assertIn("use `--rounds 6400`", self.scale(episode, *words, "1280"))
+        self.assertNotIn("--rounds", self.scale(episode, *words, "6400"))
 
     def test_a_plan_warns_of_a_start_on_a_shared_link(self):
         task = MODEL["task"] | {"step_time": "1.6 s"}

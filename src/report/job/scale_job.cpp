@@ -127,7 +127,7 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
 bool repeat_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
                   const StudyJobOptions& options) {
   const study::SearchObserver show = [&](double /*share*/, std::uint64_t /*nodes*/) {
-    show_progress(options, {.what = "testing the warm-up in longer runs", .share = {}});
+    show_progress(options, {.what = "repeating sizes for longer", .share = {}});
   };
   const study::Probes::Simulator simulator{journal, trials, show};
   study::Probes probes{study, journal.records(), &simulator};
