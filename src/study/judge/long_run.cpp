@@ -41,6 +41,13 @@ bool differs_in_pairs(std::span<const Observation> before, std::span<const Obser
   return interval && !interval->contains(0);
 }
 
+// Whether the runs agree that the figure lies on one side of a value. One or two runs with a rare fault do not suffice.
+bool lie_beside(std::span<const Observation> runs, double value) {
+  const auto [least, most] = std::ranges::minmax(runs, {}, &Observation::value);
+  const std::optional<statistics::Interval> interval = estimate_figure({}, runs).interval;
+  return value < least.value || value > most.value || (interval && !interval->contains(value));
+}
+
 // \param before begins with the seeds of `after`. \param times_as_long each run of `after` is.
 FigureDrift measure_drift(const WatchedFigure& figure, std::span<const Observation> before,
                           std::span<const Observation> after, double times_as_long) {
@@ -53,7 +60,8 @@ FigureDrift measure_drift(const WatchedFigure& figure, std::span<const Observati
   // Without a drift, the longer runs would scatter like the mean of so many short ones. That widens the interval.
   const double worth = times_as_long * static_cast<double>(after.size());
   const double widening = std::sqrt(1 + static_cast<double>(before.size()) / worth);
-  const bool is_outside = !known.interval || !known.interval->contains(known.value + shift / widening);
+  const bool is_outside =
+      lie_beside(after, known.value) && !(known.interval && known.interval->contains(known.value + shift / widening));
   if (!is_outside && !differs_in_pairs(before, after)) return {figure.path, known.value, known.value};
   return {.path = figure.path,
           .short_value = known.value,
