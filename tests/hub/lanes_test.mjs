@@ -62,7 +62,8 @@ function expectHistory({lanes, duration, began, history, bars}) {
     const end = row.outcome === 'down' ? kCrashS : row.ended_s;
     return [[['transfer'], row.sent_s, row.began_s], [kNames[row.outcome], row.began_s, row.done_s],
             [['transfer'], row.done_s, row.arrived_s]]
-        .map(([names, from, until]) => ({miner: row.miner, names, from: from - began, until: Math.min(until, end) - began}));
+        .map(([names, from, until]) =>
+          ({miner: row.miner, names, from: from - began, until: Math.min(until, end) - began}));
   }).filter(({from, until}) => from < until);
   const match = (step, bar) => step.miner === bar.miner && step.names.includes(bar.name);
   assert.ok(steps.length >= lanes.length);
@@ -86,7 +87,8 @@ await runTests({
     expectHistory(run);
     assert.throws(() => expectHistory({...run, began: 0.2}), /no bar/);
     assert.throws(() => expectHistory({...run, history: run.history.slice(1)}), /no step/);
-    const lost = run.history.find((row) => row.outcome === 'down'), bar = run.bars.find(({name}) => name === 'lost work');
+    const lost = run.history.find((row) => row.outcome === 'down');
+    const bar = run.bars.find(({name}) => name === 'lost work');
     assert.equal(totalOf(run.lanes, 'retry'), lost.shards);
     assert.equal(totalOf(run.lanes, 'timeout', busyTime), 20 - kCrashS);
     assert.deepEqual([run.lanes[0].miner, run.lanes[0].stake_share, run.lanes[0].is_awaited], [8, 4 / 12, true]);
@@ -118,8 +120,10 @@ await runTests({
     const task = {type: 'timing', parameters: 5e6, step_time: '20 s', shards: 70}, protocol = {accumulate: true};
     for (const exchange of ['hub', 'all_reduce']) {
       const {lanes, bars, duration} = await start(network(3, {task, protocol, exchange}));
-      const sums = bars.filter(({name, from, until}) => name === 'transfer' && from < duration - 1 && until > duration - 0.1);
-      assert.deepEqual([sums.length, lanes.every(({activity}) => activity.includes('sum')), totalOf(lanes, 'work')], [4, true, 70]);
+      const sums = bars.filter(({name, from, until}) =>
+        name === 'transfer' && from < duration - 1 && until > duration - 0.1);
+      assert.ok(lanes.every(({activity}) => activity.includes('sum')));
+      assert.deepEqual([sums.length, totalOf(lanes, 'work')], [4, 70]);
     }
   },
 

@@ -109,7 +109,8 @@ function lanesOption(colours, lanes, styles) {
       axis: {type: 'category', inverse: true, data: lanes.map(laneLabel), axisTick: {show: false},
              name: 'miner, stake', nameLocation: 'start', nameGap: 4,
              nameTextStyle: {color: colours.soft, fontSize: 12, align: 'right', padding: [0, 8, 0, 0]}},
-      label: {interval: 0, hideOverlap: false, fontSize, rich: {share, awaited, awaitedShare: {...share, ...awaited}}}}),
+      label: {interval: 0, hideOverlap: false, fontSize,
+              rich: {share, awaited, awaitedShare: {...share, ...awaited}}}}),
     series: [...styles.map((style) => laneSeries(colours, style, seconds)), idle],
   };
 }
