@@ -375,7 +375,7 @@ TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
   EXPECT_EQ(found.fields.at(0), "/allocation/weighting");
-  EXPECT_LE(found.runs, study.trial_count() + 19 + 2);  // The network and its advice also run for longer.
+  EXPECT_LE(found.runs, study.trial_count() + 19 + 1);  // The size also runs for longer.
 }
 
 }  // namespace
