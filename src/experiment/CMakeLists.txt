@@ -16,6 +16,7 @@ stakemine_module(NAME experiment
     config/game_config.cpp
     config/identity_config.cpp
     config/identity_text.cpp
+    config/listed_values.cpp
     config/prices.cpp
     config/validator_config.cpp
     config/work_of_configs.cpp

@@ -212,7 +212,7 @@ VirtualTime Availability::down_until(std::uint32_t node, VirtualTime time) const
 void Availability::note_strikes(std::uint32_t node, WhenDown effect, const Outage& period) const {
   if (strikes_ == nullptr) return;
   for (const Part& part : parts_) {
-    StrikeFlag& flag = strikes_->churn[part.stream];
+    StickyFlag& flag = strikes_->churn[part.stream];
     if (part.effect == effect && !flag.is_set() && part.find(node, period.from).outage.from < period.until) flag.set();
   }
 }

@@ -18,6 +18,7 @@
 #include "experiment/config/dependent_edits.hpp"
 #include "experiment/config/indexed_edits.hpp"
 #include "experiment/config/joined_files.hpp"
+#include "experiment/config/listed_values.hpp"
 #include "experiment/config/node_table.hpp"
 #include "experiment/config/own_work_reading.hpp"
 #include "experiment/config/rare_quantity_codec.hpp"
@@ -41,33 +42,6 @@ using config::Description;
 using config::Dimension;
 using config::ReportError;
 
-// The quantities of a group that may list a value for each miner.
-std::array<std::pair<const char*, config::Quantity>, 9> quantities_of(const MinerGroup& group) {
-  return {{{"stake", group.stake.value_or(1)},
-           {"speed", group.speed},
-           {"latency", group.latency.value_or(0)},
-           {"bandwidth", group.bandwidth.value_or(0)},
-           {"upload", group.upload.value_or(0)},
-           {"download", group.download.value_or(0)},
-           {"work_cost", group.work_cost},
-           {"capacity", group.capacity.get().value_or(1)},
-           {"confirmed", group.confirmed.get().value_or(1)}}};
-}
-
-std::array<std::pair<const char*, config::Quantity>, 3> quantities_of(const ValidatorGroupConfig& group) {
-  return {{{"stake", group.stake}, {"latency", group.latency.value_or(0)}, {"bandwidth", group.bandwidth.value_or(0)}}};
-}
-
-// Number of miners in a group: as the config says, or the length of its first list (or its share of them), or one. If
-// other groups read the same file of stakes, divide_rows() determines it.
-std::uint64_t count_of(const MinerGroup& group) {
-  if (group.count) return *group.count;
-  for (const auto& [field, quantity] : quantities_of(group))
-    if (const auto length = quantity.length())
-      return static_cast<std::uint64_t>(std::llround(group.share.value_or(1) * static_cast<double>(*length)));
-  return group.table != nullptr ? group.table->rows : 1;
-}
-
 void check_group(const MinerGroup& group, const ReportError& report_error) {
   const auto* search = group.behavior.options_as<adversary::StrengthSearch>();
   if (search != nullptr && search->against)
@@ -75,18 +49,7 @@ void check_group(const MinerGroup& group, const ReportError& report_error) {
   if (group.share && (!group.stake || group.stake->is_constant() ||
                       group.stake->distribution().options_as<config::CsvColumn::Options>() == nullptr))
     report_error("share", "is a part of the rows of a CSV file with stakes; set \"stake\" to {\"type\": \"csv\", …}");
-  const std::uint64_t count = count_of(group);
-  for (const auto& [field, quantity] : quantities_of(group))
-    config::check_length(field, quantity, count, "miners", report_error);
-}
-
-void draw_rows_of(auto& group) {
-  std::uint64_t rows = group.table != nullptr && !group.table->draw ? group.table->rows : UINT64_MAX;
-  for (const auto& [field, quantity] : quantities_of(group)) rows = std::min(rows, quantity.length().value_or(rows));
-  if (!group.rows.is_shuffled && group.rows.first_place) return;  // It shares a file, and has drawn rows already.
-  group.rows.is_shuffled = rows != UINT64_MAX && rows > group.count;
-  group.rows.first_place = group.rows.is_shuffled ? std::optional<std::uint64_t>{0} : std::nullopt;
-  if (group.rows.is_shuffled) group.rows.total = rows;
+  check_lengths_of_lists(group, report_error);
 }
 
 }  // namespace
@@ -112,7 +75,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
   for (std::size_t index = 0; index < config.validators.size(); ++index)
     if (config.validators[index].name.empty()) config.validators[index].name = fmt::format("validators{}", index);
   for (ValidatorGroupConfig& group : config.validators)
-    if (group.shuffle.value_or(false)) draw_rows_of(group);
+    if (group.shuffle.value_or(false)) shuffle_validator_rows(group);
   for (std::size_t index = 0; index < config.miners.size(); ++index) {
     MinerGroup& group = config.miners[index];
     if (group.name.empty()) group.name = fmt::format("group{}", index);
@@ -193,10 +156,6 @@ bool are_regular(const std::vector<config::NamedFile>& files) {
 }
 
 }  // namespace
-
-void shuffle_rows(MinerGroup& group) {
-  draw_rows_of(group);
-}
 
 std::span<const std::pair<std::string_view, Machines>> enum_names(Machines) {
   static constexpr std::pair<std::string_view, Machines> kNames[] = {{"separate", Machines::separate},

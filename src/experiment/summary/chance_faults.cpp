@@ -33,8 +33,7 @@ bool names_only_empty_groups(const network::ChurnConfig& churn, const Experiment
 
 class WatchedSlowdown final : public network::Slowdown {
  public:
-  WatchedSlowdown(std::shared_ptr<const Slowdown> inner, network::StrikeFlag& flag)
-      : inner_(std::move(inner)), flag_(&flag) {}
+  WatchedSlowdown(std::shared_ptr<const Slowdown> inner, StickyFlag& flag) : inner_(std::move(inner)), flag_(&flag) {}
 
  private:
   [[nodiscard]] double do_factor(KeyedRandom& random) const override {
@@ -44,13 +43,13 @@ class WatchedSlowdown final : public network::Slowdown {
   }
 
   std::shared_ptr<const Slowdown> inner_;
-  network::StrikeFlag* flag_;
+  StickyFlag* flag_;
 };
 
 }  // namespace
 
 network::FaultStrikes no_strikes(const ExperimentConfig& config) {
-  using Flags = std::vector<network::StrikeFlag>;
+  using Flags = std::vector<StickyFlag>;
   return {.churn = Flags(config.faults.churn.size()),
           .cuts = Flags(config.faults.hub_outage.size() + config.faults.partitions.size()),
           .stragglers = Flags(config.miners.size())};
@@ -66,7 +65,7 @@ void watch_stragglers(const ExperimentConfig& config, protocol::Population& popu
 std::vector<ChanceFault> chance_faults_of(const ExperimentConfig& config, const network::FaultStrikes& strikes) {
   const network::FaultsConfig& faults = config.faults;
   std::vector<ChanceFault> found;
-  const auto add_rate = [&](const char* pointer, const auto& fault, const network::StrikeFlag& flag) {
+  const auto add_rate = [&](const char* pointer, const auto& fault, const StickyFlag& flag) {
     if (fault.rate > 0 || !fault.windows.empty()) found.push_back({pointer, flag.is_set()});
   };
   const auto add_cuts = [&](const char* key, const auto& list, std::size_t first) {
