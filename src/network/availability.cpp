@@ -25,12 +25,17 @@ class PeriodicOutages final : public OutageProcess {
  public:
   explicit PeriodicOutages(const config::Choice<OutageProcess>& process) : process_(process.make()) {
     constexpr double kCycles = 10'000;
-    if (const auto* const exponential = process.options_as<ExponentialOutages::Options>())
-      period_ = duration_from_seconds(kCycles * (exponential->up_s + exponential->down_s));
-    if (const auto* const weibull = process.options_as<WeibullOutages::Options>())
-      period_ = duration_from_seconds(kCycles * (weibull->up_s + weibull->down_s));
+    const auto take_means = [this](const auto* means) {
+      if (means == nullptr) return;
+      period_ = duration_from_seconds(kCycles * (means->up_s + means->down_s));
+      rate_ = 1 / means->up_s;
+    };
+    take_means(process.options_as<ExponentialOutages::Options>());
+    take_means(process.options_as<WeibullOutages::Options>());
   }
 
+  /// Outages in a second of uptime; 0 if the process states no mean.
+  [[nodiscard]] double rate() const { return rate_; }
   [[nodiscard]] const OutageProcess& process() const { return *process_; }
   /// Number of the period that contains `time`.
   [[nodiscard]] std::uint64_t period_at(VirtualTime time) const {
@@ -52,6 +57,7 @@ class PeriodicOutages final : public OutageProcess {
   static constexpr Duration kEndless = Duration::max();
   std::unique_ptr<OutageProcess> process_;
   Duration period_ = kEndless;
+  double rate_ = 0;
 };
 
 bool is_in_share(const ChurnConfig& config, const OutageKey& key) {
@@ -164,6 +170,14 @@ VirtualTime Availability::down_at(std::uint32_t node, WhenDown effect, VirtualTi
 
 [[gnu::flatten]] VirtualTime Availability::fails_at(std::uint32_t node, VirtualTime from) const {
   return std::min(down_at(node, WhenDown::crash, from), down_at(node, WhenDown::leave, from));
+}
+
+double Availability::failure_rate(std::uint32_t node) const {
+  double rate = 0;
+  for (const Part& part : parts_)
+    if (part.effect != WhenDown::pause && part.concerns[node])
+      rate += static_cast<const PeriodicOutages&>(*part.process).rate();
+  return rate;
 }
 
 VirtualTime Availability::after_pauses(std::uint32_t node, VirtualTime begins, Duration takes) const {

@@ -82,6 +82,12 @@ class SizesOfChunks(unittest.TestCase):
         self.assertEqual(result.summary["lost_share"], 0)
         self.assertLess(result.summary["round_s"], 1800)
 
+    def test_checkers_usually_outlive_a_piece(self):
+        churn = {"churn": [{"type": "exponential", "up": 3602, "down": 180}]}
+        result = run([{"count": 3}], guided(heartbeat=True) | MAJORITY, 300_000, faults=churn)
+        self.assertEqual((max(result.column("history", "shards")), result.summary["lost_share"]), (900, 0))
+        self.assertLess(result.summary["round_s"], 260_000)
+
     def test_results_let_halved_chunks_grow_by_an_eighth(self):
         result = run([{}], guided(heartbeat=True), 1200, faults={"churn": [{"from": 1, "until": 2}, {"from": 3, "until": 4}]})
         self.assertEqual(result.column("history", "shards")[:3], [400, 200, 100])

@@ -42,6 +42,8 @@ class Availability {
   [[nodiscard]] VirtualTime fails_at(std::uint32_t node, VirtualTime from) const;
   /// The same for one effect.
   [[nodiscard]] VirtualTime down_at(std::uint32_t node, WhenDown effect, VirtualTime from) const;
+  /// The node's crashes and leaves in a second of uptime, from the churn entries that state a mean uptime.
+  [[nodiscard]] double failure_rate(std::uint32_t node) const;
   /// When a task ends that only pauses interrupt; kNever if a pause never ends.
   [[nodiscard]] VirtualTime after_pauses(std::uint32_t node, VirtualTime begins, Duration takes) const;
   /// The first pause that lasts at least so long from `from` on. Of each churn entry, it looks at kOutagesAhead pauses.

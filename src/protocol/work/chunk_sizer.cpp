@@ -33,21 +33,36 @@ std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
 std::uint64_t ChunkSizer::largest_chunk() const {
   std::uint64_t cores = UINT32_MAX;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) cores = std::min(cores, cores_of(index));
-  return (fit_into_deadline(parts_.extra_work.largest_piece_among(workers_.miners())) + cores - 1) / cores * cores;
+  return (fit_to_checkers(parts_.extra_work.largest_piece_among(workers_.miners())) + cores - 1) / cores * cores;
 }
 
-// A copy cannot be halved, so without heartbeats its original should fit into the smallest checker's deadline. At the
-// mean speed per stake, that checker needs the ideal round divided by `factor` for the largest piece.
-std::uint64_t ChunkSizer::fit_into_deadline(std::uint64_t piece) const {
-  constexpr double kUsedShare = 0.8;
-  const std::optional<double> deadline_s = parts_.setup.protocol.deadline_s;
+// Without heartbeats, a copy must end within the deadline. It should also end before its checker's next crash. Like
+// the miners' declared speeds, their mean uptimes are taken as known.
+double ChunkSizer::longest_copy_s() const {
+  constexpr double kShareOfDeadline = 0.8, kShareOfUptime = 0.25, kEndless = std::numeric_limits<double>::infinity();
+  const double by_deadline_s =
+      rules_.heartbeat ? kEndless : kShareOfDeadline * parts_.setup.protocol.deadline_s.value_or(kEndless);
+  if (parts_.setup.availability == nullptr) return by_deadline_s;
+  std::vector<std::pair<double, double>> rates;
+  for (const MinerIndex miner : workers_.miners())
+    rates.emplace_back(parts_.setup.availability->failure_rate(miner),
+                       static_cast<double>(parts_.payroll.effective_stakes()[miner]));
+  const double rate = median_by_weight(std::move(rates));
+  return rate > 0 ? std::min(by_deadline_s, kShareOfUptime / rate) : by_deadline_s;
+}
+
+// A copy cannot be halved, so its original must be short enough for the smallest checker. At the mean speed per stake,
+// that checker needs the ideal round divided by `factor` for the largest piece.
+std::uint64_t ChunkSizer::fit_to_checkers(std::uint64_t piece) const {
   const std::uint64_t shards = parts_.workload.shards();
-  if (piece >= shards || !deadline_s || rules_.heartbeat) return piece;
+  if (piece >= shards) return piece;
+  const double time_s = longest_copy_s();
+  if (std::isinf(time_s)) return piece;
   double all_per_s = 0;
   for (WorkerIndex index = 0; index < workers_.size(); ++index) all_per_s += shards_per_s(index);
   if (std::isinf(all_per_s)) return piece;
   const double piece_s = static_cast<double>(shards) / all_per_s / rules_.factor.value_or(GuidedChunks::kDefaultFactor);
-  const double time_s = kUsedShare * *deadline_s, most = static_cast<double>(piece);
+  const auto most = static_cast<double>(piece);
   return static_cast<std::uint64_t>(std::min(most, std::max({1.0, most * time_s / piece_s, least_piece(time_s)})));
 }
 
