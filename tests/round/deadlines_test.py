@@ -47,7 +47,9 @@ class Heartbeats(unittest.TestCase):
             self.assertEqual(first_chunk(run([{"speed": speed}, {"count": 9}], guided(7, heartbeat=True), 3000)), ended)
 
     def test_a_shard_must_fit_into_the_deadline(self):
-        self.assertEqual(first_chunk(run([{}], guided(0.9, heartbeat=True), 30)), ("late", 0.9))
+        result = run([{}], guided(0.9, heartbeat=True), 30)
+        self.assertEqual(first_chunk(result), ("late", 0.9))
+        self.assertIn("for one shard; raise /protocol/deadline", warnings(result))
         self.assertIn("one shard and its result need longer", warnings(run([{}], guided(7, heartbeat=True), 30, 1e8)))
 
     def test_real_threads_renew_deadlines_too(self):

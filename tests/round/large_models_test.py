@@ -82,6 +82,7 @@ class Sums(unittest.TestCase):
     def test_a_restart_destroys_only_earlier_results(self):
         result = run(SUMS | {"deadline": 20, "reassign": 1}, faults=outage("crash", 7, 8))
         self.assertEqual(figures(result), (15, 7, 5))
+        self.assertIn("8 % of the shards were accepted and then lost", warnings(result))
         self.assertAlmostEqual(result.column("miners", "reward")[2] / 1e9, 5 / 55)
 
     def test_a_crash_costs_a_deadline_and_a_goodbye_ends_the_wait(self):

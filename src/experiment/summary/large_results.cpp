@@ -7,6 +7,7 @@
 #include "experiment/config/conflicts.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/work/held_results.hpp"
+#include "study/scale/change_judge.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -40,6 +41,28 @@ std::string missed_deadlines(const ExperimentConfig& config, const NetworkRun& r
       "/protocol/dispatch/heartbeat{} to true",
       std::max(transfers, copies), transfers >= copies ? "transfers" : "copies",
       names_sums ? " or /protocol/accumulate" : "");
+}
+
+// A few slow miners may miss the deadline by design, as long as others do their work.
+std::string long_shards(const NetworkRun& run) {
+  const protocol::Shortfalls& shortfalls = run.shortfalls;
+  if (shortfalls.late_long_shards == 0 || shortfalls.stalled_shards + shortfalls.missing_copies == 0) return {};
+  return fmt::format(
+      "{} chunks were given up, because their miners need longer than the deadline for one shard; raise "
+      "/protocol/deadline, or divide the job into more shards",
+      shortfalls.late_long_shards);
+}
+
+std::string destroyed_sums(const NetworkRun& run, const Summary& summary) {
+  constexpr double kNotableShare = 0.05;
+  if (run.shortfalls.destroyed_held == 0) return {};
+  const double share =
+      lost_share(summary) * static_cast<double>(run.shortfalls.destroyed_held) / run.totals["lost_shards"].sum.value();
+  if (share < kNotableShare) return {};
+  return fmt::format(
+      "{:.0f} % of the shards were accepted and then lost, because their miners crashed or left before sending their "
+      "sums; shorten the rounds, or remove /protocol/accumulate",
+      100 * share);
 }
 
 std::string late_sums(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
@@ -86,6 +109,8 @@ std::string needless_sums(const protocol::ProtocolConfig& rules) {
 void warn_of_large_results(const Network& network, const NetworkRun& run, Summary& summary) {
   add_warning(summary, "ignored_stakes", ignored_stakes(network));
   add_warning(summary, "short_deadline", missed_deadlines(network.config, run));
+  add_warning(summary, "short_deadline", long_shards(run));
+  add_warning(summary, "lost_sums", destroyed_sums(run, summary));
   add_warning(summary, "late_sums", late_sums(network.config.protocol, run));
   add_warning(summary, "results_fill_link", results_fill_link(network.config, run, summary));
   add_warning(summary, "unused_setting", needless_sums(network.config.protocol));

@@ -61,6 +61,7 @@ constexpr WarningKind kWarningKinds[] = {
     {"lone_quorum"},
     {"long_retry"},
     {"long_shard", "warning", NoteUse::one_warning},
+    {"lost_sums"},
     {"miners_in_step", "warning", NoteUse::one_warning},
     {"missing_comparison"},
     {"missing_copies"},

@@ -82,6 +82,8 @@ void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now)
       parts_.setup.availability->note_strikes(round.plan.miner[update], network::WhenDown::crash, {round.began, now});
     parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
     if (sum.outcome != WorkOutcome::late) parts_.exchange.count_destroyed(round, update);
+    if (sum.outcome == WorkOutcome::down)
+      parts_.exchange.shortfalls().destroyed_held += round.plan.shards[update].count;
     round.record.metrics.add(kLostShards, round.plan.shards[update].count);
   }
   if (kept.empty() && round.plan.size() > 0) round.why_no_update = "no sum arrived";

@@ -228,7 +228,8 @@ void InFlightTable::count_late(std::uint32_t slot, VirtualTime now) const {
   Shortfalls& shortfalls = parts_.exchange.shortfalls();
   if (parts_.faults.blocked_until(chunk.miner, now) > now) return;
   if (has_heartbeats_) {
-    if (needed_time(chunk).transfers_s >= seconds(*deadline_)) ++shortfalls.late_transfers;
+    const bool is_by_link = needed_time(chunk).transfers_s >= seconds(*deadline_);
+    if (exceeds_deadline(chunk)) ++(is_by_link ? shortfalls.late_transfers : shortfalls.late_long_shards);
   } else if (chunk.is_computed_at(now)) {
     if (has_checks()) ++shortfalls.late_copies;
   } else if (const bool is_travelling = now < chunk.reached || chunk.work.times.done <= now;
