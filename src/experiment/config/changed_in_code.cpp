@@ -84,14 +84,19 @@ bool is_fatal_zero(const std::string& mistake) {
          (place.find("compression/") != std::string::npos && place.ends_with("/count"));
 }
 
-// With these conflicts, a run would use a part that it has not built.
+// With these conflicts, a run would use a part that it has not built, or outages that take no time.
 bool has_fatal_conflict(const ExperimentConfig& config) {
   using namespace features;
   const auto task = config.task.make();
   const auto has = [&](const Feature& feature) { return feature.is_on({.config = config, .task = *task}); };
   const bool aggregators_fail = std::ranges::any_of(
       config.faults.churn, [](const network::ChurnConfig& churn) { return static_cast<bool>(churn.aggregators); });
-  return (has(kPrivacy) && has(kCentralRecords)) || (has(kGossipOfModels) && has(kCentralData)) ||
+  const bool has_no_cycle = std::ranges::any_of(config.faults.churn, [](const network::ChurnConfig& churn) {
+    const auto is_zero = [](const auto* means) { return means != nullptr && means->up_s + means->down_s <= 0; };
+    return is_zero(churn.process.options_as<network::ExponentialOutages::Options>()) ||
+           is_zero(churn.process.options_as<network::WeibullOutages::Options>());
+  });
+  return has_no_cycle || (has(kPrivacy) && has(kCentralRecords)) || (has(kGossipOfModels) && has(kCentralData)) ||
          (has(kRings) && has(kAsynchronous)) || (has(kTree) && has(kMesh)) ||
          (has(kTree) && aggregators_fail && (has(kOverlapSteps) || has(kOverlapBackward) || has(kWallClock)));
 }
