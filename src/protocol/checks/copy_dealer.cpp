@@ -8,6 +8,18 @@
 #include <numeric>
 
 namespace stakemine::protocol {
+namespace {
+
+// Copies are dealt in random order, so each of the three steps to a copy's holders would miss the cache.
+void prefetch_holders(std::span<const CopyToDeal> copies, std::span<const std::size_t> next) {
+  constexpr std::size_t kAhead = 2;
+  if (next.size() <= 3 * kAhead) return;
+  __builtin_prefetch(&copies[next[3 * kAhead]]);
+  __builtin_prefetch(copies[next[2 * kAhead]].holders);
+  __builtin_prefetch(copies[next[kAhead]].holders->data());
+}
+
+}  // namespace
 
 std::uint64_t least_stake_of_checker(std::vector<std::uint64_t> stakes, std::uint32_t copies) {
   constexpr double kCheckingShare = 0.9;
@@ -76,7 +88,10 @@ std::vector<DealtCopy> CopyDealer::deal(std::span<const CopyToDeal> copies, Amon
     std::vector<std::uint64_t> sizes;
     for (const std::size_t copy : left) sizes.push_back(copies[copy].shards);
     miners.begin_batch(std::move(sizes));
-    for (const std::size_t copy : std::exchange(left, {})) {
+    const std::vector<std::size_t> order = std::exchange(left, {});
+    for (std::size_t next = 0; next < order.size(); ++next) {
+      prefetch_holders(copies, std::span{order}.subspan(next));
+      const std::size_t copy = order[next];
       ShardHolders& holders = *copies[copy].holders;
       if (const auto miner = miners.draw(copies[copy].shards, holders_in(tier, holders), random_)) {
         holders.push_back(tiers_[tier].candidates[*miner]);
