@@ -124,7 +124,7 @@ function lanesGist(lanes) {
     lanes.length < summary.miners &&
         `${lanes.length} of ${plural(summary.miners, 'miner')}: the largest, and a spread of the others.`,
     asked < summary.miners && `${count(asked)} had work.`,
-    'The round waited for those with ▸.',
+    `The round took ${duration(summary.longest_round_s)}, and waited for those with ▸.`,
     lanes.some((lane) => lane.is_partial) && 'Lanes with * may lack earlier work.',
     ...others.map(([key, name]) => `${name} took ${duration(slowest[key])}.`),
   ].filter(Boolean).join(' ');
@@ -135,7 +135,7 @@ function addLanes() {
   const styles = kLaneStyles.map((style) => ({...style, bars: bars.filter(({activity}) => activity in style.words)}))
       .filter((style) => style.bars.length);
   addChart('lanes-chart', {
-    title: `The slowest round: round ${count(round)}`, quantity: 'time', gist: lanesGist(lanes), key: styles,
+    title: `Who did what in the slowest round, number ${count(round)}`, quantity: 'time', gist: lanesGist(lanes), key: styles,
     rows: 1 + Math.min(1.2 * lanes.length, 19.5), paperRows: 0.75 * lanes.length + 2,
     option: (colours) => lanesOption(colours, lanes, styles),
     values: () => [['miner', 'activity', 'from_s', 'until_s', 'busy', 'parts', 'first_shard', 'shards'],

@@ -55,10 +55,9 @@ function barOfMiner({miner, began_s: began, done_s: done, arrived_s: arrived, pa
           download_s: began, compute_s: worked - paused, paused_s: paused, ...rest};
 }
 
-// This is for runs without lanes. An old folder has the bars of the first request, and a very large or asynchronous run
-// only the critical path.
+// An old folder has only the miners' bars, and a very large, asynchronous or dispatched run only the critical path.
 function addTimeline() {
-  const {timeline} = data, slowest = summary.waits?.slowest;
+  const timeline = data.timeline?.rows.length ? data.timeline : undefined, slowest = summary.waits?.slowest;
   const rows = timeline?.rows.map((row) => barOfMiner(row, timeline.duration_s)) ?? [];
   const gist = timeline ? [`It shows ${count(rows.length)} of the ${plural(timeline.asked, 'miner')} that had work;`,
                            `${plural(timeline.arrived, 'update')} arrived in ${duration(timeline.duration_s)}.`] : [];
