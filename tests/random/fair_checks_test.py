@@ -8,7 +8,7 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / folder) for folder in ("round", "support")]
+sys.path.extend(str(Path(__file__).resolve().parents[1] / folder) for folder in ("round", "support"))
 
 from few_cases import few_or_all, some_of
 from whole_run import WholeRun

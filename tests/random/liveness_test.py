@@ -12,7 +12,7 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path[:0] = [str(Path(__file__).resolve().parents[1] / folder) for folder in ("round", "support")]
+sys.path.extend(str(Path(__file__).resolve().parents[1] / folder) for folder in ("round", "support"))
 
 from few_cases import few_or_all
 from ordinary_networks import MOST_RESULTS, Network

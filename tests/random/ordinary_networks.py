@@ -74,19 +74,18 @@ class Network:
         self.fault, self.faults = self.random.choice(FAULTS), {}
         self.up_s, self.down_s, self.mortal = math.inf, 0, 0
         begin_s = self.random.uniform(0, self.passes * self.ideal_s)
-        match self.fault:
-            case "crash" | "leave":
-                self.up_s = self.log_uniform(6 * (self.trip_s + self.model_s), 20 * self.ideal_s)
-                self.down_s = min(self.up_s, self.ideal_s) * self.log_uniform(0.02, 0.3)
-                self.faults["churn"] = [{"type": "exponential", "effect": self.fault, "up": self.up_s, "down": self.down_s}]
-            case "death":
-                self.mortal = self.random.randint(1, self.count // 2)
-                self.faults["churn"] = [{"groups": ["mortal"], "from": begin_s}]
-            case "loss":
-                self.faults["loss"] = {"rate": self.log_uniform(0.001, 0.05)}
-            case "outage":
-                self.down_s = min(2 * self.deadline_s, self.ideal_s) * self.log_uniform(0.05, 1)
-                self.faults["hub_outage"] = [{"from": begin_s, "until": begin_s + self.down_s}]
+        if self.fault in ("crash", "leave"):
+            self.up_s = self.log_uniform(6 * (self.trip_s + self.model_s), 20 * self.ideal_s)
+            self.down_s = min(self.up_s, self.ideal_s) * self.log_uniform(0.02, 0.3)
+            self.faults["churn"] = [{"type": "exponential", "effect": self.fault, "up": self.up_s, "down": self.down_s}]
+        elif self.fault == "death":
+            self.mortal = self.random.randint(1, self.count // 2)
+            self.faults["churn"] = [{"groups": ["mortal"], "from": begin_s}]
+        elif self.fault == "loss":
+            self.faults["loss"] = {"rate": self.log_uniform(0.001, 0.05)}
+        elif self.fault == "outage":
+            self.down_s = min(2 * self.deadline_s, self.ideal_s) * self.log_uniform(0.05, 1)
+            self.faults["hub_outage"] = [{"from": begin_s, "until": begin_s + self.down_s}]
 
     def config(self):
         dispatch = {"queue": "guided", "backups": 8, "heartbeat": True, "prefetch": 0 if self.has_large_model else 1}

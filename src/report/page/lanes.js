@@ -135,7 +135,8 @@ function addLanes() {
   const styles = kLaneStyles.map((style) => ({...style, bars: bars.filter(({activity}) => activity in style.words)}))
       .filter((style) => style.bars.length);
   addChart('lanes-chart', {
-    title: `Who did what in the slowest round, number ${count(round)}`, quantity: 'time', gist: lanesGist(lanes), key: styles,
+    title: `Who did what in the slowest round, number ${count(round)}`,
+    quantity: 'time', gist: lanesGist(lanes), key: styles,
     rows: 1 + Math.min(1.2 * lanes.length, 19.5), paperRows: 0.75 * lanes.length + 2,
     option: (colours) => lanesOption(colours, lanes, styles),
     values: () => [['miner', 'activity', 'from_s', 'until_s', 'busy', 'parts', 'first_shard', 'shards'],
