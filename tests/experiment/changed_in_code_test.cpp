@@ -112,6 +112,16 @@ TEST_F(ChangedInCode, WhatCannotRunIsAUserError) {
          c = edit_config(c, {config::Override::parse("/exchange=all_reduce")});
          c.protocol.mode = protocol::Mode::asynchronous;
        }},
+      {"/protocol/mode",
+       [](Config& c) {
+         c.protocol.accumulate = true;
+         c.protocol.mode = protocol::Mode::asynchronous;
+       }},
+      {"/faults/churn/0",
+       [](Config& c) {
+         c.faults.churn.emplace_back().process =
+             network::OutageProcess::family().choose("exponential", network::ExponentialOutages::Options{-1, 1});
+       }},
       {"/miners", [](Config& c) { c.miners.clear(); }},
       {"/miners/2/stake", [](Config& c) { c.miners[2].stake.emplace(config::Distribution::family().choose("csv")); }},
       {"/incentives/reward",

@@ -91,6 +91,9 @@ bool has_fatal_conflict(const ExperimentConfig& config) {
   const auto has = [&](const Feature& feature) { return feature.is_on({.config = config, .task = *task}); };
   const bool aggregators_fail = std::ranges::any_of(
       config.faults.churn, [](const network::ChurnConfig& churn) { return static_cast<bool>(churn.aggregators); });
+  config::Reader conflicts{{}, {}};
+  if (config.protocol.accumulate && (!check_all_conflicts(config, conflicts) || conflicts.error_count() > 0))
+    return true;
   const bool has_no_cycle = std::ranges::any_of(config.faults.churn, [](const network::ChurnConfig& churn) {
     const auto is_zero = [](const auto* means) { return means != nullptr && means->up_s + means->down_s <= 0; };
     return is_zero(churn.process.options_as<network::ExponentialOutages::Options>()) ||

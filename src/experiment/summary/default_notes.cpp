@@ -96,6 +96,21 @@ double time_of_default_s(const UsedDefault& used, const Network& network, const 
   return 0;
 }
 
+// By default, audits take no time. Estimates how long they would take on the fastest miner's machine.
+double omitted_audits_s(const Network& network, const Summary& summary) {
+  const protocol::ProtocolConfig& rules = network.config.protocol;
+  if (!summary.waits || !summary.verification || !rules.verification || rules.coordinator_speed_flops ||
+      !rules.verification.make()->audits())
+    return 0;
+  double all_flops = 0, fastest_flops = 0;
+  for (std::uint32_t miner = 0; miner < network.population.size(); ++miner) {
+    all_flops += network.population.nominal_speed_flops(miner);
+    fastest_flops = std::max(fastest_flops, network.population.nominal_speed_flops(miner));
+  }
+  const double computing_s = summary.waits->times_s.at(static_cast<std::size_t>(protocol::WaitKind::compute));
+  return summary.verification->overhead * computing_s * all_flops / fastest_flops;
+}
+
 // The user's members that no round calls.
 void add_idle_members(const ExperimentConfig& config, std::string& list) {
   const auto add = [&]<class Base>(const config::Choice<Base>& choice, const char* reason) {
@@ -139,6 +154,11 @@ std::vector<RunNote> input_notes_of(const Network& network, const RunResult& res
     append_input(defaults, used.text);
     if (time_of_default_s(used, network, result) > kDecidingShare * result.summary.virtual_time_s)
       add_warning(notes, "default_of_time", used.text);
+  }
+  if (omitted_audits_s(network, result.summary) > kDecidingShare * result.summary.virtual_time_s) {
+    const std::string text = "coordinator_speed unlimited (audits take no time)";
+    append_input(defaults, text);
+    add_warning(notes, "default_of_time", text);
   }
   if (const auto share = config.aggregation.byzantine_share; share && config.aggregation.share_is_assumed) {
     const std::string text = fmt::format("byzantine_share {:.3g}", *share);

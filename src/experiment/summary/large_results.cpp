@@ -53,7 +53,7 @@ std::string long_shards(const NetworkRun& run) {
       shortfalls.late_long_shards);
 }
 
-std::string destroyed_sums(const NetworkRun& run, const Summary& summary) {
+std::string destroyed_sums(const ExperimentConfig& config, const NetworkRun& run, const Summary& summary) {
   constexpr double kNotableShare = 0.05;
   if (run.shortfalls.destroyed_held == 0) return {};
   const double share =
@@ -61,8 +61,8 @@ std::string destroyed_sums(const NetworkRun& run, const Summary& summary) {
   if (share < kNotableShare) return {};
   return fmt::format(
       "{:.0f} % of the shards were accepted and then lost, because their miners crashed or left before sending their "
-      "sums; shorten the rounds, or remove /protocol/accumulate",
-      100 * share);
+      "sums; shorten the rounds{}",
+      100 * share, config.exchange.is_direct() ? "" : ", or remove /protocol/accumulate");
 }
 
 std::string late_sums(const protocol::ProtocolConfig& rules, const NetworkRun& run) {
@@ -110,7 +110,7 @@ void warn_of_large_results(const Network& network, const NetworkRun& run, Summar
   add_warning(summary, "ignored_stakes", ignored_stakes(network));
   add_warning(summary, "short_deadline", missed_deadlines(network.config, run));
   add_warning(summary, "short_deadline", long_shards(run));
-  add_warning(summary, "lost_sums", destroyed_sums(run, summary));
+  add_warning(summary, "lost_sums", destroyed_sums(network.config, run, summary));
   add_warning(summary, "late_sums", late_sums(network.config.protocol, run));
   add_warning(summary, "results_fill_link", results_fill_link(network.config, run, summary));
   add_warning(summary, "unused_setting", needless_sums(network.config.protocol));

@@ -84,11 +84,7 @@ study::PlanConfig checked_plan(const PlanQuestion& question) {
 config::Value document_of_network(const ConfigInput& network) {
   if (network.kind() != ConfigKind::network)
     throw UserError(fmt::format("{}: is a sweep or a stress test; expected the config of a network", network.file));
-  if (network.network != nullptr) {
-    config::ValueBuilder resolved;
-    experiment::write_config(network.read_network(), resolved);
-    return resolved.take();
-  }
+  if (network.network != nullptr) return {};
   config::Value document =
       network.text.empty() ? config::parse_json_file(network.file) : config::parse_json(network.text, network.file);
   if (!document.is_object())
@@ -187,8 +183,11 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
 experiment::ExperimentConfig PlanJob::config_with(const config::Value& value) const {
   if (question_.make_config) return experiment::completed(question_.make_config(value));
   const ConfigInput& network = question_.network;
+  const config::Override change{config::pointer_tokens(report_.plan.pointer), value};
+  // A document cannot hold the members that a program has set.
+  if (network.network != nullptr) return experiment::edit_config(network.read_network(), {change});
   config::Value document = document_;
-  config::apply_override(document, {config::pointer_tokens(report_.plan.pointer), value});
+  config::apply_override(document, change);
   return experiment::read_config_value(document, network.file,
                                        network.text.empty() ? std::filesystem::path{network.file}.parent_path() : ".");
 }
