@@ -143,6 +143,18 @@ class Scaling(LongRunCase):
         self.assertIn("Fastest: 200 nodes", text)
         self.assertIn("in longer runs, the best size is 20 nodes", text)
 
+    def test_an_option_whose_gain_fades_is_not_the_first(self) -> None:
+        network = CALM | {
+            "rounds": 5,
+            "task": {"type": "synthetic", "shards": 2000, "shard_work": 1e9, "shard_size": 1e3, "result_size": 1e6},
+            "network": {"hub": {"bandwidth": "1 Gbit/s"}},
+            "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "5 min"}]},
+            "protocol": {"deadline": "250 s"},
+        }
+        self.study("scale", network, "--nodes=100")
+        options = [list(one["set"]) for one in self.read("out/advice.json")]
+        self.assertGreater(options.index(["/protocol/quorum"]), 0)
+
     def test_it_says_if_the_budget_ends_before_the_outages_settle(self) -> None:
         network = SPOT | {"rounds": 1, "faults": {"churn": [LEAVES | {"up": 1e9, "down": 1e6}]}}
         self.assertIn("Only the first 2 h 47 min were tested", self.study("scale", network, "--nodes=12", "--no-advice"))

@@ -97,8 +97,9 @@ class LongRunTest {
     const double times_as_long = result_.long_length.rounds / result_.short_length.rounds;
     for (const WatchedFigure& figure : subject_.figures) {
       const auto before = watched_values(figure, subject_.short_runs), after = watched_values(figure, long_runs_);
-      if (!before.empty() && !after.empty())
-        result_.figures.push_back(measure_drift(figure, before, after, times_as_long));
+      if (before.empty() || after.empty()) continue;
+      result_.figures.push_back(measure_drift(figure, before, after, times_as_long));
+      if (before[0].value > 0) result_.figures.back().first_seed_factor = after[0].value / before[0].value;
     }
     return true;
   }
@@ -106,8 +107,11 @@ class LongRunTest {
   // Whether the first seed gives a reason to repeat further ones.
   [[nodiscard]] bool is_suspect(const WatchedFigure& figure) const {
     const auto before = watched_values(figure, subject_.short_runs), after = watched_values(figure, long_runs_);
-    return !before.empty() && !after.empty() &&
-           (differs_notably(figure, before[0].value, after[0].value) || fails_condition(figure, after[0].value));
+    if (before.empty() || after.empty()) return false;
+    const auto differs = [&](double factor) {
+      return differs_notably(figure, factor * before[0].value, after[0].value);
+    };
+    return (differs(1) && differs(figure.harmless_factor)) || fails_condition(figure, after[0].value);
   }
 
   // Appends runs of this config until `records` has so many seeds.

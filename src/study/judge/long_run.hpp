@@ -26,6 +26,7 @@ struct WatchedFigure {
   std::string path;
   std::size_t place = 0;  ///< among the values of a record
   std::optional<config::Condition> condition{};
+  double harmless_factor = 1;  ///< a change of the first seed by about this factor needs no further seeds
 };
 
 /// A config that a study has run, and wants to repeat.
@@ -43,6 +44,7 @@ struct FigureDrift {
   double long_value = 0;  ///< equals `short_value` if chance can explain the difference
   bool misleads = false;  ///< the long value is outside the short runs' interval, and differs by over kNotableDrift
   bool breaks_condition = false;
+  double first_seed_factor = 1;  ///< the first seed's long value, divided by its short one
 
   [[nodiscard]] double factor() const { return short_value > 0 ? long_value / short_value : 1; }
 };

@@ -249,7 +249,7 @@ bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
   const auto before = probes_.long_run(nodes_, seeds_);
   // A time limit was confirmed on later seeds, so only the first of the study's own has run with it.
   const std::uint64_t seeds = std::ranges::any_of(change, is_time_limit) ? 1 : seeds_;
-  const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change));
+  const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change), before.get());
   if (after != nullptr && after->revised(Ruling::confirmed) != Ruling::confirmed) return false;
   if (after != nullptr && remedy.factor && before->throughput_factor() > 0) {
     const double drift = after->throughput_factor() / before->throughput_factor(), gain = drift * remedy.factor->value;

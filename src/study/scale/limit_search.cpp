@@ -241,6 +241,9 @@ std::vector<Change> confirmed_advice(const experiment::ExperimentConfig& config,
     if (role == SizeRole::other) break;
   }
   rank_advice(judge, advice);
+  // A change comes last if its gain fades in longer runs.
+  std::ranges::stable_partition(
+      advice, [](const Change& one) { return one.remedy->check->long_run_gain.value_or(INFINITY) >= one.gain; });
   return advice;
 }
 

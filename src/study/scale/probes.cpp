@@ -287,7 +287,7 @@ std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
 }
 
 std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64_t seeds,
-                                                const std::vector<config::Override>& set) {
+                                                const std::vector<config::Override>& set, const LongRun* unchanged) {
   if (target_of(study_) || run_seeds(nodes, seeds, set).empty()) return nullptr;
   LongRunSubject subject{.name = std::to_string(nodes) + text_of_changes(set),
                          .config =
@@ -298,6 +298,10 @@ std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64
                          .figures = {{"round_s", kProbeRound}, {"lost_share", kProbeLoss}}};
   for (std::uint64_t seed = 0; seed < seeds; ++seed)
     subject.short_runs.push_back(*runs_.find(probe_number({nodes, seed, set})));
+  // If five seeds have found the unchanged network steady, the change of its first seed was chance. A changed network
+  // meets the same faults under that seed, and keeps its gain if it changes by the same factor.
+  if (unchanged != nullptr && std::abs(unchanged->throughput_factor() - 1) < kNotableDrift)
+    subject.figures.front().harmless_factor = unchanged->drift_of("round_s").first_seed_factor;
   std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
   lacks_memory_ = false;  // The failure of a longer run is reported, and does not end the study.
   if (found != nullptr && found->lacks_runs) ++missing_;

@@ -92,7 +92,8 @@ class Probes {
   [[nodiscard]] std::optional<Probe> of_curve(std::uint64_t nodes);
   /// Repeats a network for longer, beside its runs under so many of the first seeds. May return null.
   [[nodiscard]] std::shared_ptr<const LongRun> long_run(std::uint64_t nodes, std::uint64_t seeds,
-                                                        const std::vector<config::Override>& set = {});
+                                                        const std::vector<config::Override>& set = {},
+                                                        const LongRun* unchanged = nullptr);
   /// Returns the runs of a network under so many of the first seeds; none if one of them fails or is missing.
   [[nodiscard]] std::vector<Probe> run_seeds(std::uint64_t nodes, std::uint64_t seeds,
                                              const std::vector<config::Override>& set = {});
