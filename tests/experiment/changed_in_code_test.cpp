@@ -119,8 +119,10 @@ TEST_F(ChangedInCode, WhatCannotRunIsAUserError) {
        }},
       {"/faults/churn/0",
        [](Config& c) {
-         c.faults.churn.emplace_back().process =
-             network::OutageProcess::family().choose("exponential", network::ExponentialOutages::Options{-1, 1});
+         using Times = network::ExponentialOutages::Options;
+         const auto& processes = network::OutageProcess::family();
+         c.faults.churn.emplace_back().process = {processes.members().at(processes.index_of("exponential")),
+                                                  std::make_shared<const Times>(Times{.up_s = -1, .down_s = 1})};
        }},
       {"/miners", [](Config& c) { c.miners.clear(); }},
       {"/miners/2/stake", [](Config& c) { c.miners[2].stake.emplace(config::Distribution::family().choose("csv")); }},

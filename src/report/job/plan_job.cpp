@@ -4,7 +4,6 @@
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
-#include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
