@@ -155,7 +155,7 @@ int run_script(std::vector<std::string> words, const py::object& rules,
     using Lines = std::vector<std::string>;
     const auto [hashes, warnings] = check_code(py::bytes(folder), resumes).template cast<std::pair<Lines, Lines>>();
     for (const std::string& warning : warnings)
-      if (notify) notify("warning: " + folder + ": " + warning);
+      if (notify) notify(("warning: " + folder).append(": ").append(warning));
     return hashes;
   };
   const auto end = [](void*) {

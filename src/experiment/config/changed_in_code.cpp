@@ -86,7 +86,6 @@ bool is_fatal_zero(const std::string& mistake) {
 
 // With these conflicts, a run would use a part that it has not built, or outages that take no time.
 bool has_fatal_conflict(const ExperimentConfig& config) {
-  using namespace features;
   const auto task = config.task.make();
   const auto has = [&](const Feature& feature) { return feature.is_on({.config = config, .task = *task}); };
   const bool aggregators_fail = std::ranges::any_of(
@@ -99,9 +98,11 @@ bool has_fatal_conflict(const ExperimentConfig& config) {
     return is_zero(churn.process.options_as<network::ExponentialOutages::Options>()) ||
            is_zero(churn.process.options_as<network::WeibullOutages::Options>());
   });
-  return has_no_cycle || (has(kPrivacy) && has(kCentralRecords)) || (has(kGossipOfModels) && has(kCentralData)) ||
-         (has(kRings) && has(kAsynchronous)) || (has(kTree) && has(kMesh)) ||
-         (has(kTree) && aggregators_fail && (has(kOverlapSteps) || has(kOverlapBackward) || has(kWallClock)));
+  return has_no_cycle || (has(features::kPrivacy) && has(features::kCentralRecords)) ||
+         (has(features::kGossipOfModels) && has(features::kCentralData)) ||
+         (has(features::kRings) && has(features::kAsynchronous)) || (has(features::kTree) && has(features::kMesh)) ||
+         (has(features::kTree) && aggregators_fail &&
+          (has(features::kOverlapSteps) || has(features::kOverlapBackward) || has(features::kWallClock)));
 }
 
 // Counts and stakes may have changed, so the rows of files are divided anew, unless a variant has split the groups.

@@ -225,7 +225,7 @@ class PlanSearch {
     for (const PlanAttempt& one : std::span{result_.attempts}.first(first_values(plan_).size())) {
       if (!is_beyond(one.number, answer.number)) continue;
       values = {one.value};
-      if (!one.meets && !(rules.has_rare_faults && !rules.has_old_judge)) break;  // One fault may have caused the miss.
+      if (!one.meets && (!rules.has_rare_faults || rules.has_old_judge)) break;  // One fault may have caused the miss.
     }
     if (!values.empty() && rules.tests_margin) {
       const double limit_s = with_margin(plan_.goal, answer.number);
