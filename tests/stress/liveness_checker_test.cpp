@@ -9,8 +9,9 @@ namespace {
 class HeartbeatChecker : public RoundChecker {
  protected:
   HeartbeatChecker() {
-    changes_ = {"/task/shards=7", R"(/miners=[{"name": "a"}, {}])", "/faults={}", "/protocol/deadline=3",
-                R"(/protocol/dispatch={"queue": "guided", "heartbeat": true})"};
+    changes_ = {"/task/shards=7",       R"(/miners=[{"name": "a"}, {}])",
+                "/faults={}",           "/incentives={}",
+                "/protocol/deadline=3", R"(/protocol/dispatch={"queue": "guided", "heartbeat": true})"};
     tables_ = {
         .history = {{1, 0, 0, 7, 0, 0.5, 7.5, 8, 8, counted}}, .rounds = {{8, 7, 0}}, .miners = {{7, 1e9}, {0, 0}}};
     expect_sound();
