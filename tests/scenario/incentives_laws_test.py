@@ -72,7 +72,7 @@ def every_deviation_is_tried_or_named(study):
 
 def each_figure_is_its_subjects(study):
     rows = study["summary.json"]["deviations"]
-    shown = re.findall(r"([+-][\d.]+) +\[([+-][\d.]+), ([+-][\d.]+)\] +[npu]", study["text"])
+    shown = re.findall(r"([+-][\d.]+) +\[([+-][\d.]+), ([+-][\d.]+)\]\s+[npu]", study["text"])
     assert len(shown) == len(rows)
     for texts, row in zip(shown, rows):
         for text, key in zip(texts, ("gain", "low", "high")):

@@ -6,6 +6,7 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "experiment/run/simulate_as_is.hpp"
 #include "support/few_cases.hpp"
 #include "support/program.hpp"
 
@@ -157,7 +158,7 @@ TEST_P(ResumedConfig, DiscardsAnInterruptedRound) {
     EXPECT_GE(kept, 1U);
     EXPECT_LT(kept, kInterrupted);
     config.rounds = kept;
-    RunResult shorter = simulate(config);
+    RunResult shorter = experiment::simulate_as_is(config);  // It may be shorter than an epoch.
     config.rounds = kRounds;
     shorter.summary.interrupted = true;
     shorter.summary.splitting.clear();  // only compared at the end

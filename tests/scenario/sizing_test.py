@@ -320,7 +320,8 @@ class Goal(Case):
         self.assertIn("has not ended; it has 7 runs", (self.folder / "plan/report.html").read_text())
         self.call("plan", "goal.json", "--out", "plan", "--resume", "--threads", "3")
         self.assertEqual({name: (self.folder / "plan" / name).read_text() for name in whole}, whole)
-        self.assertEqual(len(journal.read_text().splitlines()), self.read("plan/summary.json")["runs"] + 1)
+        # The journal also has its heading, and the longer run of the answer.
+        self.assertEqual(len(journal.read_text().splitlines()), self.read("plan/summary.json")["runs"] + 2)
 
     def test_mistakes_are_refused_before_any_run(self):
         mistakes = [

@@ -50,7 +50,7 @@ class Answers(InFolder):
     def test_scale_keeps_its_standing_notes_for_verbose(self):
         for flags in ([], ["--verbose"]):
             self.defaults(SYNTHETIC, *SCALE, "--no-advice", *flags)
-            self.assertEqual(["median miner" in self.said, "10 Gbit/s" in self.said], [bool(flags)] * 2)
+            self.assertEqual(["relative to the median miner" in self.said, "10 Gbit/s" in self.said], [bool(flags)] * 2)
 
     def test_scale_names_a_default_beside_its_limit(self):
         task = {"type": "timing", "parameters": 10, "step_time": "1 ms"}

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/large_results.hpp"
 
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/config/conflicts.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/work/held_results.hpp"
-#include "study/scale/change_judge.hpp"
 
 #include <algorithm>
 #include <functional>
