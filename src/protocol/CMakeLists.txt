@@ -28,7 +28,7 @@ stakemine_module(NAME protocol
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/trip_log.cpp
           waits/wait_tally.cpp work/lane_log.cpp
           work/in_flight_table.cpp work/chunk_queues.cpp work/dispatch_config.cpp
-          work/chunk_sizer.cpp work/dispatcher.cpp work/failure_detector.cpp work/worker_pool.cpp
+          work/chunk_sizer.cpp work/dispatcher.cpp work/failure_detector.cpp work/piece_size.cpp work/worker_pool.cpp
           work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
           work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
           work/open_assignment.cpp work/overlap_verification.cpp work/presence.cpp work/residual_fetch.cpp

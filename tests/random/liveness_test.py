@@ -47,7 +47,7 @@ class Liveness(unittest.TestCase):
         self.assertLessEqual(misses, 0.05 * count)
 
     def test_results_of_any_size(self):
-        self.check(few_or_all(80, 400), has_large_model=False)
+        self.check(few_or_all(200, 400), has_large_model=False)
 
     def test_large_models(self):
         self.check(few_or_all(60, 400), has_large_model=True)

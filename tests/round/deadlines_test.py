@@ -105,6 +105,12 @@ class SizesOfChunks(unittest.TestCase):
         for result_size, shards in ((0, 8), (2.55e7, 20)):
             self.assertEqual(max(run(miners, guided(10.5) | MAJORITY, 4050, result_size).column("history", "shards")), shards)
 
+    def test_pieces_grow_if_the_results_of_a_whale_outlast_the_round(self):
+        # The whale's 30 pieces of 30 shards would need four ideal rounds of 90 s for their results.
+        for result_size, shards in ((3e7, 30), (1.51e8, 60)):
+            result = run([WHALE, {"count": 9}], guided(heartbeat=True) | MAJORITY, 1710, result_size)
+            self.assertEqual(max(result.column("history", "shards")), shards)
+
     def test_without_reassign_nothing_is_repeated(self):
         self.assertAlmostEqual(run([{}], guided(reassign=0), 300).summary["lost_share"], 1 / 3)
 

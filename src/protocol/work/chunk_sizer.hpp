@@ -48,13 +48,6 @@ class ChunkSizer {
   /// The number of cores that compute one chunk of the worker.
   [[nodiscard]] std::uint64_t cores_of(WorkerIndex index) const;
   [[nodiscard]] std::uint64_t largest_chunk() const;
-  [[nodiscard]] double longest_copy_s() const;
-  [[nodiscard]] std::uint64_t fit_to_checkers(std::uint64_t piece) const;
-  [[nodiscard]] double least_piece(double time_s) const;
-  /// The worker's declared speed; infinite if the task states no costs.
-  [[nodiscard]] double shards_per_s(WorkerIndex index) const;
-  /// The time that a chunk of any size spends on latencies and on its result.
-  [[nodiscard]] double messages_s(WorkerIndex index) const;
 
   RunParts& parts_;
   const WorkerPool& workers_;
