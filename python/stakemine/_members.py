@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar
 
 from . import _core, _resuming
+from ._added import added_code, added_rules
 from ._errors import ConfigError, RunError
 from ._spellings import usual_key
 
@@ -33,7 +34,6 @@ _PLACES = {
     "aggregation": r"/aggregation",
     "behavior": r"(/(miners|deviations)/.*/behavior|/as_leader/forges(/behavior)?)",
 }
-_added: dict[tuple[str, str], Rule] = {}  # by family and name
 _one_study = threading.RLock()
 
 
@@ -62,7 +62,7 @@ def add_member(
         rule = Rule(usual, _name_of(code) if name is None else name, code)
         with _one_study:
             _core.add_member(rule)
-            _added[usual, rule.name] = rule
+            added_rules[usual, rule.name] = rule
         return code
 
     return add
@@ -79,7 +79,7 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
         raise RunError("this module was built without the command line; install CLI11, and build it again")
     words = [sys.argv[0], *(sys.argv[1:] if arguments is None else arguments)]
     script = os.path.abspath(sys.argv[0])
-    functions = Reach(rule.code for rule in _added.values()).functions
+    functions = Reach(rule.code for rule in added_rules.values()).functions
     files = {one.__globals__.get("__name__"): os.path.abspath(one.__code__.co_filename) for one in functions}
     scripts = {"your script": script} | {f"your module {key}": file for key, file in files.items() if file != script}
     prefixes = list(pathlib.Path(_core.__file__).parents)[:5]  # One is that of the wheel, the build or the installation.
@@ -98,20 +98,15 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
         signal.signal(signal.SIGINT, handler)
 
 
-def added_code() -> dict[str, Any]:
-    """All added members, by names such as "reward capped"."""
-    return {f"{family} {name}": rule.code for (family, name), rule in _added.items()}
-
-
 class Rules:
     """The rules that one call of this module can choose: the added members, and the functions in its arguments."""
 
     def __init__(self) -> None:
-        self.by_name = {key: rule.as_it_is_now() for key, rule in _added.items()}
+        self.by_name = {key: rule.as_it_is_now() for key, rule in added_rules.items()}
         self.nulls: set[tuple[str | None, str]] = set()  # the family and the key of each option that is set to None
         self.unnamed: list[str] = []  # the pointers of functions that add_member() has not named
         self.is_in_study = False
-        self._names = {(rule.family, id(rule.code)): rule.name for rule in _added.values()}
+        self._names = {(rule.family, id(rule.code)): rule.name for rule in added_rules.values()}
         self._namesakes: collections.Counter[tuple[str, str]] = collections.Counter()
 
     @functools.cached_property
@@ -152,9 +147,9 @@ class Rules:
 
         It may use other added members too, which get one hash each (`_resuming.hashes_of_present`).
         """
-        if _added and os.path.isfile(file):
+        if added_rules and os.path.isfile(file):
             texts = (*texts, pathlib.Path(file).read_text(errors="replace"))
-        named = (rule for rule in _added.values() if any(f'"{rule.name}"' in text for text in texts))
+        named = (rule for rule in added_rules.values() if any(f'"{rule.name}"' in text for text in texts))
         return {**(parts if self.unnamed else {}), **{f"the {one.family} {one.name}": one.code for one in named}}
 
     def _name(self, family: str, code: Any, pointer: str) -> str:

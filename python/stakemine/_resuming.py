@@ -13,6 +13,8 @@ import warnings
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from ._added import added_code
+
 _MOST_NAMED = 3
 _PRESENT = "your "  # The names of code that may not have been used begin with it.
 _MIXED = "changed"  # It replaces a hash once the folder may have results of several versions of that part.
@@ -22,7 +24,6 @@ _left: dict[str, dict[str, str]] = {}
 
 
 def _hashes(objects: Mapping[str, Any]) -> dict[str, str]:
-    from ._members import added_code
     from ._state.hashes import hashes_of
 
     others = {name: code for name, code in added_code().items() if f"the {name}" not in objects}
@@ -105,8 +106,6 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
 
     A killed run has no manifest, but a task object has the same lines in its checkpoints.
     """
-    from ._members import added_code
-
     if out is None or not (objects or added_code()):
         yield []
         return
