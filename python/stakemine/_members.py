@@ -22,7 +22,6 @@ from ._errors import ConfigError, RunError
 from ._spellings import usual_key
 
 if TYPE_CHECKING:
-    from ._rule import Rule
     from ._state.memory import Memory
 
 Code = TypeVar("Code")

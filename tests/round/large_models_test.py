@@ -53,8 +53,8 @@ class Shards(unittest.TestCase):
 
     def test_audits_without_a_cost_are_a_deciding_default(self):
         audits = {"verification": {"type": "audit", "probability": 1}}
-        self.assertIn("audits take no time", str(run(audits).summary))
-        self.assertNotIn("audits take no time", str(run(audits | {"coordinator_speed": 1e9}).summary))
+        self.assertIn("audits take no time", run(audits).findings)
+        self.assertNotIn("audits take no time", run(audits | {"coordinator_speed": 1e9}).findings)
 
     def test_contradictions_are_refused_with_a_remedy(self):
         for fields, words in (
@@ -117,9 +117,13 @@ class Sums(unittest.TestCase):
         self.assertEqual(figures(run(SUMS, exchange="all_reduce", rounds=2)), (11.33, 4, 0))
         result = run(SUMS | {"deadline": 20}, exchange="all_reduce", rounds=2, faults=outage("leave", 10.5, 11))
         self.assertEqual(result.column("rounds", "lost_shards"), [10, 0])
-        self.assertIn("shorten the rounds", warnings(result))
-        self.assertNotIn("remove /protocol/accumulate", warnings(result))
         self.assertEqual(figures(result), (12.33, 5, 0))
+
+    def test_a_ring_is_not_advised_to_remove_the_sums_that_it_needs(self):
+        for exchange in ("hub", "all_reduce"):
+            said = warnings(run(SUMS | {"deadline": 20}, exchange=exchange, faults=outage("leave", 10.5, 11)))
+            self.assertIn("shorten the rounds", said)
+            self.assertEqual("remove /protocol/accumulate" in said, exchange == "hub")
 
     def test_a_tree_combines_checked_sums_only_under_a_mean(self):
         tree = {"exchange": {"type": "tree", "aggregators": 2}, "miners": [{"count": 6}]}
