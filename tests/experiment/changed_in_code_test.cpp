@@ -82,7 +82,7 @@ TEST_F(ChangedInCode, ARunEqualsThatOfItsStoredConfig) {
   const Config bases[] = {listed(), listed({config::Override::parse("/aggregation=trimmed_mean")})};
   for (std::uint64_t trial = 0; trial < test::few_or_all(40U, 300U); ++trial) {
     KeyedRandom random{trial, Purpose::stake};
-    Config config = bases[trial % 2];
+    Config config = bases[trial % 2];  // NOLINT(misc-const-correctness): the changes take it by reference
     for (std::uint64_t step = 0; step <= trial % 5; ++step)
       kLegalChanges[random.below(std::size(kLegalChanges))](config);
     const RunResult own = simulate(config);

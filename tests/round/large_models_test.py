@@ -121,7 +121,7 @@ class Sums(unittest.TestCase):
 
     def test_a_ring_is_not_advised_to_remove_the_sums_that_it_needs(self):
         for exchange in ("hub", "all_reduce"):
-            said = warnings(run(SUMS | {"deadline": 20}, exchange=exchange, faults=outage("leave", 10.5, 11)))
+            said = warnings(run(SUMS | {"deadline": 20}, exchange=exchange, faults=outage("leave", 7, 8)))
             self.assertIn("shorten the rounds", said)
             self.assertEqual("remove /protocol/accumulate" in said, exchange == "hub")
 
