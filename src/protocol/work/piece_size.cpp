@@ -79,7 +79,7 @@ double PieceSizer::with_fewer_results(double piece, double ideal_s) const {
   return std::clamp(piece * std::sqrt(results * messages_s(largest) / ideal_s), piece, shards);
 }
 
-// With smaller pieces, the largest miner would spend most of its time on messages. Doing without the slowest checkers
+// With smaller pieces, the fastest miner would spend most of its time on messages. Doing without the slowest checkers
 // is then the smaller loss, provided that half of the other stake can still check a piece within this time.
 double PieceSizer::least_piece(double time_s) const {
   const WorkerIndex largest = largest_miner();
@@ -87,7 +87,10 @@ double PieceSizer::least_piece(double time_s) const {
   for (WorkerIndex index = 0; index < workers_.miners().size(); ++index)
     if (index != largest) others.emplace_back((time_s - messages_s(index)) * shards_per_s(index), stake_of(index));
   if (others.empty()) return 0;
-  return std::min(messages_s(largest) * shards_per_s(largest), median_by_weight(std::move(others)));
+  double fastest_per_s = 0;  // The largest miner may be a straggler.
+  for (WorkerIndex index = 0; index < workers_.miners().size(); ++index)
+    fastest_per_s = std::max(fastest_per_s, shards_per_s(index));
+  return std::min(messages_s(largest) * fastest_per_s, median_by_weight(std::move(others)));
 }
 
 double PieceSizer::stake_of(WorkerIndex index) const {
