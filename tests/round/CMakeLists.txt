@@ -25,6 +25,7 @@ endforeach()
 add_test(NAME Round.AVoteMayOutliveItsLeader
   COMMAND sh -c "\"$1\" run \"$2\" --history --quiet --force --out late_vote && \"$3\" --folder late_vote" -
           $<TARGET_FILE:stakemine> ${CMAKE_CURRENT_SOURCE_DIR}/late_vote.json $<TARGET_FILE:random_rounds>)
+set_tests_properties(Round.AVoteMayOutliveItsLeader PROPERTIES LABELS random)
 
 set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)
