@@ -35,7 +35,7 @@ struct Computing {
   std::uint64_t shards = 0;  ///< number of shards, of about equal work
 };
 
-/// What the updates of a dishonest group are like. It decides which copies agree if a task's updates have no numbers.
+/// Describes the updates of a dishonest group. It decides which copies agree if a task's updates have no numbers.
 struct Forgery {
   std::uint64_t fingerprint = 0;  ///< equal for groups that send equal updates; 0: the behaviour's name decides
   bool differs_by_miner = false;  ///< each miner draws its own random numbers

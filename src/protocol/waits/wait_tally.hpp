@@ -37,9 +37,9 @@ class WaitTally {
   void extend_on_link(std::string link, VirtualTime until);
   /// Gives its link to some time that extend() has added as `shared_link`.
   void name_link(std::string link, Duration time);
-  /// Of all computing so far.
+  /// Returns the total time of the computing so far.
   [[nodiscard]] Duration computing() const { return computing_; }
-  /// So much of that computing was for retries.
+  /// Records that this part of the computing was for retries.
   void count_retry(Duration time) { retries_ += time; }
   /// Adds an assignment to the path. The last one has ended the collection.
   void add_work(MinerIndex miner, std::uint64_t shards, double flop);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What the coordinator knows about the health of each worker, and the timers from which it learns that.
+/// Tracks the health of each worker as the coordinator sees it, and sets the timers that detect failures.
 ///
 ///     state         meaning                                        event             next state
 ///     ------------  ---------------------------------------------  ----------------  ------------

@@ -194,7 +194,7 @@ bool ChunkRound::is_known_to_be_down(const Assignment& work) const {
   return not_after(std::min(notice_of_leave_s(run, work), back_s + run.least_latency_s(work.miner)), work.ended_s);
 }
 
-// Of two chunks that were sent together, the older one begins first, unless faults change their order.
+// If two chunks were sent together, the older one begins first, unless faults change their order.
 Known ChunkRound::is_oldest(const Assignment& work) const {
   if (rules.prefetch == 0) return Known::yes;
   const bool has_one_worker = run.workers_of(work.miner) == 1;

@@ -12,7 +12,7 @@ namespace stakemine::stress::checker {
 
 using Chunks = std::vector<const Assignment*>;  ///< in the order of sending
 
-/// What the history and the config say about a condition. The minimum of two values is their conjunction.
+/// Says whether the history and the config prove a condition. The minimum of two values is their conjunction.
 enum class Known : std::uint8_t { no, maybe, yes };
 
 /// When the first result for each shard has arrived, among some rows.

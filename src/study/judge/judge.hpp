@@ -74,7 +74,7 @@ struct JudgeRules {
                                      std::span<const config::Override> changes, double shards);
 };
 
-/// What the runs so far have shown.
+/// Holds the evidence from the runs so far.
 struct SeedEvidence {
   bool has_unobserved_fault = false;  ///< a fault has struck none of the new seeds, and has caused no miss nearby
   bool has_varied = false;            ///< the figure of a condition has differed between seeds

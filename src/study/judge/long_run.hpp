@@ -49,7 +49,7 @@ struct FigureDrift {
   [[nodiscard]] double factor() const { return short_value > 0 ? long_value / short_value : 1; }
 };
 
-/// What the longer runs of one subject have shown.
+/// Compares the longer runs of one config with its short runs.
 struct LongRun {
   RunLength short_length{}, long_length{};  ///< under the first seed; they are equal if no longer run was made
   std::vector<FigureDrift> figures{};

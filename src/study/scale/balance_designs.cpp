@@ -48,7 +48,7 @@ Candidates work_by_speed(const ExperimentConfig& config) {
   return design;
 }
 
-// Of all rules, D'Hondt's gives the smallest maximum of shards per weight, and so the shortest round.
+// D'Hondt's rule minimises the largest number of shards per weight, so it gives the shortest round.
 Candidates dhondt_rule(const ExperimentConfig& config) {
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", kRoundingLimit, "A miner whose share is far below one shard never works.")};
