@@ -87,6 +87,14 @@ std::size_t FamilyBase::index_of(std::string_view name) const {
   return index;
 }
 
+std::size_t FamilyBase::required_index(std::string_view name) const {
+  if (const std::size_t index = index_of(name); index < size()) return index;
+  const auto legal = names();
+  const auto meant = nearest_name(name, legal);
+  throw UserError(fmt::format("choose: {} is not in the family {}; expected {}{}", config::quoted(name), name_,
+                              quoted_list(legal), meant ? fmt::format(" (did you mean \"{}\"?)", *meant) : ""));
+}
+
 bool FamilyBase::lists(const MemberInfo& member) const {
   for (std::size_t index = 0; index < size(); ++index)
     if (&info(index) == &member) return true;

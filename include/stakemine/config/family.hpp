@@ -85,6 +85,8 @@ class FamilyBase {
   static constexpr std::size_t kMostAdded = 100;
   /// Completes a row that a program adds. \throws UserError if its name is taken or illegal, or if there is no room.
   void admit(MemberInfo& member, std::size_t room) const;
+  /// Like index_of(). \throws UserError if there is no such member.
+  [[nodiscard]] std::size_t required_index(std::string_view name) const;
 
  private:
   std::string name_, summary_;
@@ -151,7 +153,7 @@ class Family : public FamilyBase {
   [[nodiscard]] std::size_t size() const override { return members_.size(); }
   [[nodiscard]] const MemberInfo& info(std::size_t index) const override { return members_[index].info; }
   [[nodiscard]] const std::vector<Member<Base>>& members() const { return members_; }
-  /// The member with that name, which must exist, with its default options.
+  /// The member with that name, with its default options. \throws UserError if there is none.
   [[nodiscard]] Choice<Base> choose(std::string_view name) const;
   /// Appends a row. No other thread may use the family meanwhile. \throws UserError if the name is taken or illegal.
   void add(Member<Base> row) const {
@@ -223,8 +225,7 @@ class Choice {
 
 template <class Base>
 Choice<Base> Family<Base>::choose(std::string_view name) const {
-  const std::size_t index = index_of(name);
-  STAKEMINE_ASSERT(index < members_.size(), "no such member");
+  const std::size_t index = required_index(name);
   return {members_[index], members_[index].info.new_options()};
 }
 
