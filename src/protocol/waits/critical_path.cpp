@@ -83,7 +83,7 @@ void CriticalPath::complete(RoundTrip& trip) {
 void CriticalPath::add_assignment(const RoundTrip& trip) {
   complete(trips_.add(trip));
   of_assignment_.begin(trip.sent);
-  TripDivider{parts_, of_assignment_, trips_.back(), {}}.add_until(std::min(trip.returned, trip.ended));
+  RoundTripDivider{parts_, of_assignment_, trips_.back(), {}}.add_until(std::min(trip.returned, trip.ended));
   of_assignment_.extend({WaitKind::coordinator, trip.ended});
   const RoundWaits waits =
       of_assignment_.finish(parts_.setup.real_time != nullptr ? parts_.setup.real_time->factor() : 1);
@@ -177,9 +177,9 @@ void CriticalPath::follow_target(const RoundState& round, const engine::Response
     if (parts_.setup.lanes != nullptr) parts_.setup.lanes->note_awaited(work.miner);
   }
   std::vector<LinkWait> delays;
-  const TripDivider::Options options{
+  const RoundTripDivider::Options options{
       request.travelling, request.waits_for == WaitKind::upload ? WaitKind::upload : WaitKind::download, &delays};
-  TripDivider divider{parts_, tally_, trip, options};
+  RoundTripDivider divider{parts_, tally_, trip, options};
   const VirtualTime until = std::min(now, parts_.faults.leader_fails());
   if (parts_.setup.tree == nullptr) {
     divider.add_until(until);
@@ -203,7 +203,7 @@ void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
   // An asynchronous round has only a few of the trips that share the links, but their traffic is steady.
   std::vector<LinkWait> delays;
-  const TripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays};
+  const RoundTripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays};
   const bool may_be_absent = parts_.setup.real_time == nullptr || parts_.setup.availability != nullptr;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   const FailedShards failed{std::exchange(failures_, {})};
@@ -212,7 +212,7 @@ void CriticalPath::follow_trips() {
     if (may_be_absent) tally_.extend_without_miners(trip.sent);
     restore_pause(trip);
     const Duration before = tally_.computing();
-    TripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
+    RoundTripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
     if (parts_.setup.protocol.accumulate && trip.shards.count == 0) continue;  // A sum is no work.
     if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - before);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));

@@ -43,7 +43,7 @@ class CriticalPath {
   /// From now on, a miner may have several trips at once. Call it in each round.
   void allow_several_trips();
   /// A trip has ended. This adds the times of the coordinator's queue and of threads.
-  void add_trip(const RoundTrip& trip) {
+  void add_round_trip(const RoundTrip& trip) {
     if (!trip.has_arrived) failures_.push_back({trip.shards, trip.ended});
     complete(trips_.add(trip));
   }

@@ -17,7 +17,7 @@ bool is_stopped_by(const network::FirstCut& cut, const network::MessageFate& fat
 }  // namespace
 
 // If only a part of the transfer counts, both causes have their shares of that part.
-VirtualTime TripDivider::add_own_part(const Crossing& crossing) {
+VirtualTime RoundTripDivider::add_own_part(const Crossing& crossing) {
   const VirtualTime from = tally_.covered(), until = std::min(crossing.until, limit_);
   if (until <= from) return from;
   const Duration whole = (crossing.until == kNever ? until : crossing.until) - crossing.from;
@@ -30,7 +30,7 @@ VirtualTime TripDivider::add_own_part(const Crossing& crossing) {
   return until;
 }
 
-bool TripDivider::add_message(network::Direction direction) {
+bool RoundTripDivider::add_message(network::Direction direction) {
   const bool is_request = direction == network::Direction::to_node;
   Crossing crossing{.kind = is_request ? options_.outward : WaitKind::upload,
                     .miner = trip_.miner,
@@ -71,7 +71,7 @@ bool TripDivider::add_message(network::Direction direction) {
 }
 
 // The order of computing and pauses does not matter for their sums.
-void TripDivider::add_work() {
+void RoundTripDivider::add_work() {
   const VirtualTime from = tally_.covered(), until = std::min(trip_.done, limit_);
   if (until <= from) return;
   if (const network::Availability* const outages = parts_.setup.availability)
@@ -81,7 +81,7 @@ void TripDivider::add_work() {
   extend(WaitKind::compute, until, trip_.miner);
 }
 
-VirtualTime TripDivider::failure(VirtualTime sent, VirtualTime returned) const {
+VirtualTime RoundTripDivider::failure(VirtualTime sent, VirtualTime returned) const {
   if (parts_.setup.availability == nullptr || sent == kNever) return kNever;
   if (parts_.clocks && !requests_travel(options_.travelling))
     sent = std::min(sent, parts_.clocks->start_of(trip_.miner).free);
@@ -89,7 +89,7 @@ VirtualTime TripDivider::failure(VirtualTime sent, VirtualTime returned) const {
   return returned != kNever ? kNever : parts_.faults.fails_at(trip_.miner, sent);
 }
 
-void TripDivider::add_until(VirtualTime until) {
+void RoundTripDivider::add_until(VirtualTime until) {
   const VirtualTime fails = failure(trip_.sent, trip_.returned);
   limit_ = std::min(until, fails);
   extend(WaitKind::queue, trip_.departed);
@@ -103,7 +103,7 @@ void TripDivider::add_until(VirtualTime until) {
       {WaitKind::timeout, until, trip_.miner, fails < until ? WorkOutcome::down : WorkOutcome::lost, {}, cut_});
 }
 
-bool TripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner) {
+bool RoundTripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner) {
   if (leg.departed == kNever) return false;
   extend(leg.follows_pause ? WaitKind::paused : kind, leg.due);
   extend(WaitKind::queue, leg.departed);
@@ -114,7 +114,7 @@ bool TripDivider::add_leg(const network::TreeLeg& leg, WaitKind kind, std::optio
   return leg.passed != kNever;
 }
 
-void TripDivider::add_until(VirtualTime until, std::span<const network::TreeStep> steps) {
+void RoundTripDivider::add_until(VirtualTime until, std::span<const network::TreeStep> steps) {
   const network::TreeStep& step = steps.front();
   const std::optional<MinerIndex> miner = steps.size() == 1 ? std::optional{trip_.miner} : std::nullopt;
   const VirtualTime child_fails = step.up.passed == kNever ? step.fails : kNever;

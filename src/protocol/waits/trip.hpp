@@ -46,7 +46,7 @@ struct LinkWait {
 };
 
 /// Adds one trip to a tally, as far as it lies after the time that is covered.
-class TripDivider {
+class RoundTripDivider {
  public:
   struct Options {
     engine::Travelling travelling = engine::Travelling::both;
@@ -56,7 +56,7 @@ class TripDivider {
   };
 
   /// All arguments must outlive this.
-  TripDivider(const RunParts& parts, WaitTally& tally, const RoundTrip& trip, const Options& options)
+  RoundTripDivider(const RunParts& parts, WaitTally& tally, const RoundTrip& trip, const Options& options)
       : parts_(parts), tally_(tally), trip_(trip), options_(options) {}
 
   /// For a miner that talks to the coordinator.

@@ -411,18 +411,18 @@ void InFlightTable::enter(const Slot& chunk, const EndedAssignment& ended) {
 }
 
 void InFlightTable::add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime now) const {
-  parts_.path.add_trip({.miner = chunk.miner,
-                        .has_arrived = arrived != kNever,
-                        .tag = chunk.tag,
-                        .shards = chunk.shards,
-                        .bytes = chunk.bytes + (chunk.awaits_model ? parts_.workload.assignment_bytes({}) : 0),
-                        .response_bytes = chunk.response_bytes,
-                        .sent = chunk.sent,
-                        .reached = chunk.reached,
-                        .ready = chunk.ready,
-                        .done = chunk.work.times.done,
-                        .returned = arrived,
-                        .ended = now});
+  parts_.path.add_round_trip({.miner = chunk.miner,
+                              .has_arrived = arrived != kNever,
+                              .tag = chunk.tag,
+                              .shards = chunk.shards,
+                              .bytes = chunk.bytes + (chunk.awaits_model ? parts_.workload.assignment_bytes({}) : 0),
+                              .response_bytes = chunk.response_bytes,
+                              .sent = chunk.sent,
+                              .reached = chunk.reached,
+                              .ready = chunk.ready,
+                              .done = chunk.work.times.done,
+                              .returned = arrived,
+                              .ended = now});
 }
 
 void InFlightTable::show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const {

@@ -118,15 +118,15 @@ void SumRequests::close(std::uint32_t slot, VirtualTime now) {
   requests_[slot].is_open = false;
   --open_;
   sum.conclude(parts_, round_, now);
-  parts_.path.add_trip({.miner = sum.miner,
-                        .has_arrived = sum.wait.arrived != kNever,
-                        .tag = sum.wait.tag,
-                        .response_bytes = sum.bytes,
-                        .sent = sum.wait.sent,
-                        .reached = sum.reached,
-                        .done = sum.wait.times.done,
-                        .returned = sum.wait.arrived,
-                        .ended = now});
+  parts_.path.add_round_trip({.miner = sum.miner,
+                              .has_arrived = sum.wait.arrived != kNever,
+                              .tag = sum.wait.tag,
+                              .response_bytes = sum.bytes,
+                              .sent = sum.wait.sent,
+                              .reached = sum.reached,
+                              .done = sum.wait.times.done,
+                              .returned = sum.wait.arrived,
+                              .ended = now});
 }
 
 void SumRequests::end(Post& post, VirtualTime now) {
