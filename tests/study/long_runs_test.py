@@ -59,6 +59,10 @@ class Plans(LongRunCase):
         self.call("report", "out")
         self.assertIn("does not hold in longer runs", self.text("out/report.html"))
 
+    def test_the_advised_rounds_let_the_outages_of_the_next_answer_settle(self) -> None:
+        rounds = int(re.search(r"--rounds (\d+)", self.study("plan", SPOT, *FEWEST_MINERS))[1])
+        self.assertGreater(rounds * 12, 0.95 * 20 * 400)  # These are twenty time constants of the outages.
+
     def test_short_outages_give_no_alarm(self) -> None:
         pauses = LEAVES | {"up": 2, "down": 0.1, "effect": "pause"}
         text = self.study("plan", SPOT | {"faults": {"churn": [pauses]}}, *FEWEST_MINERS)
@@ -154,6 +158,9 @@ class Scaling(LongRunCase):
         self.study("scale", network, "--nodes=100")
         options = [list(one["set"]) for one in self.read("out/advice.json")]
         self.assertGreater(options.index(["/protocol/quorum"]), 0)
+        # Five short rounds lose 2 % of the work, but in the long run a miner is down for 5 of 65 minutes.
+        deadline = self.read("out/advice.json")[options.index(["/protocol/deadline"])]
+        self.assertAlmostEqual(deadline["long_run_lost_share"], 5 / 65, delta=0.015)
 
     def test_it_says_if_the_budget_ends_before_the_outages_settle(self) -> None:
         network = SPOT | {"rounds": 1, "faults": {"churn": [LEAVES | {"up": 1e9, "down": 1e6}]}}

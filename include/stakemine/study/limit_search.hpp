@@ -84,6 +84,7 @@ struct AdviceCheck {
   std::optional<BeforeAndAfter> round_s{};     ///< arithmetic means
   bool lacks_price = false;                    ///< it adds machines for which the config's prices have none
   std::optional<double> long_run_gain{};       ///< the factor in longer runs, if it differs from Remedy::factor
+  std::optional<double> long_run_loss{};       ///< the lost share with the change in longer runs, if it differs
 };
 
 /// A change of a config that was simulated.

@@ -33,6 +33,14 @@ std::string drift_warning(const NamedLongRun& named, double rounds, std::string_
                      listed_words(figures), say(rounds_option, fmt::format("{:.0f}", rounds)).text);
 }
 
+// A design that meets a broken condition will have rounds like those of the short runs. It needs more of them to cover
+// the same time.
+double rounds_to_advise(const study::LongRun& run) {
+  double rounds = run.long_length.rounds;
+  if (run.drift_of("round_s").breaks_condition) rounds *= std::max(1.0, run.drift_of("round_s").factor());
+  return study::with_digits(rounds, 2);
+}
+
 }  // namespace
 
 bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option) {
@@ -40,7 +48,7 @@ bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, st
   const study::LongRun* shortest = nullptr;
   for (const NamedLongRun& one : runs) {
     if (one.run == nullptr) continue;
-    rounds = std::max(rounds, study::with_digits(one.run->long_length.rounds, 2));
+    rounds = std::max(rounds, rounds_to_advise(*one.run));
     if (one.run->missed_horizon_s &&
         (shortest == nullptr || one.run->long_length.time_s < shortest->long_length.time_s))
       shortest = one.run.get();

@@ -110,6 +110,9 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   if (!report.target)
     add_checked("round time", [](const AdviceCheck& check) { return check.round_s ? number_cell("round_s", check.round_s->after) : ""; });
   add("lost work", lost_work_of_change);
+  add_checked("lost in longer runs", [](const AdviceCheck& check) {
+    return check.long_run_loss ? format_percent(*check.long_run_loss) : "";
+  });
   const auto moves_pay = [](const SizedRemedy& row) {
     const auto& check = row.remedy->check;
     return check && check->pay_moved && format_percent(check->pay_moved->before) != format_percent(check->pay_moved->after);

@@ -251,6 +251,9 @@ bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
   const std::uint64_t seeds = std::ranges::any_of(change, is_time_limit) ? 1 : seeds_;
   const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change), before.get());
   if (after != nullptr && after->revised(Ruling::confirmed) != Ruling::confirmed) return false;
+  // A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
+  if (after != nullptr && after->drift_of("lost_share").misleads)
+    remedy.check->long_run_loss = after->drift_of("lost_share").long_value;
   if (after != nullptr && remedy.factor && before->throughput_factor() > 0) {
     const double drift = after->throughput_factor() / before->throughput_factor(), gain = drift * remedy.factor->value;
     const auto& interval = remedy.factor->interval;
