@@ -283,6 +283,11 @@ TEST(Description, AcceptsNullAsAbsentOnlyIfTheFieldAllowsIt) {
   EXPECT_THAT(to_json(*schema.find("properties")->find("load")), HasSubstr("\"null\""));
 }
 
+TEST(Family, RefusesAMisspeltNameInCode) {
+  EXPECT_THAT([] { return Engine::family().choose("diesl"); },
+              testing::ThrowsMessage<UserError>(HasSubstr(R"(expected "steam" or "diesel" (did you mean "diesel"?))")));
+}
+
 TEST(Description, KeepsAFieldOfTypeValueAsWritten) {
   Reader reader{"trailer.json", "."};
   Trailer trailer;

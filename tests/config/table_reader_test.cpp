@@ -10,6 +10,7 @@
 #include "support/input_lines.hpp"
 
 #include <array>
+#include <fstream>
 #include <string>
 #include <vector>
 
@@ -145,6 +146,21 @@ TEST_F(Tables, ColumnsAreFoundInAnotherCase) {
   EXPECT_EQ(table.column_index("down_from"), 1U);
   EXPECT_THAT(input.notes(), HasSubstr(R"(column "Down From" is taken for "down_from")"));
   EXPECT_EQ(table.column_index(" X"), 3U);
+}
+
+TEST_F(Tables, AKnownLayoutRepeatsItsNotesAndFollowsTheFile) {
+  const std::string path = input.write("Stakes in May\n\nname;stake\nUlm;1,5\nBonn;2,5\n");
+  EXPECT_THAT(TableReader{path}.header(), ElementsAre("name", "stake"));
+  const std::string notes = input.notes();
+  ASSERT_NE(notes, "");
+
+  std::string repeated;
+  const InputListener listener{[&](const std::string& line) { repeated += line + "\n"; }};
+  EXPECT_THAT(TableReader{path}.header(), ElementsAre("name", "stake"));
+  EXPECT_EQ(repeated, notes);
+
+  std::ofstream{path} << "town,speed\nUlm,1\n";
+  EXPECT_THAT(TableReader{path}.header(), ElementsAre("town", "speed"));
 }
 
 TEST_F(Tables, OtherFormatsAreNamed) {
