@@ -51,7 +51,7 @@ def predict(program: Path, given: dict[str, Any], folder: Path) -> Case:
     return Case(given["name"], measured_s, given["lost_share"], run(), run("--set=/network/tcp={}"))
 
 
-def tables(cases: list[Case]) -> str:
+def tables(cases: list[Case], listed: list[Case]) -> str:
     lines = ["| prediction | within 10 % | median error | largest error |", "| --- | ---: | ---: | ---: |"]
     for name, errors in (
         ("with `tcp`", [case.tcp.error for case in cases]),
@@ -67,7 +67,7 @@ def tables(cases: list[Case]) -> str:
         "| case | measured round | error with `tcp` | without it | lost work: measured, predicted | warning |",
         "| --- | ---: | ---: | ---: | ---: | --- |",
     ]
-    for case in sorted(cases, key=lambda one: one.tcp.error):
+    for case in sorted(listed, key=lambda one: one.tcp.error):
         lost = f"{100 * case.lost_share:.0f} %, {100 * case.tcp.lost_share:.0f} %"
         lines.append(
             f"| `{case.name}` | {case.measured_s:.2f} s | {100 * case.tcp.error:+.1f} % | "
@@ -92,9 +92,10 @@ def main() -> None:
     measured = json.loads(Path(__file__).with_suffix(".json").read_text())["cases"]
     with tempfile.TemporaryDirectory() as folder:
         cases = [predict(arguments.program.resolve(), given, Path(folder)) for given in measured]
-    print(tables(cases))
+    print(tables(cases, cases))
     check_warning(cases)
-    text, marked = PAGE.read_text(encoding="utf-8"), f"<!-- system -->\n{tables(cases)}\n<!-- /system -->"
+    notable = [case for case in cases if abs(case.tcp.error) > TOLERANCE or case.lost_share]
+    text, marked = PAGE.read_text(encoding="utf-8"), f"<!-- system -->\n{tables(cases, notable)}\n<!-- /system -->"
     if arguments.update:
         PAGE.write_text(re.sub("(?s)<!-- system -->.*<!-- /system -->", marked, text), encoding="utf-8")
     elif marked not in text:
