@@ -42,7 +42,7 @@ def compare(program: Path) -> float:
     task_s = [STRAGGLER_S] + [MEDIAN_S * draw.lognormvariate(0, SIGMA) for _ in range(TASKS)]
     measured_s = {slots: real_s(task_s, slots) for slots in SLOTS}
     Path("job.json").write_bytes(subprocess.check_output([program, "inspect", f"{RECORDING_SLOTS}.log"]))
-    print("| slots | GNU parallel | stakemine | error | in the order of the rows |")
+    print("| slots | GNU parallel | stakemine | error | error without `order_by` |")
     print("| ---: | ---: | ---: | ---: | ---: |")
     errors = []
     for slots, whole_s in measured_s.items():
