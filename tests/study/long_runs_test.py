@@ -162,6 +162,24 @@ class Scaling(LongRunCase):
         deadline = self.read("out/advice.json")[options.index(["/protocol/deadline"])]
         self.assertAlmostEqual(deadline["long_run_lost_share"], 5 / 65, delta=0.015)
 
+    def test_an_unconfirmed_option_gets_longer_runs_too(self) -> None:
+        network = {
+            "seed": 1,
+            "rounds": 5,
+            "task": {"type": "synthetic", "shards": 400, "shard_work": "1 Gflop", "result_size": "2 MB"},
+            "miners": [{"count": 20, "speed": "10 Gflop/s"}],
+            "network": {"hub": {"bandwidth": "100 Mbit/s"}},
+            "faults": {"churn": [{"type": "exponential", "up": 20000, "down": 10000}]},
+            "protocol": {"deadline": "6 s"},
+        }
+        self.assertIn("round in", self.study("scale", network, "--nodes=20"))
+        servers = next(one for one in self.read("out/advice.json") if list(one["set"]) == ["/network/hub/servers"])
+        self.assertFalse(servers["confirmed"])
+        self.assertEqual(servers["mean_lost_share_before"], 1)
+        # Later, a third of the miners are down, and nearly every round waits for the deadline.
+        self.assertAlmostEqual(servers["long_run_lost_share"], 1 / 3, delta=0.1)
+        self.assertAlmostEqual(servers["long_run_round_s"], 6, delta=0.3)
+
     def test_it_says_if_the_budget_ends_before_the_outages_settle(self) -> None:
         network = SPOT | {"rounds": 1, "faults": {"churn": [LEAVES | {"up": 1e9, "down": 1e6}]}}
         self.assertIn("Only the first 2 h 47 min were tested", self.study("scale", network, "--nodes=12", "--no-advice"))

@@ -85,6 +85,7 @@ struct AdviceCheck {
   bool lacks_price = false;                    ///< it adds machines for which the config's prices have none
   std::optional<double> long_run_gain{};       ///< the factor in longer runs, if it differs from Remedy::factor
   std::optional<double> long_run_loss{};       ///< the lost share with the change in longer runs, if it differs
+  std::optional<double> long_run_round_s{};    ///< the same for the round time
 };
 
 /// A change of a config that was simulated.

@@ -109,6 +109,9 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
     });
   if (!report.target)
     add_checked("round time", [](const AdviceCheck& check) { return check.round_s ? number_cell("round_s", check.round_s->after) : ""; });
+  add_checked("round in longer runs", [](const AdviceCheck& check) {
+    return check.long_run_round_s ? format_result("round_s", *check.long_run_round_s) : "";
+  });
   add("lost work", lost_work_of_change);
   add_checked("lost in longer runs", [](const AdviceCheck& check) {
     return check.long_run_loss ? format_percent(*check.long_run_loss) : "";

@@ -54,6 +54,7 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
     advice.details.push_back({"confirmed", check->is_confirmed});
     if (check->long_run_gain) advice.details.push_back({"long_run_gain", *check->long_run_gain});
     if (check->long_run_loss) advice.details.push_back({"long_run_lost_share", *check->long_run_loss});
+    if (check->long_run_round_s) advice.details.push_back({"long_run_round_s", *check->long_run_round_s});
     if (check->lacks_price) advice.details.push_back({"lacks_price", true});
     add_figure("mean_round_s", check->round_s);
     add_figure("mean_lost_share", check->lost_share);

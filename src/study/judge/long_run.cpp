@@ -154,6 +154,11 @@ FigureDrift LongRun::drift_of(std::string_view path) const {
   return found == figures.end() ? FigureDrift{} : *found;
 }
 
+std::optional<double> LongRun::differing_value(std::string_view path) const {
+  const FigureDrift drift = drift_of(path);
+  return drift.misleads ? std::optional{drift.long_value} : std::nullopt;
+}
+
 double LongRun::throughput_factor() const {
   const FigureDrift loss = drift_of("lost_share");
   return (loss.short_value < 1 ? (1 - loss.long_value) / (1 - loss.short_value) : 1) / drift_of("round_s").factor();

@@ -60,6 +60,8 @@ struct LongRun {
 
   /// A figure that was not compared has two values of 0.
   [[nodiscard]] FigureDrift drift_of(std::string_view path) const;
+  /// A figure in the longer runs, if that of the short runs misleads.
+  [[nodiscard]] std::optional<double> differing_value(std::string_view path) const;
   /// The factor by which the useful work per second changes, from the drifts of `round_s` and `lost_share`.
   [[nodiscard]] double throughput_factor() const;
   [[nodiscard]] bool misleads() const;

@@ -13,13 +13,14 @@ namespace {
 // Absent if a run lacks the figure.
 std::optional<BeforeAndAfter> paired_mean(std::span<const ProbePair> pairs,
                                           const std::function<std::optional<double>(const Probe&)>& figure) {
-  BeforeAndAfter mean;
+  BeforeAndAfter sum;
   for (const auto& [before, after] : pairs) {
     if (!figure(before) || !figure(after)) return std::nullopt;
-    mean.before += *figure(before) / static_cast<double>(pairs.size());
-    mean.after += *figure(after) / static_cast<double>(pairs.size());
+    sum.before += *figure(before);
+    sum.after += *figure(after);
   }
-  return mean;
+  const double count = std::max(1.0, static_cast<double>(pairs.size()));
+  return BeforeAndAfter{sum.before / count, sum.after / count};
 }
 
 // The quotient of the two geometric means equals the mean factor, so the printed numbers agree.

@@ -252,8 +252,10 @@ bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
   const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change), before.get());
   if (after != nullptr && after->revised(Ruling::confirmed) != Ruling::confirmed) return false;
   // A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
-  if (after != nullptr && after->drift_of("lost_share").misleads)
-    remedy.check->long_run_loss = after->drift_of("lost_share").long_value;
+  if (after != nullptr) {
+    remedy.check->long_run_loss = after->differing_value("lost_share");
+    remedy.check->long_run_round_s = after->differing_value("round_s");
+  }
   if (after != nullptr && remedy.factor && before->throughput_factor() > 0) {
     const double drift = after->throughput_factor() / before->throughput_factor(), gain = drift * remedy.factor->value;
     const auto& interval = remedy.factor->interval;
@@ -280,7 +282,9 @@ std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experimen
 
   Remedy remedy = remedy_of_means(source.tested, nodes_);
   remedy.check->new_seeds = seeds_ == 1 ? 0 : source.tested.size();
-  remedy.check->is_confirmed = seeds_ > 1 && source.last_ruling == Ruling::confirmed && keeps_gain(change, remedy);
+  // An option that the new seeds leave unconfirmed is shown beside the others, so it needs the same longer runs.
+  const bool lasts = seeds_ > 1 && keeps_gain(change, remedy);
+  remedy.check->is_confirmed = lasts && source.last_ruling == Ruling::confirmed;
   remedy.set = overrides_of(change);
   const Probe after = run(change, 0).value_or(base_);
   remedy.lost_share = after.lost_share;

@@ -61,8 +61,8 @@ class ChangeJudge {
   [[nodiscard]] ProbeRequest request(const Candidates& change, std::uint64_t seed,
                                      Hardware hardware = Hardware::as_described) const;
   [[nodiscard]] std::optional<Probe> run(const Candidates& change, std::uint64_t seed);
-  /// Whether the gain of a change is more than an effect of the warm-up. If it differs in longer runs, `remedy` gets
-  /// it.
+  /// Whether the gain of a change is more than an effect of the warm-up. `remedy` gets the figures that differ in
+  /// longer runs.
   [[nodiscard]] bool keeps_gain(const Candidates& change, Remedy& remedy);
   [[nodiscard]] bool loses_nothing(const Candidate& time_limit, std::uint64_t seed);
   [[nodiscard]] std::optional<Candidate> lengthened(Candidate time_limit);
