@@ -184,6 +184,8 @@ def readable(text: str) -> list[str]:
     lines = [line for line in text.splitlines() if not line.startswith("  report")]
     # A single option is never broken, so that it can be copied. A table of four or more columns may be wider too.
     wide = [line for line in lines if line.count("--set ") == 1 or re.search(r"(\S  +\S.*){3}|^ {30}", line)]
+    # The upper line of such a table's heading may have fewer cells, but it is no longer than the lower one.
+    wide += [up for up, low in zip(lines, lines[1:]) if low in wide and up.startswith("   ") and len(up) <= len(low)]
     broken = [f"too long: {line}" for line in lines if len(line) > (120 if line in wide else 80)]
     for share, margin in re.findall(r"(?<![-+\d.])([\d.]+) % ± ([\d.]+)", text):
         if not float(margin) <= float(share) <= 100 + 1e-9 - float(margin):
