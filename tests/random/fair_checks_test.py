@@ -52,28 +52,39 @@ def miners_of(result, group):
     return [row for row in result.tables["miners"] if row["group"] == group]
 
 
+def total(miners, column):
+    return sum(float(row[column]) for row in miners)
+
+
 def lost_stake(miners):
     return 1 - sum(float(row.get("stake_at_end", row["stake"])) for row in miners) / sum(float(row["stake"]) for row in miners)
 
 
 class RecommendedDesign(unittest.TestCase):
+    """`guided` gives the smallest miners no work. If all cheats are among them, nobody is slashed, and they earn nothing."""
+
     def test_honesty_is_safe_at_any_size(self):
         for seed, name in itertools.product(range(few_or_all(4, 30)), ("sign flippers", "free riders")):
             with self.subTest(name, seed=seed):
                 result = WholeRun(PROGRAM, skewed_network(seed, CHEATS[name]) | {"incentives": {"slashing": {"wrong_result": 0.1}}})
                 honest, limit = miners_of(result, "honest"), lost_stake(miners_of(result, "cheats")) / 10
-                self.assertLess(lost_stake(honest), limit)
-                self.assertLess(lost_stake(honest[:1]), limit)
+                self.assertEqual(limit > 0, total(miners_of(result, "cheats"), "shards") > 0)
+                self.assertLessEqual(lost_stake(honest), limit)
+                self.assertLessEqual(lost_stake(honest[:1]), limit)
 
     def test_cheating_does_not_pay(self):
-        def pay(seed, conduct):
-            return sum(float(row["reward"]) for row in miners_of(WholeRun(PROGRAM, skewed_network(seed, conduct)), "cheats"))
+        def cheats(seed, conduct):
+            return miners_of(WholeRun(PROGRAM, skewed_network(seed, conduct)), "cheats")
 
         for seed in range(100, 100 + few_or_all(3, 30)):
-            honest_pay = pay(seed, {})
+            if_honest = cheats(seed, {})
             for name, conduct in CHEATS.items():
                 with self.subTest(name, seed=seed):
-                    self.assertLess(pay(seed, conduct), honest_pay)
+                    pay = total(cheats(seed, conduct), "reward")
+                    if total(if_honest, "shards") > 0:
+                        self.assertLess(pay, total(if_honest, "reward"))
+                    else:
+                        self.assertEqual(pay, 0)
 
 
 class TasksWithoutNumbers(unittest.TestCase):
