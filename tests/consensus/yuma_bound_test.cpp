@@ -1,19 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the bound for the difference between fixed and floating arithmetic.
-//
-// Let both arithmetics start from the same bonds, with parameters on the grids of docs/internals/yuma.md, m raters
-// and n nodes. S is the share of the stake that has voting power, and no coalition's share is within 2 m α of κ. Each
-// rounding loses less than u = 2^-32. Then:
-// - voting power: |ΔA_i| ≤ α = ((m + 1)/S + 1) u: the share loses u, its sum at most m u, the quotient u;
-// - weights: |ΔW| ≤ u, and since the median is the weight of the same rater, |ΔC| ≤ u; so |ΔT_i| ≤ n u;
-// - rank R_j = Σ_i A_i min(W_ij, C_j): |ΔR_j| ≤ (m + 1) u + α Σ_i min(W_ij, C_j); the sum over j is at most ω = n (m
-//   + 1) u + m α;
-// - incentive, with ρ = Σ_j R_j = Σ_i A_i T_i: |ΔI_j| ≤ 2 ω/ρ + u; the sum over j is at most 2 ω/ρ + n u;
-// - bond weight: 3 u (weight, p, product); moving average of `yuma3` with a fixed rate: e = 7 u (3 u for the weight,
-//   2 u for the rate, 2 u for rounding). Over epochs, with v = 1/65535 the resolution of stored bonds: e_t ≤ a
-//   (e_{t−1} + v) + 7 u, at most (a v + 7 u)/(1 − a);
-// - dividends of `yuma3`, with B_j = Σ_i b_ij and Z = Σ_i A_i Σ_j (b_ij/B_j) I_j: |ΔD_i| ≤ 2 (α + ε + m u)/Z + u,
-//   where ε = (1 + m) e Σ_j I_j/B_j + 2 ω/ρ + 3 n u.
+// Checks the bound for the difference between fixed and floating arithmetic, which docs/internals/yuma.md derives.
 #include "stakemine/consensus/yuma.hpp"
 #include "stakemine/core/random.hpp"
 

@@ -33,8 +33,8 @@ std::string drift_warning(const NamedLongRun& named, double rounds, std::string_
                      listed_words(figures), say(rounds_option, fmt::format("{:.0f}", rounds)).text);
 }
 
-// A design that meets a broken condition will have rounds like those of the short runs. It needs more of them to cover
-// the same time.
+// If the longer runs break a limit on the round time, the study's next answer will be a faster network. That network
+// needs more rounds to cover the same simulated time.
 double rounds_to_advise(const study::LongRun& run) {
   double rounds = run.long_length.rounds;
   if (run.drift_of("round_s").breaks_condition) rounds *= std::max(1.0, run.drift_of("round_s").factor());
