@@ -24,7 +24,7 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from names import releases  # noqa: E402
 from needs import skip_without  # noqa: E402
-from write_folders import PLANS  # noqa: E402
+from write_folders import CUTS, PLANS, STUDIES  # noqa: E402
 
 PROGRAM = sys.argv.pop(1)
 RELEASES = [release / "folders" for release in releases()]
@@ -188,7 +188,7 @@ class Release:
                 self.assertEqual("these releases may give" in difference.stdout, not self.has_same_version)
 
     def test_no_stored_name_is_lost(self):
-        studies = ["sweep", "scale", "stress", "incentives", *PLANS]
+        studies = ["sweep", "scale", "stress", *PLANS, *STUDIES]
         for name in filter(os.path.exists, ["run", "validators", "model", *studies]):
             with self.subTest(name):
                 corrected = CORRECTED_NAMES.get((self.folders.parent.name, name), set())
@@ -341,8 +341,31 @@ class ReleaseWithPlans(Release):
                 self.assertTrue((kept / "trials.journal").read_bytes().startswith(journal))
 
 
+class ReleaseWithAllStudies(ReleaseWithPlans):
+    def test_finished_studies_keep_their_answers(self):
+        for name in STUDIES:
+            with self.subTest(name):
+                stored = contents(name, "*.csv"), contents(name, "*.json")
+                self.assert_opens(name)
+                self.assertIn("<script", pathlib.Path(name, "report.html").read_text())
+                self.assertEqual((contents(name, "*.csv"), contents(name, "*.json")), stored)
+
+    def test_unfinished_studies_resume_or_say_why_they_start_again(self):
+        for name, command in STUDIES.items():
+            whole = repeat(name)
+            for folder in (pathlib.Path(f"{cut}-{name}") for cut in CUTS):
+                with self.subTest(folder.name):
+                    journal = (folder / "trials.journal").read_bytes()
+                    messages = stakemine(*command, "--out", folder, "--threads", "1", "--resume").stderr
+                    self.assertEqual(stakemine("diff", folder, whole).stdout, "equal\n")
+                    self.assertEqual("computed again" in messages, not self.has_same_results)
+                    kept = folder if self.has_same_results else folder / "old-1"
+                    self.assertTrue((kept / "trials.journal").read_bytes().startswith(journal))
+
+
 for release in RELEASES:
-    tests = ReleaseWithPlans if (release / "field-plan").exists() else Release
+    kinds = (("goal-sweep", ReleaseWithAllStudies), ("field-plan", ReleaseWithPlans), ("run", Release))
+    tests = next(tests for folder, tests in kinds if (release / folder).exists())
     class_name = "Release_" + release.parent.name.replace(".", "_")
     globals()[class_name] = type(class_name, (tests, unittest.TestCase), {"folders": release})
 

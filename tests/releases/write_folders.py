@@ -62,6 +62,14 @@ CONFIGS = {
         "require": ["lost_share <= 20 %"],
         "least": "round_s",
     },
+    "cheated": {
+        "seed": 3,
+        "rounds": 6,
+        "task": {"type": "synthetic", "shards": 48},
+        "miners": [{"name": "honest", "count": 6, "stake": 10}, CHEATS],
+        "protocol": {"verification": "adaptive"},
+        "incentives": {"emission_per_epoch": 1000000, "reward": "work"},
+    },
     "load": {"load": "scatter_gather", "actors": 10, "duration": "20 ms"},
     "game": {
         **NETWORK,
@@ -77,7 +85,17 @@ CONFIGS = {
     },
 }
 FIELD = ["--least", "/protocol/deadline=1s,4s", "--require", "lost_share <= 20 %", "--seeds", "2"]
+COUNT = ["--least", "/miners/0/count=3,12", "--seeds", "2"]
+COUNT += ["--require", "attack/work_share <= 25 %", "--require", "verification/error_rate <= 30 %"]
 PLANS = {"field-plan": ["plan", HERE + "timed.json", *FIELD], "design-plan": ["plan", HERE + "designs.json"]}
+# Releases from 0.11.0 on have each of these studies three times: finished, interrupted and killed.
+STUDIES = {
+    "goal-sweep": ["sweep", HERE + "designs.json"],
+    "advised-scale": ["scale", HERE + "timed.json", "--nodes", "4,16", "--repetitions", "2"],
+    "count-plan": ["plan", HERE + "cheated.json", *COUNT],
+    "incentives": ["incentives", HERE + "game.json"],
+}
+CUTS = {"interrupted": signal.SIGINT, "killed": signal.SIGKILL}
 COMMANDS = {
     "run": ["run", HERE + "faults.json"],
     "validators": ["run", HERE + "validators.json"],
@@ -85,12 +103,13 @@ COMMANDS = {
     "sweep": ["sweep", HERE + "grid.json"],
     "scale": ["scale", HERE + "network.json", "--nodes", "4,8", "--repetitions", "2"],
     "stress": ["stress", HERE + "load.json"],
-    "incentives": ["incentives", HERE + "game.json"],
     "killed-run": ["run", HERE + "long.json", "--checkpoint-every", "0"],
     "interrupted-run": ["run", HERE + "long.json", "--checkpoint-every", "0"],
     "killed-sweep": ["sweep", HERE + "grid.json"],
     **PLANS,
     **{f"interrupted-{name}": command for name, command in PLANS.items()},
+    **STUDIES,
+    **{f"{cut}-{name}": command for cut in CUTS for name, command in STUDIES.items()},
 }
 
 
@@ -106,14 +125,17 @@ def write_inputs(folder):
 def has_progress(folder, name):
     journal = folder / name / "trials.journal"
     if journal.exists():
-        return journal.read_text().count("\n") > 3
+        # A study of STUDIES is killed halfway, when it has begun to judge its runs.
+        study = name.removeprefix("killed-")
+        lines = (folder / study / journal.name).read_text().count("\n") // 2 if study in STUDIES else 3
+        return journal.read_text().count("\n") > lines
     return len(list(folder.glob(f"{name}.checkpoints/*.checkpoint"))) > 1
 
 
 def write_folder(program, folder, name):
     arguments = ["stakemine", *COMMANDS[name], "--out", name, "--threads", "1", "--quiet"]
     process = subprocess.Popen(arguments, executable=program, cwd=folder)
-    cut = {"killed": signal.SIGKILL, "interrupted": signal.SIGINT}.get(name.split("-")[0])
+    cut = CUTS.get(name.split("-")[0])
     if cut:
         while process.poll() is None and not has_progress(folder, name):
             time.sleep(0.0005)
