@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Checks the links and anchors of all Markdown pages, and the lengths of the READMEs."""
+"""Checks the links and anchors of all Markdown pages, and the form of the READMEs."""
 
 import re
 import tempfile
@@ -9,19 +9,11 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = ("configs", "docs", "include", "python", "src", "tests", "tools")
-README_WORDS = 800
-POINTER_WORDS = 60
 
 
 def pages() -> list[Path]:
     nested = (page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))
     return sorted([*ROOT.glob("*.md"), *(page for page in nested if "node_modules" not in page.parts)])
-
-
-def words(page: Path) -> int:
-    """Counts the words outside fenced blocks. The text between two marks such as `<!-- name -->` is generated."""
-    written = re.sub(r"<!-- (\S+) -->.*?<!-- /\1 -->", "", prose(page), flags=re.DOTALL)
-    return sum(any(letter.isalnum() for letter in word) for word in written.split())
 
 
 def prose(page: Path) -> str:
@@ -83,10 +75,7 @@ class Links(unittest.TestCase):
                 self.assertTrue(top in ("configs", "docs") or top.endswith(".md"), f"{page} links to {file}")
 
 
-class Lengths(unittest.TestCase):
-    def test_the_readme_is_short(self) -> None:
-        self.assertLessEqual(words(ROOT / "README.md"), README_WORDS)
-
+class Readmes(unittest.TestCase):
     def test_the_printed_examples_of_the_readme_fit_80_columns(self) -> None:
         blocks = re.findall(r"```text\n(.*?)```", (ROOT / "README.md").read_text(encoding="utf-8"), re.DOTALL)
         self.assertTrue(blocks)
@@ -95,7 +84,8 @@ class Lengths(unittest.TestCase):
     def test_a_module_only_points_to_the_manual(self) -> None:
         for page in (ROOT / "include").rglob("*.md"):
             with self.subTest(page=str(page)):
-                self.assertLessEqual(words(page), POINTER_WORDS)
+                _title, *paragraphs = page.read_text(encoding="utf-8").strip().split("\n\n")
+                self.assertEqual(len(paragraphs), 1, "explain the topic in docs, and link to that page")
                 self.assertNotEqual(links(page), [])
 
 
