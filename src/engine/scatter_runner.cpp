@@ -137,7 +137,7 @@ bool ScatterRunner::deliver(const Message& message, std::vector<Message>& depart
 }
 
 std::uint64_t ScatterRunner::in_transit() const {
-  const std::uint64_t dropped = transport_ != nullptr ? transport_->dropped() : 0;
+  const std::uint64_t dropped = transport_ != nullptr ? transport_->dropped() : run_.lost.load();
   return run_.totals.sent - run_.totals.delivered - dropped - cancelled_;
 }
 

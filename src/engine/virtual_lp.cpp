@@ -9,15 +9,20 @@
 
 namespace stakemine::engine {
 
+void VirtualRun::count_lost(VirtualTime departure) const {
+  if (later(departure, delay->lookahead()) != kNever) ++lost;
+}
+
 void VirtualRun::depart(Message message, Outbox& outbox) const {
   const std::size_t lane = delay != nullptr ? table->lp_of(message.target) : transport_lane;
-  Chunk& chunk = outbox.open(lane);
   if (delay != nullptr) {
     const VirtualTime arrival = delay->arrival(message);
     check_use(arrival >= later(message.time, delay->lookahead()), "a delay must not be below the lookahead");
+    if (arrival == kNever) return count_lost(message.time);
     message.time = arrival;
-    chunk.earliest = std::min(chunk.earliest, arrival);
   }
+  Chunk& chunk = outbox.open(lane);
+  if (delay != nullptr) chunk.earliest = std::min(chunk.earliest, message.time);
   chunk.append(message);
   if (chunk.full()) exchange->post(lane, outbox.take(lane));
 }
@@ -104,8 +109,10 @@ void VirtualLp::run_messages(ScatterRound& round, OpenRequest::Range indices) {
   try {
     const Running running(*this);
     const auto [first, last] = indices;
-    for (std::uint64_t index = first; run_.delay != nullptr && index < last; ++index)
+    for (std::uint64_t index = first; run_.delay != nullptr && index < last; ++index) {
       round.arrivals[index] = run_.delay->arrival(round.open->message(index));
+      if (round.arrivals[index] == kNever) run_.count_lost(round.open->sent_at);
+    }
     if (!receive_at_once(first, last)) receive_one_by_one(first, last);
     while (missing_responses_ > 0 && queue_.head() < round.limit) run_next();
   } catch (...) {
@@ -183,6 +190,7 @@ void VirtualLp::respond(std::uint32_t kind, const Body& body, std::uint64_t byte
   const auto [first, last] = round.open->range(slice().actors.first, slice().actors.first + slice().actors.count);
   for (std::uint64_t index = first; index < last; ++index) {
     const VirtualTime arrival = round.arrivals[index];
+    if (arrival == kNever && run_.delay != nullptr) run_.count_lost(round.departures[index]);
     if (arrival == kNever || index == round.last) continue;
     const Message response = round.response(index, arrival);
     commit(response);

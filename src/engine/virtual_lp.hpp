@@ -7,6 +7,7 @@
 #include "engine/logical_process.hpp"
 #include "engine/outbox.hpp"
 
+#include <atomic>
 #include <exception>
 #include <memory>
 #include <optional>
@@ -28,7 +29,7 @@ class RunServices {
   virtual void run_blocks(const VirtualLp& caller, std::size_t count, const BlockWork& work) = 0;
 };
 
-/// Data shared by the LPs of a run. Written only between windows.
+/// Data shared by the LPs of a run. Written only between windows, except for `lost`.
 struct VirtualRun {
   std::uint64_t seed = 0;
   const LpTable* table = nullptr;
@@ -39,7 +40,10 @@ struct VirtualRun {
   bool keeps_events = false;  ///< whether there is an observer
   const RunState* begin = nullptr;
   RunServices* services = nullptr;
+  mutable std::atomic<std::uint64_t> lost{0};  ///< messages that the delay has lost
 
+  /// Counts a message that never arrives as lost, unless it departs too late to arrive within virtual time.
+  void count_lost(VirtualTime departure) const;
   /// Sends a message whose `time` is its departure.
   void depart(Message message, Outbox& outbox) const;
   /// Sends all messages of a scatter request one by one.

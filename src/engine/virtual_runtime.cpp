@@ -231,6 +231,7 @@ std::optional<RunState> WindowLoop::at_rest(const VirtualLp& caller) const {
   RunState state{
       .time = caller.now(), .totals = run_.totals, .cancelled = scatter_runner_->cancelled(), .sequences = {}};
   state.totals.add(caller.tally());
+  state.cancelled += run_.lost;  // A Transport saves its own count, but a Delay has no state.
   const std::uint64_t dropped = transport_ != nullptr ? transport_->dropped() : 0;
   if (state.totals.sent != state.totals.delivered + dropped + state.cancelled) return std::nullopt;
   state.sequences = sequences();
@@ -302,7 +303,7 @@ RunReport WindowLoop::report(Ending ending) {
   RunReport report;
   report.ending = ending;
   report.totals = run_.totals;
-  report.dropped = transport_ != nullptr ? transport_->dropped() : 0;
+  report.dropped = transport_ != nullptr ? transport_->dropped() : run_.lost.load();
   report.dropped += scatter_runner_->cancelled();
   report.undelivered = report.totals.sent - report.totals.delivered - report.dropped;
   report.end_time = end_time_;

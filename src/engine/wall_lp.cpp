@@ -175,7 +175,6 @@ Sent WallLp::send(ActorId target, std::uint32_t kind, const Body& body, std::uin
   Chunk* chunk = thread_->outbox.recent(target);
   if (chunk == nullptr) [[unlikely]] {
     if (run_.delay != nullptr) {
-      (void)run_.table->lp_of(target);  // The thread of the timers could not report an unknown actor.
       send_delayed(target, kind, body, bytes);
       return Sent::accepted;
     }
@@ -224,12 +223,21 @@ bool WallLp::respond_in_place(ActorId target, std::uint32_t kind, const Body& bo
 }
 
 void WallLp::send_delayed(ActorId target, std::uint32_t kind, const Body& body, std::uint64_t bytes) {
-  ++tally_.sent;
   Message message;
   compose(message, now(), Origin::message, target, kind, body);
   message.bytes = bytes;
-  const Duration delay = run_.delay->arrival(message) - message.time;
-  VirtualTime due = later(message.time, duration_from_seconds(seconds(delay) * run_.delay_scale));
+  delay_or_lose(message);
+  ++tally_.sent;
+}
+
+void WallLp::delay_or_lose(const Message& message) {
+  (void)run_.table->lp_of(message.target);  // The thread of the timers could not report an unknown actor.
+  const VirtualTime arrival = run_.delay->arrival(message);
+  if (arrival == kNever) {
+    ++lost_;
+    return;
+  }
+  VirtualTime due = later(message.time, duration_from_seconds(seconds(arrival - message.time) * run_.delay_scale));
   VirtualTime& last_arrival = last_arrival_[(std::uint64_t{message.source} << 32) | message.target];
   last_arrival = due = std::max(due, last_arrival);
   run_.activity.begin();
@@ -271,8 +279,11 @@ void WallLp::dispatch(OpenRequest& open) {
   // A slice points to its request, so the request must not be able to end before all slices have been handled.
   const bool may_end_early = open.request.deadline || open.needs_only_some();
   if (may_end_early) run_.is_punctual.store(true);
-  const bool in_slices = !may_end_early && run_.delay == nullptr && run_.mailbox.policy != MailboxPolicy::drop_oldest;
-  if (!in_slices) {
+  if (run_.delay != nullptr) {
+    for (std::uint64_t index = 0; index < open.request.targets.size(); ++index) delay_or_lose(open.message(index));
+    return;
+  }
+  if (may_end_early || run_.mailbox.policy == MailboxPolicy::drop_oldest) {
     tally_.sent -= open.request.targets.size();  // send() counts them again
     for (std::uint64_t index = 0; index < open.request.targets.size(); ++index) {
       const Message message = open.message(index);
@@ -314,6 +325,8 @@ bool WallLp::cancel(TimerId timer) {
 }
 
 void WallLp::note(std::uint64_t value) {
+  // A Delay may draw from the sequence numbers, so they must be those of virtual time.
+  if (run_.delay != nullptr) (void)next_sequence(self());
   Message event;
   event.source = event.target = self();
   event.origin = Origin::note;

@@ -115,6 +115,8 @@ class WallLp final : public LogicalProcess {
     counters.pushed += direct_weight_;
     return counters;
   }
+  /// The messages of its actors that the Delay has lost.
+  [[nodiscard]] std::uint64_t lost() const noexcept { return lost_; }
 
   /// Any thread.
   [[nodiscard]] bool has_mail() noexcept { return !mailbox().empty(); }
@@ -165,6 +167,7 @@ class WallLp final : public LogicalProcess {
   // Separate functions, so that the compiler keeps send() short.
   [[gnu::noinline]] bool respond_in_place(ActorId target, std::uint32_t kind, const Body& body, std::uint64_t bytes);
   [[gnu::noinline]] void send_delayed(ActorId target, std::uint32_t kind, const Body& body, std::uint64_t bytes);
+  void delay_or_lose(const Message& message);
   void dispatch(OpenRequest& open) override;
   TimerId set_deadline(Duration after, std::uint32_t kind, const Body& body) override;
   TimerId push_timer(Duration after, Origin origin, std::uint32_t kind, const Body& body);
@@ -192,6 +195,7 @@ class WallLp final : public LogicalProcess {
   std::uint64_t response_bytes_ = 0;
   /// With a delay: arrival of the last message, by source and target.
   std::unordered_map<std::uint64_t, VirtualTime> last_arrival_;
+  std::uint64_t lost_ = 0;
 };
 
 }  // namespace stakemine::engine

@@ -448,7 +448,7 @@ RunReport WallScheduler<Chaos>::report() const {
   for (const auto& lp : run_.lps) {
     report.totals.add(lp->published());
     report.mailboxes.push_back({lp->slice().actors, lp->slice().placement, lp->counters()});
-    report.dropped += report.mailboxes.back().counters.dropped;
+    report.dropped += report.mailboxes.back().counters.dropped + lp->lost();
   }
   report.undelivered = report.totals.sent - report.totals.delivered - report.dropped;
   return report;

@@ -17,7 +17,7 @@ namespace stakemine::engine {
 struct RunState {
   VirtualTime time{};
   Totals totals;
-  std::uint64_t cancelled = 0;           ///< messages and responses cancelled so far (LateResponses)
+  std::uint64_t cancelled = 0;           ///< messages cancelled so far (LateResponses), or lost by a Delay
   std::vector<std::uint64_t> sequences;  ///< last sequence number used, by actor
   /// Whether the state is from Context::after_window. No group is then started again.
   bool is_under_way = false;

@@ -40,8 +40,8 @@ struct RuntimeOptions {
   const RunState* begin = nullptr;
   /// Capacity and policy of every logical process's mailbox. Wall-clock runtime only.
   MailboxOptions mailbox;
-  /// Wall-clock runtime: simulated latency of messages; null: none. Must outlive the runtime. Messages from one actor
-  /// to another still keep their order.
+  /// Wall-clock runtime: simulated latency and loss of messages; null: none. Must outlive the runtime. Messages from
+  /// one actor to another still keep their order.
   const Delay* delay = nullptr;
   /// Factor on all delays, ≥ 0.
   double delay_scale = 1;
@@ -80,7 +80,7 @@ struct RunPhases {
 struct RunReport {
   Ending ending = Ending::quiescent;
   Totals totals;
-  std::uint64_t dropped = 0;      ///< lost by the transport or cancelled (LateResponses)
+  std::uint64_t dropped = 0;      ///< lost by the Transport, the Delay or a mailbox, or cancelled (LateResponses)
   std::uint64_t undelivered = 0;  ///< still in transit when the run ended
   VirtualTime end_time{};         ///< time of the last event; wall-clock runtime: duration of the run
   unsigned threads = 0;           ///< number of threads used, ≥ 1

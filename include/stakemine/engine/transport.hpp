@@ -89,8 +89,8 @@ class Delay {
 
   /// As in Transport.
   [[nodiscard]] virtual Duration lookahead() const = 0;
-  /// Arrival of a message that departs at `departure.time`: at least one lookahead later; kNever: it never arrives. A
-  /// function of the message alone.
+  /// Arrival of a message that departs at `departure.time`: at least one lookahead later; kNever: it is lost, and
+  /// counts as dropped. A function of the message alone, which has its sequence number in every runtime.
   [[nodiscard]] virtual VirtualTime arrival(const Message& departure) const = 0;
 };
 
