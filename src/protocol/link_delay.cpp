@@ -4,6 +4,8 @@
 #include "stakemine/network/tcp.hpp"
 #include "stakemine/protocol/messages.hpp"
 
+#include "protocol/transport/hub_route.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -30,6 +32,7 @@ double own_link_s(const Population& population, const network::TcpConnections& t
 }
 
 VirtualTime LinkDelay::arrival(const engine::Message& departure) const {
+  require_hub_route(departure.source, departure.target, population_.latency_s.size());
   const bool outward = departure.source == kCoordinator;
   const MinerIndex miner = miner_of(outward ? departure.target : departure.source);
   const auto bytes = static_cast<double>(departure.bytes);

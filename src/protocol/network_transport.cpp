@@ -5,6 +5,7 @@
 
 #include "network/carried_bytes.hpp"
 #include "network/message_queue.hpp"
+#include "protocol/transport/hub_route.hpp"
 
 #include <algorithm>
 
@@ -24,7 +25,8 @@ void draw_turns(std::span<network::Transfer> transfers, std::uint64_t tie_seed) 
     sent[next.index]->sequence = *turn++;
 }
 
-network::Transfer transfer_of_message(const engine::Message& message) {
+network::Transfer transfer_of_message(const engine::Message& message, const network::Network& links) {
+  require_hub_route(message.source, message.target, links.node_count());
   const bool to_nodes = message.source == kCoordinator;
   return {.start = message.time,
           .sequence = message.sequence,
@@ -41,7 +43,7 @@ network::Transfer NetworkTransport::begin_transfer(const engine::Message& messag
     free_.push_back(static_cast<std::uint32_t>(in_transit_.size()));
     in_transit_.emplace_back();
   }
-  network::Transfer transfer = transfer_of_message(message);
+  network::Transfer transfer = transfer_of_message(message, network_);
   transfer.id = free_.back();
   free_.pop_back();
   in_transit_[transfer.id] = message;
@@ -55,7 +57,7 @@ void NetworkTransport::send_behind(const engine::Message& message) {
 }
 
 Duration NetworkTransport::latency_of(const engine::Message& message) const {
-  network::Transfer empty = transfer_of_message(message);
+  network::Transfer empty = transfer_of_message(message, network_);
   empty.bytes = 0;
   empty.continues = true;
   const Duration latency = network_.time_alone(empty).value_or(lookahead());
@@ -92,6 +94,9 @@ void NetworkTransport::cancel_late(engine::Batch::Way way, VirtualTime at, std::
 }
 
 bool NetworkTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
+  if (!batch.nodes.empty())  // The nodes ascend.
+    for (const engine::ActorId node : {batch.nodes.front(), batch.nodes.back()})
+      require_hub_route(batch.hub, node, network_.node_count());
   if (batch.hub != kCoordinator) return false;
   nodes_.resize(batch.nodes.size());
   std::ranges::transform(batch.nodes, nodes_.begin(), miner_of);

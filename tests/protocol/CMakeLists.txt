@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_test(NAME protocol_test
-  SOURCES balanced_draw_test.cpp trip_log_test.cpp
+  SOURCES balanced_draw_test.cpp hub_route_test.cpp trip_log_test.cpp
           protocol_test.cpp round_history_test.cpp round_metrics_test.cpp stages/collecting_test.cpp stages/deciding_test.cpp
           verification_test.cpp stages/private_rounds_test.cpp stake_lottery_test.cpp overlap_test.cpp
           worker_timeline_test.cpp

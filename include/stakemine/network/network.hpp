@@ -84,6 +84,7 @@ class Network {
  public:
   virtual ~Network() = default;
 
+  [[nodiscard]] std::uint32_t node_count() const { return node_count_; }
   /// Minimum time between start and arrival of any transfer; ≥ 1 ns, constant.
   [[nodiscard]] virtual Duration lookahead() const = 0;
   /// Submits transfers in any order; sizes may be 0. None may start before the last advance's `until` − lookahead().

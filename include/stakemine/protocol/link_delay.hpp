@@ -14,7 +14,7 @@ namespace stakemine::protocol {
 
 /// delay = latency + own_link_s(), of the miner that sends or receives the message; at least 1 ns. Messages do not
 /// share links, and the hub's link has no effect, because in real time the other messages in transit are not known.
-/// Thread-safe.
+/// Thread-safe. It has the routes of a NetworkTransport, and throws UserError for other messages.
 class LinkDelay final : public engine::Delay {
  public:
   /// The population, and what the connections refer to, must outlive this.

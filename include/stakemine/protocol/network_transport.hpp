@@ -11,6 +11,9 @@
 namespace stakemine::protocol {
 
 /// Stores each message during its transfer (64 bytes each).
+///
+/// A network has routes only between the hub and each node. Any other message throws UserError, with one exception: an
+/// actor after the last node is at the hub, and can receive from nodes.
 class NetworkTransport final : public engine::Transport {
  public:
   /// \param network must outlive this.
