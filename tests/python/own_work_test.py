@@ -142,6 +142,23 @@ class OwnWork(unittest.TestCase):
         wrong = sm.stress(network(listing_with(merge=lambda _, merged, following: following + merged)), messages=1)
         self.assertRegex(str(wrong.summary), "The fault is in your code.*round 1, miner 1")
 
+    def test_stress_claims_no_parallel_computations(self) -> None:
+        running, counts = [], set()
+
+        def compute(_, shards):
+            running.append(shards)
+            time.sleep(0.001)
+            counts.add(len(running))
+            return list(running.pop())
+
+        test = sm.stress(network(listing_with(compute=compute)), messages=1, threads=2)
+        self.assertEqual(counts, {1})
+        self.assertTrue(test.passed)
+        self.assertIn("data races in your `compute`, since its calls run one at a time", test.unchecked)
+        lines = {part["label"]: part["text"] for part in test.summary["result"]["parts"]}
+        self.assertNotIn("parallel", lines["exercised"])
+        self.assertIn("parallel computations", lines["not exercised"])
+
     def test_stress_says_where_a_call_hangs(self) -> None:
         told = threading.Event()
 

@@ -146,6 +146,8 @@ StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, co
     if (asked_s) network.duration_s = std::max(0.0, *asked_s - check.elapsed_s);
     network.config.task = task_for_threads(*tasks::own_work_of(network.config.task), check, first);
     cell = run_until_exception(network, options, exception);
+    // The miners' threads have overlapped only while they waited for their turn in such code.
+    if (cell.coverage && !tasks::own_work_of(network.config.task)->code->can_race()) cell.coverage->overlapping = 0;
   } else {
     cell = unchecked_cell(network);
     cell.interrupted = check.is_interrupted;

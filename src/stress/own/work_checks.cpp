@@ -80,6 +80,8 @@ class WorkChecker {
     if (!verdict && !must_stop())
       verdict = check_in_this_process(can_race && !all_shards_s_ ? Calls::all : Calls::later);
     WorkCheck made = report(verdict.value_or(WorkVerdict{}));
+    if (code != nullptr && !can_race)
+      made.unchecked.emplace_back("data races in your `compute`, since its calls run one at a time");
     if (is_doubtful && !made.has_mistake())
       made.unchecked.emplace_back(
           "forced thread switches in your `compute`, since their signal made a system call fail");
