@@ -5,7 +5,7 @@ if(STAKEMINE_SANITIZE)  # These builds have no command line. tests/experiment ha
 endif()
 foreach(source ${PROJECT_SOURCE_DIR}/docs/examples/word_count.cpp ${PROJECT_SOURCE_DIR}/docs/examples/k_means.cpp trial_works.cpp
     option_work.cpp threaded_works.cpp failing_works.cpp own_members.cpp own_policies.cpp twin_rules.cpp
-    ${PROJECT_SOURCE_DIR}/docs/examples/by_rate.cpp)
+    ${PROJECT_SOURCE_DIR}/docs/examples/by_rate.cpp ${PROJECT_SOURCE_DIR}/docs/examples/failure_detector.cpp)
   get_filename_component(name ${source} NAME_WE)
   add_executable(${name} ${source})
   target_link_libraries(${name} PRIVATE stakemine::stakemine stakemine_test_options)
@@ -21,6 +21,9 @@ foreach(name Options Costs Threads Verdicts Failures)
   add_test(NAME OwnWork.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/measured_work_test.py ${PROJECT_BINARY_DIR} ${name})
   set_tests_properties(OwnWork.${name} PROPERTIES TIMEOUT 300)
 endforeach()
+add_test(NAME OwnActors
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/actors_test.py $<TARGET_FILE:failure_detector> ${CMAKE_CXX_COMPILER})
+set_tests_properties(OwnActors PROPERTIES TIMEOUT 300)
 set(members python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/members_test.py ${PROJECT_BINARY_DIR})
 add_test(NAME OwnMembers COMMAND ${members} Names Aliases Edits Mistakes)
 set_tests_properties(OwnMembers PROPERTIES TIMEOUT 300)

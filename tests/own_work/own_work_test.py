@@ -278,14 +278,11 @@ class Installed(InFolder):
         work, *_, jobs = blocks("tutorials/custom-workloads.md", "cpp")
         with_jobs = '#include "stakemine/stakemine.hpp"\n#include <iostream>\n' + work.split("int main")[0]
         with_jobs += f"int main() {{ {jobs} std::cout << count << ' ' << passed; }}"
-        for code, expected in (
-            (blocks("code/cpp.md", "cpp")[-1], blocks("code/cpp.md", "output")[-1]),
-            (with_jobs, "1000 1"),
-        ):
+        for code, expected in ((blocks("code/actors.md", "cpp")[0], "no schedule fails$"), (with_jobs, "^1000 1$")):
             (self.folder / "main.cpp").write_text(code)
             self.call("cmake", "-B", "build", f"-DCMAKE_PREFIX_PATH={self.folder}/prefix")
             self.call("cmake", "--build", "build")
-            self.assertEqual(self.call("build/my_program").split(), expected.split())
+            self.assertRegex(self.call("build/my_program"), expected)
 
     def test_a_wrong_member_gets_one_short_error(self) -> None:
         code = (DOCS / "examples/word_count.cpp").read_text()

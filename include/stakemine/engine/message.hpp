@@ -27,11 +27,12 @@ struct Body {
 
   template <class T>
   [[nodiscard]] static Body of(T value) noexcept {
-    static_assert(std::is_trivially_copyable_v<T> && sizeof(T) <= kBytes);
+    require_fit<T>();
 #if defined(__has_builtin) && __has_builtin(__builtin_clear_padding)
     __builtin_clear_padding(&value);
 #else
-    static_assert(std::has_unique_object_representations_v<T> || std::is_floating_point_v<T>);
+    static_assert(std::has_unique_object_representations_v<T> || std::is_floating_point_v<T>,
+                  "this compiler cannot clear padding; give the struct of a message only integers, without gaps");
 #endif
     Body body;
     std::memcpy(body.bytes.data(), &value, sizeof(T));
@@ -41,13 +42,21 @@ struct Body {
   /// Returns the value that of() stored. The message kind determines the type; this is not checked.
   template <class T>
   [[nodiscard]] T as() const noexcept {
-    static_assert(std::is_trivially_copyable_v<T> && sizeof(T) <= kBytes);
+    require_fit<T>();
     std::array<std::byte, sizeof(T)> raw;
     std::memcpy(raw.data(), bytes.data(), sizeof(T));
     return std::bit_cast<T>(raw);
   }
 
   [[nodiscard]] bool operator==(const Body&) const noexcept = default;
+
+ private:
+  template <class T>
+  static constexpr void require_fit() noexcept {
+    static_assert(std::is_trivially_copyable_v<T> && sizeof(T) <= kBytes,
+                  "a message holds at most 24 bytes, and no string or container; "
+                  "keep such data in a table that the actors share, and send its index");
+  }
 };
 
 /// The origin of an event. Actors receive messages and timers. Notes, and deadlines of scatter requests, appear only in
@@ -59,7 +68,7 @@ enum class Origin : std::uint32_t { message, timer, note, deadline, start, slice
 struct Message {
   VirtualTime time{};  ///< departure, then arrival once the transport has set it; wall-clock runtime: when it was sent
   /// Number of this event among all messages, timers and notes of its source, from 1. Wall-clock runtime: numbers
-  /// timers only; 0 for messages.
+  /// timers, and the messages that a Delay sees; 0 for a received message.
   std::uint64_t sequence = 0;
   std::uint64_t bytes = 0;  ///< size on the wire; 0 for timers and notes
   ActorId source = 0;
