@@ -2,7 +2,8 @@
 """Finds the C++ names of a version of stakemine, and writes a source that compiles only if they exist.
 
 A list has one line for each name at namespace scope and for each nested type. The line of a class or an enumeration
-goes on with its members, as in `stakemine::engine::TimerId due sequence`.
+goes on with its members, as in `stakemine::engine::TimerId due sequence`. A second list has the number of each
+enumerator, as in `stakemine::engine::Sent accepted=0 refused=1`.
 """
 
 import json
@@ -16,6 +17,7 @@ Names = dict[str, set[str]]
 
 MEMBERS = {"FieldDecl", "IndirectFieldDecl", "CXXMethodDecl", "EnumConstantDecl"}
 TYPES = {"CXXRecordDecl", "EnumDecl", "TypeAliasDecl", "TypedefDecl", "ClassTemplateDecl", "TypeAliasTemplateDecl"}
+SCOPES = {"NamespaceDecl", "CXXRecordDecl", "EnumDecl"}
 OTHERS = {"FunctionDecl", "FunctionTemplateDecl", "VarDecl", "VarTemplateDecl", "ConceptDecl", "UsingDecl"}
 
 
@@ -46,22 +48,42 @@ def names_in(scope: Any, path: str) -> Iterator[list[str]]:
             continue
         if node["kind"] in MEMBERS | TYPES | OTHERS:
             yield [f"{path}::{name}"] if is_namespace else [path, name]
-        if node["kind"] in ("NamespaceDecl", "CXXRecordDecl", "EnumDecl"):
+        if node["kind"] in SCOPES:
             yield from names_in(node, f"{path}::{name}")
 
 
-def offered(source: Path, headers: Iterable[str]) -> Names:
-    """Reads the names from clang's syntax tree of the headers."""
+def numbers_in(scope: Any, path: str) -> Iterator[list[str]]:
+    number = -1
+    for name, node in declarations(scope):
+        if node["kind"] == "EnumConstantDecl":
+            number = next(constants_in(node), number + 1)
+            yield [path, f"{name}={number}"]
+        elif node["kind"] in SCOPES:
+            yield from numbers_in(node, f"{path}::{name}")
+
+
+def constants_in(node: Any) -> Iterator[int]:
+    if node["kind"] == "ConstantExpr":
+        yield int(node["value"])
+    for child in node.get("inner", []):
+        yield from constants_in(child)
+
+
+def offered(source: Path, headers: Iterable[str]) -> tuple[Names, Names]:
+    """Reads the names, and the numbers of enumerators, from clang's syntax tree of the headers."""
     dump = ["-ast-dump=json", "-ast-dump-filter=stakemine"]
     command = ["clang++-16", *include_options(source), "-w", "-fsyntax-only", "-xc++", "-"]
     command += [word for option in dump for word in ("-Xclang", option)]
     text = subprocess.run(command, input=includes(headers), stdout=subprocess.PIPE, text=True, check=True).stdout
     names: Names = {}
+    numbers: Names = {}
     for tree in json.loads("[" + text.replace("\n}\n{", "\n},\n{") + "]"):
         if tree["kind"] == "NamespaceDecl" and tree["name"] == "stakemine":
             for name, *members in names_in(tree, "stakemine"):
                 names.setdefault(name, set()).update(members)
-    return names
+            for name, enumerator in numbers_in(tree, "stakemine"):
+                numbers.setdefault(name, set()).add(enumerator)
+    return names, numbers
 
 
 def lines_of(names: Names) -> set[str]:
@@ -95,3 +117,12 @@ def source_using(names: Names, headers: Iterable[str]) -> str:
             usings = [f"  using {name}::{member};" for member in sorted(members)]
             lines += [f"struct Members{number} : BaseFor<{name}> {{", *usings, "};"]
     return "\n".join(lines) + "\n"
+
+
+def assertions_of(numbers: Names) -> str:
+    """The lines of a source that compile only if each enumerator has its number."""
+    pairs = (f"{name}::{member}".split("=") for name, members in sorted(numbers.items()) for member in sorted(members))
+    return "".join(
+        f'static_assert(static_cast<long long>({name}) == {number}, "{name} was {number}; append new enumerators");\n'
+        for name, number in pairs
+    )

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Fails if a C++ name of a release has disappeared, or if a header is installed without need. CXX is the compiler."""
+"""Fails if a C++ name of a release has disappeared, an enumerator has moved, or a header is installed without need.
+
+CXX is the compiler.
+"""
 
 import os
 import pathlib
@@ -15,9 +18,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 SOURCE = HERE.parents[1]
 
 
-def compile_errors(source, wanted, headers):
+def compile_errors(source, wanted, headers, numbers=None):
     command = [os.environ.get("CXX", "c++"), *cpp_names.include_options(source), "-w", "-fno-access-control"]
-    text = cpp_names.source_using(wanted, headers)
+    text = cpp_names.source_using(wanted, headers) + cpp_names.assertions_of(numbers or {})
     done = subprocess.run([*command, "-fsyntax-only", "-xc++", "-"], input=text, capture_output=True, text=True)
     return "" if done.returncode == 0 else done.stderr or "the compiler failed"
 
@@ -55,11 +58,13 @@ class CppNames(unittest.TestCase):
             (source / f"include/stakemine/{name}.hpp").write_text(text)
         return source
 
-    def test_released_names_exist(self):
+    def test_released_names_exist_and_enumerators_keep_their_numbers(self):
         wanted = promised()
         self.assertIn("stakemine::learning::count_holders", wanted)
         self.assertIn("test_accuracy", wanted["stakemine::protocol::RoundRecord"])
-        errors = compile_errors(SOURCE, wanted, names.headers(SOURCE))
+        numbers = cpp_names.read_lists(HERE.glob("*/names/enumerators.txt"))
+        self.assertLessEqual({"bucketing=13", "outage=32"}, numbers["stakemine::Purpose"])
+        errors = compile_errors(SOURCE, wanted, names.headers(SOURCE), numbers)
         self.assertFalse(errors, "keep each released name, as a deprecated alias if need be:\n" + errors[:5000])
 
     def test_removed_names_are_found(self):
@@ -69,6 +74,11 @@ class CppNames(unittest.TestCase):
         removed = {"stakemine::no_function": set(), "stakemine::A": {"no_member"}, "stakemine::E": {"no_value"}}
         errors = compile_errors(source, {**kept, **removed}, ["stakemine/a.hpp"])
         self.assertEqual(set(re.findall(r"error: .*\b(no_\w+|kept)", errors)), {"no_function", "no_member", "no_value"})
+
+    def test_a_moved_enumerator_is_found(self):
+        source = self.tiny_library(a="enum class E { kept, inserted, moved, fixed = 7, appended };")
+        errors = compile_errors(source, {}, ["stakemine/a.hpp"], {"E": {"kept=0", "moved=1", "fixed=7"}})
+        self.assertEqual(re.findall(r"error: .*E::(\w+ was \d)", errors), ["moved was 1"])
 
     def test_new_headers_are_reached_from_the_entrance(self):
         exceptions = set((HERE / "0.4.0/names/headers.txt").read_text().split())  # The rule is younger than these.

@@ -179,13 +179,15 @@ def python_names(source: Path) -> set[str]:
 
 
 def write_lists(program: Path, source: Path, release: Path) -> None:
+    cpp, enumerators = cpp_names.offered(source, headers(source))
     lists = {
         "keys": config_keys(program, everywhere=False),
         "commands": commands(program),
         "routes": answered_routes(program, documented_routes(source)),
         "columns": columns(release / "folders"),
         "headers": headers(source),
-        "cpp": cpp_names.lines_of(cpp_names.offered(source, headers(source))),
+        "cpp": cpp_names.lines_of(cpp),
+        "enumerators": cpp_names.lines_of(enumerators),
         "targets": cmake_targets(program.parents[2]),
         "python": python_names(source),
     }
