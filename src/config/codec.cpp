@@ -53,6 +53,12 @@ Range signed_range(std::int64_t maximum, Range range) {
                  std::min(most, range.open_maximum ? std::ceil(range.maximum) - 1 : std::floor(range.maximum)));
 }
 
+// Above 2^53, a number beyond the maximum may be rounded to it as a double.
+bool contains_exactly(const Range& range, std::uint64_t number) {
+  return range.contains(static_cast<double>(number)) &&
+         (range.maximum >= 0x1p64 || number <= static_cast<std::uint64_t>(range.maximum));
+}
+
 // The Debian package that brings a file of a data set, such as dataset-fashion-mnist; empty if none does.
 std::string package_of(const std::filesystem::path& file) {
   const std::filesystem::path folder = file.parent_path();
@@ -171,7 +177,7 @@ std::optional<std::uint64_t> read_integer(const Value& value, std::uint64_t maxi
     const double real = value.number();  // 1e6 is also a whole number
     if (real >= 0 && real < 0x1p53 && real == std::floor(real)) number = static_cast<std::uint64_t>(real);
   }
-  if (number && *number <= maximum && options.range.contains(static_cast<double>(*number))) return number;
+  if (number && *number <= maximum && contains_exactly(options.range, *number)) return number;
   reader.error(value, fmt::format("{} is not legal; expected {}", shown(value), integer_text(maximum, options)) +
                           (value.is_string() ? both_meanings(value.string(), Dimension::none) : ""));
   return std::nullopt;
@@ -187,7 +193,7 @@ Value integer_schema(std::uint64_t maximum, const FieldOptions& options) {
 std::string integer_text(std::uint64_t maximum, const FieldOptions& options) {
   const double least = std::max(0.0, options.range.minimum);
   if (std::isfinite(options.range.maximum))
-    return fmt::format("a whole number from {} to {}", least, options.range.maximum);
+    return fmt::format("a whole number from {} to {:.0f}", least, std::floor(options.range.maximum));
   if (maximum < std::numeric_limits<std::uint64_t>::max())
     return fmt::format("a whole number from {} to {}", least, maximum);
   return fmt::format("a whole number, ≥ {}", least);

@@ -37,6 +37,17 @@ class Limits(ProgramTest):
         self.call("plan", *words, "--out", "p", "--force", status=0)
         return self.read("p/summary.json")
 
+    def test_too_many_shards_are_refused_by_their_key(self):
+        def with_shards(config, shards):
+            return self.write("network.json", {**config, "task": {**config["task"], "shards": shards}})
+
+        self.call("validate", with_shards(SMALL, 2**62), status=0)
+        for config in (SMALL, TIMING):
+            said = self.call("run", with_shards(config, 2**62 + 1), status=2).stderr
+            self.assertRegex(said, f"/task/shards: {2**62 + 1} is not legal; .* from 1 to {2**62}")
+        by_quota = {**SMALL, "miners": [{"stake": 10**12}, {"stake": 1}], "allocation": {"type": "quota_method"}}
+        self.assertIn("lower /task/shards", self.call("run", with_shards(by_quota, 10**11), status=2).stderr)
+
     def test_a_wide_range_gives_the_answer_of_a_narrow_one(self):
         for goal, pointer, narrow, wide in (
             ("--most", "/network/link/latency", "0,100", ("0,1e30", "0,1e300 s", "1e-300,1e300")),

@@ -136,8 +136,9 @@ void QuotaMethod::do_apportion(std::uint64_t seats, std::span<const std::uint64_
   const auto periods = static_cast<std::uint64_t>(seats / period), steps = static_cast<std::uint64_t>(seats % period);
   if (steps > kMaximumSteps)
     throw UserError(
-        fmt::format("seats: the quota method assigns them one by one, and {} take too long; expected at most {}", steps,
-                    kMaximumSteps));
+        fmt::format("seats: the quota method assigns them one by one, and {} take too long; expected at most {}, so in "
+                    "a config lower /task/shards or /task/shards_per_miner, or choose another /allocation/type",
+                    steps, kMaximumSteps));
   QuotaSearch(steps, weights, out).run();
   for (std::size_t i = 0; i < weights.size(); ++i) out[i] += periods * (weights[i] / common);
 }
