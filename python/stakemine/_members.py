@@ -17,7 +17,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar
 
 from . import _core, _resuming
-from ._added import added_code, added_rules
+from ._added import added_rules
 from ._errors import ConfigError, RunError
 from ._spellings import usual_key
 
@@ -86,8 +86,7 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
     plug_in = next(filter(os.path.exists, (f"{folder}/stakemine_mpi.so" for folder in folders)), "")
     rules = Rules()
     rules.memory.is_resumed = words[1:2] == ["run"] and "--resume" in words
-    hashes = _resuming.hashes_of_present(added_code(), scripts.values())
-    check_code = functools.partial(_resuming.check_for_script, hashes)
+    check_code = _resuming.check_for_script(scripts.values())
     sys.stdout.flush()
     handler = signal.signal(signal.SIGINT, signal.SIG_DFL)  # Python could not act on it before the command ends.
     try:
@@ -144,7 +143,7 @@ class Rules:
     def objects_of(self, parts: Mapping[str, Any], *texts: str, file: str = "") -> dict[str, Any]:
         """The code that a call is known to use: `parts` of its config, and the members that these texts name.
 
-        It may use other added members too, which get one hash each (`_resuming.hashes_of_present`).
+        It may use other added members too, which get one hash each (see `_resuming.py`).
         """
         if added_rules and os.path.isfile(file):
             texts = (*texts, pathlib.Path(file).read_text(errors="replace"))

@@ -4,16 +4,18 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import hashlib
 import json
 import os
 import pathlib
 import sys
 import warnings
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ._added import added_code
+from ._state.code_hash import MARK, VERSION
 
 _MOST_NAMED = 3
 _PRESENT = "your "  # The names of code that may not have been used begin with it.
@@ -23,28 +25,33 @@ _MIXED = "changed"  # It replaces a hash once the folder may have results of sev
 _left: dict[str, dict[str, str]] = {}
 
 
-def _hashes(objects: Mapping[str, Any]) -> dict[str, str]:
+def _hashes(objects: Mapping[str, Any], version: int = VERSION) -> dict[str, str]:
     from ._state.hashes import hashes_of
 
     others = {name: code for name, code in added_code().items() if f"the {name}" not in objects}
-    return hashes_of(objects) | hashes_of_present(others)
+    return _marked(hashes_of(objects, version), version) | _hashes_of_present(others, (), version)
 
 
-def hashes_of_present(members: Mapping[str, Any], inputs: Collection[str] = ()) -> dict[str, str]:
+def _marked(hashes: dict[str, str], version: int) -> dict[str, str]:
+    return hashes if version == 1 else {name: MARK + digest for name, digest in hashes.items()}
+
+
+def _hashes_of_present(members: Mapping[str, Any], inputs: Collection[str], version: int) -> dict[str, str]:
     """A hash for each member, and for each of the user's imported files other than `inputs`.
 
     The main script is left out, since it changes with `resume=True`.
     """
     from ._state import hashes, source
 
-    contents = {name: repr(hashes.hashes_of({"": code})).encode() for name, code in members.items()}
+    contents = {name: repr(hashes.hashes_of({"": code}, version)).encode() for name, code in members.items()}
     for name, module in list(sys.modules.items()):
         file = _file_of(module)
         is_wanted = file.endswith(".py") and file != _file_of(sys.modules.get("__main__")) and file not in inputs
         if is_wanted and source.is_own_file(file) and source.is_own(module):
             with contextlib.suppress(OSError):
                 contents[f"module {name}"] = pathlib.Path(file).read_bytes()
-    return {_PRESENT + name: hashlib.sha256(content).hexdigest()[:16] for name, content in contents.items()}
+    digests = {_PRESENT + name: hashlib.sha256(content).hexdigest()[:16] for name, content in contents.items()}
+    return _marked(digests, version)
 
 
 def _file_of(module: object) -> str:
@@ -64,9 +71,24 @@ def _stored_lines(folder: str) -> list[str] | None:
     return None
 
 
+def _by_name(lines: Sequence[str]) -> dict[str, str]:
+    return {name: digest for digest, _, name in (line.partition(" ") for line in lines)}
+
+
+def _upgraded(lines: list[str] | None, now: Mapping[str, str], old: Callable[[], dict[str, str]]) -> list[str] | None:
+    """Gives each part its current hash if it is unchanged by version 1. `old` computes the hashes of that version."""
+    if lines is None or any(line.startswith(MARK) for line in lines):
+        return lines
+    stored, by_old_hash = _by_name(lines), old()
+    unchanged = {name: digest for name, digest in now.items() if stored.get(name) == by_old_hash.get(name)}
+    # Code that is not present now cannot get a current hash, and its old one would later look like a change.
+    absent = {name for name in stored if name.startswith(_PRESENT) and name not in now and stored[name] != _MIXED}
+    return [f"{digest} {name}" for name, digest in (stored | unchanged).items() if name not in absent]
+
+
 def _compare(folder: str, lines: Sequence[str] | None, now: Mapping[str, str]) -> tuple[list[str], str]:
     """Returns the lines for the manifest, and the problem, which is empty if nothing has changed."""
-    stored = dict(now) if lines is None else {name: one for one, _, name in (line.partition(" ") for line in lines)}
+    stored = dict(now) if lines is None else _by_name(lines)
     left = {**_left.get(folder, stored), **{name: _MIXED for name in stored if stored[name] == _MIXED}}
     # Present code is compared only if both sides have it.
     now = {**now, **{name: stored[name] for name in stored if name.startswith(_PRESENT) and name not in now}}
@@ -85,10 +107,15 @@ def _warn_of_changes(folder: str, stored: Sequence[str] | None, now: Mapping[str
     return lines
 
 
-def check_for_script(now: Mapping[str, str], out: bytes, resumes: bool) -> tuple[list[str], list[str]]:
-    """The lines for the manifest of a command of `main`, and the warnings."""
+def check_for_script(inputs: Collection[str]) -> Callable[[bytes, bool], tuple[list[str], list[str]]]:
+    """Hashes the code before `main` runs any. The result gives the lines for a folder's manifest, and the warnings."""
+    now, old = (_hashes_of_present(added_code(), inputs, version) for version in (VERSION, 1))
+    return functools.partial(_check_folder, now, old)
+
+
+def _check_folder(now: dict[str, str], old: dict[str, str], out: bytes, resumes: bool) -> tuple[list[str], list[str]]:
     folder = os.path.abspath(os.fsdecode(out))
-    stored = _stored_lines(folder) if resumes else None
+    stored = _upgraded(_stored_lines(folder), now, lambda: old) if resumes else None
     lines, problem = _compare(folder, stored, now)
     has_modules = any(name.startswith(f"{_PRESENT}module ") for name in now)
     if resumes and stored is None and has_modules and has_checkpoints(folder):
@@ -110,7 +137,7 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
         yield []
         return
     folder, now = os.path.abspath(out), _hashes(objects)
-    stored = _stored_lines(folder) if start == "resume" else None
+    stored = _upgraded(_stored_lines(folder), now, lambda: _hashes(objects, 1)) if start == "resume" else None
     was_killed = start == "resume" and stored is None and has_checkpoints(folder)
     lines = _warn_of_changes(folder, stored, now)
     if was_killed and task is None and any(not name.startswith(_PRESENT) for name in now):

@@ -8,12 +8,14 @@ import sys
 import tempfile
 import unittest
 import warnings
+from unittest import mock
 
 import stakemine as sm
 
 import manual_examples
 import numpy as np
 import torch
+from stakemine._torch.copies import checksum_of
 from torch import nn
 from torch.nn import functional
 from torch.nn.utils import prune
@@ -382,6 +384,25 @@ class StoredRuns(Case):
                 for name in changes:
                     with self.subTest(name), self.assertRaisesRegex(sm.ConfigError, "exists already"):
                         sm.run(network(None), set=model(is_own=is_own, **{name: 0.5}), out=f"{folder}/run", resume=True)
+
+    def test_are_not_resumed_with_other_code(self):
+        def run(folder, result):
+            names = {"nn": nn, "__name__": "__main__"}
+            exec(f"class Net(nn.Linear):\n def forward(self, x):\n  return super().forward(x){result}", names)
+            torch.manual_seed(0)
+            model = {"/task/model": sm.TorchModel(names["Net"](4, 2))}
+            return sm.run(network(None), set=model, out=f"{folder}/run", resume=True).digest
+
+        def as_in_older_releases(*parts):
+            return checksum_of(*parts).rpartition(":")[2]
+
+        with tempfile.TemporaryDirectory() as new, tempfile.TemporaryDirectory() as old:
+            with mock.patch("stakemine._torch.working_module.checksum_of", as_in_older_releases):
+                first = run(old, " * 2")
+            self.assertEqual([run(folder, " * 2") for folder in (old, new, new)], [first] * 3)
+            for folder, result in ((new, " * 3"), (new, " / 2"), (old, " * 2.5")):
+                with self.subTest(result), self.assertRaisesRegex(sm.ConfigError, "exists already"):
+                    run(folder, result)
 
     def test_are_the_start_of_another_run(self):
         module = nn.Sequential(nn.Linear(4, 4), nn.BatchNorm1d(4), nn.Linear(4, 2))

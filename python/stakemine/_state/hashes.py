@@ -15,6 +15,7 @@ import numpy
 
 from .._arrays import Arrays
 from . import source
+from .code_hash import VERSION, hash_of_code
 from .memory import given_attributes
 from .reach import Reach
 
@@ -22,12 +23,12 @@ _DEEPEST, _MOST_ITEMS, _MOST_NUMBERS = 4, 1000, 100_000  # What exceeds these is
 _PLAIN = (type(None), numbers.Number, str, bytes, os.PathLike, range)
 
 
-def hashes_of(values: Mapping[str, Any]) -> dict[str, str]:
+def hashes_of(values: Mapping[str, Any], version: int = VERSION) -> dict[str, str]:
     """A hash for each part, by a name for users. `values` are parts of configs, by JSON pointer."""
     parts: dict[str, list[Any]] = {}
     for pointer, value in values.items():
         for place, found in _objects_in(value, pointer):
-            for name, part in _parts_of(found):
+            for name, part in _parts_of(found, version):
                 parts.setdefault(f"{name} at {place}", []).append(part)
     return {name: hashlib.sha256(repr(part).encode()).hexdigest()[:16] for name, part in parts.items()}
 
@@ -40,19 +41,23 @@ def _objects_in(value: Any, pointer: str) -> Iterator[tuple[str, Any]]:
         yield pointer.removesuffix("/type"), value
 
 
-def _parts_of(value: Any) -> Iterator[tuple[str, Any]]:
+def _parts_of(value: Any, version: int) -> Iterator[tuple[str, Any]]:
     attributes = _attributes_of(value)
     is_ours = source.package_of(type(value)) == "stakemine"
     reach = Reach(attributes.values() if is_ours or isinstance(value, types.ModuleType) else [value])
-    yield "the code", sorted({repr(_code_of(function)) for function in reach.functions})
+    yield "the code", sorted({repr(_code_of(function, version)) for function in reach.functions})
     for name, setting in (*attributes.items(), *reach.variables):
-        if (plain := _plain(setting, _DEEPEST)) is not None:
+        if (plain := _plain(setting, _DEEPEST, version)) is not None:
             yield f"`{name}`", plain
 
 
-def _code_of(function: types.FunctionType) -> Any:
-    code = [(one.co_code, one.co_names, _plain(one.co_consts, 2)) for one in source.nested_code(function.__code__)]
-    return code, _plain([function.__defaults__, function.__kwdefaults__], 2)
+def _code_of(function: types.FunctionType, version: int) -> Any:
+    defaults = [function.__defaults__, function.__kwdefaults__]
+    if version > 1:
+        return hash_of_code(function.__code__), _plain(defaults, _DEEPEST, version)
+    nested = source.nested_code(function.__code__)
+    code = [(one.co_code, one.co_names, _plain(one.co_consts, 2, version)) for one in nested]
+    return code, _plain(defaults, 2, version)
 
 
 def _attributes_of(value: Any) -> dict[str, Any]:
@@ -64,7 +69,7 @@ def _attributes_of(value: Any) -> dict[str, Any]:
     return {name: part for name, part in named if not name.startswith("__")}
 
 
-def _plain(value: Any, depth: int) -> Any:
+def _plain(value: Any, depth: int, version: int) -> Any:
     """What is equal in each process that runs the same script; None for all else."""
     if isinstance(value, _PLAIN):
         return value
@@ -73,9 +78,15 @@ def _plain(value: Any, depth: int) -> Any:
     if depth == 0 or isinstance(value, (type, types.FunctionType)) or hasattr(type(value), "named_modules"):
         return None
     if isinstance(value, (list, tuple)):
-        return [_plain(item, depth - 1) for item in value[:_MOST_ITEMS]]
+        return [_plain(item, depth - 1, version) for item in value[:_MOST_ITEMS]]
     if isinstance(value, dict):
-        return [(_plain(key, 1), _plain(value[key], depth - 1)) for key in list(value)[:_MOST_ITEMS]]
+        keys = list(value)[:_MOST_ITEMS]
+        return [(_plain(key, 1, version), _plain(value[key], depth - 1, version)) for key in keys]
+    if version > 1 and isinstance(value, (set, frozenset)):  # It has no beginning, so a huge one counts by its size.
+        items = value if len(value) <= _MOST_NUMBERS else ()
+        return "set", len(value), sorted(repr(_plain(item, depth - 1, version)) for item in items)
+    if version > 1 and isinstance(value, slice):
+        return "slice", _plain([value.start, value.stop, value.step], 1, version)
     if source.is_own(type(value)) or source.package_of(type(value)) in ("flwr", "types", "argparse"):
-        return type(value).__name__, _plain(_attributes_of(value), depth)
+        return type(value).__name__, _plain(_attributes_of(value), depth, version)
     return None

@@ -15,6 +15,7 @@ import torch
 from torch.overrides import TorchFunctionMode
 
 from .._arrays import checksum
+from .._state.code_hash import MARK, hash_of_code
 from .rebinding import Rebinding
 
 if TYPE_CHECKING:
@@ -122,17 +123,30 @@ def shaken(module: Any, scale: float, seed: int) -> Any:
 
 
 def checksum_of(options: object, module: Any, loss: Any) -> str:
-    """A hash of the tensors, the settings and the code of a module and its loss."""
-    texts, arrays = [repr(options)], []
+    """A hash of the tensors, the settings and the code of a module and its loss.
+
+    What follows the last colon is the hash of version 1, by which a run of an older release is recognised.
+    """
+    texts, arrays, code = [repr(options)], [], []
     for part in (*_parts_of_module(module), *_parts_of_loss(loss)):
         if isinstance(part, torch.Tensor):
             dense = part.detach().to_dense()
             arrays.append(flat([torch.view_as_real(dense.resolve_conj()) if dense.is_complex() else dense]))
+        elif isinstance(part, types.CodeType):
+            code.append(part)
+            numbers = [value for value in part.co_consts if isinstance(value, (int, float))]
+            texts.append(_without_addresses((part.co_names, numbers)))
         elif isinstance(part, numpy.ndarray):
             texts.append(repr(part.tolist()))
         else:
-            texts.append(re.sub(r"0x[0-9a-f]+", "", repr(part)))  # An address differs between processes.
-    return checksum("\n".join(texts), *arrays)
+            texts.append(_without_addresses(part))
+    hashes = {one: hash_of_code(one) for one in set(code)}  # Many layers may share their code.
+    return MARK + checksum("".join(hashes[one] for one in code)) + ":" + checksum("\n".join(texts), *arrays)
+
+
+def _without_addresses(value: object) -> str:
+    """An address differs between processes."""
+    return re.sub(r"0x[0-9a-f]+", "", repr(value))
 
 
 def _is_setting(value: object) -> bool:
@@ -149,8 +163,8 @@ def _parts_of_module(module: Any) -> Iterator[object]:
         for name, value in vars(layer).items():
             if not name.startswith("_") and _is_setting(value):
                 yield from (name, value)
-        if not type(layer).__module__.startswith("torch."):
-            yield from _parts_of_code(getattr(type(layer).forward, "__code__", None))
+        if not type(layer).__module__.startswith("torch.") and hasattr(type(layer).forward, "__code__"):
+            yield type(layer).forward.__code__
 
 
 def _parts_of_loss(loss: Any) -> Iterator[object]:
@@ -161,7 +175,7 @@ def _parts_of_loss(loss: Any) -> Iterator[object]:
         yield from _parts_of_loss(loss.func)
         yield from filter(_is_setting, (*loss.args, *loss.keywords, *loss.keywords.values()))
     elif isinstance(loss, types.FunctionType) and not str(loss.__module__).startswith("torch."):
-        yield from _parts_of_code(loss.__code__)
+        yield loss.__code__
         for value in _values_read_by(loss):
             if isinstance(value, torch.nn.Module):
                 yield from _parts_of_module(value)
@@ -177,8 +191,3 @@ def _values_read_by(function: types.FunctionType) -> Iterator[object]:
             yield cell.cell_contents
         except ValueError:  # The variable has no value yet.
             continue
-
-
-def _parts_of_code(code: types.CodeType | None) -> Iterator[object]:
-    if code is not None:
-        yield code.co_names, [value for value in code.co_consts if isinstance(value, (int, float))]

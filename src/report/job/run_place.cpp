@@ -66,6 +66,7 @@ bool is_run_of(const StoredRun& stored, const experiment::ExperimentConfig& conf
   const config::Value unbound = config::parse_json(experiment::text_without_bound_arguments(config), config.file);
   const std::vector<ConfigDifference> bound = config_differences({&unbound, &now});
   return std::ranges::all_of(config_differences({&before, &now}), [&](const ConfigDifference& field) {
+    if (field.pointer == "/task/model/checksum") return is_older_module_checksum(field.values[0], field.values[1]);
     const auto is_moved = [&](const config::NamedFile& input) { return is_moved_input(field, input); };
     return field.pointer == "/runtime/threads" || field.pointer == "/runtime/memory_limit" ||
            std::ranges::count(bound, field.pointer, &ConfigDifference::pointer) > 0 ||

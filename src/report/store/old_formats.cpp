@@ -63,6 +63,12 @@ bool lacks_conclusions(const Manifest& manifest) {
   });
 }
 
+// The current form is "VERSION:HASH OF THE CODE:OLDER CHECKSUM".
+bool is_older_module_checksum(std::string_view stored, std::string_view current) {
+  const std::size_t colon = current.rfind(':');
+  return colon != std::string_view::npos && stored.starts_with('"') && stored.substr(1) == current.substr(colon + 1);
+}
+
 bool has_input_hashes(const Manifest& manifest) {
   return manifest.format > 1;
 }

@@ -6,6 +6,7 @@
 #include "stakemine/report/stored_run.hpp"
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 namespace stakemine::report {
@@ -17,6 +18,9 @@ void upgrade(experiment::Summary& summary, const config::Value& document);
 void upgrade_columns(std::vector<std::string>& columns);
 /// The outcome of a sweep's trial whose journal has only the values of the metrics.
 [[nodiscard]] experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values);
+
+/// Whether `stored` is the checksum that releases before 0.12.0 gave to the same PyTorch module. Both are JSON strings.
+[[nodiscard]] bool is_older_module_checksum(std::string_view stored, std::string_view current);
 
 [[nodiscard]] bool has_input_hashes(const Manifest& manifest);
 /// Whether the folder was written with findings.json. Today's scripts can then draw the data of its page.

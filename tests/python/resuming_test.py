@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A resumed study notices changed code, also if an older release has stored its hashes."""
+
+import functools
+import sys
+import tempfile
+import unittest
+import warnings
+from unittest import mock
+
+import stakemine as sm
+from stakemine import _resuming
+
+CONFIG = {"seed": 1, "rounds": 2, "task": "synthetic", "miners": [{"count": 3}]}
+RULE = """
+LATE, PART, POWER = {7, 8}, slice(0, 9), 1
+def reward(r, early=(1, 2)):
+    return r.shards[PART][:5] ** POWER * (1 + (r.round in {3, 4}) + (r.round in LATE) + (r.round in early))
+"""
+
+
+def with_rule(text):
+    names = {"__name__": "__main__"}
+    exec(text, names)
+    return {"/incentives/reward": names["reward"]}
+
+
+def warnings_of_study(folder, text):
+    _resuming._left.clear()  # as in a new process
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("always")
+        sm.sweep(CONFIG, {"/rounds": [2]}, set=with_rule(text), seeds=1, out=f"{folder}/out", resume=True)
+    return "".join(str(one.message) for one in caught if "a change of" in str(one.message))
+
+
+def store_with_old_hashes(folder):
+    with mock.patch.object(_resuming, "_hashes", functools.partial(_resuming._hashes, version=1)):
+        warnings_of_study(folder, RULE)
+
+
+class Resuming(unittest.TestCase):
+    def test_sets_and_slices_are_compared(self):
+        for old, new, part in (
+            ("{3, 4}", "{3, 5}", "the code"),
+            (":5", ":6", "the code"),
+            ("{7, 8}", "{7, 9}", "`LATE`"),
+            ("0, 9", "0, 8", "`PART`"),
+        ):
+            with self.subTest(old), tempfile.TemporaryDirectory() as folder:
+                self.assertEqual([warnings_of_study(folder, RULE) for _ in range(2)], ["", ""])
+                self.assertIn(f"a change of {part} at", warnings_of_study(folder, RULE.replace(old, new)))
+
+    def test_an_unchanged_older_study_gets_the_new_hashes(self):
+        with tempfile.TemporaryDirectory() as folder:
+            store_with_old_hashes(folder)
+            self.assertEqual(warnings_of_study(folder, RULE), "")
+            self.assertIn("the code", warnings_of_study(folder, RULE.replace("{3, 4}", "{3, 5}")))
+
+    def test_an_older_study_is_compared_by_the_old_hash(self):
+        with tempfile.TemporaryDirectory() as folder:
+            store_with_old_hashes(folder)
+            said = warnings_of_study(folder, RULE.replace("9), 1", "9), 2"))
+            self.assertIn("a change of `POWER` at /incentives/reward;", said)
+
+    def test_the_old_hash_is_that_of_its_release(self):
+        stored = {"`POWER` at /incentives/reward": "080a9ed428559ef6"}
+        if sys.version_info[:2] == (3, 11):
+            stored["the code at /incentives/reward"] = "498eb212f4e86c0c"
+        self.assertLessEqual(stored.items(), _resuming._hashes(with_rule(RULE), 1).items())
+
+
+if __name__ == "__main__":
+    unittest.main()
