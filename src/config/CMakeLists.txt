@@ -6,14 +6,14 @@ stakemine_module(NAME config
     distribution/uniform.cpp distribution/zipf.cpp json.cpp json_writer.cpp number_text.cpp quantity.cpp
     table/cell_text.cpp table/number_styles.cpp table/quantity_column.cpp table/sheet.cpp table/table_reader.cpp
     table/quantity_cells.cpp table/text_file.cpp table/written_number.cpp value.cpp distribution/by_stake.cpp
-    struct_walk.cpp table/dates.cpp
+    struct_walk.cpp table/dates.cpp table/commented_rows.cpp
   SETUP_SOURCES
     axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
     document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
     schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_header.cpp
     table/table_layout.cpp table/layout_cache.cpp table/table_units.cpp synonyms.cpp unit_hints.cpp units.cpp
     graph/gml.cpp graph/graph_file.cpp graph/graph_nodes.cpp table/genesis_file.cpp
-          table/json_columns.cpp table/json_table.cpp table/row_filter.cpp
+    table/json_columns.cpp table/json_shapes.cpp table/json_table.cpp table/row_filter.cpp
     graph/dictionary_edges.cpp table/column_roles.cpp table/task_times.cpp table/log_formats.cpp
     spellings.cpp table/nextflow_records.cpp table/slurm_rows.cpp
     key_places.cpp member_calls.cpp unlisted_choices.cpp

@@ -8,6 +8,8 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/known_units.hpp"
+#include "config/table/commented_rows.hpp"
+#include "config/table/row_filter.hpp"
 #include "network/matrix_layout.hpp"
 
 #include <algorithm>
@@ -36,8 +38,12 @@ PairTable::PairTable(const MatrixFile& file, const config::FieldOptions& values)
   if (file.missing) stand_in_ = config::stand_in_of(*file.missing, values_);
   if (file.unit) config::check_unit(path_, *file.unit, values_.dimension);
   const config::TableFormat format = file.format.value_or(config::TableFormat{});
-  config::TableReader table{
-      path_, {.text = {.format = format, .column = file.columns ? file.columns->back() : std::string{}}}};
+  config::TextRequest request{.format = format};
+  if (file.columns) {
+    request.column = file.columns->back();
+    request.pipes = ByteSource::Pipes::buffer;
+  }
+  config::TableReader table{path_, {.text = request}};
   if (file.columns) {
     read_pairs(table, *file.columns, file.unit);
   } else if (const auto other = corrected_matrix_format(table, format)) {
@@ -59,7 +65,7 @@ void PairTable::read_matrix(config::TableReader& table, const config::TableForma
   for (const std::string& name : layout.destinations) destinations.push_back(add_name(name, &NameUse::is_destination));
   std::vector<config::QuantityCells> cells = cells_from(table, layout.first_value, values_.dimension, unit);
   std::size_t rows = 0;
-  for (; table.next(); ++rows) {
+  for (config::RowFilter all{table}; all.next(); ++rows) {
     if (!layout.sources && rows >= destinations.size()) continue;
     const Name source =
         add_name(layout.sources ? table.text(*layout.sources) : layout.destinations[rows], &NameUse::is_source);
@@ -83,7 +89,7 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
   const auto lacks_name = [&](std::size_t end) {
     return table.text(end).size() > 2 && config::is_gap(table.text(end));
   };
-  while (table.next()) {
+  for (config::LinkRows rows{table, {from, to}}; rows.next();) {
     if (lacks_name(from) || lacks_name(to)) {
       unnamed.add(table.line());
       continue;

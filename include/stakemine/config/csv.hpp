@@ -92,6 +92,9 @@ class CsvReader {
   /// The fields of the record, as many as the header has. Valid until the next call of next().
   [[nodiscard]] std::span<const std::string_view> row() const noexcept { return row_; }
 
+  /// Whether the first field of the record is in quotes.
+  [[nodiscard]] bool begins_with_quote() const noexcept { return !bounds_.empty() && bounds_.front().begin > 0; }
+
   /// The line on which the record begins, counted from 1.
   [[nodiscard]] std::uint64_t line() const noexcept { return record_line_; }
 

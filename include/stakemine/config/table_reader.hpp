@@ -9,7 +9,8 @@
 /// - The first 64 records decide the separator and the header. Titles above the header and a row of units below it are
 ///   skipped. Columns without a header are named column_1, column_2 and so on, and equal names get the ends _2, _3 and
 ///   so on.
-/// - Empty rows, comments and repeated headers are skipped. Spaces around texts do not count.
+/// - Empty rows, comments and repeated headers are skipped. Spaces around texts do not count. A row that begins with
+///   "#" and has all its fields is not skipped.
 /// - Numbers may have a decimal comma, thousands separators, a plus sign, and one currency or unit in a column. The
 ///   first 1,000 rows of its column decide what "1,234" means.
 #pragma once

@@ -9,6 +9,7 @@
 #include "stakemine/core/interruption.hpp"
 
 #include "config/table/column_roles.hpp"
+#include "config/table/commented_rows.hpp"
 #include "config/table/json_table.hpp"
 #include "config/table/quantity_cells.hpp"
 
@@ -67,7 +68,7 @@ void read_edge_list(const TableFormat& format, GraphFile& graph) {
                               R"(the ends, call their columns "from" and "to")",
                               shown_text(table.header()[0]), shown_text(table.header()[1])));
   graph.is_directed = true;
-  while (table.next()) {
+  for (LinkRows rows{table, {from, to}}; rows.next();) {
     GraphItem& link = graph.add_link(table.line());
     graph.add_attribute(link, "source", table.text(from));
     graph.add_attribute(link, "target", table.text(to));
@@ -87,15 +88,18 @@ void read_edge_list(const TableFormat& format, GraphFile& graph) {
 bool has_numbered_ends(const TableReader& table) {
   constexpr std::size_t kManyRows = 900;  // The sample of a long list has only some of the nodes.
   std::set<double> nodes;
+  std::vector<double> sources;
   std::set<std::pair<double, double>> links;
   for (const auto& row : table.sample()) {
+    if (row[0].starts_with('#')) continue;
     if ((row[0] + row[1]).find_first_not_of("0123456789") != std::string::npos) return false;
     const auto from = table.parse(0, row[0]), to = table.parse(1, row[1]);
     if (!from || !to || from == to || !links.emplace(*from, *to).second) return false;
     nodes.insert({*from, *to});
+    sources.push_back(*from);
   }
-  const bool is_sorted =
-      std::ranges::is_sorted(table.sample(), {}, [&](const auto& row) { return table.parse(0, row[0]); });
+  if (links.empty()) return false;
+  const bool is_sorted = std::ranges::is_sorted(sources);
   const bool is_star = links.begin()->first == links.rbegin()->first;
   return *nodes.begin() <= 1 && (is_star || has_common_ends(table, {0, 1})) &&
          (*nodes.rbegin() <= 1.25 * static_cast<double>(nodes.size()) || (is_sorted && links.size() > kManyRows));
@@ -220,8 +224,9 @@ bool looks_like_edge_list(const TableReader& table) {
   if (const auto& first = table.sample().front(); header.size() == 4 && header[0] == "column_1")
     return is_measurement(first[2]) && is_measurement(first[3]) && !is_measurement(first[1]) &&
            has_common_ends(table, {0, 1});
-  // A first link such as "0 1 2" is taken for a header.
-  if (header.size() <= 3 && (header[0] == "column_1" || table.parse(0, header[0])) &&
+  // A first link such as "0 1 2" or "#0 1 2" is taken for a header.
+  const std::size_t first_end = header[0].starts_with('#') ? 1 : 0;
+  if (header.size() <= 3 && (header[0] == "column_1" || table.parse(first_end, header[first_end])) &&
       has_numbered_ends(
           TableReader{table.path(), {.text = {.format = {.header_line = 0}, .extent = TextRequest::Extent::head}}}))
     return true;

@@ -9,6 +9,7 @@
 
 #include "config/table/genesis_file.hpp"
 #include "config/table/json_columns.hpp"
+#include "config/table/json_shapes.hpp"
 #include "config/table/quantity_cells.hpp"
 
 #include <algorithm>
@@ -28,15 +29,6 @@
 
 namespace stakemine::config {
 namespace {
-
-bool is_list_of_objects(const Value& value) {
-  return value.is_array() && !value.array().empty() && value.array().front().is_object();
-}
-
-bool has_keyed_rows(const Value& value) {
-  return value.is_object() && value.object().size() > 1 &&
-         std::ranges::all_of(value.object(), &Value::is_object, &Entry::value);
-}
 
 // Ethereum writes balances as hexadecimal numbers. In other columns, such texts are addresses or hashes.
 std::string cell_of_value(const Value& value, std::string_view column) {
@@ -102,10 +94,9 @@ class JsonRows {
 
  private:
   [[nodiscard]] std::string nested_name(const std::string& outer, const Entry& entry) const {
-    constexpr std::size_t kLongestName = 500;
-    if (outer.size() + entry.key.size() > kLongestName)
+    if (outer.size() + entry.key.size() > kLongestJsonName)
       throw UserError(fmt::format("{}:{}: nested keys have more than {} bytes; shorten them", path_, entry.value.line,
-                                  kLongestName));
+                                  kLongestJsonName));
     return outer.empty() ? entry.key : outer + "." + entry.key;
   }
 
@@ -161,15 +152,6 @@ TextFile text_file_of(const std::string& path, std::string csv) {
   return {std::make_shared<const ByteSource>(path, std::move(csv)), size};
 }
 
-// Chains write large numbers as strings.
-bool is_json_amount(const Value& value) {
-  return value.is_number() || (value.is_string() && measured_number(value.string()));
-}
-
-bool is_json_name(const Value& value) {
-  return value.is_string() && !is_json_amount(value);
-}
-
 Value::Array rows_of_lists(const Value::Array& lists) {
   const Value::Array& first = lists.front().array();
   std::set<std::string_view> names;
@@ -187,22 +169,6 @@ Value::Array rows_of_lists(const Value::Array& lists) {
     rows.emplace_back(std::move(cells));
   }
   return rows;
-}
-
-// Whether the value is {"a": 5, "b": 3}, ["a", 5, "b", 3], or a list of lists.
-bool has_plain_rows(const Value& value) {
-  if (value.is_object()) {
-    const auto is_cell = [](const Value& cell) { return cell.is_null() || is_json_amount(cell); };
-    return std::ranges::all_of(value.object(), is_cell, &Entry::value) &&
-           std::ranges::any_of(value.object(), is_json_amount, &Entry::value);
-  }
-  if (!value.is_array() || value.array().size() < 2) return false;
-  const Value::Array& items = value.array();
-  if (std::ranges::all_of(items, [](const Value& item) { return item.is_array() && !item.array().empty(); }))
-    return true;
-  for (std::size_t i = 0; i < items.size(); i += 2)
-    if (i + 1 == items.size() || !is_json_name(items[i]) || !is_json_amount(items[i + 1])) return false;
-  return true;
 }
 
 // The first two shapes get the keys "key" and "value". Lists get "column_1" and so on, unless the first has names.
@@ -234,32 +200,9 @@ Value::Array joined_amounts(const JsonParts& parts) {
   return rows;
 }
 
-bool is_list_of_amounts(const Value& value) {
-  const auto is_cell = [](const Value& cell) { return cell.is_null() || is_json_amount(cell); };
-  return value.is_array() && std::ranges::all_of(value.array(), is_cell) &&
-         std::ranges::count_if(value.array(), is_json_amount) > 1;
-}
-
-bool has_rows(const Value& value) {
-  return is_list_of_objects(value) || has_keyed_rows(value) || has_plain_rows(value) || is_list_of_amounts(value);
-}
-
-std::size_t entries_of(const Value& part) {
-  return part.is_array() ? part.array().size() : part.object().size();
-}
-
-// Rows have a key in common. The sections of a document, such as "meta" and "data", have none.
-bool has_sections(const Value& value) {
-  if (!has_keyed_rows(value)) return false;
-  std::set<std::string_view> keys;
-  for (const Entry& row : value.object())
-    for (const Entry& cell : row.value.object())
-      if (!keys.insert(cell.key).second) return false;
-  return true;
-}
-
 // The list and its neighbours of the same length, as an object of columns. It is empty unless `value` has the list.
 Value::Object columns_beside(const Value& list, const Value& value) {
+  if (const Value* const object = only_object_in(value)) return columns_beside(list, *object);
   Value::Object columns;
   if (!value.is_object()) return columns;
   const bool is_here = std::ranges::any_of(value.object(), [&](const Entry& entry) { return &entry.value == &list; });
@@ -276,6 +219,10 @@ TextFile csv_of_entries(const std::string& path, const Value::Array& rows) {
   return csv_of_objects(path, rows);
 }
 
+const JsonParts::value_type& largest_part(const JsonParts& parts) {
+  return *std::ranges::max_element(parts, {}, [](const auto& part) { return entries_of(*part.second); });
+}
+
 // All parts of a document that can be read as a table, whatever their shape, and the choice among them.
 class JsonTables {
  public:
@@ -286,6 +233,10 @@ class JsonTables {
     if (is_list_of_amounts(document_)) parts_.clear();  // A column needs a name.
     lists_ = parts_with(is_list_of_objects);
     of_genesis_ = stake_list_of_genesis(lists_);
+    for (const auto& [name, list] : lists_) {
+      parts_.merge(tables_inside(name, *list));
+      wrapped_.merge(likely_tables_inside(name, *list));
+    }
   }
 
   [[nodiscard]] TextFile csv(const std::optional<std::string>& list) const {
@@ -309,13 +260,15 @@ class JsonTables {
     return csv_of_part(*parts_.at(name));
   }
 
-  [[nodiscard]] std::optional<std::string> larger_table() const {
-    if (!lists_.empty() || !rows_of_whole().empty()) return std::nullopt;
+  [[nodiscard]] std::optional<ProposedList> proposed_list() const {
+    if (lists_.size() > 1 || !rows_of_whole().empty() || of_genesis_) return std::nullopt;
+    if (!wrapped_.empty()) return ProposedList{.name = largest_part(wrapped_).first, .is_guess = wrapped_.size() > 1};
     const std::string name = usual_part();
     const Value& usual = *parts_.at(name);
     if (!usual.is_object() || (has_keyed_rows(usual) && !has_sections(usual))) return std::nullopt;
     const std::optional<std::string> other = rival_of(name);
-    return other && entries_of(*parts_.at(*other)) > entries_of(usual) ? other : std::nullopt;
+    if (!other || entries_of(*parts_.at(*other)) <= entries_of(usual)) return std::nullopt;
+    return ProposedList{.name = *other};
   }
 
  private:
@@ -353,8 +306,10 @@ class JsonTables {
     return parts_.begin()->first;
   }
 
-  // The largest other part that may have been meant: one with more entries, or a list beside an object.
+  // The largest other part that may have been meant: a table that it wraps, one with more entries, or a list beside an
+  // object.
   [[nodiscard]] std::optional<std::string> rival_of(const std::string& name) const {
+    if (!wrapped_.empty()) return largest_part(wrapped_).first;
     const Value& chosen = *parts_.at(name);
     const bool covers_inner_parts = !has_sections(chosen);
     std::optional<std::string> rival;
@@ -370,17 +325,17 @@ class JsonTables {
     return rival;
   }
 
-  [[noreturn]] void refuse(const JsonParts& parts) const {
+  [[noreturn]] void refuse(JsonParts parts) const {
+    parts.insert(wrapped_.begin(), wrapped_.end());
     if (parts.empty())
       throw UserError(fmt::format(R"({}: is JSON without a list of objects; write an object for each row, as in )"
                                   R"([{{"stake": 5}}, {{"stake": 3}}])",
                                   path_));
     std::vector<std::string_view> names;
     for (const auto& entry : parts) names.push_back(entry.first);
-    const auto largest = std::ranges::max_element(parts, {}, [](const auto& part) { return entries_of(*part.second); });
     throw UserError(
         fmt::format(R"({0}: has the lists {1}; choose one with "format": {{"list": "{2}"}}, or with --format list={2})",
-                    path_, quoted_list(names), shown_text(largest->first)));
+                    path_, quoted_list(names), shown_text(largest_part(parts).first)));
   }
 
   [[nodiscard]] TextFile csv_of_part(const Value& part) const {
@@ -396,7 +351,9 @@ class JsonTables {
 
   std::string path_;
   Value document_;
-  JsonParts parts_, lists_;  // all, and the lists of objects among them
+  JsonParts parts_;    // all
+  JsonParts lists_;    // the lists of objects that are inside no other list
+  JsonParts wrapped_;  // the likely tables inside lists of one object; they are read only if "list" names them
   std::optional<std::string> of_genesis_;
 };
 
@@ -445,10 +402,10 @@ TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& 
   return JsonTables{bytes}.csv(list);
 }
 
-std::optional<std::string> larger_json_table(const std::string& path, const TableFormat& format) try {
+std::optional<ProposedList> propose_json_list(const std::string& path, const TableFormat& format) try {
   if (!begins_like_json_table(*open_text_file(path, {.format = format, .extent = TextRequest::Extent::head}).bytes))
     return std::nullopt;
-  return JsonTables{*open_text_file(path, {.format = format}).bytes}.larger_table();
+  return JsonTables{*open_text_file(path, {.format = format}).bytes}.proposed_list();
 } catch (const UserError&) {
   return std::nullopt;  // The reader of the table will say why.
 }

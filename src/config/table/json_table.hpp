@@ -33,8 +33,13 @@ using JsonParts = std::map<std::string, const Value*>;
 /// \param list as in TableFormat. Without it, warns if another part may be the table that was meant.
 /// \throws UserError if no part fits, or several of one shape do.
 [[nodiscard]] TextFile csv_of_json(const ByteSource& bytes, const std::optional<std::string>& list);
-/// The largest table of a JSON file, if csv_of_json() would by default read a smaller object, such as its metadata.
-[[nodiscard]] std::optional<std::string> larger_json_table(const std::string& path, const TableFormat& format);
+
+struct ProposedList {
+  std::string name;
+  bool is_guess = false;  ///< another table is as likely
+};
+/// The largest table of a JSON file, if csv_of_json() would by default read its metadata or the object that wraps it.
+[[nodiscard]] std::optional<ProposedList> propose_json_list(const std::string& path, const TableFormat& format);
 [[nodiscard]] TextFile csv_of_objects(const std::string& path, const Value::Array& objects);
 
 }  // namespace stakemine::config

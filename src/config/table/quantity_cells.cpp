@@ -195,6 +195,11 @@ void LineList::add(std::uint64_t line) {
   if (size_++ < kShownLines) first_.push_back(line);
 }
 
+void LineList::append(const LineList& later) {
+  for (const std::uint64_t line : later.first_) add(line);
+  size_ += later.size_ - later.first_.size();
+}
+
 std::string LineList::text() const {
   std::string text = size_ == 1 ? "line " : "lines ";
   for (std::size_t i = 0; i < first_.size(); ++i) {

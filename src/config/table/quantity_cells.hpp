@@ -46,6 +46,7 @@ inline constexpr std::string_view kMissingText =
 class LineList {
  public:
   void add(std::uint64_t line);
+  void append(const LineList& later);
   [[nodiscard]] std::uint64_t size() const { return size_; }
   /// "line 4", "lines 4 and 9", "lines 4, 9, 12 and 20 more".
   [[nodiscard]] std::string text() const;

@@ -39,12 +39,14 @@ bool RowFilter::next() {
     const auto failed = std::ranges::find_if_not(wanted_, [&](const Wanted& wanted) { return matches(wanted); });
     if (failed == wanted_.end()) {
       ++taken_;
+      comments_.check_row(table_);
       return true;
     }
     ++failed->left_out;
     if (failed->others.size() < kShownTexts) failed->others.insert(shown_text(table_.text(failed->column)));
   }
   if (taken_ < rows_) report();
+  comments_.warn(table_.path());
   return false;
 }
 

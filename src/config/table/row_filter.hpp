@@ -5,6 +5,8 @@
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/config/value.hpp"
 
+#include "config/table/commented_rows.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -21,9 +23,10 @@ inline constexpr std::string_view kWhereText =
 class RowFilter {
  public:
   /// \param table must outlive this. \throws UserError for an unknown column, or if `where` is no object.
-  RowFilter(TableReader& table, const std::optional<Value>& where);
+  explicit RowFilter(TableReader& table, const std::optional<Value>& where = {});
 
-  /// Moves the table to the next row that matches. At the end, a note counts the others. \throws UserError if none did.
+  /// Moves the table to the next row that matches. At the end, a note counts the others, and a warning names the rows
+  /// that may be comments. \throws UserError if none matched.
   [[nodiscard]] bool next();
 
  private:
@@ -38,6 +41,7 @@ class RowFilter {
 
   TableReader& table_;
   std::vector<Wanted> wanted_;
+  PossibleComments comments_;
   std::uint64_t rows_ = 0, taken_ = 0;
 };
 

@@ -151,6 +151,14 @@ std::size_t header_after_comments(const Probe& probe, std::size_t first) {
   return is_header ? next : first;
 }
 
+// A table without a header begins after the comments that have another number of fields.
+std::size_t first_row_after_comments(const Probe& probe) {
+  const auto row = std::ranges::find_if(probe.records, [&](const HeadRecord& record) {
+    return !is_comment(record) || record.cells.size() == probe.width;
+  });
+  return row == probe.records.end() ? 0 : static_cast<std::size_t>(row - probe.records.begin());
+}
+
 // The number of records from `row` on that are comments about the columns, such as "#types,numeric,numeric".
 std::size_t comments_from(std::span<const HeadRecord> records, std::size_t row) {
   const std::span<const HeadRecord> below = records.subspan(row);
@@ -264,6 +272,7 @@ void find_header(const TextRequest& request, Probe& probe) {
   if (probe.records.empty()) return;
   const bool is_given = request.format.header_line.has_value();
   probe.header = is_given ? 0 : header_after_comments(probe, first_full_record(probe));
+  if (request.format.header_line == 0U) probe.header = first_row_after_comments(probe);
   const std::string wanted = name_key(request.column);
   const auto has_wanted = [&](const HeadRecord& record) {
     return !wanted.empty() &&

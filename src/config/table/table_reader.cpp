@@ -6,6 +6,7 @@
 
 #include "config/graph/graph_file.hpp"
 #include "config/quoted.hpp"
+#include "config/table/commented_rows.hpp"
 #include "config/table/json_table.hpp"
 #include "config/table/log_formats.hpp"
 #include "config/table/sheet.hpp"
@@ -189,6 +190,8 @@ UserError TableReader::error(std::size_t column, std::string_view what) const {
     return records_.error(column, fmt::format("its formula has no saved value; {}", kSaveFormulas));
   if (const std::string_view cell = trimmed(field(column)); is_spreadsheet_error(cell))
     return records_.error(column, fmt::format(R"(the value is missing, because a formula failed with "{}")", cell));
+  if (can_continue() && may_be_comment(*this))
+    return records_.error(column, fmt::format("{}; if this line is a comment, remove it", what));
   return records_.error(column, what);
 }
 

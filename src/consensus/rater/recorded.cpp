@@ -3,6 +3,8 @@
 #include "stakemine/config/table_reader.hpp"
 #include "stakemine/consensus/recorded_rater.hpp"
 
+#include "config/table/commented_rows.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <limits>
@@ -59,11 +61,13 @@ RecordedRater::RecordedRater(const Options& options) : options_(options) {
 
 RecordedRater::Weights RecordedRater::load(const Options& options) {
   config::TableReader table{options.path.path,
-                            {.text = {.format = options.format.value_or(config::TableFormat{}), .column = "weight"}}};
+                            {.text = {.format = options.format.value_or(config::TableFormat{}),
+                                      .column = "weight",
+                                      .pipes = ByteSource::Pipes::buffer}}};
   const std::size_t validator = table.column_index("validator"), miner = table.column_index("miner"),
                     weight = table.column_index("weight");
   std::vector<RecordedWeight> rows;
-  while (table.next())
+  for (config::LinkRows links{table, {validator, miner}}; links.next();)
     rows.push_back({.validator = read_recorded_index(table, validator),
                     .miner = read_recorded_index(table, miner),
                     .weight = read_recorded_weight(table, weight),

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "core/input_warnings.hpp"
 #include "learning/data/csv_rows.hpp"
 
 #include "stakemine/config/csv_parts.hpp"
@@ -7,6 +6,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/table/commented_rows.hpp"
+#include "core/input_warnings.hpp"
 #include "learning/data/csv_problems.hpp"
 #include "learning/data/dates.hpp"
 
@@ -94,11 +95,12 @@ class RecordReader {
   }
 
   /// \param row_of returns the place for the fields of the next record.
-  CsvRows read(const std::function<std::span<double>()>& row_of) {
+  CsvRows read(const std::function<std::span<double>()>& row_of, config::PossibleComments& comments) {
     while (next()) {
       rows_.ledger.count_row();
       rows_.total_line = 0;
       if (load_.missing != MissingValues::refuse && leaves_out()) continue;
+      comments.check_row(reader_);
       if (reader_.is_named_total()) rows_.total_line = reader_.line();
       if (load_.takes_row && !load_.takes_row(reader_, load_)) continue;
       const std::span<double> fields = row_of();
@@ -256,6 +258,7 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
   fields = allocate_rows(whole.path(), static_cast<std::size_t>(parts.rows()), load.columns.features.size(),
                          load.memory_bytes);
   std::vector<CsvRows> read(parts.count());
+  std::vector<config::PossibleComments> comments(parts.count());
   InputWarnings* const of_caller = InputWarnings::current();
   const auto read_part = [&](std::size_t part) {
     const InputWarnings of_part{of_caller};
@@ -265,7 +268,7 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
       return fields.row(row++);
     };
     TableReader reader{whole, parts.bounds(part)};
-    read[part] = RecordReader{reader, load, nullptr}.read(row_of);
+    read[part] = RecordReader{reader, load, nullptr}.read(row_of, comments[part]);
   };
   try {
     run_blocks(load.runner, parts.count(), read_part);
@@ -273,6 +276,7 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
     return std::nullopt;
   }
   CsvRows all;
+  config::PossibleComments all_comments;
   all.texts.resize(load.columns.features.size());
   for (std::size_t part = 0; part < parts.count(); ++part) {
     CsvRows& rows = read[part];
@@ -288,12 +292,14 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
     append(all.placement_values, rows.placement_values);
     append(all.group_values, rows.group_values);
     all.ledger.add(rows.ledger);
+    all_comments.append(comments[part]);
   }
   fields.rows = all.count;
   fields.data.resize(fields.rows * fields.columns);
   const auto exceeds = [](const LabelIndex& texts) { return texts.names().size() > CsvSource::kMostTexts; };
   if (all.classes.index.names().size() > CsvSource::kMostClasses || std::ranges::any_of(all.texts, exceeds))
     return std::nullopt;
+  all_comments.warn(whole.path());
   return all;
 }
 
@@ -322,8 +328,10 @@ CsvRows load_in_order(TableReader& reader, const CsvLoad& load, Matrix& fields) 
     }
     return fields.row(fields.rows - 1);
   };
-  CsvRows rows = RecordReader{reader, load, &problems}.read(row_of);
+  config::PossibleComments comments;
+  CsvRows rows = RecordReader{reader, load, &problems}.read(row_of, comments);
   problems.throw_if_any(reader.path());
+  comments.warn(reader.path());
   return rows;
 }
 

@@ -7,6 +7,7 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_cells.hpp"
+#include "config/table/row_filter.hpp"
 #include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_words.hpp"
 
@@ -286,7 +287,7 @@ std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceCol
   TraceDates dates{table, columns};
   dates.settle(table.path(), options.format.value_or(config::TableFormat{}));
   std::vector<TraceRow> rows;
-  while (table.next()) {
+  for (config::RowFilter all{table}; all.next();) {
     const std::vector<std::uint64_t> named = miners.of(table, columns.miner);
     TraceRow row{.line = table.line(), .time_s = read_trace_time(table, times, dates, options)};
     if (columns.event) {

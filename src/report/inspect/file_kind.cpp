@@ -114,10 +114,11 @@ bool looks_like_tasks(const config::TableReader& table) {
 }
 
 bool looks_like_weights(const config::TableReader& table) {
+  const auto first = std::ranges::find_if(table.sample(), [](const auto& row) { return !row[0].starts_with('#'); });
   const auto has_numbers = [&](std::string_view name) {
     const auto column = std::ranges::find(table.header(), name, config::name_key);
     const auto index = static_cast<std::size_t>(column - table.header().begin());
-    return column != table.header().end() && !table.sample().empty() && table.parse(index, table.sample()[0][index]);
+    return column != table.header().end() && first != table.sample().end() && table.parse(index, (*first)[index]);
   };
   return table.header().size() == 3 && has_numbers("validator") && has_numbers("miner") && has_numbers("weight");
 }

@@ -328,6 +328,18 @@ InputWarnings::List warnings_of_reading(const std::string& config) {
   return found.list();
 }
 
+// The warnings are the last section of a proposed config.
+void add_to_warnings(std::string& text, const std::string& file, const std::string& what) {
+  const std::string opening = ",\n  \"warnings\": [", closing = "\n  ]";
+  const std::string line =
+      "\n    " + config::to_json(printable(std::filesystem::path{file}.filename().string() + ": " + what));
+  if (text.find(opening) == std::string::npos) {
+    text.insert(text.rfind("\n}"), opening + line + closing);
+  } else {
+    text.insert(text.rfind(closing), "," + line);
+  }
+}
+
 // A run takes a guess in its config for the user's word, so the config lists the warnings that the run would lack.
 Inspection inspect_as(FileKind kind, const InspectOptions& options) {
   const InputWarnings found;
@@ -336,12 +348,7 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
   if (!lasting.empty())
     for (const auto& repeated : warnings_of_reading(inspection.config)) lasting.erase(repeated);
   for (const std::string& doubt : inspection.proposal.config_doubts) lasting.emplace(options.file, doubt);
-  std::string lines;
-  for (const auto& [file, what] : lasting)
-    lines += (lines.empty() ? "\n    " : ",\n    ") +
-             config::to_json(printable(std::filesystem::path{file}.filename().string() + ": " + what));
-  if (!lines.empty())
-    inspection.config.insert(inspection.config.rfind("\n}"), ",\n  \"warnings\": [" + lines + "\n  ]");
+  for (const auto& [file, what] : lasting) add_to_warnings(inspection.config, file, what);
   return inspection;
 }
 
@@ -353,20 +360,24 @@ Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try 
   throw UserError(fmt::format("{} ({})", error.lines().front(), guess_in_words(kind)));
 }
 
+Inspection inspect_list(const config::ProposedList& list, InspectOptions options) {
+  const std::string choice = fmt::format(R"("{}" is read, as its largest table; --format list=NAME chooses another)",
+                                         config::shown_text(list.name));
+  (list.is_guess ? warn_of_input : note_input)(options.file, choice);
+  options.format.list = list.name;
+  Inspection inspection = inspect(options);
+  if (list.is_guess) add_to_warnings(inspection.config, options.file, choice);
+  return inspection;
+}
+
 }  // namespace
 
 Inspection inspect(const InspectOptions& options) {
   if (options.file == "-" && !std::filesystem::exists(options.file))
     throw UserError("-: the proposed config must name its file, so save standard input as one, and inspect that");
   const bool can_be_read_again = config::FileStamp::of(options.file).is_regular;
-  if (InspectOptions chosen = options; can_be_read_again && !options.format.list) {
-    chosen.format.list = config::larger_json_table(options.file, options.format);
-    if (chosen.format.list) {
-      note_input(options.file, fmt::format(R"("{}" is read, as its largest table; --format list=NAME chooses another)",
-                                           config::shown_text(*chosen.format.list)));
-      return inspect(chosen);
-    }
-  }
+  if (can_be_read_again && !options.format.list)
+    if (const auto list = config::propose_json_list(options.file, options.format)) return inspect_list(*list, options);
   const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data || stated_target(options);
   if (!options.label.empty() || !options.miners.empty()) {
     if (!may_be_data) throw UserError("--as: --label and --miners are only for data; remove them, or write --as data");

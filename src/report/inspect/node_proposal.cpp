@@ -404,12 +404,19 @@ Inspection propose_nodes(const InspectOptions& options) {
   const config::Value::Array regions = place ? regions_in_column(options, *place) : config::Value::Array{};
   if (!regions.empty()) section.set("place", table.header()[*place]);
   const ListedMiners miners = MinerProposal{table, options.format, std::move(section)}.propose(columns);
-  const std::string text = fmt::format("{}: a list of nodes\n{}", printable(options.file), miners.description);
-  if (regions.empty()) return example_round(text, R"("star")", miners);
-  return example_round(
-      text + "The config has no latency between the regions; set it in \"network\".\n",
-      config::to_json(config::Value::make_object({{"type", "regions"}, {"regions", regions}, {"latency", "0 ms"}})),
-      miners);
+  std::string text = fmt::format("{}: a list of nodes\n{}", printable(options.file), miners.description);
+  std::string network = R"("star")";
+  if (!regions.empty()) {
+    text += "The config has no latency between the regions; set it in \"network\".\n";
+    network =
+        config::to_json(config::Value::make_object({{"type", "regions"}, {"regions", regions}, {"latency", "0 ms"}}));
+  }
+  Inspection inspection = example_round(text, network, miners);
+  if (columns.stake && columns.is_stake_guessed)
+    inspection.proposal.config_doubts.push_back(
+        fmt::format(R"(it is a guess that "{}" has stakes; `inspect` takes others with --as nodes --column NAME)",
+                    table.header()[*columns.stake]));
+  return inspection;
 }
 
 }  // namespace stakemine::report

@@ -8,6 +8,7 @@
 
 #include "config/graph/graph_file.hpp"
 #include "config/table/column_roles.hpp"
+#include "config/table/commented_rows.hpp"
 #include "config/table/written_number.hpp"
 #include "core/printable.hpp"
 #include "network/matrix_layout.hpp"
@@ -251,7 +252,7 @@ bool looks_like_pings(const InspectOptions& options) {
   std::map<std::string, std::size_t, std::less<>> ids;
   std::set<std::pair<std::size_t, std::size_t>> pairs;
   std::set<std::size_t> sources;
-  while (pairs.size() < kMostPairs && table.next()) {
+  for (config::LinkRows rows{table, columns.ends}; pairs.size() < kMostPairs && rows.next();) {
     const std::size_t from = ids.emplace(table.text(columns.ends.from), ids.size()).first->second;
     const std::size_t to = ids.emplace(table.text(columns.ends.to), ids.size()).first->second;
     if (from != to) pairs.emplace(std::min(from, to), std::max(from, to));

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Rows that begin with "#" and have all their fields. Such a row is either commented out, or begins with a name such
+/// as "#1". TableReader passes it on, because the answer depends on the kind of table.
+#pragma once
+
+#include "stakemine/config/table_reader.hpp"
+
+#include "config/table/column_roles.hpp"
+#include "config/table/quantity_cells.hpp"
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace stakemine::config {
+
+/// Whether the current row begins with "#". A field in quotes is never a comment, and neither is a text from JSON.
+[[nodiscard]] bool may_be_comment(const TableReader& table);
+
+/// Collects the lines of such rows for a reader that keeps them.
+class PossibleComments {
+ public:
+  /// Call it for each row that is used.
+  void check_row(const TableReader& table);
+  /// Adds the rows of the next part of the same table.
+  void append(const PossibleComments& later);
+  /// Names the lines in a warning, unless all rows begin with "#".
+  void warn(const std::string& path) const;
+
+ private:
+  LineList lines_;
+  bool has_other_rows_ = false;
+};
+
+/// Reads a list of links, and skips those that are commented out. A first field that begins with "#" is a name if it is
+/// also the end of a link in a later column, or if it has a link to another such name, as in "#1,#2".
+class LinkRows {
+ public:
+  /// \param table is before its first row, and must outlive this. A pipe must be buffered, since it may be read twice.
+  LinkRows(TableReader& table, EndColumns ends) : table_(table), from_start_(table), ends_(ends) {}
+
+  /// Moves the table to the next link. At the end, a note names the skipped lines.
+  [[nodiscard]] bool next();
+
+ private:
+  using Names = std::set<std::string, std::less<>>;
+  [[nodiscard]] Names read_comments();
+
+  TableReader& table_;
+  TableReader from_start_;
+  EndColumns ends_;
+  std::optional<Names> comments_;  // their first fields; absent until a row begins with "#"
+  LineList skipped_;
+};
+
+}  // namespace stakemine::config

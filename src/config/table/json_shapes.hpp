@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tells which parts of a JSON document have the shape of a table.
+#pragma once
+
+#include "config/table/json_table.hpp"
+
+#include <cstddef>
+#include <string>
+
+namespace stakemine::config {
+
+/// Whether the value is a text that is no number.
+[[nodiscard]] bool is_json_name(const Value& value);
+
+[[nodiscard]] bool is_list_of_objects(const Value& value);
+/// Whether the value is an object of several objects.
+[[nodiscard]] bool has_keyed_rows(const Value& value);
+/// Whether the value is {"a": 5, "b": 3}, ["a", 5, "b", 3], or a list of lists.
+[[nodiscard]] bool has_plain_rows(const Value& value);
+[[nodiscard]] bool is_list_of_amounts(const Value& value);
+/// Whether the value has one of these four shapes.
+[[nodiscard]] bool has_rows(const Value& value);
+/// Rows have a key in common. The sections of a document, such as "meta" and "data", have none.
+[[nodiscard]] bool has_sections(const Value& value);
+/// The size of a list or an object.
+[[nodiscard]] std::size_t entries_of(const Value& part);
+
+/// The most bytes of the keys that lead to a part or a cell.
+inline constexpr std::size_t kLongestJsonName = 500;
+
+/// The object of a list that has nothing else; null for any other value.
+[[nodiscard]] const Value* only_object_in(const Value& list);
+/// The tables inside a list of one object, at any depth, with names such as "result.0.validators".
+[[nodiscard]] JsonParts tables_inside(const std::string& name, const Value& list);
+/// Those of them that are more likely to be meant than the list itself. Lists of several objects exclude the others.
+[[nodiscard]] JsonParts likely_tables_inside(const std::string& name, const Value& list);
+
+}  // namespace stakemine::config
