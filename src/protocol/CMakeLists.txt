@@ -30,7 +30,7 @@ stakemine_module(NAME protocol
           work/in_flight_table.cpp work/chunk_queues.cpp work/dispatch_config.cpp
           work/chunk_sizer.cpp work/dispatcher.cpp work/failure_detector.cpp work/piece_size.cpp work/worker_pool.cpp
           work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
-          work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
+          work/held_results.cpp work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
           work/open_assignment.cpp work/overlap_verification.cpp work/presence.cpp work/residual_fetch.cpp
           work/shard_lengths.cpp work/spare_copies.cpp work/sum_requests.cpp work/work_book.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

@@ -71,7 +71,7 @@ void WorkExchange::begin_round(RoundState& round) {
 
 // The members of the last ring have the model already.
 void WorkExchange::begin_held_results(const RoundState& round) {
-  held_.emplace(setup_.population->size(), *setup_.faults);
+  held_.emplace(setup_.population->size(), *setup_.faults, *setup_.workload);
   for (MinerIndex miner = 0; setup_.clocks != nullptr && miner < setup_.population->size(); ++miner)
     if (round.number == 1 || setup_.clocks->has_kept_up(miner)) held_->give_model(miner, round.began);
 }
@@ -237,6 +237,8 @@ void WorkExchange::count_late_extra(MinerIndex miner, std::uint64_t shards) {
 
 void WorkExchange::count_destroyed(const RoundState& round, std::size_t update) const {
   const MinerIndex miner = round.plan.miner[update];
+  if (held_) return setup_.book->count_destroyed(held_->booked_s(miner, round.plan.shards[update]));
+  // Without `accumulate`, the update is its miner's whole assignment.
   const double share = round.is_paused_attacker(miner) ? 1 : setup_.population->work_share(miner);
   const AssignedWork work = work_on(*setup_.workload, miner, round.plan.shards[update], share);
   setup_.book->count_destroyed(effort_of(work, round.number).compute_s);
@@ -369,7 +371,7 @@ void WorkExchange::enter_assignment(RoundState& round, std::size_t assignment, W
   work.times.done = record.done;
   if (record.arrived == kNever) record.ended = wait.ended;  // An aggregator may have stopped the miner earlier.
   ended.enter(*setup_.book, round, ranges);
-  if (held_) held_->add(record, ranges);
+  if (held_) held_->add(ended, ranges);
   if (!holders_ || record.outcome == WorkOutcome::down) return;
   if (record.began != kNever) {
     holders_->receive(wait.node, assignments.bytes[assignment]);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "protocol/work/node_faults.hpp"
+#include "protocol/work/open_assignment.hpp"
 
 #include <set>
 #include <span>
@@ -19,33 +20,34 @@ class HeldResults {
  public:
   using Key = std::pair<MinerIndex, std::uint64_t>;  ///< a result's miner and its first shard
 
-  /// \param faults must outlive this.
-  HeldResults(MinerIndex miners, const NodeFaults& faults) : faults_(faults), model_until_(miners) {}
+  /// \param faults, workload must outlive this.
+  HeldResults(MinerIndex miners, const NodeFaults& faults, const Workload& workload)
+      : faults_(faults), workload_(workload), model_until_(miners) {}
 
   void give_model(MinerIndex miner, VirtualTime since) { model_until_[miner] = faults_.fails_at(miner, since); }
   [[nodiscard]] bool has_model(MinerIndex miner, VirtualTime now) const { return now < model_until_[miner]; }
 
   /// Call it for each assignment that has ended.
-  void add(const AssignmentRecord& record, std::span<const ShardRange> ranges) {
-    if (record.arrived == kNever) return;
-    give_model(record.miner, record.done);
-    if (record.outcome != WorkOutcome::counted || model_until_[record.miner] == kNever) return;
-    for (const ShardRange shards : ranges)
-      mortal_.emplace_back(Key{record.miner, shards.first}, model_until_[record.miner]);
-  }
-
+  void add(const EndedAssignment& ended, std::span<const ShardRange> ranges);
   /// Returns the results that their miners no longer have.
-  [[nodiscard]] std::set<Key> destroyed_by(VirtualTime now) const {
-    std::set<Key> destroyed;
-    for (const auto& [key, until] : mortal_)
-      if (until <= now) destroyed.insert(key);
-    return destroyed;
-  }
+  [[nodiscard]] std::set<Key> destroyed_by(VirtualTime now) const;
+  /// The computing time that the WorkBook has counted for a result. The ranges of one assignment share its time by
+  /// their work.
+  [[nodiscard]] double booked_s(MinerIndex miner, ShardRange shards) const;
 
  private:
+  struct Result {
+    Key key;
+    VirtualTime held_until{};
+    double booked_s = 0;
+  };
+
   const NodeFaults& faults_;
-  std::vector<VirtualTime> model_until_;             // [miners]
-  std::vector<std::pair<Key, VirtualTime>> mortal_;  // the results whose miners will fail, and when
+  const Workload& workload_;
+  std::vector<VirtualTime> model_until_;  // [miners]
+  // Most rounds lose nothing, so only booked_s() sorts the results.
+  mutable std::vector<Result> results_;
+  mutable bool is_sorted_ = false;
 };
 
 }  // namespace stakemine::protocol
