@@ -31,6 +31,11 @@ void UpdateStore::resize(std::size_t count) {
   updates_.data.resize(updates_.rows * updates_.columns);
 }
 
+double UpdateStore::bytes_to_resize(std::size_t count) const {
+  const double numbers = is_stored() ? static_cast<double>(count) * static_cast<double>(workload_->update_size()) : 0;
+  return numbers > static_cast<double>(updates_.data.capacity()) ? sizeof(double) * numbers : 0;
+}
+
 void UpdateStore::compute(std::size_t update, MinerIndex miner, ShardRange shards) {
   if (update < delivered_.size() && delivered_[update] != 0) return;
   if (!unshared_.empty()) unshared_[update] = 1;

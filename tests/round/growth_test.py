@@ -148,6 +148,22 @@ def attacked_optimizers(miners: int) -> dict:
     return with_optimizers(miners) | {"miners": [{"count": miners}, {"behavior": "sign_flip"}]}
 
 
+# The copies of the first task need only entries in lists, and those of the second mostly their updates.
+TASKS_WITH_CHUNKS = (
+    {"type": "synthetic", "shards": 20000},
+    {
+        "type": "learning",
+        "data": {"type": "make_blobs", "n_samples": 2000, "n_features": 200},
+        "placement": {"type": "coordinator", "shards": 1000},
+    },
+)
+
+
+def with_many_copies(task: dict, quorum: int) -> dict:
+    protocol = {"dispatch": {"chunk": 1}, "verification": {"type": "adaptive", "quorum": quorum, "copies": 60}}
+    return {"seed": 1, "rounds": 1, "task": task, "miners": [{"count": 64}], "protocol": protocol}
+
+
 class Memory(unittest.TestCase):
     def test_validators_have_no_bonds_for_each_other(self):
         config = design("yuma", 50) | {"rounds": 2}
@@ -201,6 +217,21 @@ class Memory(unittest.TestCase):
             self.assertGreater(stopped["rounds"], 0)
             (done, resumed), (_, whole) = run("out", "--resume"), run("whole")
             self.assertEqual((done.returncode, resumed["attack"]), (0, whole["attack"]), done.stderr)
+
+    def test_copies_that_cannot_fit_are_not_allocated(self):
+        for task in TASKS_WITH_CHUNKS:
+            cost = measure(PROGRAM, with_many_copies(task, 60), "--set", "/runtime/memory_limit=60 MB")
+            self.assertEqual(cost.status, 2, cost.text)
+            self.assertIn("would take more", cost.text)
+            self.assertLess(cost.peak_bytes, 60e6)
+
+    def test_copies_that_fit_are_not_refused(self):
+        for task in TASKS_WITH_CHUNKS:
+            config = with_many_copies(task, 12)
+            limit = measure(PROGRAM, config).peak_bytes
+            self.assertLess(limit, memory_bound(PROGRAM, config))
+            cost = measure(PROGRAM, config, "--set", f"/runtime/memory_limit={limit}")
+            self.assertEqual((cost.status, cost.text), (0, ""))
 
     def test_a_sweep_announces_no_less_than_a_run_takes(self):
         many_cores = {"task": {"shards_per_miner": 64}, "protocol": {"dispatch": {"per_core": True, "prefetch": 3}}}

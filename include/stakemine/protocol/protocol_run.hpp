@@ -103,6 +103,8 @@ struct ProtocolSetup {
   std::function<const network::Network*()> links{};  ///< returns null under the wall clock; may be null
   config::Choice<stake::AllocationPolicy> allocation_policy{};  ///< each run makes its own; may be absent
   LaneLog* lanes = nullptr;                                     ///< set by the library; may be null
+  /// Is called before the run fills so many further bytes. Throws Interrupted if they do not fit; may be null.
+  std::function<void(double bytes)> check_memory{};
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

@@ -31,6 +31,8 @@ class UpdateStore {
   [[nodiscard]] bool is_stored() const { return storage_ == UpdateStorage::stored; }
   /// Changes the number of updates. Existing updates keep their values.
   void resize(std::size_t count);
+  /// The bytes that resize() would allocate and fill, while it still holds the old rows.
+  [[nodiscard]] double bytes_to_resize(std::size_t count) const;
   /// Computes the miner's update, or only notes that it must be computed later: during aggregation if updates are
   /// streamed, and by complete() if the workload requires an order.
   void compute(std::size_t update, MinerIndex miner, ShardRange shards);

@@ -40,6 +40,12 @@ void expect_large_arrays() {
 #endif
 }
 
+void release_freed_memory() {
+#ifdef __GLIBC__
+  ::malloc_trim(0);
+#endif
+}
+
 void note_large_array(void* memory, std::size_t bytes) noexcept {
   constexpr std::size_t kTwoHugePagesBytes = std::size_t{4} << 20;
   // The allocator writes behind each array. A page can only become huge before that, so the advice looks ahead.

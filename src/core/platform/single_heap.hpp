@@ -18,6 +18,9 @@ void keep_freed_memory();
 /// `ulimit -v` or `ulimit -d`.
 void expect_large_arrays();
 
+/// Returns the freed memory of all heaps to the system. It does nothing without glibc.
+void release_freed_memory();
+
 inline constexpr std::size_t kLargeArrayBytes = std::size_t{512} << 10;
 /// Asks for huge pages if they pay for this new array. \param bytes at least kLargeArrayBytes.
 void note_large_array(void* memory, std::size_t bytes) noexcept;

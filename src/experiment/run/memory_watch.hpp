@@ -30,6 +30,8 @@ class MemoryWatch {
 
   /// Takes the place of the caller's token.
   [[nodiscard]] std::stop_token token() const { return ticker_ ? source_.get_token() : callers_; }
+  /// Whether the simulation with this token() may fill so many further bytes. If not, they count as an excess.
+  [[nodiscard]] static bool admits(const std::stop_token& token, double bytes);
   /// Counts an allocation that the system has refused as an excess. Returns false if the run's bound fits its limit.
   [[nodiscard]] bool note_failed_allocation() { return is_exceeded_ = ticker_.has_value(); }
   /// Says that the limit was exceeded; empty if it was not.
@@ -37,11 +39,12 @@ class MemoryWatch {
 
  private:
   void measure();
+  void note_excess();
 
   MemoryBudget budget_;
   std::stop_token callers_;
   std::stop_source source_;
-  std::atomic<bool> is_exceeded_{false};
+  std::atomic<bool> is_exceeded_{false}, is_foreseen_{false};
   std::stop_callback<std::function<void()>> forward_;
   std::optional<engine::Ticker> ticker_;  ///< declared last, because it uses the other members
 };

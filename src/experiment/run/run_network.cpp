@@ -24,6 +24,7 @@
 #include "experiment/run/feature_memory.hpp"
 #include "experiment/run/joining_run.hpp"
 #include "experiment/run/member_mistakes.hpp"
+#include "experiment/run/memory_watch.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/own_work_run.hpp"
 #include "experiment/run/run_keeper.hpp"
@@ -246,6 +247,12 @@ std::shared_ptr<void> begin_run(const ExperimentConfig& config) {
   return config.begin_run ? config.begin_run() : nullptr;
 }
 
+void end_unless_admitted(double bytes, const std::stop_token& of_watch, RunStop& stop) {
+  if (MemoryWatch::admits(of_watch, bytes)) return;
+  stop.end_now();
+  throw Interrupted{};
+}
+
 void warn_of_cut_times(NetworkRun& run) {
   const Duration longest = duration_from_seconds(std::numeric_limits<double>::infinity());
   if (!run.failure.empty() || run.report.end_time - VirtualTime{} < longest) return;
@@ -338,6 +345,7 @@ NetworkRun run_network(const Network& network, const SimulateOptions& options, c
   setup.messages = faulty.of_messages();
   setup.history = options.history;
   setup.lanes = lanes;
+  setup.check_memory = [&](double bytes) { end_unless_admitted(bytes, options.stop, stop); };
   setup.take_broken_bytes = [&faulty](VirtualTime now) { return faulty.take_broken_bytes(now); };
   std::shared_ptr<network::Network> links;  // The wall clock has none.
   setup.links = [&links] { return links.get(); };

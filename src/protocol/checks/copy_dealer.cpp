@@ -83,6 +83,7 @@ std::vector<DealtCopy> CopyDealer::deal(std::span<const CopyToDeal> copies, Amon
   std::iota(left.begin(), left.end(), std::size_t{0});
   shuffle(std::span{left}, random_);
   std::vector<DealtCopy> dealt;
+  dealt.reserve(copies.size());
   for (std::uint32_t tier = 0; tier < (among == Among::all ? tiers_.size() : 1) && !left.empty(); ++tier) {
     BalancedDraw& miners = tiers_[tier].miners;
     std::vector<std::uint64_t> sizes;

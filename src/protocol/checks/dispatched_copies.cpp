@@ -52,6 +52,8 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
   }
 
   range_of_shard_.clear();
+  queue_.reset();
+  double copies = 0;
   std::vector<CopyQueue::Wanted> wanted;
   for (const std::size_t index : open) {
     RangeToVerify& range = ranges[index];
@@ -61,9 +63,15 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
       next.copies = std::clamp(range.copies_needed, 1U, rule.maximum_copies() - range.miners_asked);
     for (const std::size_t update : range.updates) choice->add_holder(next.holders, place_of[round.plan.miner[update]]);
     range.miners_asked += next.copies;
+    copies += next.copies;
     range_of_shard_[next.shards.first] = index;
   }
+  // Only now is the number of copies known. Both sizes are lower bounds, so they stop no run that fits.
+  constexpr double kLeastBytesToDealCopy = 72;  // in the lists of CopyQueue, even if no checker is found
+  const auto& check_memory = parts_.setup.check_memory;
+  if (check_memory) check_memory(kLeastBytesToDealCopy * copies);
   queue_.emplace(parts_.setup.protocol, std::move(wanted), miners, std::move(choice));
+  if (check_memory) check_memory(round.updates.bytes_to_resize(round.plan.size() + queue_->most_chunks()));
   sent_ = now;
   return parts_.dispatcher->hand_out(*queue_, queue_->most_chunks(), now);
 }

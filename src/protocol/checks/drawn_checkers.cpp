@@ -57,6 +57,7 @@ std::vector<DealtCopy> DrawnCheckers::deal(std::span<const CopyToDeal> copies, A
     for (std::uint32_t index = 0; index < states_.size(); ++index)
       if (states_[index] >= State::busy && checkers_.weights[index] > 0) deck.push_back(index);
   std::vector<DealtCopy> dealt;
+  dealt.reserve(copies.size());
   auto next = deck.end();
   for (std::size_t copy = 0; copy < copies.size(); ++copy) {
     ShardHolders& holders = *copies[copy].holders;
