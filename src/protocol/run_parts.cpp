@@ -161,6 +161,7 @@ RunParts::RunParts(const ProtocolSetup& run_setup, Workload& run_workload)
   if (std::ranges::any_of(population.groups, [](const PopulationGroup& group) { return group.host.cores > 1; }))
     book.count_idle_cores();
   book.log_to(setup.lanes);
+  if (!setup.protocol.is_asynchronous()) book.show_to(setup.work_observers);
   faults.follow(setup.tree);
   faults.allow_for(setup.queue_times);
   if (const ShardAmounts* const work = unequal_work(workload))

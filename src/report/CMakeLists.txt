@@ -138,6 +138,7 @@ stakemine_module(NAME report
     store/tables.cpp
     store/trace.cpp
     store/trace_events.cpp
+    store/trace_miners.cpp
     store/unfinished_run.cpp
     store/waits_file.cpp
     text/advised_repairs.cpp

@@ -7,7 +7,7 @@ stakemine_test(NAME experiment_test
           download_compression_test.cpp joining_test.cpp pairs_test.cpp pay_by_weight_test.cpp presence_test.cpp
           privacy_audit_test.cpp rated_pay_test.cpp ratings_test.cpp region_tables_test.cpp tcp_test.cpp
           training_settings_test.cpp training_warnings_test.cpp work_by_speed_test.cpp
-          conflict_advice_test.cpp pieces_test.cpp
+          conflict_advice_test.cpp pieces_test.cpp lane_bars_test.cpp
   LIBRARIES stakemine::experiment fmt::fmt)
 # Whole runs on several threads, by themselves: ThreadSanitizer watches these.
 stakemine_test(NAME experiment_threads_test

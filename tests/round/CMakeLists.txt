@@ -101,6 +101,9 @@ set_tests_properties(Round.PathsHaveTheKnownAnswers PROPERTIES LABELS random TIM
 add_test(NAME Round.RandomNetworksKeepTheInvariants COMMAND ${round_python}/invariants_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RandomNetworksKeepTheInvariants PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.LanesAndTracesShowTheRecords COMMAND ${round_python}/pictures_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LanesAndTracesShowTheRecords PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.PostsAgree COMMAND ${round_python}/posts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PostsAgree PROPERTIES LABELS random TIMEOUT 600)
 

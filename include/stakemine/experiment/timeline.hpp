@@ -31,8 +31,8 @@ struct Lane {
 
   std::vector<std::string> activity{};  ///< such as "work"; docs/network/slow-rounds.md lists them
   std::vector<double> from_s{}, until_s{};
-  std::vector<double> busy{};                ///< the share of that time which the activity fills
-  std::vector<std::uint64_t> parts{};        ///< the number of bars that were merged into this one
+  std::vector<double> busy{};                ///< the share of that time, and with `per_core` of the cores, in use
+  std::vector<std::uint64_t> parts{};        ///< the number of merged bars that begin in this one
   std::vector<std::uint64_t> first_shard{};  ///< of the first part
   std::vector<std::uint64_t> shards{};       ///< of all parts
 

@@ -167,6 +167,17 @@ class WorkObserver {
   virtual void serialize(Archive& archive) = 0;
 };
 
+/// A WorkObserver that also gets the final records of each round. Asynchronous runs have none.
+class RecordObserver : public WorkObserver {
+ public:
+  /// Whether the run must keep a record of each assignment. It is asked before each round.
+  [[nodiscard]] virtual bool wants_assignments() const = 0;
+  /// Called before RoundObserver::round_finished(). \param assignments may be empty if they were not wanted.
+  /// \param sums are the transfers of `accumulate`, to the coordinator or in a ring.
+  virtual void round_recorded(std::span<const AssignmentRecord> assignments,
+                              std::span<const AssignmentRecord> sums) = 0;
+};
+
 using WorkObservers = std::vector<WorkObserver*>;
 
 /// The observers that want to see this round.

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <ostream>
+#include <span>
 #include <string>
 
 namespace stakemine::report {
@@ -20,11 +21,12 @@ struct TraceLimits {
   std::uint64_t events = 1'000'000;  ///< about 120 bytes each
 };
 
-/// Writes during the run, so that memory does not grow with the number of rounds. The slices of a miner follow each
-/// other without gaps: `assignment` and `result` (the messages are on their way), `compute`, `waiting` (for the other
-/// miners), `idle` (no work in this round), and `no assignment` and `no result` if a message does not arrive. A second
-/// lane shows when the miner is down. One object serves one run, under the virtual clock.
-class Trace final : public protocol::WorkObserver, public protocol::RoundObserver {
+/// Writes after each round, so that memory does not grow with the number of rounds. The slices of a miner are
+/// `assignment`, `result` and `sum` (the messages are on their way), `compute`, and `no assignment` and `no result` if a
+/// message does not arrive. In synchronous rounds without chunks, `waiting` (for the other miners) and `idle` (no work
+/// in this round) fill the gaps. Assignments that overlap get further lanes, and another one shows when the miner is
+/// down. One object serves one run, under the virtual clock.
+class Trace final : public protocol::RecordObserver, public protocol::RoundObserver {
  public:
   /// \param out must outlive this.
   explicit Trace(std::ostream& out, const TraceLimits& limits = {});
@@ -34,6 +36,9 @@ class Trace final : public protocol::WorkObserver, public protocol::RoundObserve
   [[nodiscard]] bool observes(Round round) override;
   void request_ended(const protocol::EndedRequest& request) override;
   void work_ended(const protocol::EndedWork& work) override;
+  [[nodiscard]] bool wants_assignments() const override;
+  void round_recorded(std::span<const protocol::AssignmentRecord> assignments,
+                      std::span<const protocol::AssignmentRecord> sums) override;
   /// Saves nothing, since the file is written during the run.
   void serialize(Archive&) override {}
   void round_finished(const protocol::RoundRecord& record) override;

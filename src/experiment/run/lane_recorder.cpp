@@ -48,11 +48,13 @@ std::size_t largest_logged_batch(const ExperimentConfig& config) {
 
 }  // namespace
 
-LaneRecorder::LaneRecorder(const ExperimentConfig& config, const stake::StakeTable& stakes)
-    : stakes_(stakes),
-      total_stake_(std::max(1.0, static_cast<double>(stakes.total()))),
-      watched_(largest_and_spread(stakes)),
-      log_(static_cast<MinerIndex>(stakes.units.size()), watched_, largest_logged_batch(config)) {}
+LaneRecorder::LaneRecorder(const ExperimentConfig& config, const protocol::Population& population)
+    : population_(population),
+      stakes_(population.stake),
+      is_per_core_(config.protocol.dispatch && config.protocol.dispatch->per_core),
+      total_stake_(std::max(1.0, static_cast<double>(stakes_.total()))),
+      watched_(largest_and_spread(stakes_)),
+      log_(population.size(), watched_, largest_logged_batch(config)) {}
 
 // These have a notable part of the critical path, or have ended one of the round's waits.
 std::vector<MinerIndex> LaneRecorder::awaited_miners(const protocol::RoundRecord& round) const {
@@ -81,7 +83,7 @@ std::vector<MinerIndex> LaneRecorder::shown_miners(const protocol::RoundRecord& 
   return shown;
 }
 
-std::vector<Lane> LaneRecorder::lanes(const protocol::RoundRecord& round, const network::Availability* outages) const {
+std::vector<Lane> LaneRecorder::lanes(const protocol::RoundRecord& round, network::Availability* outages) const {
   const Duration duration = duration_from_seconds(round["duration_s"].value_or(0));
   if (!log_.is_usable() || duration <= Duration{0}) return {};
   const std::vector<MinerIndex> awaited = awaited_miners(round), shown = shown_miners(round);
@@ -92,7 +94,7 @@ std::vector<Lane> LaneRecorder::lanes(const protocol::RoundRecord& round, const 
               .stake_share = static_cast<double>(stakes_.units[miner]) / total_stake_,
               .is_awaited = std::ranges::count(awaited, miner) > 0,
               .is_partial = log_.is_partial(miner)},
-             entries[miner]);
+             std::move(entries[miner]), is_per_core_ ? population_.groups[population_.group[miner]].host.cores : 1);
   return bars.merged();
 }
 

@@ -13,18 +13,20 @@ namespace stakemine::experiment {
 
 class LaneRecorder {
  public:
-  /// \param stakes must outlive this.
-  LaneRecorder(const ExperimentConfig& config, const stake::StakeTable& stakes);
+  /// \param population must outlive this.
+  LaneRecorder(const ExperimentConfig& config, const protocol::Population& population);
 
   [[nodiscard]] protocol::LaneLog& log() { return log_; }
   /// The lanes of the round that is in the log. \param outages may be null.
-  [[nodiscard]] std::vector<Lane> lanes(const protocol::RoundRecord& round, const network::Availability* outages) const;
+  [[nodiscard]] std::vector<Lane> lanes(const protocol::RoundRecord& round, network::Availability* outages) const;
 
  private:
   [[nodiscard]] std::vector<MinerIndex> awaited_miners(const protocol::RoundRecord& round) const;
   [[nodiscard]] std::vector<MinerIndex> shown_miners(const protocol::RoundRecord& round) const;
 
+  const protocol::Population& population_;
   const stake::StakeTable& stakes_;
+  bool is_per_core_;
   double total_stake_;
   std::vector<MinerIndex> watched_;  // the largest miners and a spread of the others, by descending stake
   protocol::LaneLog log_;

@@ -32,7 +32,7 @@ RoundTimes::RoundTimes(const ExperimentConfig& config) : config_(config) {
 protocol::LaneLog* RoundTimes::record_lanes(const protocol::Population& population) {
   if (config_.runtime.clock == Clock::wall || config_.protocol.is_asynchronous() || config_.miner_count() > kMaxMiners)
     return nullptr;
-  return &lanes_.emplace(config_, population.stake).log();
+  return &lanes_.emplace(config_, population).log();
 }
 
 void RoundTimes::run_begins(const protocol::RunInfo& run) {

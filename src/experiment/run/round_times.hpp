@@ -55,7 +55,7 @@ class RoundTimes final : public protocol::WorkObserver, public protocol::RoundOb
 
   const ExperimentConfig& config_;
   network::Availability* availability_ = nullptr;  // null without pauses
-  const network::Availability* outages_ = nullptr;  // null without churn
+  network::Availability* outages_ = nullptr;  // null without churn
   std::optional<LaneRecorder> lanes_;
   bool sees_miners_ = false;
   Round step_ = 1;

@@ -50,8 +50,19 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
 }
 
 void WorkBook::enter_sum(const RoundState& round, const AssignmentRecord& record) {
+  enter_ring_sum(round, record);
+  if (history_ != nullptr) requested_sums_.push_back(record);
+}
+
+void WorkBook::enter_ring_sum(const RoundState& round, const AssignmentRecord& record) {
   if (lanes_ != nullptr) lanes_->add_sum(round, record);
-  if (history_ != nullptr) sums_.push_back(record);
+  if (!observers_.empty()) observed_sums_.push_back(record);
+}
+
+void WorkBook::show_to(const WorkObservers& observers) {
+  for (WorkObserver* observer : observers)
+    if (auto* const of_records = dynamic_cast<RecordObserver*>(observer)) observers_.push_back(of_records);
+  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
 }
 
 void WorkBook::enter_all(RoundState& round) {
@@ -136,9 +147,13 @@ void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
   useful_.close_round();
   if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
+  for (RecordObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
+  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
+  observed_sums_.clear();
   if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
   if (history_ != nullptr) history_->assignments_ended(round, records_);
-  if (history_ != nullptr && !sums_.empty()) history_->assignments_ended(round, std::exchange(sums_, {}));
+  if (history_ != nullptr && !requested_sums_.empty())
+    history_->assignments_ended(round, std::exchange(requested_sums_, {}));
   if (paid_lengths_) paid_lengths_->clear();
   for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;
   excused_miners_.clear();

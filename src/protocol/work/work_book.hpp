@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Records the outcome of every assignment. Paid work, downtime, computing time, the shards of each outcome and the
-/// history are all derived from its entries. It stores single records only for the history or for a user's policy.
+/// history are all derived from its entries. It stores single records only for a history, a trace or a policy.
 #pragma once
 
 #include "stakemine/protocol/round_state.hpp"
@@ -57,9 +57,13 @@ class WorkBook {
   [[nodiscard]] UsefulTally& useful() { return useful_; }
   /// Enters an assignment that has ended.
   void enter(RoundState& round, const AssignmentRecord& record);
-  /// Enters a request for a miner's sum. It has no shards, and so changes only the history and the lanes.
+  /// Enters a request for a miner's sum. It has no shards, and so changes no figure.
   void enter_sum(const RoundState& round, const AssignmentRecord& record);
-  [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr; }
+  /// Enters a miner's part in a ring of sums. The history does not show it, because nobody has requested it.
+  void enter_ring_sum(const RoundState& round, const AssignmentRecord& record);
+  [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr || is_observed_; }
+  /// From here on, each RecordObserver among these gets the records too. They must outlive this.
+  void show_to(const WorkObservers& observers);
   /// From here on, the scheduler gets the records too. It must outlive this.
   void show_to(HistoryObserver& scheduler) { scheduler_ = &scheduler; }
   /// From here on, the log gets the records and their revisions. \param lanes may be null, and must outlive this.
@@ -114,6 +118,8 @@ class WorkBook {
   HistoryObserver* history_;
   HistoryObserver* scheduler_ = nullptr;
   LaneLog* lanes_ = nullptr;
+  std::vector<RecordObserver*> observers_;
+  bool is_observed_ = false;  // whether one of them wants the assignments of this round
   std::function<void(MinerIndex)> tell_rejection_ = [](MinerIndex) {};
   std::optional<std::uint64_t> wraps_at_;
   std::vector<std::uint64_t> results_;           // [miners] assignments that each has computed to their end
@@ -128,7 +134,7 @@ class WorkBook {
   std::optional<PaidLengths> paid_lengths_;  // absent if all shards have the same work
   std::vector<std::uint8_t> excused_;        // [miners], or empty if none ever was
   std::vector<MinerIndex> excused_miners_;
-  std::vector<AssignmentRecord> records_, sums_;
+  std::vector<AssignmentRecord> records_, requested_sums_, observed_sums_;
   std::multimap<std::pair<MinerIndex, std::uint64_t>, std::size_t> by_range_;  // records by miner and first shard
   std::size_t indexed_ = 0;                                                    // `by_range_` covers so many records
 };

@@ -31,18 +31,27 @@ function shardWords({first, shards, parts}) {
     `${count(shards)} (numbers ${count(first)} to ${count(first + shards - 1)})`;
 }
 
+const isComputing = (style) => ['rect', 'split', 'hatched'].includes(style.symbol);
+const isPerCore = () => data.config.includes('"per_core": true');
+const showsCores = (style) => isComputing(style) && isPerCore();
+
 function barHint(colours, bar, style) {
   const at = (seconds) => `${significant(seconds, 5)} s`;
   return hint(colours, `${capitalised(data.waits.lanes[bar.row])}: ${style.words[bar.activity]}`, [
     bar.shards > 0 && {name: 'shards', text: shardWords(bar)},
     {name: 'time', text: `${at(bar.from)} to ${at(bar.until)}`},
-    bar.busy < 1 && {name: 'share of this time', text: finePercent(bar.busy)},
+    bar.busy < 1 && {name: showsCores(style) ? 'busy cores' : 'share of this time', text: finePercent(bar.busy)},
   ].filter(Boolean));
 }
 
 // Returns the top and the height of a bar, as shares of its lane. A merged bar is as high as the share of its time that
 // it fills. Merged transfers lie at the edges, because the computing between them would hide them.
 function placeInLane(style, {activity, busy}) {
+  if (showsCores(style)) {
+    // Other cores compute backups and retries at the same time, so those hang from the top. One core can still be seen.
+    const cores = Math.max(busy, 0.05);
+    return [['work', 'check'].includes(activity) ? 1 - cores : 0, cores];
+  }
   const filled = style.symbol === 'slim' ? Math.min(busy, 0.6) : busy;
   const edge = busy < 1 ? {download: 0, upload: 1}[activity] : undefined;
   return [(edge ?? 0.5) * (1 - filled), filled];
@@ -64,7 +73,7 @@ function barShapes(colours, style, {x, y, width, height}, bar) {
     shapes.push({type: 'text', style: {text: plural(bar.shards, 'shard'), x: x + 5, y: middle, verticalAlign: 'middle',
                                        fill: colours.paper, fontSize: Math.min(12, height), fontFamily: colours.font}});
   }
-  let marks = style.symbol === 'split' ? `M${x} ${middle}h${width}` : '';
+  let marks = style.symbol === 'split' && filled > 2 ? `M${x} ${top + filled / 2}h${width}` : '';
   if (style.symbol === 'hatched')
     for (let left = x + 2; left + 4 < x + width; left += 7) marks += `M${left} ${top + filled}l4 ${-filled}`;
   return marks ? [...shapes, stroke(marks, {stroke: colours.paper, lineWidth: 1})] : shapes;
@@ -125,6 +134,7 @@ function lanesGist(lanes) {
         `${lanes.length} of ${plural(summary.miners, 'miner')}: the largest, and a spread of the others.`,
     asked < summary.miners && `${count(asked)} had work.`,
     `The round took ${duration(summary.longest_round_s)}, and waited for those with ▸.`,
+    isPerCore() && 'The height of work is the share of busy cores.',
     lanes.some((lane) => lane.is_partial) && 'Lanes with * may lack earlier work.',
     ...others.map(([key, name]) => `${name} took ${duration(slowest[key])}.`),
   ].filter(Boolean).join(' ');

@@ -4,10 +4,13 @@
 #include "stakemine/protocol/messages.hpp"
 
 #include "report/store/trace_events.hpp"
+#include "report/store/trace_miners.hpp"
 #include "report/store/waits_file.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include <fmt/core.h>
@@ -18,8 +21,8 @@ namespace {
 constexpr std::uint32_t kNetworkProcess = 1, kMinersProcess = 2;
 constexpr TraceLane kRounds{kNetworkProcess, 0}, kNetworkFaults{kNetworkProcess, 1}, kWaitsLane{kNetworkProcess, 2};
 constexpr std::string_view kTransfer = "transfer", kCompute = "compute", kIdle = "idle", kFault = "fault";
-// The largest number of slices that one request adds to a lane.
-constexpr std::uint64_t kMostSlices = 5;
+// The largest number of slices that one request, and the sums after it, add to the lane of a group.
+constexpr std::uint64_t kMostSlices = 7;
 // The end of a round adds its slice, its waits and the counter.
 constexpr std::uint64_t kEventsOfRound = kLabelledWaits.size() + 2;
 
@@ -31,6 +34,11 @@ std::uint64_t shards_of(const protocol::EndedRequest& request, std::size_t assig
   return shards;
 }
 
+network::Outage period_of_round(const protocol::RoundRecord& record) {
+  const VirtualTime ended{duration_from_seconds(record["virtual_time_s"].value_or(0))};
+  return {ended - std::min(ended.time_since_epoch(), duration_from_seconds(record["duration_s"].value_or(0))), ended};
+}
+
 }  // namespace
 
 class Trace::Picture {
@@ -40,7 +48,10 @@ class Trace::Picture {
   void begin(const protocol::RunInfo& run);
   [[nodiscard]] bool observes(Round round);
   void draw(const protocol::EndedRequest& request);
-  void draw(const protocol::EndedWork& work);
+  void note(const protocol::EndedWork& work);
+  [[nodiscard]] bool wants_assignments() const { return miners_ && !first_left_out_; }
+  void take_records(std::span<const protocol::AssignmentRecord> assignments,
+                    std::span<const protocol::AssignmentRecord> sums);
   void draw(const protocol::RoundRecord& record);
   std::string finish();
 
@@ -67,10 +78,10 @@ class Trace::Picture {
   };
 
   void draw_round(const protocol::RoundRecord& record);
-  void draw_miners(const protocol::EndedRequest& request);
-  void draw_work(const protocol::EndedRequest& request, std::size_t assignment, TraceLane lane);
+  void note_miners(const protocol::EndedRequest& request);
   void draw_groups(const protocol::EndedRequest& request);
   void draw_group(const protocol::EndedRequest& request, std::uint32_t group, std::uint64_t asked);
+  void draw_sums_of_groups(std::span<const protocol::AssignmentRecord> sums);
   void draw_faults(VirtualTime until);
   /// Each miner has two lanes: one for its work, and one for the times when it is down.
   [[nodiscard]] TraceLane lane_of(std::uint32_t index) const { return {kMinersProcess, 2 * index + 1}; }
@@ -81,6 +92,9 @@ class Trace::Picture {
   std::optional<protocol::RunInfo> run_;
   bool by_group_ = false;
   std::uint32_t lanes_ = 0;
+  std::optional<TracedMiners> miners_;  // absent if the lanes are those of groups
+  std::optional<LaneStack> cuts_;
+  std::vector<LaneStack> outages_;  // [miners], or empty
   VirtualTime faults_drawn_{};
   std::optional<Round> first_left_out_;
   double longest_round_s_ = 0;
@@ -101,15 +115,18 @@ void Trace::Picture::begin(const protocol::RunInfo& run) {
   events_.name_process(kNetworkProcess, "network");
   events_.name_lane(kRounds, "rounds");
   events_.name_lane(kWaitsLane, "waits");
-  if (run.messages != nullptr) events_.name_lane(kNetworkFaults, "faults");
+  if (run.messages != nullptr) cuts_.emplace(events_, kNetworkFaults, "faults");
   events_.name_process(kMinersProcess, by_group_ ? "groups of miners (times of the median miner)" : "miners");
+  std::vector<LaneStack> lanes;
   for (std::uint32_t index = 0; index < lanes_; ++index) {
     const protocol::PopulationGroup& group = population.groups[by_group_ ? index : population.group[index]];
-    events_.name_lane(lane_of(index), by_group_ ? fmt::format("{} ({} miners)", group.name, group.count)
-                                                : fmt::format("miner {} ({})", index, group.name));
+    lanes.emplace_back(events_, lane_of(index),
+                       by_group_ ? fmt::format("{} ({} miners)", group.name, group.count)
+                                 : fmt::format("miner {} ({})", index, group.name));
     if (run.availability != nullptr && !by_group_)
-      events_.name_lane(down_lane_of(index), fmt::format("miner {} down", index));
+      outages_.emplace_back(events_, down_lane_of(index), fmt::format("miner {} down", index));
   }
+  if (!by_group_) miners_.emplace(events_, run, std::move(lanes));
 }
 
 // Returns whether the next request of the round fits the limit of events. From the first one that does not, all rounds
@@ -128,50 +145,50 @@ void Trace::Picture::draw(const protocol::EndedRequest& request) {
                  {"requests", request.assignments.actor.size()},
                  {"responses", request.responses.count},
                  {"cancelled", request.responses.cancelled}});
-  by_group_ ? draw_groups(request) : draw_miners(request);
-  draw_faults(request.ended);
+  by_group_ ? draw_groups(request) : note_miners(request);
 }
 
-void Trace::Picture::draw_miners(const protocol::EndedRequest& request) {
-  std::size_t assignment = 0;
-  for (MinerIndex miner = 0; miner < lanes_; ++miner) {
-    const auto& actors = request.assignments.actor;
-    if (assignment < actors.size() && protocol::miner_of(actors[assignment]) == miner) {
-      draw_work(request, assignment++, lane_of(miner));
-    } else {
-      events_.slice(lane_of(miner), {"idle", kIdle, request.sent, request.ended}, {{"round", request.round}});
-    }
-  }
-}
-
-// No slice lasts longer than the request: a miner whose update is late does no work after the end of the request.
-void Trace::Picture::draw_work(const protocol::EndedRequest& request, std::size_t assignment, TraceLane lane) {
+void Trace::Picture::note_miners(const protocol::EndedRequest& request) {
   const protocol::Assignments& assignments = request.assignments;
-  const VirtualTime ended = request.ended;
-  const VirtualTime began = assignments.began[assignment], done = assignments.done[assignment],
-                    arrived = request.responses.arrivals[assignment];
-  if (began >= ended)
-    return events_.slice(lane, {"no assignment", kFault, request.sent, ended}, {{"round", request.round}});
-  events_.slice(lane, {"assignment", kTransfer, request.sent, began},
-                {{"round", request.round}, {"bytes", assignments.bytes[assignment]}});
-  if (done == kNever) return events_.slice(lane, {"no result", kFault, began, ended});
-  events_.slice(lane, {"compute", kCompute, began, std::min(done, ended)},
-                {{"shards", shards_of(request, assignment)}});
-  if (done >= ended) return;
-  if (arrived == kNever) return events_.slice(lane, {"no result", kFault, done, ended});
-  events_.slice(lane, {"result", kTransfer, done, arrived});
-  if (arrived < ended) events_.slice(lane, {"waiting", kIdle, arrived, ended});
+  for (std::size_t i = 0; i < assignments.actor.size(); ++i)
+    note({.miner = protocol::miner_of(assignments.actor[i]),
+          .shards = shards_of(request, i),
+          .bytes = assignments.bytes[i],
+          .sent = request.sent,
+          .began = assignments.began[i],
+          .done = assignments.done[i],
+          .arrived = request.responses.arrivals[i],
+          .ended = request.ended});
 }
 
-void Trace::Picture::draw(const protocol::EndedWork& work) {
-  draw_faults(work.ended);
-  if (work.miner >= lanes_) return;
-  const TraceLane lane = lane_of(work.miner);
-  if (work.arrived == kNever)
-    return events_.slice(lane, {"no result", kFault, work.sent, work.ended}, {{"round", work.round}});
-  events_.slice(lane, {"assignment", kTransfer, work.sent, work.began}, {{"round", work.round}, {"bytes", work.bytes}});
-  events_.slice(lane, {"compute", kCompute, work.began, work.done}, {{"shards", work.shards}});
-  events_.slice(lane, {"result", kTransfer, work.done, work.arrived});
+void Trace::Picture::note(const protocol::EndedWork& work) {
+  if (!miners_ || miners_->noted() >= limits_.events) return;
+  miners_->note({work.miner, {.count = work.shards}, work.sent, work.began, work.done, work.arrived, work.ended},
+                work.bytes);
+}
+
+void Trace::Picture::take_records(std::span<const protocol::AssignmentRecord> assignments,
+                                  std::span<const protocol::AssignmentRecord> sums) {
+  if (first_left_out_) return;
+  by_group_ ? draw_sums_of_groups(sums) : miners_->take_records(assignments, sums);
+}
+
+// A miner's sum has several records if it is requested again, or if it goes round a ring.
+void Trace::Picture::draw_sums_of_groups(std::span<const protocol::AssignmentRecord> sums) {
+  VirtualTime sent = kNever;
+  std::map<MinerIndex, VirtualTime> ends;
+  for (const protocol::AssignmentRecord& sum : sums) {
+    sent = std::min(sent, sum.sent);
+    ends[sum.miner] = std::max(ends[sum.miner], sum.ended);
+  }
+  std::map<std::uint32_t, Times> of_groups;
+  for (const auto& [miner, end] : ends) of_groups[run_->population.group[miner]].add(end);
+  for (auto& [group, times] : of_groups) {
+    const std::optional<VirtualTime> median = times.median();
+    if (group >= lanes_ || !median) continue;
+    events_.slice(lane_of(group), {"sum", kTransfer, sent, *median}, {{"requests", times.count()}});
+    events_.slice(lane_of(group), {"last results", kIdle, *median, times.last()});
+  }
 }
 
 void Trace::Picture::draw_groups(const protocol::EndedRequest& request) {
@@ -211,23 +228,29 @@ void Trace::Picture::draw_group(const protocol::EndedRequest& request, std::uint
 
 // Draws the outages that began since the last call, so that each is drawn once.
 void Trace::Picture::draw_faults(VirtualTime until) {
-  const auto draw = [&](TraceLane lane, std::string_view what, const network::Outage& outage) {
+  const auto draw = [&](LaneStack& lanes, std::string_view what, const network::Outage& outage) {
     if (outage.from < faults_drawn_ || outage.from >= until) return;
-    if (events_.count() + 2 * kEventsOfRound >= limits_.events) return;
+    if (events_.count() + lanes_ + 3 + 2 * kEventsOfRound > limits_.events) return;
+    const TraceLane lane = lanes.occupy(outage.from, outage.until);
     if (outage.until == kNever) return events_.instant(lane, fmt::format("{} until the end", what), outage.from);
     events_.slice(lane, {what, kFault, outage.from, outage.until});
   };
   if (run_->messages != nullptr)
     for (const network::CutWindow& cut : run_->messages->cuts(faults_drawn_, until))
-      draw(kNetworkFaults, cut.what, cut.outage);
-  if (run_->availability != nullptr && !by_group_)
-    for (MinerIndex miner = 0; miner < lanes_; ++miner)
-      for (const network::Outage& outage : run_->availability->outages(miner, faults_drawn_, until))
-        draw(down_lane_of(miner), "down", outage);
+      draw(*cuts_, cut.what, cut.outage);
+  for (MinerIndex miner = 0; miner < outages_.size(); ++miner) {
+    std::vector<network::Outage> outages = run_->availability->outages(miner, faults_drawn_, until);
+    std::ranges::stable_sort(outages, {}, &network::Outage::from);
+    for (const network::Outage& outage : outages) draw(outages_[miner], "down", outage);
+  }
   faults_drawn_ = until;
 }
 
 void Trace::Picture::draw(const protocol::RoundRecord& record) {
+  const network::Outage period = period_of_round(record);
+  if (run_ && !first_left_out_) draw_faults(period.until);
+  const std::uint64_t most_events = limits_.events - std::min(limits_.events, 2 * kEventsOfRound);
+  if (wants_assignments() && !miners_->draw(record.round, period, most_events)) first_left_out_ = record.round;
   if (!first_left_out_) draw_round(record);
   const double duration_s = record["duration_s"].value_or(0);
   if (first_left_out_ && duration_s > longest_round_s_) slowest_left_out_ = record;
@@ -235,9 +258,7 @@ void Trace::Picture::draw(const protocol::RoundRecord& record) {
 }
 
 void Trace::Picture::draw_round(const protocol::RoundRecord& record) {
-  const VirtualTime ended{duration_from_seconds(record["virtual_time_s"].value_or(0))};
-  const VirtualTime began =
-      ended - std::min(ended.time_since_epoch(), duration_from_seconds(record["duration_s"].value_or(0)));
+  const auto [began, ended] = period_of_round(record);
   const auto count = [&](std::string_view metric) { return static_cast<std::uint64_t>(record[metric].value_or(0)); };
   events_.slice(kRounds, {"round", "round", began, ended},
                 {{"round", record.round}, {"results", count("results")}, {"lost_shards", count("lost_shards")}});
@@ -261,6 +282,7 @@ void Trace::Picture::draw_round(const protocol::RoundRecord& record) {
 }
 
 std::string Trace::Picture::finish() {
+  if (miners_) miners_->finish();
   std::string left_out = lanes_left_out_;
   if (first_left_out_)
     left_out += fmt::format("{}all rounds from round {} on (the limit is {} events)", left_out.empty() ? "" : ", ",
@@ -290,7 +312,16 @@ void Trace::request_ended(const protocol::EndedRequest& request) {
 }
 
 void Trace::work_ended(const protocol::EndedWork& work) {
-  picture_->draw(work);
+  picture_->note(work);
+}
+
+bool Trace::wants_assignments() const {
+  return picture_->wants_assignments();
+}
+
+void Trace::round_recorded(std::span<const protocol::AssignmentRecord> assignments,
+                           std::span<const protocol::AssignmentRecord> sums) {
+  picture_->take_records(assignments, sums);
 }
 
 void Trace::round_finished(const protocol::RoundRecord& record) {

@@ -3,6 +3,11 @@
 
 #include "stakemine/report/json_members.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+
 namespace stakemine::report {
 namespace {
 
@@ -53,10 +58,21 @@ void TraceEvents::name_process(std::uint32_t process, std::string_view name) {
   this->name({process, 0}, "process_name", name);
 }
 
-void TraceEvents::name_lane(TraceLane lane, std::string_view name) {
+void TraceEvents::place_lane(TraceLane lane, std::string_view name, std::uint32_t position) {
+  last_thread_ = std::max(last_thread_, lane.thread);
   this->name(lane, "thread_name", name);
   begin(lane, "M", "thread_sort_index");
-  end({{"sort_index", lane.thread}});
+  end({{"sort_index", position}});
+}
+
+void TraceEvents::name_lane(TraceLane lane, std::string_view name) {
+  place_lane(lane, name, lane.thread);
+}
+
+TraceLane TraceEvents::add_lane_beside(TraceLane lane, std::string_view name) {
+  const TraceLane added{lane.process, last_thread_ + 1};
+  place_lane(added, name, lane.thread);
+  return added;
 }
 
 void TraceEvents::slice(TraceLane lane, const TraceSlice& slice, std::initializer_list<TraceArgument> arguments) {
@@ -90,6 +106,27 @@ void TraceEvents::finish(std::string_view left_out) {
     json_.value(config::Value::make_object({{"left_out", left_out}}));
   }
   json_.end_object();
+}
+
+LaneStack::LaneStack(TraceEvents& events, TraceLane first, std::string name)
+    : events_(&events), first_(first), name_(std::move(name)) {
+  events.name_lane(first, name_);
+}
+
+TraceLane LaneStack::occupy(VirtualTime from, VirtualTime until) {
+  if (end_of_first_ <= from) {
+    end_of_first_ = until;
+    return first_;
+  }
+  const bool has_free = !further_.empty() && further_.begin()->first <= from;
+  const TraceLane lane = has_free ? further_.extract(further_.begin()).mapped()
+                                  : events_->add_lane_beside(first_, fmt::format("{} #{}", name_, further_.size() + 2));
+  further_.emplace(until, lane);
+  return lane;
+}
+
+VirtualTime LaneStack::end() const {
+  return further_.empty() ? end_of_first_ : std::max(end_of_first_, further_.rbegin()->first);
 }
 
 }  // namespace stakemine::report

@@ -6,6 +6,7 @@
 #include "stakemine/core/time.hpp"
 
 #include <cstdint>
+#include <map>
 #include <ostream>
 #include <string>
 #include <string_view>
@@ -37,6 +38,8 @@ class TraceEvents {
 
   void name_process(std::uint32_t process, std::string_view name);
   void name_lane(TraceLane lane, std::string_view name);
+  /// Adds a lane that is shown next to another one. Its number is above those of all lanes that have a name.
+  [[nodiscard]] TraceLane add_lane_beside(TraceLane lane, std::string_view name);
   void slice(TraceLane lane, const TraceSlice& slice, std::initializer_list<TraceArgument> arguments = {});
   void instant(TraceLane lane, std::string_view name, VirtualTime at);
   /// Sets a counter of the lane's process from this time on.
@@ -48,10 +51,32 @@ class TraceEvents {
  private:
   void begin(TraceLane lane, std::string_view phase, std::string_view name);
   void name(TraceLane lane, std::string_view what, std::string_view name);
+  void place_lane(TraceLane lane, std::string_view name, std::uint32_t position);
   void end(std::initializer_list<TraceArgument> arguments = {});
 
   config::JsonTextWriter json_;
   std::uint64_t count_ = 0;
+  std::uint32_t last_thread_ = 0;
+};
+
+/// The format forbids a slice to cross the end of another one in its lane. A stack is a lane that gets further ones,
+/// "NAME #2" and so on, for periods that overlap.
+class LaneStack {
+ public:
+  /// \param events must outlive this.
+  LaneStack(TraceEvents& events, TraceLane first, std::string name);
+
+  /// Returns a lane that is free from `from` on, the first one if possible, and occupies it.
+  [[nodiscard]] TraceLane occupy(VirtualTime from, VirtualTime until);
+  /// From this time on, all lanes are free.
+  [[nodiscard]] VirtualTime end() const;
+
+ private:
+  TraceEvents* events_;
+  TraceLane first_;
+  std::string name_;
+  VirtualTime end_of_first_{};
+  std::multimap<VirtualTime, TraceLane> further_;  // by their ends
 };
 
 }  // namespace stakemine::report
