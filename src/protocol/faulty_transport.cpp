@@ -4,6 +4,7 @@
 #include "stakemine/engine/scatter_gather.hpp"
 #include "stakemine/network/availability.hpp"
 #include "stakemine/protocol/messages.hpp"
+#include "stakemine/protocol/network_transport.hpp"
 
 #include "core/index_blocks.hpp"
 #include "network/carried_bytes.hpp"
@@ -170,6 +171,9 @@ void FaultyTransport::note(const network::MessageFate& fate, std::uint64_t tag) 
 }
 
 void FaultyTransport::send(std::span<const engine::Message> departures) {
+  // A message without a route must be refused before it can be lost. A user's own transport may have more routes.
+  if (const auto* const links = dynamic_cast<const NetworkTransport*>(&inner_))
+    for (const engine::Message& message : departures) links->require_route(message.source, message.target);
   departing_.clear();
   for (std::size_t ahead = kPrefetchedMessages; engine::Message message : departures) {
     if (++ahead < departures.size() && way_of(departures[ahead]) == Way::to_hub)
@@ -225,6 +229,7 @@ void FaultyTransport::advance(VirtualTime until, std::vector<engine::Message>& a
 }
 
 bool FaultyTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
+  if (const auto* const links = dynamic_cast<const NetworkTransport*>(&inner_)) links->require_routes(batch);
   // Faults may delay a message beyond `before`. Batches with such a limit therefore go through send() and advance().
   if (batch.hub != kCoordinator || before != kNever || !held_.empty() || !changed_.empty()) return false;
   const bool only_nodes_fail = !faults_.concern_peers() && !faults_.leader() && faults_.hub_fails_at({}) == kNever;

@@ -38,6 +38,15 @@ network::Transfer transfer_of_message(const engine::Message& message, const netw
 
 }  // namespace
 
+void NetworkTransport::require_route(engine::ActorId source, engine::ActorId target) const {
+  require_hub_route(source, target, network_.node_count());
+}
+
+void NetworkTransport::require_routes(const engine::Batch& batch) const {
+  if (!batch.nodes.empty())  // The nodes ascend.
+    for (const engine::ActorId node : {batch.nodes.front(), batch.nodes.back()}) require_route(batch.hub, node);
+}
+
 network::Transfer NetworkTransport::begin_transfer(const engine::Message& message) {
   if (free_.empty()) {
     free_.push_back(static_cast<std::uint32_t>(in_transit_.size()));
@@ -94,9 +103,7 @@ void NetworkTransport::cancel_late(engine::Batch::Way way, VirtualTime at, std::
 }
 
 bool NetworkTransport::carry(const engine::Batch& batch, VirtualTime before, std::span<VirtualTime> arrivals) {
-  if (!batch.nodes.empty())  // The nodes ascend.
-    for (const engine::ActorId node : {batch.nodes.front(), batch.nodes.back()})
-      require_hub_route(batch.hub, node, network_.node_count());
+  require_routes(batch);
   if (batch.hub != kCoordinator) return false;
   nodes_.resize(batch.nodes.size());
   std::ranges::transform(batch.nodes, nodes_.begin(), miner_of);

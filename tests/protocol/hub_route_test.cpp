@@ -3,10 +3,13 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/runtime.hpp"
 #include "stakemine/network/star.hpp"
+#include "stakemine/protocol/faulty_transport.hpp"
 #include "stakemine/protocol/link_delay.hpp"
 #include "stakemine/protocol/network_transport.hpp"
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -43,12 +46,20 @@ struct OneSender final : engine::ActorGroup {
 };
 
 // The actors 1 and 2 have links of 1 MB/s and 20 ms, and actor 3 has none.
-double arrival_s(ActorId source, ActorId target, Path path) {
+double arrival_s(ActorId source, ActorId target, Path path, std::optional<double> loss = {}) {
   Population nodes;
   nodes.latency_s.assign(2, 0.02);
   nodes.bandwidth_bps.assign(2, 8e6);
   const auto links = network::Star{{}}.build({.latency_s = nodes.latency_s, .bandwidth_bps = nodes.bandwidth_bps});
-  NetworkTransport transport{*links};
+  NetworkTransport plain{*links};
+  const std::vector<std::uint32_t> groups(2);
+  const std::vector<std::string> names{"all"};
+  network::FaultsConfig config;
+  config.loss.rate = loss.value_or(0);
+  network::MessageFaults faults{config, {.group = groups, .names = names}};
+  RequestFaults tallies;
+  FaultyTransport faulty{plain, faults, tallies};
+  engine::Transport& transport = loss ? static_cast<engine::Transport&>(faulty) : plain;
   const LinkDelay delay{nodes};
   OneSender actors{source, target, path};
   engine::Program program;
@@ -61,7 +72,9 @@ double arrival_s(ActorId source, ActorId target, Path path) {
 }
 
 void expect_remedy(ActorId source, ActorId target, Path path, const char* remedy) {
-  EXPECT_THAT([&] { arrival_s(source, target, path); }, testing::ThrowsMessage<UserError>(testing::HasSubstr(remedy)));
+  for (const std::optional<double> loss : std::vector<std::optional<double>>{std::nullopt, 0.5, 1.0})
+    EXPECT_THAT([&] { arrival_s(source, target, path, loss); },
+                testing::ThrowsMessage<UserError>(testing::HasSubstr(remedy)));
 }
 
 TEST(HubRoute, AMessageBetweenTheHubAndANodeTakesTheTimeOfItsLink) {
@@ -70,6 +83,15 @@ TEST(HubRoute, AMessageBetweenTheHubAndANodeTakesTheTimeOfItsLink) {
     EXPECT_DOUBLE_EQ(arrival_s(2, 0, path), 1.02);
     EXPECT_DOUBLE_EQ(arrival_s(1, 3, path), 1.02);
   }
+}
+
+TEST(HubRoute, FaultsKeepTheRoutes) {
+  for (const Path path : {Path::message, Path::batch}) {
+    EXPECT_DOUBLE_EQ(arrival_s(0, 2, path, 1e-9), 1.02);
+    EXPECT_DOUBLE_EQ(arrival_s(2, 0, path, 1e-9), 1.02);
+    EXPECT_DOUBLE_EQ(arrival_s(1, 3, path, 1e-9), 1.02);
+  }
+  EXPECT_EQ(arrival_s(2, 0, Path::message, 1.0), seconds(kNever));
 }
 
 TEST(HubRoute, AnyOtherMessageIsRefusedWithARemedy) {

@@ -21,6 +21,10 @@ class NetworkTransport final : public engine::Transport {
 
   [[nodiscard]] Duration lookahead() const override { return network_.lookahead(); }
   void send(std::span<const engine::Message> departures) override;
+  /// \throws UserError if such a message has no route.
+  void require_route(engine::ActorId source, engine::ActorId target) const;
+  /// The same for all messages of a batch.
+  void require_routes(const engine::Batch& batch) const;
   /// Sends a message that follows another one on its connection (network::Transfer::continues).
   void send_behind(const engine::Message& message);
   /// The time that an empty message on the same way needs, at least.
