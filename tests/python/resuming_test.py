@@ -17,6 +17,19 @@ LATE, PART, POWER = {7, 8}, slice(0, 9), 1
 def reward(r, early=(1, 2)):
     return r.shards[PART][:5] ** POWER * (1 + (r.round in {3, 4}) + (r.round in LATE) + (r.round in early))
 """
+CLASSES = """
+import enum
+class Base:
+    floor = 1
+class Settings(Base):
+    boost = 2
+    class Inner:
+        steps = [3]
+class Level(enum.Enum):
+    HIGH = 4
+def reward(r):
+    return r.shards * Settings.boost + Settings.floor + Settings.Inner.steps[0] + Level.HIGH.value
+"""
 
 
 def with_rule(text):
@@ -33,9 +46,9 @@ def warnings_of_study(folder, text):
     return "".join(str(one.message) for one in caught if "a change of" in str(one.message))
 
 
-def store_with_old_hashes(folder):
+def store_with_old_hashes(folder, text=RULE):
     with mock.patch.object(_resuming, "_hashes", functools.partial(_resuming._hashes, version=1)):
-        warnings_of_study(folder, RULE)
+        warnings_of_study(folder, text)
 
 
 class Resuming(unittest.TestCase):
@@ -49,6 +62,15 @@ class Resuming(unittest.TestCase):
             with self.subTest(old), tempfile.TemporaryDirectory() as folder:
                 self.assertEqual([warnings_of_study(folder, RULE) for _ in range(2)], ["", ""])
                 self.assertIn(f"a change of {part} at", warnings_of_study(folder, RULE.replace(old, new)))
+
+    def test_the_attributes_of_classes_are_compared(self):
+        for number, part in (("1", "Settings"), ("2", "Settings"), ("3", "Settings"), ("4", "Level")):
+            with self.subTest(number), tempfile.TemporaryDirectory() as folder:
+                changed = CLASSES.replace(number, "9")
+                store_with_old_hashes(folder, CLASSES)
+                self.assertEqual([warnings_of_study(folder, CLASSES) for _ in range(2)], ["", ""])
+                self.assertIn(f"a change of `{part}` at", warnings_of_study(folder, changed))
+                self.assertEqual(_resuming._hashes(with_rule(changed), 1), _resuming._hashes(with_rule(CLASSES), 1))
 
     def test_an_unchanged_older_study_gets_the_new_hashes(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -3,12 +3,13 @@
 
 from __future__ import annotations
 
+import enum
 import functools
 import hashlib
 import numbers
 import os
 import types
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import numpy
@@ -64,9 +65,25 @@ def _attributes_of(value: Any) -> dict[str, Any]:
     if isinstance(value, functools.partial):
         return {"arguments": value.args, **value.keywords}
     value = value.__self__ if isinstance(value, types.MethodType) else value
-    holders = [*filter(source.is_own, reversed(type(value).__mro__)), value]
+    return _attributes_in([*_own_bases(type(value)), value])
+
+
+def _own_bases(kind: type) -> list[type]:
+    return list(filter(source.is_own, reversed(kind.__mro__)))
+
+
+def _attributes_in(holders: Iterable[Any]) -> dict[str, Any]:
     named = (item for holder in holders for item in given_attributes(holder).items())
     return {name: part for name, part in named if not name.startswith("__")}
+
+
+def _settings_of_class(kind: type, depth: int, version: int) -> Any:
+    """None if it has only code."""
+    if issubclass(kind, enum.Enum):  # Through its class, each member leads to all others.
+        attributes = {name: member.value for name, member in kind.__members__.items()}
+    else:
+        attributes = _attributes_in(_own_bases(kind))
+    return [(name, plain) for name, plain in _plain(attributes, depth, version) if plain is not None] or None
 
 
 def _plain(value: Any, depth: int, version: int) -> Any:
@@ -75,6 +92,8 @@ def _plain(value: Any, depth: int, version: int) -> Any:
         return value
     if isinstance(value, numpy.ndarray) and not value.dtype.hasobject:
         return value.shape, hashlib.sha256(value.flat[:_MOST_NUMBERS].tobytes()).digest()
+    if version > 1 and depth > 0 and isinstance(value, type):
+        return _settings_of_class(value, depth, version)
     if depth == 0 or isinstance(value, (type, types.FunctionType)) or hasattr(type(value), "named_modules"):
         return None
     if isinstance(value, (list, tuple)):
