@@ -10,7 +10,7 @@ from pathlib import Path
 EXAMPLE, COMPILER = sys.argv.pop(1), sys.argv.pop(1)
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs/code/actors.md").read_text(encoding="utf-8")
-BLOCKS = dict(re.findall(r"```(\w+)\n(.*?)```", PAGE, re.DOTALL))
+BLOCKS = dict(reversed(re.findall(r"```(\w+)\n(.*?)```", PAGE, re.DOTALL)))  # the first of each language
 
 
 def without_real_times(text: str) -> str:
