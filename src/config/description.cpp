@@ -5,6 +5,7 @@
 #include "stakemine/config/quantity.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/document_scope.hpp"
 #include "config/interpreter.hpp"
 #include "config/key_places.hpp"
 #include "config/old_names.hpp"
@@ -164,6 +165,7 @@ void ObjectDescription::read(void* object, const Value& value, Reader& reader) c
 
 void ObjectDescription::read_own(void* object, const Value& value, Reader& reader) const {
   const OpenSection open{*this, reader};
+  const DocumentScope names{value};
   for (const auto& field : fields_) {
     if (reader.was_read(field->name())) continue;
     if (const Entry* given = entry_of(*field, value)) {

@@ -35,6 +35,8 @@ class Links(Comments):
             ([], named, "#birch,cedar,300"),
             ([], ["a,b", "b,c", "c,d", "d,a"], "# links of our lab"),
             ([], ["0 1", "1 2", "2 3", "0 3"], "#1 3"),
+            ([], ["hub a 5", "hub b 7", "b d 3", "d e 4"], "# a c 300"),
+            (["name stake"], ["a 10", "c 30", "d 5"], "# b 500"),
             (["from,to,rtt_ms"], PINGS, "#Oslo,Rome,900"),
             (["validator,miner,weight"], ["0,0,0.5", "0,1,0.5", "1,0,0.2", "1,1,0.8"], "#1,2,0.9"),
         ):
@@ -45,7 +47,22 @@ class Links(Comments):
                     said = self.run_lines([*header, *rows[:place], comment, *rows[place:]])
                     self.assertEqual((self.summary()["digest"], Path("run/miners.csv").read_text()), clean)
                     self.assertIn("skipped", said)
-                    self.assertEqual(self.warned(), [])
+                    self.assertNotIn("may be a comment", said)
+
+    def test_the_result_names_a_skipped_link(self):
+        self.run_lines(["from,to,latency_ms", "hub,a,5", "#ops,hub,300", "hub,b,7"])
+        self.assert_warned("line 3 is skipped as a comment")
+
+    def test_a_node_that_the_config_names_is_no_comment(self):
+        Path("a.csv").write_text("from,to,latency_ms\n#hub,a,5\n#hub,b,7\na,b,9\n#old,a,300\n")
+        pings = {"path": "a.csv", "columns": ["from", "to", "latency_ms"]}
+        config = regions_config(pings, ("#hub", "a", "b"))
+        graph = {"type": "graph", "topology": {"path": "a.csv"}}
+        for network in (graph | {"hub": {"node": "#hub"}}, graph | {"nodes": [{"name": "#hub"}]}, config["network"]):
+            with self.subTest(network):
+                self.run_config(config | {"network": network})
+                self.assertCountEqual(column_of("run/miners.csv", "place"), ["#hub", "a", "b"])
+                self.assert_warned("line 5 is skipped as a comment")
 
     def test_names_may_begin_with_the_mark(self):
         for rows, places in (

@@ -32,7 +32,7 @@ class Nested(InFolder):
             (ANSWER, "result.0.validators"),
             ([{"id": 1, "result": {"validators": ROWS}}], "0.result.validators"),
             ({"a": [{"b": [{"c": ROWS}]}]}, "a.0.b.0.c"),
-            ([{"name": "main", "total_stake": 100, "heights": [1, 2, 3, 4], "set": ROWS}], "0.set"),
+            ([{"epoch": 7, "heights": [1, 2, 3, 4], "set": ROWS}], "0.set"),
             ([{"epoch": 7, "set": {name: {"stake": stake} for name, stake in STAKES.items()}}], "0.set"),
             ([{"epoch": 7, "name": list(STAKES), "stake": list(STAKES.values())}], "0.stake"),
         ):
@@ -44,6 +44,20 @@ class Nested(InFolder):
         node = {**ROWS[0], "tags": [{"tag": "a"}, {"tag": "b"}], "at": {"x": 1, "y": 2}, "ports": [80, 443]}
         self.assertEqual(self.propose_and_run([node]), (None, [50]))
         self.assertEqual(self.warned(), "")
+
+    def test_an_object_with_a_name_and_a_stake_is_a_node(self):
+        nodes = [{"name": "solo", "stake": 100, "delegators": ROWS}]
+        self.assertEqual(self.propose_and_run([{"epoch": 7, "validators": nodes}]), ("0.validators", [100]))
+        for document in (nodes, {"validators": nodes}):
+            self.assertEqual(self.propose_and_run(document), (None, [100]))
+            self.assertIn('0.delegators" with 3 entries', self.warned())
+
+    def test_with_only_one_of_them_the_inner_rows_are_a_guess(self):
+        for outer in ({"name": "main"}, {"stake": 100}):
+            inner = [{**outer, "set": ROWS}]
+            for document, name in ((inner, "0.set"), ([{"a": inner}], "0.a.0.set")):
+                self.assertEqual(self.propose_and_run(document), (name, [50, 30, 20]))
+                self.assertIn(f'"{name}" is read', self.warned())
 
     def test_a_config_reads_the_outer_object_unless_it_names_the_list(self):
         for options, warns in (({}, True), ({"format": {"list": "result"}}, False)):

@@ -3,6 +3,8 @@
 
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/document_scope.hpp"
+
 #include <string_view>
 
 #include <fmt/core.h>
@@ -44,9 +46,9 @@ bool LinkRows::next() {
     skipped_.add(table_.line());
   }
   if (skipped_.size() > 0)
-    note_input(table_.path(),
-               fmt::format(R"({} {}; in CSV, put a name that begins with "#" in quotes)", skipped_.text(),
-                           skipped_.size() == 1 ? "is skipped as a comment" : "are skipped as comments"));
+    warn_of_input(table_.path(),
+                  fmt::format(R"({} {}; in CSV, put a name that begins with "#" in quotes)", skipped_.text(),
+                              skipped_.size() == 1 ? "is skipped as a comment" : "are skipped as comments"));
   return false;
 }
 
@@ -72,6 +74,7 @@ LinkRows::Names LinkRows::read_comments() {
   });
   // If no link would remain, the rows are numbered as "#1", "#2" and so on.
   if (!has_links && names == 0) candidates.clear();
+  for (const std::string& named : DocumentScope::texts()) candidates.erase(named);
   return candidates;
 }
 

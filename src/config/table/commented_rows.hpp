@@ -34,13 +34,14 @@ class PossibleComments {
 };
 
 /// Reads a list of links, and skips those that are commented out. A first field that begins with "#" is a name if it is
-/// also the end of a link in a later column, or if it has a link to another such name, as in "#1,#2".
+/// also the end of a link in a later column, if it has a link to another such name, as in "#1,#2", or if the config
+/// that is being read names it.
 class LinkRows {
  public:
   /// \param table is before its first row, and must outlive this. A pipe must be buffered, since it may be read twice.
   LinkRows(TableReader& table, EndColumns ends) : table_(table), from_start_(table), ends_(ends) {}
 
-  /// Moves the table to the next link. At the end, a note names the skipped lines.
+  /// Moves the table to the next link. At the end, a warning names the skipped lines.
   [[nodiscard]] bool next();
 
  private:

@@ -42,6 +42,10 @@ std::vector<std::string> keys_of_cells(const Value& row) {
   return keys;
 }
 
+bool has_name_key(const Value& row) {
+  return usual_column_for(keys_of_cells(row), ColumnRole::name).has_value();
+}
+
 bool has_quantity_key(const Value& row) {
   using enum ColumnRole;
   const std::vector<std::string> keys = keys_of_cells(row);
@@ -53,9 +57,7 @@ bool has_quantity_key(const Value& row) {
 class OuterObject {
  public:
   explicit OuterObject(const Value& object)
-      : object_(&object),
-        has_name_(usual_column_for(keys_of_cells(object), ColumnRole::name).has_value()),
-        has_quantity_(has_quantity_key(object)) {}
+      : object_(&object), has_name_(has_name_key(object)), has_quantity_(has_quantity_key(object)) {}
 
   [[nodiscard]] bool wraps(const Value& table) const {
     if (has_plain_rows(table) && (&table == object_ || entries_of(table) < 2)) return false;
@@ -71,7 +73,7 @@ class OuterObject {
 
 void find_likely_tables(const std::string& name, const Value& value, const OuterObject& outer, JsonParts& tables) {
   if (name.size() > kLongestJsonName) return;
-  if (JsonParts inner = likely_tables_inside(name, value); !inner.empty()) {
+  if (JsonParts inner = likely_tables_inside(name, value); !inner.empty() && !is_single_node(value)) {
     std::erase_if(inner, [&](const auto& table) { return !outer.wraps(*table.second); });
     tables.merge(inner);
   } else if (has_rows(value) && !has_sections(value)) {
@@ -137,6 +139,16 @@ std::size_t entries_of(const Value& part) {
 
 const Value* only_object_in(const Value& list) {
   return is_list_of_objects(list) && list.array().size() == 1 ? &list.array().front() : nullptr;
+}
+
+bool is_single_node(const Value& list) {
+  const Value* const object = only_object_in(list);
+  return object != nullptr && has_name_key(*object) && has_quantity_key(*object);
+}
+
+bool may_be_single_node(const Value& list) {
+  const Value* const object = only_object_in(list);
+  return object != nullptr && (has_name_key(*object) || has_quantity_key(*object));
 }
 
 JsonParts tables_inside(const std::string& name, const Value& list) {

@@ -30,9 +30,13 @@ inline constexpr std::size_t kLongestJsonName = 500;
 
 /// The object of a list that has nothing else; null for any other value.
 [[nodiscard]] const Value* only_object_in(const Value& list);
+/// Whether that object has both a name and a quantity, such as a stake.
+[[nodiscard]] bool is_single_node(const Value& list);
+/// Whether it has at least one of the two.
+[[nodiscard]] bool may_be_single_node(const Value& list);
 /// The tables inside a list of one object, at any depth, with names such as "result.0.validators".
 [[nodiscard]] JsonParts tables_inside(const std::string& name, const Value& list);
-/// Those of them that are more likely to be meant than the list itself. Lists of several objects exclude the others.
+/// Those of them that may be meant instead of the list itself. Lists of several objects exclude the others.
 [[nodiscard]] JsonParts likely_tables_inside(const std::string& name, const Value& list);
 
 }  // namespace stakemine::config

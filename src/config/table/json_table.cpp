@@ -262,7 +262,7 @@ class JsonTables {
 
   [[nodiscard]] std::optional<ProposedList> proposed_list() const {
     if (lists_.size() > 1 || !rows_of_whole().empty() || of_genesis_) return std::nullopt;
-    if (!wrapped_.empty()) return ProposedList{.name = largest_part(wrapped_).first, .is_guess = wrapped_.size() > 1};
+    if (!wrapped_.empty()) return proposed_inner_list();
     const std::string name = usual_part();
     const Value& usual = *parts_.at(name);
     if (!usual.is_object() || (has_keyed_rows(usual) && !has_sections(usual))) return std::nullopt;
@@ -304,6 +304,15 @@ class JsonTables {
     const Value::Object columns = columns_beside(*parts_.begin()->second, document_);
     if (std::ranges::count_if(columns, is_list_of_amounts, &Entry::value) != std::ssize(parts_)) refuse(parts_);
     return parts_.begin()->first;
+  }
+
+  [[nodiscard]] std::optional<ProposedList> proposed_inner_list() const {
+    if (is_single_node(*lists_.begin()->second)) return std::nullopt;
+    const std::string& name = largest_part(wrapped_).first;
+    const bool may_be_detail = std::ranges::any_of(parts_, [&](const auto& outer) {
+      return (outer.first.empty() || name.starts_with(outer.first + ".")) && may_be_single_node(*outer.second);
+    });
+    return ProposedList{.name = name, .is_guess = wrapped_.size() > 1 || may_be_detail};
   }
 
   // The largest other part that may have been meant: a table that it wraps, one with more entries, or a list beside an

@@ -119,8 +119,12 @@ std::array<std::size_t, 3> rank_of_separator(const Probe& probe) {
 }
 
 bool spaces_divide_better(const Probe& spaced, const Probe& best) {
-  // Spaces also stand within texts, so they must divide nearly all records alike.
-  const bool is_regular = spaced.width > 1 && 10 * spaced.agreeing >= 9 * spaced.records.size();
+  // Spaces also stand within texts, so they must divide nearly all records alike, or all but the comments.
+  const auto fits = [&](const HeadRecord& record) {
+    return record.cells.size() == spaced.width || begins_comment(record.cells.front());
+  };
+  const bool divides_rows = agreeing_rows(spaced) > 1 && std::ranges::all_of(spaced.records, fits);
+  const bool is_regular = spaced.width > 1 && (divides_rows || 10 * spaced.agreeing >= 9 * spaced.records.size());
   // In "Oslo,Norway Lima,Peru 7", the commas belong to the names.
   const bool frees_numbers =
       agreeing_rows(spaced) == agreeing_rows(best) && !has_cell(best, is_one_number) &&
