@@ -82,6 +82,9 @@ void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now)
       parts_.setup.availability->note_strikes(round.plan.miner[update], network::WhenDown::crash, {round.began, now});
     parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
     if (sum.outcome != WorkOutcome::late) parts_.exchange.count_destroyed(round, update);
+    ModelHolders* const holders = parts_.exchange.holders();
+    if (holders != nullptr && !parts_.exchange.held()->has_model(round.plan.miner[update], now))
+      holders->forget(round.plan.miner[update]);
     if (sum.outcome == WorkOutcome::down)
       parts_.exchange.shortfalls().destroyed_held += round.plan.shards[update].count;
     round.record.metrics.add(kLostShards, round.plan.shards[update].count);

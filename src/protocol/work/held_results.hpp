@@ -26,6 +26,8 @@ class HeldResults {
 
   void give_model(MinerIndex miner, VirtualTime since) { model_until_[miner] = faults_.fails_at(miner, since); }
   [[nodiscard]] bool has_model(MinerIndex miner, VirtualTime now) const { return now < model_until_[miner]; }
+  /// Returns when a crash or a leave destroys the miner's latest model and results.
+  [[nodiscard]] VirtualTime kept_until(MinerIndex miner) const { return model_until_[miner]; }
 
   /// Call it for each assignment that has ended.
   void add(const EndedAssignment& ended, std::span<const ShardRange> ranges);
