@@ -48,6 +48,7 @@ stakemine_module(NAME experiment
     run/variants.cpp run/wall_run.cpp
     summary/assumed_values.cpp
     summary/input_notes.cpp
+    summary/irreplaceable_miners.cpp
     summary/key_figures.cpp
     summary/result_warnings.cpp
     summary/unpaid_miners.cpp

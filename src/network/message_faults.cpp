@@ -156,18 +156,31 @@ bool MessageFaults::has_cuts() const {
   return !cuts_.empty() || std::ranges::any_of(loss_.windows, [](const Window& window) { return window.rate >= 1; });
 }
 
+bool MessageFaults::separates(std::uint32_t entry, const MessageHop& hop) const {
+  if (entry < hub_cuts_) return hop.one.is_hub || hop.other.is_hub;
+  return concerns(cuts_[entry], hop.one) != concerns(cuts_[entry], hop.other);
+}
+
+VirtualTime MessageFaults::end_of_cuts(const MessageHop& hop, VirtualTime time) {
+  VirtualTime until = time;
+  const auto include = [&](const Outage& outage) {
+    if (outage.from <= time) until = std::max(until, outage.until);
+  };
+  for (std::uint32_t entry = 0; entry < cuts_.size(); ++entry)
+    if (separates(entry, hop)) include(cuts_[entry].at(time));
+  for (const Window& window : loss_.windows)
+    if (window.rate >= 1 && window.concerns(hop)) include(window.open);
+  return until;
+}
+
 FirstCut MessageFaults::first_cut(const MessageHop& hop, VirtualTime from) {
   FirstCut first;
   const auto include = [&](const Outage& outage, std::optional<std::uint32_t> entry) {
     if (const VirtualTime time = std::max(from, outage.from); time < outage.until && time < first.time)
       first = {time, entry};
   };
-  for (std::uint32_t entry = 0; entry < cuts_.size(); ++entry) {
-    Cut& cut = cuts_[entry];
-    const bool separates =
-        entry < hub_cuts_ ? hop.one.is_hub || hop.other.is_hub : concerns(cut, hop.one) != concerns(cut, hop.other);
-    if (separates) include(cut.at(from), entry);
-  }
+  for (std::uint32_t entry = 0; entry < cuts_.size(); ++entry)
+    if (separates(entry, hop)) include(cuts_[entry].at(from), entry);
   for (const Window& window : loss_.windows)
     if (window.rate >= 1 && window.concerns(hop)) include(window.open, std::nullopt);
   return first;

@@ -26,7 +26,7 @@ stakemine_module(NAME protocol
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/trip_log.cpp
-          waits/wait_tally.cpp work/lane_log.cpp
+          waits/wait_tally.cpp work/heartbeats.cpp work/lane_log.cpp
           work/in_flight_table.cpp work/chunk_queues.cpp work/dispatch_config.cpp
           work/chunk_sizer.cpp work/dispatcher.cpp work/failure_detector.cpp work/piece_size.cpp work/worker_pool.cpp
           work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp

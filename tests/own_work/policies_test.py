@@ -62,6 +62,14 @@ class Results(WithPolicies):
             self.network(task=TASK, faults=FAULTS, protocol=protocol)
             self.assertEqual(self.digest("--set=/allocation/policy=same"), self.digest())
 
+    def test_heartbeats_replace_a_stuck_miner_under_a_policy(self):
+        miners = [{"stake": 10_000, "speed": 1}, {"count": 10}]
+        for policy, queue in (("same", "guided"), ("forgetful_chunks", "shared")):
+            self.network(task=TASK, miners=miners, protocol={"dispatch": {"queue": queue, "heartbeat": True}, "deadline": 60})
+            self.simulate(f"--set=/allocation/policy={policy}", program=PROGRAM)
+            self.assertEqual(self.stored("summary")["lost_share"], 0)
+            self.assertLess(self.stored("summary")["round_s"], 5)
+
     def test_seeds_that_a_policy_may_ignore_confirm_no_plan(self):
         self.network(task=TASK, miners=[{"count": 2}], allocation={"policy": "by_rate"})
         text = self.call(BY_RATE, "plan", "network.json", "--least=/rounds=1,2", "--require=round_s <= 60", "--out=out")

@@ -34,4 +34,6 @@ stakemine_test(NAME random_answers_test
 set(random_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME RandomLaws.OfLiveness COMMAND ${random_python}/liveness_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME RandomLaws.OfFairChecks COMMAND ${random_python}/fair_checks_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(RandomLaws.OfLiveness RandomLaws.OfFairChecks PROPERTIES LABELS random TIMEOUT 1800)
+add_test(NAME RandomLaws.OfHeartbeats COMMAND ${random_python}/heartbeat_laws_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(RandomLaws.OfLiveness RandomLaws.OfFairChecks RandomLaws.OfHeartbeats
+  PROPERTIES LABELS random TIMEOUT 1800)

@@ -56,7 +56,7 @@ class Liveness(unittest.TestCase):
         network = next(one for number in range(1000) if (one := Network(str(number), False)).fault == "none"
                        and one.kind == "equal" and one.count < 30 and one.shards > 100 * one.count)
         config = network.config()
-        hasty = config["protocol"] | {"deadline": 1.5 * network.latency_s}
+        hasty = config["protocol"] | {"dispatch": {"queue": "guided"}, "deadline": 1.5 * network.latency_s}
         self.assertIn("work", broken_laws(network, config | {"protocol": hasty}))
         busy = config["protocol"] | {"message_time": min(1e6, network.longest_round_s() / 10), "deadline": 1e9}
         self.assertIn("time", broken_laws(network, config | {"protocol": busy}))

@@ -87,6 +87,13 @@ class Network:
             self.down_s = min(2 * self.deadline_s, self.ideal_s) * self.log_uniform(0.05, 1)
             self.faults["hub_outage"] = [{"from": begin_s, "until": begin_s + self.down_s}]
 
+    def group(self, name, miners, pace=1):
+        return {
+            "name": name,
+            "stake": {"type": "explicit", "values": [self.stakes[miner] for miner in miners]},
+            "speed": {"type": "explicit", "values": [pace * SHARD_FLOP / self.shard_s[miner] for miner in miners]},
+        }
+
     def config(self):
         dispatch = {"queue": "guided", "backups": 8, "heartbeat": True, "prefetch": 0 if self.has_large_model else 1}
         protocol = {"dispatch": dispatch, "deadline": self.deadline_s, "reassign": 4, "accumulate": self.has_large_model}
@@ -96,20 +103,12 @@ class Network:
             task = {"type": "timing", "parameters": self.model_bytes, "number_size": 1, "step_work": self.shards * SHARD_FLOP}
         else:
             task = {"type": "synthetic", "shard_work": SHARD_FLOP, "shard_size": 0, "result_size": self.result_bytes}
-        groups = [
-            {
-                "name": name,
-                "stake": {"type": "explicit", "values": self.stakes[first:end]},
-                "speed": {"type": "explicit", "values": [SHARD_FLOP / time_s for time_s in self.shard_s[first:end]]},
-            }
-            for name, first, end in (("mortal", 0, self.mortal), ("others", self.mortal, self.count))
-            if first < end
-        ]
+        members = {"mortal": range(self.mortal), "others": range(self.mortal, self.count)}
         return {
             "seed": self.seed,
             "rounds": 1,
             "task": task | {"shards": self.shards},
-            "miners": groups,
+            "miners": [self.group(name, miners) for name, miners in members.items() if miners],
             "network": {"hub": {"bandwidth": HUB_BPS}, "link": {"bandwidth": LINK_BPS, "latency": self.latency_s}},
             "faults": self.faults,
             "protocol": protocol,
@@ -129,6 +128,10 @@ class Network:
             short_s, enough_s = (short_s, tried_s) if suffices else (tried_s, enough_s)
         return enough_s
 
+    def waits_for_faults_s(self):
+        deadlines = 0 if self.fault in ("none", "leave") else 2 * (self.passes + self.has_large_model)
+        return 3 * self.down_s + deadlines * self.deadline_s
+
     def longest_round_s(self):
         """Returns None if too few miners are capable: one without checks, and three with them."""
         miners = self.capable_miners()
@@ -137,6 +140,5 @@ class Network:
         computing_s = self.best_schedule_s(miners)
         results_s = self.passes * self.turns * max(self.messages_s, self.count * 8 * self.result_bytes / HUB_BPS)
         models_s = (2 + computing_s / self.up_s) * self.model_s  # a sum, and a model for each life
-        deadlines = 0 if self.fault in ("none", "leave") else 2 * (self.passes + self.has_large_model)
         working_s = computing_s + results_s + models_s + typical_s(miners) + self.messages_s
-        return 3 * (working_s + self.down_s) + deadlines * self.deadline_s
+        return 3 * working_s + self.waits_for_faults_s()

@@ -9,6 +9,8 @@ from whole_run import WholeRun
 
 PROGRAM = sys.argv.pop(1)
 WHALE = {"stake": 10, "speed": 1e10}
+STUCK = {"speed": 1}
+SLASHING = {"incentives": {"slashing": {"downtime": 0.1}}}
 
 
 def guided(deadline_s=60, reassign=4, **dispatch):
@@ -32,29 +34,47 @@ def warnings(result):
 
 
 class Heartbeats(unittest.TestCase):
-    def test_progress_renews_the_deadline(self):
+    def test_a_chunk_may_take_many_deadlines(self):
         for dispatch in ({}, {"prefetch": 1}, {"queue": "shared", "chunk": 100}):
             self.assertEqual(first_chunk(run([{}], guided(7, heartbeat=True, **dispatch), 300)), ("counted", 100))
 
-    def test_silence_is_noticed_at_the_next_multiple_of_the_deadline(self):
+    def test_a_silence_is_noticed_one_deadline_after_its_beginning(self):
         outage = {"groups": ["first"], "from": 30, "until": 50}
-        for faults, outcome in (({"churn": [outage]}, "down"), ({"churn": [outage | {"effect": "pause"}]}, "late"), ({"partitions": [outage]}, "late")):
-            result = run([{"name": "first"}, {}], guided(7, heartbeat=True), 600, faults=faults)
-            self.assertEqual((first_chunk(result), result.summary["lost_share"]), ((outcome, 35), 0))
+        pause_then_cut = {"churn": [outage | {"effect": "pause", "until": 34}], "partitions": [outage | {"from": 34, "until": 38}]}
+        for faults, outcome in (({"churn": [outage]}, "down"), ({"churn": [outage | {"effect": "pause"}]}, "late"),
+                                ({"partitions": [outage]}, "late"), (pause_then_cut, "late")):
+            for rules in (guided(7, heartbeat=True), guided(7, heartbeat=True, per_core=True, prefetch=1) | {"message_time": 0.1}):
+                result = run([{"name": "first", "cores": 2}, {"cores": 2}], rules, 1200, faults=faults, **SLASHING)
+                self.assertEqual((first_chunk(result), result.summary["lost_share"]), ((outcome, 37), 0))
+                self.assertEqual(result.summary["ledger"]["offences"], 1)
 
-    def test_a_laggard_gets_no_renewal(self):
-        for speed, ended in ((4e8, ("counted", 240)), (2.5e8, ("late", 7))):
-            self.assertEqual(first_chunk(run([{"speed": speed}, {"count": 9}], guided(7, heartbeat=True), 3000)), ended)
+    def test_a_shorter_silence_costs_only_its_own_time(self):
+        outage = {"from": 30, "until": 36.9}
+        for faults, ended_s in (({"churn": [outage | {"effect": "pause"}]}, 106.9), ({"hub_outage": [outage]}, 100)):
+            self.assertEqual(first_chunk(run([{}], guided(7, heartbeat=True), 300, faults=faults)), ("counted", ended_s))
 
-    def test_a_shard_must_fit_into_the_deadline(self):
-        result = run([{}], guided(0.9, heartbeat=True), 30)
-        self.assertEqual(first_chunk(result), ("late", 0.9))
-        self.assertIn("for one shard; raise /protocol/deadline", warnings(result))
-        self.assertIn("one shard and its result need longer", warnings(run([{}], guided(7, heartbeat=True), 30, 1e8)))
+    def test_a_lost_result_costs_neither_its_miner_nor_the_next_chunk(self):
+        for prefetch, round_s in ((0, 406), (1, 400)):
+            rules = guided(7, heartbeat=True, queue="shared", chunk=100, prefetch=prefetch)
+            result = run([{}], rules, 300, faults={"hub_outage": [{"from": 99, "until": 101}]}, **SLASHING)
+            self.assertEqual((first_chunk(result), round(result.summary["round_s"])), (("lost", 106), round_s))
+            self.assertEqual((result.summary["lost_share"], result.summary["ledger"]["offences"]), (0, 0))
 
-    def test_real_threads_renew_deadlines_too(self):
-        result = run([{"count": 2}], guided(7, heartbeat=True), 300, runtime={"clock": "wall", "delay_scale": 1e-3})
+    def test_one_shard_or_result_may_outlast_the_deadline(self):
+        for result_size, round_s in ((0, 1), (1e8, 9)):
+            summary = run([{}], guided(0.1, heartbeat=True), 1, result_size).summary
+            self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, round_s))
+
+    def test_real_threads_follow_the_same_rules(self):
+        pauses = {"churn": [{"type": "exponential", "effect": "pause", "up": 1, "down": 0.2}]}
+        result = run([{"count": 2}], guided(7, heartbeat=True), 300, faults=pauses, runtime={"clock": "wall", "delay_scale": 1e-3})
         self.assertEqual((max(result.column("history", "shards")), result.summary["outcomes"]["late"]), (50, 0))
+
+    def test_a_leader_that_is_cut_off_hears_no_heartbeats(self):
+        leaders = {"validators": [{"name": "v", "count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 1000}}}
+        for groups, until_s, ended in ((["v"], 36, ("counted", 100)), (["v"], 40, ("late", 37)), (["v", "m"], 40, ("counted", 100))):
+            cut = {"partitions": [{"groups": groups, "from": 30, "until": until_s}]}
+            self.assertEqual(first_chunk(run([{"name": "m"}], guided(7, heartbeat=True), 300, faults=cut, **leaders)), ended)
 
     def test_they_work_under_a_leader_that_fails(self):
         leaders = {"validators": [{"name": "v", "count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 5}}}
@@ -62,6 +82,49 @@ class Heartbeats(unittest.TestCase):
         result = run([{"count": 2}], guided(7, heartbeat=True), 300, rounds=2, faults=crash, **leaders)
         self.assertEqual(result.column("rounds", "lost_shards"), [300, 0])
         self.assertAlmostEqual(result.column("rounds", "duration_s")[0], 25)
+
+
+class SlowMiners(unittest.TestCase):
+    def test_heartbeats_imply_a_backup_only_for_chunks_that_shrink(self):
+        summary = run([STUCK, {"count": 19}], guided(heartbeat=True), 2000).summary
+        self.assertAlmostEqual(summary["round_s"], 2000 / 19, delta=3)
+        self.assertEqual(summary["outcomes"]["late"], 0)
+        fixed = run([STUCK, {"count": 19}], guided(heartbeat=True, queue="shared"), 2000)
+        self.assertEqual(round(fixed.summary["round_s"]), 10**9)
+        self.assertIn("the slow machine of miner 0", fixed.findings)
+
+    def test_a_backup_that_fails_is_replaced(self):
+        crash = {"churn": [{"groups": ["fast"], "from": 1.5, "until": 2}]}
+        for dispatch in ({}, {"queue": "shared", "backups": 1}):
+            summary = run([STUCK, {"name": "fast"}], guided(heartbeat=True, **dispatch), 2, faults=crash).summary
+            self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 3))
+
+    def test_the_copies_of_a_small_batch_get_backups_and_these_get_retries(self):
+        crashes = {"churn": [{"type": "exponential", "groups": ["fast"], "up": 5, "down": 0.01}]}
+        for faults in ({}, crashes):
+            result = run([STUCK, {"name": "fast", "count": 4}], guided(heartbeat=True) | MAJORITY, 2, rounds=100, faults=faults)
+            self.assertLess(result.summary["longest_round_s"], 20)
+
+    def test_parked_miners_join_in_if_the_whale_is_stuck(self):
+        summary = run([STUCK | {"stake": 10_000}, {"count": 10}], guided(heartbeat=True), 100).summary
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 11))
+
+    def test_slow_checkers_lose_nothing_and_are_named(self):
+        miners = [{"speed": 1e10}, {"count": 3}]
+        for heartbeat in (False, True):
+            result = run(miners, guided(12, backups=8, heartbeat=heartbeat, prefetch=1) | MAJORITY, 5000)
+            self.assertEqual(result.summary["lost_share"], 0)
+        self.assertRegex(warnings(result), "checks take .* miner [123], which has 25 % of the stake and 7.7 % of the speed")
+        self.assertNotIn("checks take", warnings(run([WHALE, {"count": 3}], guided(heartbeat=True) | MAJORITY, 5000)))
+
+    def test_a_checker_with_a_slow_link_is_named(self):
+        result = run([{"stake": 3, "bandwidth": 1e4}, {"count": 2}], guided(heartbeat=True) | MAJORITY, 100, 1e6)
+        self.assertRegex(warnings(result), "checks take .* miner 0, which has 60 % of the stake and a slow link")
+
+    def test_fast_cheats_do_not_push_honest_checkers_out(self):
+        miners = [{"count": 45}, {"count": 5, "speed": 3e10, "behavior": "sign_flip"}]
+        rules = guided(12, backups=8, heartbeat=True, prefetch=1) | MAJORITY | {"reputation": {}}
+        self.assertLess(run(miners, rules, 20_000, rounds=3).summary["verification"]["error_rate"], 0.1)
 
 
 class SizesOfChunks(unittest.TestCase):
@@ -116,7 +179,7 @@ class SizesOfChunks(unittest.TestCase):
 
     def test_a_full_link_makes_no_more_chunks_and_gets_a_remedy(self):
         full = {"network": {"hub": {"bandwidth": 1e8}}, "result_size": 1e7}
-        patient, strict, renewed = (run([{"count": 100}], rules, 3000, **full) for rules in (guided(1e6), guided(), guided(heartbeat=True)))
+        patient, strict, renewed = (run([{"count": 100}], rules, 3000, **full) for rules in (guided(1e6, backups=1), guided(), guided(heartbeat=True)))
         self.assertEqual(renewed.summary["round_s"], patient.summary["round_s"])
         self.assertRegex(warnings(strict), "transfers missed the deadline.*/protocol/deadline.*heartbeat.*accumulate")
         self.assertNotIn("missed the deadline", warnings(renewed))

@@ -5,7 +5,7 @@
 namespace stakemine::stress::checker::round_checker_test {
 namespace {
 
-// The deadline of miner 0's chunk is renewed twice.
+// The chunk of miner 0 takes over two deadlines.
 class HeartbeatChecker : public RoundChecker {
  protected:
   HeartbeatChecker() {
@@ -18,28 +18,47 @@ class HeartbeatChecker : public RoundChecker {
   }
 };
 
-TEST_F(HeartbeatChecker, CatchesARenewalWithoutProgress) {
-  for (const char* change : {"/protocol/deadline=1.9", "/miners/1/speed=6e9",
-                             R"(/faults/churn=[{"groups": ["a"], "effect": "pause", "from": 5.9, "until": 6.1}])",
-                             R"(/faults/partitions=[{"groups": ["a"], "from": 2, "until": 4}])"}) {
-    SCOPED_TRACE(change);
-    changes_.emplace_back(change);
-    expect_caught("law 4", "only progress on a needed chunk renews");
-    changes_.pop_back();
-  }
-  changes_.emplace_back(R"(/faults/churn=[{"groups": ["a"], "from": 1}])");
-  expect_caught("law 4", "within a deadline of its miner's failure");
+constexpr const char* kOutlastsSilence = "no work outlasts a deadline of silence";
+
+TEST_F(HeartbeatChecker, AcceptsSlownessAndShortSilences) {
+  changes_.insert(changes_.end(), {"/protocol/deadline=0.9", "/miners/1/speed=6e9",
+                                   R"(/faults/hub_outage=[{"from": 1, "until": 1.8}, {"from": 2, "until": 2.8}])"});
+  expect_sound();
 }
 
-TEST_F(HeartbeatChecker, CatchesARenewalWithoutTheKey) {
+TEST_F(HeartbeatChecker, CatchesWorkThatOutlastsASilence) {
+  for (const char* change : {R"(/faults/churn=[{"groups": ["a"], "effect": "pause", "from": 1, "until": 4.1}])",
+                             R"(/faults/churn=[{"groups": ["a"], "from": 1, "until": 2}])",
+                             R"(/faults={"hub_outage": [{"from": 1, "until": 3}],
+                                         "partitions": [{"groups": ["a"], "from": 3, "until": 5}]})"}) {
+    SCOPED_TRACE(change);
+    changes_.emplace_back(change);
+    expect_caught("law 4", kOutlastsSilence);
+    changes_.pop_back();
+  }
+}
+
+TEST_F(HeartbeatChecker, CatchesALostResultThatIsNoticedAtTheWrongTime) {
+  changes_.emplace_back("/faults/loss/rate=0.1");
+  tables_ = {.history = {{1, 0, 0, 7, 0, 0.5, 7.5, kNoTime, 10.5, lost}},
+             .rounds = {{10.5, 7, 7}},
+             .miners = {{7, 0}, {0, 0}}};
+  expect_sound();
+  row(0).ended_s = 10;
+  expect_caught("law 4", "given up only at its deadline");
+  row(0).ended_s = tables_.rounds[0].virtual_time_s = 11;
+  expect_caught("law 4", kOutlastsSilence);
+}
+
+TEST_F(HeartbeatChecker, CatchesALongChunkWithoutTheKey) {
   changes_.emplace_back("/protocol/dispatch/heartbeat=false");
   expect_caught("law 4", "ends by its deadline");
 }
 
-TEST_F(HeartbeatChecker, CatchesAMissingRenewal) {
+TEST_F(HeartbeatChecker, CatchesAChunkThatIsGivenUpWithoutAWholeSilence) {
   row(0) = {1, 0, 0, 7, 0, 0.5, kNoTime, kNoTime, 6, late};
-  expect_caught("law 4", "progress renews the deadline");
-  row(0).ended_s = 5;
+  expect_caught("law 4", "given up only at its deadline");
+  changes_.emplace_back(R"(/faults/churn=[{"groups": ["a"], "effect": "pause", "from": 3.1}])");
   expect_caught("law 4", "given up only at its deadline");
 }
 
@@ -103,6 +122,15 @@ TEST_F(SumChecker, CatchesAResultThatIgnoresItsSum) {
   expect_caught("law 3", "dropped only if its sum is missing");
   tables_.history.pop_back();
   expect_caught("law 3 (outages), round 1, miner 1", "counts without its sum");
+}
+
+TEST_F(SumChecker, CatchesASumThatIgnoresItsHeartbeats) {
+  changes_.emplace_back("/protocol/dispatch/heartbeat=true");
+  row(2) = {1, 0, 0, 0, 4, 4.5, 4.5, kNoTime, 14, late};
+  tables_.rounds[0].virtual_time_s = 14;
+  expect_caught("law 4", "a sum is given up only after a deadline of silence");
+  changes_.emplace_back(R"(/faults/churn=[{"groups": ["a"], "effect": "pause", "from": 8}])");
+  expect_caught("law 4", kOutlastsSilence);
 }
 
 TEST_F(SumChecker, CatchesASumAtTheWrongTime) {

@@ -122,6 +122,8 @@ class MessageFaults {
   /// The first cut of the hop at or after `from`. A partition cuts it if exactly one end is inside, an outage of the
   /// hub if an end is the hub, and a window that concerns it if that loses all messages.
   [[nodiscard]] FirstCut first_cut(const MessageHop& hop, VirtualTime from);
+  /// Returns the latest end of the hop's cuts that contain `time`, or `time` if there is none.
+  [[nodiscard]] VirtualTime end_of_cuts(const MessageHop& hop, VirtualTime time);
   /// When a message with this fate arrives; kNever if it is lost. If the hop is cut during the transfer, the message is
   /// lost or sent again, and `fate` says so afterwards. \param takes the time of the transfer on the links.
   [[nodiscard]] VirtualTime arrival_on(const MessageHop& hop, MessageFate& fate, VirtualTime departure, Duration takes);
@@ -178,6 +180,7 @@ class MessageFaults {
   [[nodiscard]] static Rate rate_of(double usual, const std::vector<FaultWindow>& windows, const FaultyNodes& nodes);
   /// Whether the cut lies between this end and the hub.
   [[nodiscard]] static bool concerns(const Cut& cut, const MessageEnd& end);
+  [[nodiscard]] bool separates(std::uint32_t entry, const MessageHop& hop) const;
   [[nodiscard]] bool is_miner(std::uint32_t node) const { return node < nodes_.group.size() - nodes_.validators; }
   /// Whether the window loses all messages of the leader's group, and not those of all groups.
   [[nodiscard]] bool silences_leader(const Window& window) const;

@@ -65,7 +65,7 @@ struct DispatchConfig {
   std::uint32_t prefetch = 0;  ///< further chunks that travel to a miner or core while it computes
   QueueOrder queue = QueueOrder::by_stake;
   std::optional<double> factor{};  ///< of the queue `guided`, ≥ 1; absent: 3
-  bool heartbeat = false;          ///< reports of progress renew the deadline
+  bool heartbeat = false;          ///< the deadline limits only the silence of a miner
 
   static const config::ObjectDescription& description();
 };
@@ -117,7 +117,7 @@ struct ProtocolConfig {
   [[nodiscard]] bool is_asynchronous() const { return mode == Mode::asynchronous; }
   /// Whether the assignments of a miner that leaves end one latency later.
   [[nodiscard]] bool notices_leave() const { return notice_leave.value_or(dispatch.has_value()); }
-  /// Whether reports of progress renew a deadline.
+  /// Whether work is given up only after a whole deadline of silence.
   [[nodiscard]] bool has_heartbeats() const { return dispatch && dispatch->heartbeat && deadline_s; }
   /// Whether a round may end before all updates have arrived.
   [[nodiscard]] bool may_end_early() const {

@@ -24,6 +24,7 @@
 #include "experiment/summary/chance_faults.hpp"
 #include "experiment/summary/default_notes.hpp"
 #include "experiment/summary/input_notes.hpp"
+#include "experiment/summary/irreplaceable_miners.hpp"
 #include "experiment/summary/large_results.hpp"
 #include "experiment/summary/load_imbalance.hpp"
 #include "experiment/summary/places.hpp"
@@ -157,6 +158,7 @@ RunResult run_once(const Network& network, const SimulateOptions& options, const
   result.summary.waits = report_waits(times, network, run, result);
   warn_of_shared_links(network, run, result);
   warn_of_large_results(network, run, result.summary);
+  warn_of_irreplaceable_miners(times.waits(), network, run, result);
   report_imbalance(network.config, result);
   result.summary.assumed = assumed_values_of_run(network.config, result.summary);
   result.inputs = input_notes_of(network, result);

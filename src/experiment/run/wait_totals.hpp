@@ -53,6 +53,10 @@ class LongestWaits {
     const auto entry = std::ranges::find_if(entries_, [&](const Entry& one) { return 2 * one.time_s > total_s; });
     return entry == entries_.end() ? nullptr : &*entry;
   }
+  /// The entry with the most time; null if there is none.
+  [[nodiscard]] const Entry* longest() const {
+    return entries_.empty() ? nullptr : &*std::ranges::max_element(entries_, {}, &Entry::time_s);
+  }
   void serialize(Archive& archive) { archive(entries_); }
 
  private:

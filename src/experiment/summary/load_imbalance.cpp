@@ -3,6 +3,7 @@
 
 #include "stakemine/stake/apportionment_rules.hpp"
 
+#include "experiment/config/check_allocation.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/work/queue_properties.hpp"
 
@@ -60,6 +61,7 @@ bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary
   constexpr double kMost = 0.5;
   const auto& rules = config.protocol.dispatch;
   if (!rules || !rules->steal || rules->backups > 0 || protocol::queue_of(config.protocol).sizes_chunks) return false;
+  if (config.protocol.has_heartbeats() && has_sized_chunks(config)) return false;  // One backup is implied.
   return summary.waits && summary.parallel_efficiency.value_or(1) < kMost &&
          std::ranges::any_of(summary.waits->causes,
                              [](const WaitCause& cause) { return cause.name == "slow_miner" && cause.share > kMost; });

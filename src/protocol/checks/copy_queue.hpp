@@ -9,6 +9,7 @@
 #include "stakemine/protocol/protocol_config.hpp"
 
 #include "protocol/checks/checker_choice.hpp"
+#include "protocol/work/backup_rules.hpp"
 #include "protocol/work/work_queue.hpp"
 
 #include <cstdint>
@@ -32,10 +33,10 @@ class CopyQueue final : public WorkQueue {
   };
 
   /// Draws the checkers. \param candidates has one entry for each place, and is the list from which `choice` was made.
-  CopyQueue(const ProtocolConfig& protocol, std::vector<Wanted> wanted, std::span<const CheckerCandidate> candidates,
-            std::unique_ptr<CheckerChoice> choice);
+  CopyQueue(const ProtocolConfig& protocol, BackupRules::Chunks chunks, std::vector<Wanted> wanted,
+            std::span<const CheckerCandidate> candidates, std::unique_ptr<CheckerChoice> choice);
 
-  /// An upper bound on the chunks that the Dispatcher keeps in the plan.
+  /// The number of chunks for which the Dispatcher reserves places in the plan.
   [[nodiscard]] std::uint64_t most_chunks() const { return copies_.size() * (1 + rules_.backups); }
 
   [[nodiscard]] bool has_work_for(const Requester& requester) override;
@@ -83,9 +84,11 @@ class CopyQueue final : public WorkQueue {
   void note_end(std::uint32_t place);
   void replace_slow_checkers();
   void send_backups();
+  void retry_backup(std::size_t index);
   void settle(Copy& copy);
 
   DispatchConfig rules_;
+  BackupRules backup_rules_;
   std::uint32_t most_returns_;
   std::unique_ptr<CheckerChoice> choice_;
   std::vector<Wanted> wanted_;

@@ -70,7 +70,8 @@ std::optional<Request> DispatchedCopies::request(RoundState& round, std::span<Ra
   constexpr double kLeastBytesToDealCopy = 72;  // in the lists of CopyQueue, even if no checker is found
   const auto& check_memory = parts_.setup.check_memory;
   if (check_memory) check_memory(kLeastBytesToDealCopy * copies);
-  queue_.emplace(parts_.setup.protocol, std::move(wanted), miners, std::move(choice));
+  const auto chunks = parts_.chunk_sizes() != nullptr ? BackupRules::Chunks::sized : BackupRules::Chunks::fixed;
+  queue_.emplace(parts_.setup.protocol, chunks, std::move(wanted), miners, std::move(choice));
   if (check_memory) check_memory(round.updates.bytes_to_resize(round.plan.size() + queue_->most_chunks()));
   sent_ = now;
   return parts_.dispatcher->hand_out(*queue_, queue_->most_chunks(), now);

@@ -25,9 +25,8 @@ class LivePost final : public Post {
 
   void send(Conversation& conversation, std::span<const Errand> errands) override;
   std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) override;
-  [[nodiscard]] bool has_lost(Conversation& conversation, std::uint32_t slot) const override {
-    const auto found = open_.find({&conversation, slot});
-    return found == open_.end() || !found->second.live->is_under_way;
+  [[nodiscard]] std::optional<VirtualTime> really_done(Conversation& conversation, std::uint32_t slot) const override {
+    return open_.at({&conversation, slot}).live->done;
   }
   void remind(const Reminder& reminder) override;
   [[nodiscard]] engine::Context& context() override { return context_; }

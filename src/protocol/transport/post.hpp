@@ -117,8 +117,11 @@ class Post {
   virtual void send(Conversation& conversation, std::span<const Errand> errands) = 0;
   /// Ends the wait for an errand, unless it has ended. \return as Errand::really_done.
   virtual std::optional<VirtualTime> cancel(Conversation& conversation, std::uint32_t slot) = 0;
-  /// Whether a fault has destroyed an open errand on real threads, whose times its conversation cannot predict.
-  [[nodiscard]] virtual bool has_lost(Conversation& /*conversation*/, std::uint32_t /*slot*/) const { return false; }
+  /// Returns Errand::really_done of an open errand, as far as it is known by now.
+  [[nodiscard]] virtual std::optional<VirtualTime> really_done(Conversation& /*conversation*/,
+                                                               std::uint32_t /*slot*/) const {
+    return std::nullopt;
+  }
   /// Only for the conversation of the last begin().
   virtual void remind(const Reminder& reminder) = 0;
   /// The coordinator's context of the present event.

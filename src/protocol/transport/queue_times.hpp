@@ -35,9 +35,16 @@ class QueueTimes {
     untaken_.clear();
   }
   /// Returns the delay of a request, and the time of note_response() or kNever.
-  [[nodiscard]] std::pair<Duration, VirtualTime> take(std::uint32_t node, std::uint64_t tag) {
-    if (const auto kept = untaken_.extract({node, tag})) return {kept.mapped().delay, kept.mapped().reached};
+  [[nodiscard]] std::pair<Duration, VirtualTime> find(std::uint32_t node, std::uint64_t tag) const {
+    if (const auto kept = untaken_.find({node, tag}); kept != untaken_.end())
+      return {kept->second.delay, kept->second.reached};
     return {delay(node, tag), latest_[node].tag == tag ? latest_[node].reached : kNever};
+  }
+  /// Returns what find() does, and stops keeping the request.
+  [[nodiscard]] std::pair<Duration, VirtualTime> take(std::uint32_t node, std::uint64_t tag) {
+    const auto times = find(node, tag);
+    untaken_.erase({node, tag});
+    return times;
   }
   /// The responses that wait.
   [[nodiscard]] network::QueueDepth& depth() { return depth_; }
@@ -48,8 +55,7 @@ class QueueTimes {
   }
   /// Whether the response has passed the links.
   [[nodiscard]] bool has_reached(std::uint32_t node, std::uint64_t tag) const {
-    if (const auto kept = untaken_.find({node, tag}); kept != untaken_.end()) return kept->second.reached != kNever;
-    return latest_[node].tag == tag && latest_[node].reached != kNever;
+    return find(node, tag).second != kNever;
   }
   /// Whether the queue explains why a response was missing at `ended`: the last known step of the node would have been
   /// in time without it. \param done when the node finished, or would have; kNever if it never began.

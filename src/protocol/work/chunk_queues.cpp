@@ -30,6 +30,7 @@ std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_
 ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
                          ReturnedChunks::OthersCanWork others_can_work)
     : rules_(*protocol.dispatch),
+      backup_rules_(protocol, backups == Source::piece ? BackupRules::Chunks::sized : BackupRules::Chunks::fixed),
       backups_(backups),
       most_returns_(protocol.reassign),
       replicas_(static_cast<std::uint8_t>(std::clamp<std::size_t>(own.size(), 1, protocol.replication.copies) - 1)),
@@ -90,9 +91,9 @@ std::uint64_t ChunkQueues::uncut_shards(std::size_t chunk) const {
 
 // A piece that has failed can still get a backup, as long as the chunk from which it was cut is outstanding.
 std::optional<std::size_t> ChunkQueues::chunk_to_back_up(std::optional<std::uint32_t> place) {
-  if (waiting_shards_ > 0 || rules_.backups == 0) return std::nullopt;
+  if (waiting_shards_ > 0 || backup_rules_.most == 0) return std::nullopt;
   const auto is_wanted = [this](std::size_t chunk) {
-    return (chunks_[chunk].is_open() || pieces_.parent_of(chunk)) && chunks_[chunk].backups < rules_.backups &&
+    return (chunks_[chunk].is_open() || pieces_.parent_of(chunk)) && chunks_[chunk].backups < backup_rules_.most &&
            uncut_shards(chunk) > 0;
   };
   for (; listed_ < chunks_.size(); ++listed_)
@@ -203,7 +204,7 @@ WorkQueue::Lease ChunkQueues::choose(const Requester& requester, std::uint64_t m
 
 WorkQueue::Lease ChunkQueues::take(const Requester& requester, std::uint64_t most) {
   const Lease lease = choose(requester, most);
-  if (replicas_ > 0 || (rules_.per_core && rules_.backups > 0)) holders_.emplace(lease.chunk, requester.place);
+  if (replicas_ > 0 || (rules_.per_core && backup_rules_.most > 0)) holders_.emplace(lease.chunk, requester.place);
   return lease;
 }
 
@@ -234,10 +235,18 @@ WorkOutcome ChunkQueues::deliver(const Lease& lease, std::uint32_t place) {
 void ChunkQueues::return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed) {
   const ShardRange shards{chunks_[chunk].shards.first, uncut_shards(chunk)};
   for (const std::size_t piece : pieces_.dissolve(chunk))
-    if (!chunks_[piece].is_open()) return_shards(piece, returns, failed);
+    chunks_[piece].is_open() ? retry_backup(piece) : return_shards(piece, returns, failed);
   if (returns > most_returns_ || shards.count == 0) return;
   returned_.add({.shards = shards, .returns = returns, .failed = failed, .number = times_returned_++});
   waiting_shards_ += shards.count;
+}
+
+// One attempt at these shards has failed, and another one is still open. That one's miner may be stuck.
+void ChunkQueues::retry_backup(std::size_t index) {
+  Chunk& chunk = chunks_[index];
+  if (chunk.backups == 0 || chunk.backups < backup_rules_.most || chunk.returns >= backup_rules_.retries) return;
+  ++chunk.returns;
+  to_back_up_.emplace(--chunk.backups, index);
 }
 
 void ChunkQueues::give_up(const Lease& lease, std::uint32_t place, Retry retry) {
@@ -247,6 +256,7 @@ void ChunkQueues::give_up(const Lease& lease, std::uint32_t place, Retry retry) 
   --chunk.awaited;
   with_failures_.insert(place);
   if (auto& places = failed_[lease.chunk]; std::ranges::count(places, place) == 0) places.push_back(place);
+  if (chunk.is_open() || pieces_.parent_of(lease.chunk)) retry_backup(lease.chunk);
   if (chunk.is_open()) return;
   --open_chunks_;
   const ReturnedChunks::Places failed = std::move(failed_[lease.chunk]);

@@ -5,6 +5,7 @@
 #include "stakemine/protocol/protocol_config.hpp"
 
 #include "protocol/work/backup_pieces.hpp"
+#include "protocol/work/backup_rules.hpp"
 #include "protocol/work/queue_properties.hpp"
 #include "protocol/work/returned_chunks.hpp"
 #include "protocol/work/work_queue.hpp"
@@ -97,9 +98,11 @@ class ChunkQueues final : public WorkQueue {
   [[nodiscard]] Lease back_up(std::size_t chunk, std::uint64_t most);
   [[nodiscard]] Lease choose(const Requester& requester, std::uint64_t most);
   void close_with_pieces(std::size_t chunk);
+  void retry_backup(std::size_t index);
   void return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed);
 
   DispatchConfig rules_;
+  BackupRules backup_rules_;
   Source backups_;
   std::uint32_t most_returns_;
   std::uint8_t replicas_;  // of each chunk, besides its first copy

@@ -189,6 +189,7 @@ CheckedRun::CheckedRun(const experiment::ExperimentConfig& its_config, const Run
       population(experiment::build_population(config, config.network.make()->link())),
       costs(config),
       outages(list_outages(config, end_s())),
+      cuts(list_cuts(config, population, end_s())),
       rows(costs.may_wrap() && !is_dispatched ? with_joined_ranges(tables.history, costs.shards(), config.protocol)
                                               : tables.history),
       first_rejection(population.size(), UINT64_MAX) {
@@ -231,6 +232,15 @@ std::optional<double> CheckedRun::core_flops(const HistoryRow& row) const {
 double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row) {
   if (!run.config.protocol.notice_leave.value_or(run.is_dispatched) || run.outages.empty()) return kNoTime;
   return run.outages[row.miner].away.first_s(row.sent_s) + run.least_latency_s(row.miner);
+}
+
+// A miner says that it leaves, and announces itself after a crash. Either takes its latency.
+bool is_known_to_be_down(const CheckedRun& run, const HistoryRow& row) {
+  if (row.outcome != Outcome::down) return false;
+  if (run.outages.empty()) return true;
+  const Periods& failed = run.outages[row.miner].failed;
+  const double back_s = failed.end_s(failed.first_s(row.sent_s));
+  return not_after(std::min(notice_of_leave_s(run, row), back_s + run.least_latency_s(row.miner)), row.ended_s);
 }
 
 bool always_may_work(const CheckedRun& run, std::uint32_t miner) {

@@ -100,7 +100,8 @@ struct CheckedRun : RunTraits {
   protocol::Population population;  ///< only its columns are read
   ShardCosts costs;
   std::vector<MinerOutages> outages;  ///< [miners + validators]; empty: not known
-  std::vector<HistoryRow> rows;       ///< by round, time of sending, and miner
+  std::vector<Cut> cuts;
+  std::vector<HistoryRow> rows;  ///< by round, time of sending, and miner
   std::vector<Assignment> assignments;
   std::vector<Assignment> sums;  ///< the requests for them, in the order of `rows`; they have no ranges
   std::vector<CheckedRound> rounds;
@@ -116,6 +117,10 @@ struct CheckedRun : RunTraits {
 }
 /// The earliest time at which the coordinator can know that the miner has left with this work; kNoTime if it cannot.
 [[nodiscard]] double notice_of_leave_s(const CheckedRun& run, const HistoryRow& row);
+/// Whether the coordinator had the miner's goodbye, or the notice of its return, when the work ended.
+[[nodiscard]] bool is_known_to_be_down(const CheckedRun& run, const HistoryRow& row);
+/// With heartbeats, whether outages or a lost message can have silenced the work for a whole deadline before its end.
+[[nodiscard]] bool may_end_in_silence(const CheckedRun& run, const HistoryRow& row);
 /// Whether the cut lies between the row's miner and the coordinator of its round.
 [[nodiscard]] bool separates(const CheckedRun& run, const Cut& cut, const HistoryRow& row);
 /// Whether only an outage can keep this miner from work. Jail, for example, is not in the tables.

@@ -69,7 +69,7 @@ Known ChunkRound::halves(const Assignment& work) const {
     return Known::no;
   const bool may_end_with_wait = work.ended_s >= round.waits.front().ended_s || outlives_leader(round, work);
   return std::min({size_mattered(run, work), is_oldest(work), may_end_with_wait ? Known::maybe : Known::yes,
-                   is_known_to_be_down(work) ? outweighs_result(run, work) : Known::yes});
+                   is_known_to_be_down(run, work) ? outweighs_result(run, work) : Known::yes});
 }
 
 bool ChunkRound::may_spare_retry(const Assignment& work) const {
@@ -79,7 +79,7 @@ bool ChunkRound::may_spare_retry(const Assignment& work) const {
   const Chunks& by_arrival = round.waits.front().assignments;
   const auto next = std::ranges::upper_bound(by_arrival, work.sent_s, {}, &Assignment::arrived_s);
   const bool was_overtaken = next != by_arrival.end() && (*next)->arrived_s <= work.ended_s;
-  return halves(work) != Known::no || (is_known_to_be_down(work) && was_overtaken);
+  return halves(work) != Known::no || (is_known_to_be_down(run, work) && was_overtaken);
 }
 
 void check_limits_of_chunks(const ChunkRound& chunks, const LawCheck& law) {

@@ -26,7 +26,6 @@ double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
     const std::set<double>& ends_s = chunks.ends_s.at(work.miner);
     if (const auto own = ends_s.find(work.ended_s); own != ends_s.begin()) start_s = std::max(start_s, *std::prev(own));
   }
-  if (chunks.run.has_heartbeats) return start_s + chunks.run.deadline_s;
   return std::min(start_s + chunks.run.deadline_s, work.sent_s + (1 + chunks.rules.prefetch) * chunks.run.deadline_s);
 }
 
@@ -37,11 +36,6 @@ void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const 
   const bool finds_no_leader = work.done_s != kNoTime && chunks.round.leader_may_fail_s <= deadline_s;
   if (run.is_simulated && !finds_no_leader && !run.has_heartbeats)
     law.expect(not_after(work.ended_s, deadline_s), "a chunk ends by its deadline", work, deadline_s);
-  if (run.is_simulated && run.has_heartbeats && !run.outages.empty() && !outlives_leader(chunks.round, work)) {
-    const double fails_s = run.outages[work.miner].failed.first_s(work.sent_s);
-    law.expect(not_after(work.ended_s, std::max(deadline_s, fails_s + run.deadline_s)),
-               "a chunk ends within a deadline of its miner's failure", work, fails_s);
-  }
   if (work.arrived_s != kNoTime) {
     law.expect(same_time(work.ended_s, work.arrived_s), "a chunk ends with its response", work);
   } else if (!outlives_leader(chunks.round, work)) {
@@ -49,7 +43,7 @@ void check_end_of_chunk(const ChunkRound& chunks, const Assignment& work, const 
     const double served_s = work.ended_s > chunks_end_s
                                 ? chunks.first_check.of(work)
                                 : std::max(chunks_end_s, std::min(chunks.first.of(work), chunks.quorum_s));
-    law.expect(chunks.is_overdue(work) || chunks.is_known_to_be_down(work) || not_after(served_s, work.ended_s),
+    law.expect(chunks.is_overdue(work) || is_known_to_be_down(run, work) || not_after(served_s, work.ended_s),
                "a chunk is given up only at its deadline, with its miner, or with the wait", work, deadline_s);
   }
 }
@@ -65,7 +59,7 @@ void check_outcome_of_chunk(const ChunkRound& chunks, const Assignment& work, co
                work, first_s);
     // Only a piece of a larger chunk is replaced after its arrival.
     const double taken_s = chunks.first_taken.of(work);
-    const bool may_be_piece = chunks.run.has_sized_chunks && chunks.rules.backups > 0;
+    const bool may_be_piece = chunks.run.has_sized_chunks && chunks.backups() > 0;
     if (has_arrived(work))
       law.expect(not_after(std::min(taken_s, chunks.quorum_s),
                            may_be_piece ? chunks.round.waits.front().ended_s : work.ended_s),
@@ -90,6 +84,7 @@ class Attempts {
     for (const std::size_t span : chunks_.spans.of(work)) {
       if (!latest_[span]) fresh += chunks_.spans.shards(span);
       add_attempt(work, latest_[span]);
+      if (chunks_.run.has_heartbeats && !has_arrived(work)) latest_[span]->failed_s.push_back(work.ended_s);
     }
     // A copy that is sent together with its chunk has the size for the other miner.
     const double most = chunks_.run.cores_of_assignment(work.miner) * static_cast<double>(chunks_.rules.chunk);
@@ -103,11 +98,16 @@ class Attempts {
   struct Attempt {
     std::uint64_t sendings = 0, returns = 0, copies = 0;
     double ended_s = 0;
-    bool is_free = false;  // It may have returned without using a retry.
+    bool is_free = false;            // It may have returned without using a retry.
+    std::vector<double> failed_s{};  // With heartbeats, a copy that has failed may be replaced.
   };
 
   [[nodiscard]] std::uint64_t replicas() const { return rules_.replication.copies - 1; }
-  [[nodiscard]] std::uint64_t backups() const { return chunks_.rules.backups; }
+  [[nodiscard]] std::uint64_t backups() const { return chunks_.backups(); }
+  [[nodiscard]] std::uint64_t backups_at(double time_s, const Attempt& attempt) const {
+    const auto failed = std::ranges::count_if(attempt.failed_s, [&](double ended_s) { return ended_s <= time_s; });
+    return backups() == 0 ? 0 : backups() + std::min(static_cast<std::uint32_t>(failed), rules_.reassign);
+  }
 
   void add_attempt(const Assignment& work, std::optional<Attempt>& earlier) {
     if (earlier && work.sent_s < earlier->ended_s) return add_copy(work, *earlier);
@@ -115,7 +115,8 @@ class Attempts {
     if (earlier) {
       own.sendings = earlier->sendings + (earlier->is_free ? 0 : 1);
       // A backup can also be sent at the very moment at which the chunk ends, and a replica later still.
-      const bool may_be_copy = replicas() > 0 || (work.sent_s == earlier->ended_s && earlier->copies < backups());
+      const bool may_be_copy =
+          replicas() > 0 || (work.sent_s == earlier->ended_s && earlier->copies < backups_at(work.sent_s, *earlier));
       own.returns = earlier->returns + (may_be_copy || earlier->is_free ? 0 : 1);
       law_.expect(own.returns <= rules_.reassign && own.sendings < (1 + rules_.reassign) * (1 + replicas() + backups()),
                   "a chunk returns no more often than allowed", work);
@@ -129,7 +130,8 @@ class Attempts {
     earlier.is_free = earlier.is_free || is_free_;
     // A prefetched replica that returns is sent again.
     if (replicas() > 0 && earlier.is_free) return;
-    law_.expect(earlier.copies <= replicas() + backups(), "a chunk has no more backups than allowed", work);
+    law_.expect(earlier.copies <= replicas() + backups_at(work.sent_s, earlier),
+                "a chunk has no more backups than allowed", work);
     if (earlier.copies > replicas()) first_backup_s_ = std::min(first_backup_s_, work.sent_s);
   }
 
@@ -174,24 +176,17 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
 
 bool ChunkRound::is_overdue(const Assignment& work) const {
   if (work.arrived_s != kNoTime || run.deadline_s == kNoTime) return false;
+  if (run.has_heartbeats)
+    return may_end_in_silence(run, work) &&
+           (rules.prefetch > 0 || not_after(work.sent_s + run.deadline_s, work.ended_s));
   const auto begins_deadline = [&](double start_s) {
-    const double times = run.has_heartbeats ? std::max(1.0, std::round((work.ended_s - start_s) / run.deadline_s)) : 1;
-    return run.is_simulated ? same_time(start_s + times * run.deadline_s, work.ended_s)
+    return run.is_simulated ? same_time(start_s + run.deadline_s, work.ended_s)
                             : not_after(start_s + run.deadline_s, work.ended_s);
   };
   if (rules.prefetch == 0) return begins_deadline(work.sent_s);
   return std::ranges::any_of(of_miners.at(work.miner), [&](const Assignment* other) {
     return begins_deadline(other->sent_s) || begins_deadline(other->ended_s);
   });
-}
-
-// A miner says that it leaves, and announces itself after a crash. Either takes its latency.
-bool ChunkRound::is_known_to_be_down(const Assignment& work) const {
-  if (work.outcome != Outcome::down) return false;
-  if (run.outages.empty()) return true;
-  const Periods& failed = run.outages[work.miner].failed;
-  const double back_s = failed.end_s(failed.first_s(work.sent_s));
-  return not_after(std::min(notice_of_leave_s(run, work), back_s + run.least_latency_s(work.miner)), work.ended_s);
 }
 
 // If two chunks were sent together, the older one begins first, unless faults change their order.

@@ -44,14 +44,15 @@ struct ChunkRound {
 
   /// Whether the coordinator has given up the chunk at its deadline, or at that of a chunk before it.
   [[nodiscard]] bool is_overdue(const Assignment& work) const;
-  /// Whether the coordinator had the miner's goodbye, or the notice of its return, when the chunk ended.
-  [[nodiscard]] bool is_known_to_be_down(const Assignment& work) const;
   /// Whether the chunk was its worker's oldest open one when it ended.
   [[nodiscard]] Known is_oldest(const Assignment& work) const;
   /// Whether the failure of this first work has halved its miner's further chunks.
   [[nodiscard]] Known halves(const Assignment& work) const;
   /// Whether the failure of this first work may have used no retry.
   [[nodiscard]] bool may_spare_retry(const Assignment& work) const;
+  [[nodiscard]] std::uint64_t backups() const {
+    return rules.backups == 0 && run.has_heartbeats && run.has_sized_chunks ? 1 : rules.backups;
+  }
   /// Whether a quorum, or a leader that failed, can have left shards unsent.
   [[nodiscard]] bool may_end_early() const { return quorum_s != kNoTime || round.leader_may_fail_s != kNoTime; }
 

@@ -63,7 +63,7 @@ bool separates(const CheckedRun& run, const Cut& cut, const HistoryRow& row) {
 
 void check_cuts(const CheckedRun& run, const LawCheck& law) {
   const bool has_one_ring = run.is_ring && !run.config.exchange.is_gossip() && !run.overlaps && !has_pauses(run);
-  for (const Cut& cut : list_cuts(run.config, run.population, run.end_s())) {
+  for (const Cut& cut : run.cuts) {
     check_cut_messages(run, cut, law);
     for (const CheckedRound& round : run.rounds)
       if (has_one_ring && cut.kind != Cut::Kind::hub) check_cut_ring(cut, round, law);

@@ -1,155 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
-// Law 4 for /protocol/dispatch/heartbeat: at each multiple of its deadline, a chunk goes on if and only if it is still
-// needed, and its miner is reachable, can do one shard in time, and does not lag.
-#include "stakemine/stake/weighting.hpp"
-
-#include "stress/checker/chunks.hpp"
+// Law 4 for /protocol/dispatch/heartbeat: work is given up after a whole deadline of silence, neither sooner nor later.
+// The history does not always show when a message was lost, so each of the two directions uses its own bound for that.
+#include "stress/checker/checked_run.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
 
-// Values within the rounding of each other decide nothing.
-Known is_clearly_below(double value, double limit) {
-  constexpr double kTolerance = 1e-3;
-  if (std::abs(value - limit) <= kTolerance * limit) return Known::maybe;
-  return value < limit ? Known::yes : Known::no;
+bool loses_by_chance(const network::FaultsConfig& faults) {
+  return faults.loss.rate > 0 ||
+         std::ranges::any_of(faults.loss.windows, [](const network::FaultWindow& window) { return window.rate < 1; });
 }
 
-// Returns nothing unless the weights of all rounds are the stakes of the config.
-std::optional<double> mean_speed_per_token(const CheckedRun& run) {
-  const protocol::Population& miners = run.population;
-  const stake::AllocationConfig allocation = run.config.allocation_or_default();
-  if (!keeps_stakes(run) || run.has_policy || !allocation.weighting.is<stake::StakeWeighting>() ||
-      allocation.speed != stake::SpeedSource::none || !miners.refused.empty() || !miners.capacity.empty() ||
-      !miners.registration_paid.empty())
-    return std::nullopt;
-  double speed_flops = 0, tokens = 0;
-  for (std::uint32_t miner = 0; miner < miners.size(); ++miner) {
-    if (miners.stake.units[miner] > 0) speed_flops += miners.nominal_speed_flops(miner);
-    tokens += miners.stake.tokens(miner);
-  }
-  return speed_flops / tokens;
-}
-
-class HeartbeatCheck {
+/// The times at which the coordinator hears nothing of one assignment.
+class WorkSilence {
  public:
-  HeartbeatCheck(const CheckedRun& run, const LawCheck& law)
-      : run_(run),
-        law_(law),
-        cuts_(list_cuts(run.config, run.population, run.end_s())),
-        speed_per_token_(mean_speed_per_token(run)),
-        knows_links_(run.is_star && run.costs.knows_sizes() && run.config.network.make()->tcp() == nullptr) {}
-
-  void check(const ChunkRound& chunks) {
-    failed_copies_s_.clear();
-    for (const HistoryRow& row : chunks.round.rows)
-      if (row.arrived_s == kNoTime && is_copy(chunks, row)) {
-        double& first_s = failed_copies_s_.try_emplace(row.first_shard, kNoTime).first->second;
-        first_s = std::min(first_s, row.ended_s);
-      }
-    for (const auto& [miner, own] : chunks.of_miners)
-      for (const Assignment* work : own)
-        if (not_after(work->sent_s + run_.deadline_s, work->ended_s)) check_chunk(chunks, *work);
-  }
-
- private:
-  [[nodiscard]] static bool is_copy(const ChunkRound& chunks, const HistoryRow& row) {
-    return row.ended_s > chunks.round.waits.front().ended_s;
-  }
-
-  // The first deadline of a prefetched chunk begins when the chunks before it have ended. Returns kNoTime if the
-  // history does not show which these are.
-  [[nodiscard]] double start_s(const ChunkRound& chunks, const Assignment& work) const {
-    if (chunks.rules.prefetch == 0) return work.sent_s;
-    if (run_.workers_of(work.miner) > 1 || chunks.is_oldest(work) != Known::yes) return kNoTime;
-    double last_s = work.sent_s;
-    for (const Assignment* other : chunks.of_miners.at(work.miner))
-      if (other->sent_s <= work.sent_s && other->ended_s < work.ended_s) last_s = std::max(last_s, other->ended_s);
-    return last_s;
-  }
-
-  void check_chunk(const ChunkRound& chunks, const Assignment& work) const {
-    const double from_s = start_s(chunks, work);
-    const Known is_capable = can_do_one_shard(work);
-    const double needed_until_s = is_copy(chunks, work) ? kNoTime : chunks.first.of(work);
-    for (std::uint64_t deadlines = 1;; ++deadlines) {
-      const double due_s = from_s + static_cast<double>(deadlines) * run_.deadline_s;
-      if (!not_after(due_s, work.ended_s) || not_after(chunks.round.leader_may_fail_s, due_s)) return;
-      const Known renews = std::min({is_capable, is_reachable(work, due_s), keeps_pace(chunks, work, due_s)});
-      if (!same_time(due_s, work.ended_s)) {
-        law_.expect(renews != Known::no && not_after(due_s, needed_until_s) && !has_lost_message(work, due_s),
-                    "only progress on a needed chunk renews its deadline", work, due_s);
-      } else if (work.outcome == Outcome::late && work.arrived_s == kNoTime) {
-        law_.expect(renews != Known::yes, "progress renews the deadline of a needed chunk", work, due_s);
-      }
+  WorkSilence(const CheckedRun& run, const HistoryRow& work)
+      : run_(run), work_(work), departure_s_(work.began_s == kNoTime ? work.sent_s : work.done_s) {
+    add(run.outages[work.miner].failed);
+    add(run.outages[work.miner].paused);
+    const auto& leader = run.rounds[work.round - 1].leader;
+    for (const Cut& cut : run.cuts) {
+      const bool deafens_leader =
+          cut.kind == Cut::Kind::window && run.has_leaders() && leader && cut.inside[run.population.size() + *leader];
+      if (!separates(run, cut, work) && !deafens_leader) continue;
+      add(cut.periods);
+      cut_s_ = std::min(cut_s_, cut.periods.first_s(departure_s_));
     }
   }
 
-  // Without cuts, a message is lost at the moment at which it is sent.
-  [[nodiscard]] bool has_lost_message(const Assignment& work, double time_s) const {
-    if (work.outcome != Outcome::lost || work.is_dropped || !cuts_.empty() || run_.has_leaders() || run_.message_s > 0)
-      return false;
-    return work.began_s == kNoTime || !not_after(time_s, work.done_s);
+  [[nodiscard]] Periods possible() const {
+    // A crash, or the coordinator's queue, can hide a lost message behind another outcome.
+    const bool may_be_lost = work_.outcome == Outcome::lost || work_.outcome == Outcome::down || run_.message_s > 0;
+    return with_loss_at(may_be_lost && loses_by_chance(run_.config.faults) ? departure_s_ : cut_s_);
   }
 
-  [[nodiscard]] Known is_reachable(const Assignment& work, double time_s) const {
-    const double slack = slack_s(time_s);
-    const auto is_outside = [&](const Periods& periods) {
-      if (periods.first_s(time_s - slack) > time_s + slack) return Known::yes;
-      return periods.end_s(time_s - slack) > time_s + slack ? Known::no : Known::maybe;
-    };
-    const MinerOutages& outages = run_.outages[work.miner];
-    if (outages.failed.first_s(work.sent_s + slack) < time_s - slack) return Known::no;
-    Known known = std::min(is_outside(outages.failed), is_outside(outages.paused));
-    for (const Cut& cut : cuts_)
-      if (separates(run_, cut, work)) known = std::min(known, is_outside(cut.periods));
-    return known;
+  [[nodiscard]] Periods certain() const {
+    const bool is_request = work_.began_s == kNoTime;
+    const bool may_depart_later = run_.config.faults.loss.retransmit || (is_request && run_.has_leaders());
+    if (work_.arrived_s != kNoTime || may_depart_later || run_.message_s > 0) return with_loss_at(kNoTime);
+    if (cut_s_ == departure_s_ || (work_.outcome == Outcome::lost && cut_s_ > work_.ended_s))
+      return with_loss_at(departure_s_);
+    return with_loss_at(is_request ? kNoTime : cut_s_);  // A request may have arrived, and wait for its turn.
   }
 
-  [[nodiscard]] Known can_do_one_shard(const Assignment& work) const {
-    const protocol::Population& miners = run_.population;
-    const double cores = run_.cores_of_assignment(work.miner),
-                 steps = std::ceil(static_cast<double>(work.shards) / cores);
-    const bool knows_work = run_.costs.knows_work() && miners.work_share(work.miner) == 1;
-    const double compute_s =
-        knows_work ? run_.costs.flop_of_busiest_core(work.ranges, cores) / *run_.core_flops(work) : 0;
-    const protocol::Population::LinkBytes bytes{std::floor(run_.costs.bits(work) / kBitsPerByte / steps),
-                                                run_.costs.update_bits() / kBitsPerByte};
-    const double least_s =
-        compute_s / steps + 2 * miners.latency_s[work.miner] + miners.transmission_s(work.miner, bytes);
-    return std::min(is_clearly_below(least_s, run_.deadline_s), knows_work && knows_links_ ? Known::yes : Known::maybe);
+ private:
+  void add(const Periods& outages) {
+    for (double from_s = outages.first_s(work_.sent_s - run_.deadline_s); from_s < work_.ended_s;) {
+      outages_.push_back({from_s, outages.end_s(from_s)});
+      from_s = outages.first_s(outages_.back().until_s);
+    }
   }
-
-  [[nodiscard]] Known keeps_pace(const ChunkRound& chunks, const Assignment& work, double time_s) const {
-    if (!run_.has_sized_chunks || !not_after(work.began_s, time_s) || !not_after(time_s, work.done_s))
-      return Known::yes;
-    if (!speed_per_token_) return Known::maybe;
-    const double speed_flops =
-        *run_.core_flops(work) * run_.cores_of_assignment(work.miner) * run_.workers_of(work.miner);
-    const Known is_fast =
-        is_clearly_below(*speed_per_token_ * run_.population.stake.tokens(work.miner), 3 * speed_flops);
-    const auto failed = failed_copies_s_.find(work.first_shard);
-    const bool may_be_retried_copy =
-        is_copy(chunks, work) && failed != failed_copies_s_.end() && failed->second <= work.sent_s;
-    const bool is_at_edge = same_time(time_s, work.began_s) || same_time(time_s, work.done_s);
-    return std::max(is_fast, may_be_retried_copy || is_at_edge ? Known::maybe : Known::no);
+  [[nodiscard]] Periods with_loss_at(double lost_s) const {
+    std::vector<Periods::Period> periods = outages_;
+    periods.push_back({std::min(lost_s, run_.outages[work_.miner].failed.first_s(work_.sent_s)), kNoTime});
+    return Periods{std::move(periods)};
   }
 
   const CheckedRun& run_;
-  const LawCheck& law_;
-  std::vector<Cut> cuts_;
-  std::optional<double> speed_per_token_;
-  bool knows_links_;
-  std::map<std::uint64_t, double> failed_copies_s_;  // when a copy of this round has first failed, by its first shard
+  const HistoryRow& work_;
+  double departure_s_;      // of its last message; kNoTime if it ended while the miner computed
+  double cut_s_ = kNoTime;  // the first cut from then on
+  std::vector<Periods::Period> outages_;
 };
+
+// Returns when the work has certainly been silent for a deadline, or kNoTime.
+double latest_timeout_s(const CheckedRun& run, const HistoryRow& work) {
+  const Periods silence = WorkSilence{run, work}.certain();
+  double from_s = silence.first_s(work.sent_s);
+  while (from_s != kNoTime && not_after(silence.end_s(from_s), from_s + run.deadline_s))
+    from_s = silence.first_s(silence.end_s(from_s));
+  return from_s + run.deadline_s;
+}
 
 }  // namespace
 
+bool may_end_in_silence(const CheckedRun& run, const HistoryRow& row) {
+  if (run.outages.empty()) return true;
+  const double silent_s = WorkSilence{run, row}.possible().length_s(row.ended_s - run.deadline_s, row.ended_s);
+  return silent_s >= run.deadline_s - slack_s(row.ended_s);
+}
+
 void check_heartbeats(const CheckedRun& run, const LawCheck& law) {
   if (!run.has_heartbeats || !run.is_simulated || run.outages.empty()) return;
-  HeartbeatCheck heartbeats{run, law};
-  for (const CheckedRound& round : run.rounds)
-    if (!round.waits.empty()) heartbeats.check(ChunkRound{run, round});
+  for (const Assignment& work : run.messages()) {
+    if (outlives_leader(run.rounds[work.round - 1], work)) continue;
+    const double timeout_s = latest_timeout_s(run, work);
+    const bool may_wait_in_queue = run.message_s > 0 && work.done_s <= timeout_s;
+    law.expect(not_after(work.ended_s, timeout_s) || may_wait_in_queue, "no work outlasts a deadline of silence", work,
+               timeout_s);
+  }
 }
 
 }  // namespace stakemine::stress::checker

@@ -53,16 +53,11 @@ class HeldResultCheck {
 };
 
 void check_deadline_of_sum(const CheckedRun& run, const Assignment& sum, const LawCheck& law) {
-  const double deadlines =
-      run.has_heartbeats ? std::max(1.0, std::round((sum.ended_s - sum.sent_s) / run.deadline_s)) : 1;
-  const double due_s = sum.sent_s + deadlines * run.deadline_s;
-  if (!run.has_heartbeats) {
-    law.expect(not_after(sum.ended_s, due_s), "a sum ends by its deadline", sum, due_s);
-  } else if (!run.outages.empty()) {
-    const double fails_s = run.outages[sum.miner].failed.first_s(sum.sent_s);
-    law.expect(not_after(sum.ended_s, fails_s + run.deadline_s), "a sum ends within a deadline of its miner's failure",
-               sum, fails_s);
-  }
+  if (run.has_heartbeats)
+    return law.expect(sum.arrived_s != kNoTime || may_end_in_silence(run, sum) || is_known_to_be_down(run, sum),
+                      "a sum is given up only after a deadline of silence, or with its miner", sum);
+  const double due_s = sum.sent_s + run.deadline_s;
+  law.expect(not_after(sum.ended_s, due_s), "a sum ends by its deadline", sum, due_s);
   if (sum.arrived_s == kNoTime && !run.is_tree)  // An aggregator has its own time limit.
     law.expect(same_time(sum.ended_s, due_s) || not_after(notice_of_leave_s(run, sum), sum.ended_s),
                "a sum is given up only at a deadline, or with its miner", sum, due_s);

@@ -5,8 +5,13 @@
 namespace stakemine::stress::checker {
 namespace {
 
+// With heartbeats, a miner that has only lost a message is probed even without the key.
+bool may_probe(const CheckedRun& run) {
+  return run.config.protocol.dispatch->probe || (run.has_heartbeats && run.config.faults.any());
+}
+
 std::uint32_t patience_of(const CheckedRun& run) {
-  return run.config.protocol.dispatch->probe ? run.config.protocol.reassign + 2 : 1;
+  return may_probe(run) ? run.config.protocol.reassign + 2 : 1;
 }
 
 // Whether the miner was down, or may have been, at some time between the two.
@@ -94,7 +99,7 @@ void check_somebody_works(const ChunkRound& chunks, double waiting_until_s, cons
   for (const Assignment* work : chunks.first_work) {
     const double free_s = work->arrived_s;
     if (not_after(until_s, free_s) || run.outages[work->miner].away.first_s(free_s) <= free_s) continue;
-    const bool may_await_probe = chunks.rules.probe && count.missed(free_s) > 0;
+    const bool may_await_probe = may_probe(run) && count.missed(free_s) > 0;
     if (chunks.rules.steal && !may_await_probe && may_steal(chunks, work->miner))
       law.expect(count.open(free_s) > 0, "shards never wait while all miners are idle", *work);
   }
@@ -128,6 +133,15 @@ std::uint64_t misses_since_last_result(const ChunkRound& chunks, const Chunks& o
   return missed;
 }
 
+// With heartbeats, a miner that still reports another chunk is not overdue.
+bool makes_miner_overdue(const ChunkRound& chunks, const Chunks& own, const Assignment& work) {
+  const auto goes_on = [&](const Assignment* other) {
+    return other->sent_s <= work.ended_s && (other->ended_s > work.ended_s || other->arrived_s == work.ended_s);
+  };
+  return chunks.is_overdue(work) &&
+         !(chunks.run.has_heartbeats && chunks.rules.prefetch > 0 && std::ranges::any_of(own, goes_on));
+}
+
 // A miner's state after its last chunk of a round.
 struct MissedChunks {
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
@@ -150,9 +164,9 @@ MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& o
     halvings = std::min(halvings, missed);
     law.expect(missed - halvings < patience_of(run), "a miner that misses too many chunks gets no more", *work);
     if (missed > 0) check_probe_before(run, *work, *overdue, law);
-    missed = work->arrived_s == kNoTime && chunks.is_overdue(*work) ? missed + 1 : 0;
+    missed = makes_miner_overdue(chunks, own, *work) ? missed + 1 : 0;
     if (missed > 0) overdue = work;
-    if (missed > 0 && chunks.rules.probe && chunks.halves(*work) != Known::no) ++halvings;
+    if (missed > 0 && may_probe(run) && chunks.halves(*work) != Known::no) ++halvings;
     if (work->arrived_s != kNoTime) largest_delivered = std::max(largest_delivered, work->shards);
   }
   return {overdue, missed, largest_delivered};
@@ -163,7 +177,7 @@ MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& o
 void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double waiting_until_s, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, own, law);
-  if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
+  if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal() || !chunks.rules.probe) return;
   const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, own);
   if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
       !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
@@ -174,7 +188,7 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
 }  // namespace
 
 double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
-  const bool probes = run.is_dispatched && run.config.protocol.dispatch->probe;
+  const bool probes = run.is_dispatched && may_probe(run);
   return probes && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s : 0;
 }
 

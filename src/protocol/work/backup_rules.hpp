@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Says how many backups a chunk or a copy may get. With heartbeats, nothing else can replace a slow miner.
+#pragma once
+
+#include "stakemine/protocol/protocol_config.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace stakemine::protocol {
+
+struct BackupRules {
+  /// Chunks are `sized` under the queue "guided" and under a policy for chunks.
+  enum class Chunks : std::uint8_t { fixed, sized };
+
+  BackupRules(const ProtocolConfig& protocol, Chunks chunks) : most(protocol.dispatch->backups) {
+    if (!protocol.has_heartbeats()) return;
+    if (chunks == Chunks::sized) most = std::max(most, 1U);
+    retries = protocol.reassign;
+    last_copies = 3;
+  }
+
+  std::uint32_t most;             ///< the backups of one chunk or copy
+  std::uint32_t retries = 0;      ///< If it has them all and one attempt fails, a retry pays for another backup.
+  std::uint32_t last_copies = 0;  ///< If only so many copies are open, each may get a backup, even in a small batch.
+};
+
+}  // namespace stakemine::protocol
