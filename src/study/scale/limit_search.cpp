@@ -279,6 +279,19 @@ Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge,
   return remedy;
 }
 
+// Heartbeats imply one backup. So a remedy with more backups makes the same advice without them redundant, unless that
+// is much faster.
+void drop_variant_without_backups(const Change& remedy, std::vector<Change>& advice) {
+  constexpr double kMuchFaster = 1.25;
+  Candidates rest = remedy.moderate;
+  if (std::erase_if(rest, [](const Candidate& one) { return !one.path.empty() && one.path.back() == "backups"; }) == 0)
+    return;
+  const std::string text = text_of_changes(overrides_of(rest));
+  std::erase_if(advice, [&](const Change& one) {
+    return one.gain < kMuchFaster * remedy.gain && text_of_changes(overrides_of(one.moderate)) == text;
+  });
+}
+
 void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLimits& found) {
   const std::optional<Probe> base = probes.run({.nodes = found.nodes});
   if (!base) return;
@@ -296,6 +309,7 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
       if (const auto factor = judge.factor(change.moderate);
           factor && std::ranges::count(found.gains, field.limit(), &LimitGain::limit) == 0)
         found.gains.push_back({std::string{field.limit()}, *factor, overrides_of(change.moderate)});
+    if (config.protocol.deadline_s) drop_variant_without_backups(change, *advice);
     const auto text_of = [](const Change& one) { return text_of_changes(overrides_of(one.moderate)); };
     if (std::ranges::count(*advice, text_of(change), text_of) == 0) advice->push_back(std::move(change));
   }
