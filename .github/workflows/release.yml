@@ -19,11 +19,11 @@ jobs:
       options: --privileged  # The test with Debian 13 mounts /proc in a root of its own.
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates debootstrap git libopenmpi-dev lintian python3-venv
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -43,7 +43,7 @@ jobs:
       - name: Add a wheel for Python 3.11
         run: |
           PYTHONPATH=tools/python python3 -c 'import build_wheel_with_cmake as b; b.build_wheel("build/packages")'
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.arch }}
           path: |
@@ -53,7 +53,7 @@ jobs:
     needs: packages
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: sha256sum -- *.deb *.tar.gz *.whl >SHA256SUMS
