@@ -109,6 +109,33 @@ class Bootstrap(unittest.TestCase):
         self.assertNotRegex(self.expect(0, machine, "--best-effort"), "apt-get install.*chromium")
         self.assertEqual(installed(machine), SUITE)
 
+    def test_the_newest_clang_tidy_that_is_offered_is_installed(self):
+        versions = ["clang-tidy-22", "clang-tidy-19", "clang-tidy-16"]
+        for number, expected in enumerate(versions):
+            machine = NewMachine(self)
+            machine.offer(dict.fromkeys(versions[:number]))
+            self.expect(0, machine, "--lint")
+            self.assertEqual(machine.installed() & set(versions), {expected})
+
+    def test_conda_provides_the_formatter_where_apt_does_not(self):
+        machine = NewMachine(self)
+        machine.offer({"clang-format-16": None})
+        self.expect(0, machine, "--lint")
+        self.assertEqual((machine.home / "cache/stakemine/clang-format/packages").read_text(), "clang-format-16\n")
+
+    def test_an_older_clang_tidy_suffices_until_a_newer_one_can_be_installed(self):
+        machine = NewMachine(self)
+        machine.offer({"clang-tidy-22": None, "clang-tidy-19": None})
+        self.expect(0, machine, "--lint")
+        machine.stand_in("clang-tidy-16", "")
+        machine.offer({"clang-tidy-22": "22.1"})
+        machine.stand_in("apt-get", "exit 100")
+        self.expect(0, machine, "--lint --check")
+        self.expect(0, machine, "--lint")
+        machine.stand_in("apt-get", STAND_INS["apt-get"])
+        self.expect(0, machine, "--lint")
+        self.assertIn("clang-tidy-22", machine.installed())
+
     def test_without_apt_the_tools_of_the_site_are_named(self):
         machine = NewMachine(self)
         machine.remove("apt-get")

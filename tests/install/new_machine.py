@@ -8,7 +8,8 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SCRIPTS = ("bootstrap", "build_jobs", "build_lock", "build_steps", "conda_environment", "requirements", "run", "test")
+SCRIPTS = """bootstrap build_jobs build_lock build_steps conda_environment requirements run test
+             wait_for_apt""".split()
 REAL_COMMANDS = """bash cat cksum cmp cp cut dirname env flock grep ln mkdir mktemp printf realpath rm sed sleep sort
                    tail tee touch tr uname xargs""".split()
 STAND_INS = {

@@ -42,6 +42,18 @@ class UsedMachine(unittest.TestCase):
         self.expect(0, ("bash", "-c", line))
         self.assert_uses_apt()
 
+    def test_the_printed_line_waits_for_the_lock_of_the_downloads(self):
+        self.machine.stand_in("sleep", 'touch "$HOME/slept"')
+        self.before_apt(f'[[ $1 != install || -f $HOME/slept ]] || {{ {LOCKED}; }}')
+        (line,) = (line for line in self.expect(1, RUN, STAKEMINE_NO_INSTALL="1").splitlines() if "apt-get" in line)
+        self.assertIn("unattended-upgr", self.expect(0, ("bash", "-c", line)))
+        self.assert_uses_apt()
+
+    def test_a_checkout_that_cannot_be_written_gets_one_line(self):
+        (self.machine.source / "build/release.lock").mkdir(parents=True)  # Not even root can write to this.
+        for command in (RUN, TEST):
+            self.assertRegex(self.expect(2, command), r"\A\w+: .*/build cannot be written.*copy the checkout.*\n\Z")
+
     def test_it_waits_for_each_lock_of_apt(self):
         for step in ("update", "install"):
             with self.subTest(step):
