@@ -44,7 +44,7 @@ set_target_properties(stakemine_python PROPERTIES
 # with which PyTorch cannot be imported afterwards.
 target_link_options(stakemine_python PRIVATE -Wl,--disable-new-dtags)
 target_compile_definitions(stakemine_python PRIVATE STAKEMINE_VERSION="${PROJECT_VERSION}")
-# The module only passes calls on, so it needs little optimisation.
+# The module only passes calls on, so it needs little optimisation. -Og is too little for its loops over parameters.
 target_compile_options(stakemine_python PRIVATE $<$<CONFIG:Release>:-O1>)
 target_include_directories(stakemine_python PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_python PRIVATE stakemine_calc stakemine_figures stakemine::report fmt::fmt $<TARGET_NAME_IF_EXISTS:stakemine_check_processor>)

@@ -44,4 +44,4 @@ unpack_libraries() {
   cmake -S "$root" -B "$folder/build" -G Ninja --log-level=WARNING --toolchain "$root/tests/install/arm64_toolchain.cmake" \
     "-DCMAKE_SYSROOT=$system" -DCMAKE_BUILD_TYPE=Release -DSTAKEMINE_WERROR=ON -DBUILD_TESTING=ON -DSTAKEMINE_MPI=OFF \
     -DCMAKE_DISABLE_FIND_PACKAGE_pybind11=ON -DCMAKE_GTEST_DISCOVER_TESTS_DISCOVERY_MODE=PRE_TEST
-ninja -C "$folder/build" -k 0 -j "$(build_jobs)" "$@"
+ninja -C "$folder/build" -k 0 -j "$(build_jobs "$folder/build")" "$@"

@@ -16,7 +16,7 @@ def call(*words, **variables):
     return subprocess.run(command, env=os.environ | variables, capture_output=True, text=True, check=True)
 
 
-def jobs(cores, free_gb, groups="0::/\n", **folders):
+def on_machine(script, cores, free_gb, groups="0::/\n", **folders):
     """Each further argument has the files of a folder below sys/fs/cgroup. In its name, `_` stands for a slash."""
     files = {"proc/meminfo": f"MemFree: 1 kB\nMemAvailable: {int(free_gb * GB) // 1024} kB", "proc/self/cgroup": groups}
     for folder, contents in folders.items():
@@ -25,7 +25,16 @@ def jobs(cores, free_gb, groups="0::/\n", **folders):
         for name, text in files.items():
             Path(top, name).parent.mkdir(parents=True, exist_ok=True)
             Path(top, name).write_text(f"{text}\n")
-        done = call("jobs_that_fit", top, str(cores))
+        return call("eval", script, TOP=top, CORES=str(cores), CMAKE_BUILD_PARALLEL_LEVEL="")
+
+
+def has_large_units(*machine, before=":", **folders):
+    script = f'ulimit() {{ echo "${{limit:-unlimited}}"; }}; {before}; ! suits_large_units "$TOP" "$CORES" || echo yes'
+    return bool(on_machine(script, *machine, **folders).stdout)
+
+
+def jobs(*machine, **folders):
+    done = on_machine('jobs_that_fit "$TOP" "$CORES"', *machine, **folders)
     return (int(done.stdout), done.stderr) if done.stderr else int(done.stdout)
 
 
@@ -64,6 +73,21 @@ class BuildJobs(unittest.TestCase):
 
     def test_a_quota_of_cores_is_rounded_up(self):
         self.assertEqual(jobs(64, 500, "0::/job", job={"cpu.max": "150000 100000"}, _={"cpu.max": "max 100000"}), 2)
+
+    def test_large_units_need_few_cores_and_room_for_all_compilers(self):
+        self.assertTrue(has_large_units(2, 12.1))
+        self.assertTrue(has_large_units(64, 500, "0::/job", job={"cpu.max": "200000 100000"}))
+        self.assertFalse(has_large_units(2, 11.9))
+        self.assertFalse(has_large_units(8, 500))
+        self.assertFalse(has_large_units(2, 500, "0::/job", job={"memory.max": 3 * GB}))
+        self.assertFalse(has_large_units(2, 12.1, before="CMAKE_BUILD_PARALLEL_LEVEL=8"))
+        self.assertFalse(has_large_units(2, 500, before="limit=2000000"))
+
+    def test_a_folder_with_large_units_gets_fewer_compilers(self):
+        for option, expected in (("OFF", 4), ("ON", 2)):
+            script = f"""echo STAKEMINE_LARGE_UNITS:BOOL={option} >"$TOP/CMakeCache.txt"
+                         jobs_that_fit "$TOP" "$CORES" "$(compiler_bytes_in "$TOP")" """
+            self.assertEqual(int(on_machine(script, 4, 6.1).stdout), expected)
 
     def test_a_level_that_is_no_number_is_named(self):
         done = call("build_jobs", CMAKE_BUILD_PARALLEL_LEVEL="many")

@@ -11,6 +11,11 @@ foreach(source ${PROJECT_SOURCE_DIR}/docs/examples/word_count.cpp ${PROJECT_SOUR
   target_link_libraries(${name} PRIVATE stakemine::stakemine stakemine_test_options)
   set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
 endforeach()
+# The examples must compile with their own includes, and OpenMP needs other options than the precompiled headers have.
+foreach(name trial_works option_work failing_works own_members own_policies twin_rules)
+  stakemine_use_test_headers(${name} stakemine_run_test_headers)
+  target_link_libraries(${name} PRIVATE GTest::gmock)
+endforeach()
 find_package(OpenMP QUIET COMPONENTS CXX)
 target_link_libraries(threaded_works PRIVATE TBB::tbb $<TARGET_NAME_IF_EXISTS:OpenMP::OpenMP_CXX>)
 

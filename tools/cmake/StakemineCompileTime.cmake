@@ -58,26 +58,32 @@ stakemine_compile_group(NAME working
 set(headers_of_runs ${usual_headers} <fstream> <sstream> <fmt/format.h> <stakemine/experiment/simulate.hpp>
   <stakemine/game/report.hpp> <stakemine/report/answer.hpp>)
 
+# Under a sanitizer, the tests are short, and compiling takes most of the time.
+set(if_sanitized "")
+if(STAKEMINE_SANITIZE)
+  set(if_sanitized -Og)
+endif()
+
 # This code prepares the work and reports on it, often for each miner. With -O1, it compiles in 70 % of the time.
 stakemine_compile_group(NAME directing
-  TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_experiment stakemine_report
-          stakemine
-  OPTIONS $<$<CONFIG:Release>:-O1> -fPIC
+  TARGETS stakemine_config_setup stakemine_network_setup stakemine_learning_setup stakemine_tasks_setup
+          stakemine_stress_setup stakemine_experiment stakemine_report stakemine
+  OPTIONS $<$<CONFIG:Release>:-O1> ${if_sanitized} -fPIC
   HEADERS ${headers_of_runs})
 
 # This code only starts runs and compares them. -Og saves another quarter.
 set(starting_targets stakemine_study stakemine_game stakemine_calc stakemine_figures stakemine_hub stakemine_commands)
 stakemine_compile_group(NAME starting
   TARGETS ${starting_targets}
-  OPTIONS $<$<CONFIG:Release>:-Og> -fPIC
+  OPTIONS $<$<CONFIG:Release>:-Og> ${if_sanitized} -fPIC
   HEADERS ${headers_of_runs})
 
 # stakemine_link_fastest_first(target): the linker takes the first copy of a template such as std::sort for all modules.
 function(stakemine_link_fastest_first target)
-  set(archives tasks protocol engine statistics privacy incentive consensus adversary aggregation stake learning network
-    config core experiment report)
-  list(TRANSFORM archives REPLACE ".+" "$<TARGET_FILE:stakemine_\\0>")
-  target_link_options(${target} PRIVATE LINKER:--whole-archive ${archives} LINKER:--no-whole-archive)
+  set(objects tasks protocol engine statistics privacy incentive consensus adversary aggregation stake learning network
+    config core tasks_setup learning_setup network_setup config_setup experiment report)
+  list(TRANSFORM objects REPLACE ".+" "$<TARGET_OBJECTS:stakemine_\\0>")
+  target_link_options(${target} PRIVATE ${objects})
 endfunction()
 if(TARGET stakemine)
   stakemine_link_fastest_first(stakemine)
@@ -85,7 +91,7 @@ endif()
 
 # With little optimisation, g++ 12 falsely warns of empty optionals (GCC bug 80635).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  foreach(target stakemine_experiment ${starting_targets})
+  foreach(target stakemine_tasks_setup stakemine_stress_setup stakemine_experiment ${starting_targets})
     if(TARGET ${target})
       target_compile_options(${target} PRIVATE -Wno-maybe-uninitialized)
     endif()

@@ -17,6 +17,9 @@ set(CMAKE_CXX_FLAGS_RELEASE "-O3")
 if(PROJECT_IS_TOP_LEVEL)
   option(CMAKE_UNITY_BUILD "Compile the sources of a module together, which makes a clean build faster" ON)
   include(StakemineCompilerCache)
+  execute_process(COMMAND bash -c [[source tools/build_jobs && suits_large_units "" "$(machine_cores)" && printf ON]]
+    WORKING_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE suits_large_units ERROR_QUIET)
+  option(STAKEMINE_LARGE_UNITS "Compile faster, with up to 3 GB for each compiler instead of 1.5 GB" ${suits_large_units})
 endif()
 
 # A unity build compiles the sources of a target as one, unless StakemineUnits splits it.
@@ -59,8 +62,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # Without AVX, vector types are passed in another way. No public function has such an argument.
   target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-Wno-psabi>)
   # g++ collects its garbage from 0.75 GB on, instead of 0.25 GB, which saves time. After that, it collects whenever its
-  # heap has grown by 40 %, instead of 100 %, which keeps the peak low.
-  target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=ggc-min-heapsize=530000>
+  # heap has grown by 40 %, instead of 100 %, which keeps the peak low. With large units, it begins at 2.1 GB.
+  set(heap_kb 530000)
+  if(STAKEMINE_LARGE_UNITS)
+    set(heap_kb 1450000)
+  endif()
+  target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=ggc-min-heapsize=${heap_kb}>
     $<BUILD_INTERFACE:--param=ggc-min-expand=40>)
   if(STAKEMINE_SANITIZE)
     # With sanitizers, it also gives a false warning about the constructor of std::stop_source.
@@ -72,6 +79,10 @@ if(STAKEMINE_SANITIZE)
     $<BUILD_INTERFACE:-fsanitize=${STAKEMINE_SANITIZE}> $<BUILD_INTERFACE:-fno-omit-frame-pointer>
     $<BUILD_INTERFACE:-fno-sanitize-recover=all>)
   target_link_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-fsanitize=${STAKEMINE_SANITIZE}>)
+  if(STAKEMINE_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # Each check becomes a call, which compiles faster than inline code.
+    target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=asan-instrumentation-with-call-threshold=0>)
+  endif()
   if(STAKEMINE_SANITIZE MATCHES "thread")
     # Asio's fenced blocks use memory fences, which ThreadSanitizer does not support.
     target_compile_definitions(stakemine_options INTERFACE $<BUILD_INTERFACE:BOOST_ASIO_DISABLE_FENCED_BLOCK>)

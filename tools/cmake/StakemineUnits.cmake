@@ -1,12 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 # Keeps each compiler below 1.5 GB, which tools/build_jobs assumes. A unity build compiles a target as one unit, and the
 # memory grows with its sources. So a large target is split into several units, whose libraries and names stay the same.
+# Each unit instantiates the standard library again, so STAKEMINE_LARGE_UNITS saves time with larger units and 3 GB.
 # tests/bench/compiler_memory measures the peaks.
 
 # stakemine_split_target(target most_bytes): makes the fewest units of about equal size that have about `most_bytes` of
 # sources at most. The sources are taken in the order of their paths, so those of a folder, which include the same
 # headers, mostly share a unit.
 function(stakemine_split_target target most_bytes)
+  if(STAKEMINE_LARGE_UNITS)
+    math(EXPR most_bytes "${most_bytes} * 9 / 4")
+  endif()
   get_target_property(sources ${target} SOURCES)
   get_target_property(folder ${target} SOURCE_DIR)
   list(FILTER sources INCLUDE REGEX "[.]cpp$")

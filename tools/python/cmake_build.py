@@ -28,7 +28,7 @@ def build(settings: Optional[dict[str, str]]) -> Path:
     if not (folder / "build.ninja").exists():
         options += ["-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DBUILD_TESTING=OFF"]
     _run("cmake", "-S", ROOT, "-B", folder, *options, *shlex.split(os.environ.get("CMAKE_ARGS", "")))
-    jobs = _output("bash", "-c", 'source "$0" && build_jobs', ROOT / "tools/build_jobs")
+    jobs = _output("bash", "-c", 'source "$0" && build_jobs "$1"', ROOT / "tools/build_jobs", folder)
     _run("cmake", "--build", folder, "--parallel", jobs.strip(), "--target", "stakemine", "stakemine_python")
     return folder
 

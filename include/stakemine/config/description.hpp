@@ -159,10 +159,10 @@ class MemberField final : public Field {
   MemberField(std::string_view name, std::size_t offset, std::string_view text, const FieldOptions& options)
       : Field(name, text, options), offset_(offset) {}
 
-  void read(void* object, const Value& value, Reader& reader) const override {
+  [[gnu::cold]] void read(void* object, const Value& value, Reader& reader) const override {
     Codec<M>::read(member(object), value, options(), reader);
   }
-  void write(const void* object, JsonWriter& writer) const override {
+  [[gnu::cold]] void write(const void* object, JsonWriter& writer) const override {
     Codec<M>::write(member(object), options(), writer);
   }
   [[nodiscard]] bool present(const void* object) const override { return Codec<M>::present(member(object)); }
@@ -172,7 +172,7 @@ class MemberField final : public Field {
   [[nodiscard, gnu::cold]] std::string type_text() const override { return Codec<M>::type_text(options()); }
   [[nodiscard]] const ObjectDescription* nested() const override { return Codec<M>::nested(); }
   [[nodiscard]] const FamilyBase* family() const override { return Codec<M>::family(); }
-  void read_element(void* object, std::size_t index, const Value& value, Reader& reader) const override {
+  [[gnu::cold]] void read_element(void* object, std::size_t index, const Value& value, Reader& reader) const override {
     if constexpr (IsVector<M>::value) Codec<M>::read_element(member(object), index, value, options(), reader);
   }
   [[nodiscard]] bool streamable() const override { return IsVector<M>::value && Codec<M>::nested() != nullptr; }
