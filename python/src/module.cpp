@@ -18,6 +18,7 @@
 #include "arrays.hpp"
 #include "calls.hpp"
 #include "commands.hpp"
+#include "core/normal_path.hpp"
 #include "core/printable.hpp"
 #include "members.hpp"
 #include "python_work.hpp"
@@ -223,7 +224,7 @@ py::list files_of(const std::string& file) {
   py::list files;
   for (const config::NamedFile& named : experiment::read_config(file).files)
     files.append(
-        py::make_tuple(named.file.written, std::filesystem::absolute(named.file.path).lexically_normal().string()));
+        py::make_tuple(named.file.written, full_path(named.file.path).string()));
   return files;
 }
 

@@ -8,6 +8,7 @@ import re
 
 from . import _core, _graphs, _learning, _members, _shard_work, _spellings, _task_object
 from ._errors import ConfigError
+from ._paths import full_path
 
 # Where functions replace steps of the training, and the built-in strategy that takes their place while the config is read.
 _PLACES = {
@@ -91,7 +92,7 @@ class Describer:
         if isinstance(value, range):
             return list(value)
         if isinstance(value, os.PathLike):
-            return os.path.abspath(value)
+            return full_path(value)
         if hasattr(value, "tolist"):
             return value.tolist()
         self.has_objects = True
@@ -115,7 +116,7 @@ def _plain(value, pointer, functions):
     if isinstance(value, (list, tuple, range)):
         return [_plain(item, f"{pointer}/{index}", functions) for index, item in enumerate(value)]
     if isinstance(value, os.PathLike):
-        return os.path.abspath(value)
+        return full_path(value)
     if hasattr(value, "tolist"):  # NumPy and pandas
         return _plain(value.tolist(), pointer, functions)
     if functions is not None and isinstance(value, _learning.PLACES.get(pointer, ())):

@@ -15,6 +15,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ._added import added_code
+from ._paths import full_path
 from ._state.code_hash import MARK, VERSION
 
 _MOST_NAMED = 3
@@ -114,7 +115,7 @@ def check_for_script(inputs: Collection[str]) -> Callable[[bytes, bool], tuple[l
 
 
 def _check_folder(now: dict[str, str], old: dict[str, str], out: bytes, resumes: bool) -> tuple[list[str], list[str]]:
-    folder = os.path.abspath(os.fsdecode(out))
+    folder = full_path(out)
     stored = _upgraded(_stored_lines(folder), now, lambda: old) if resumes else None
     lines, problem = _compare(folder, stored, now)
     has_modules = any(name.startswith(f"{_PRESENT}module ") for name in now)
@@ -136,7 +137,7 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
     if out is None or not (objects or added_code()):
         yield []
         return
-    folder, now = os.path.abspath(out), _hashes(objects)
+    folder, now = full_path(out), _hashes(objects)
     stored = _upgraded(_stored_lines(folder), now, lambda: _hashes(objects, 1)) if start == "resume" else None
     was_killed = start == "resume" and stored is None and has_checkpoints(folder)
     lines = _warn_of_changes(folder, stored, now)

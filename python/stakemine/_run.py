@@ -12,6 +12,7 @@ from typing import Any
 from . import _config, _core, _learning, _own_code, _resuming
 from ._cells import text_of_cell
 from ._errors import ConfigError, Interrupted
+from ._paths import full_path
 from ._progress import Line
 
 # These columns of miners.csv are real numbers, even if all their values are whole.
@@ -203,7 +204,7 @@ def run(config, *, seed=None, rounds=None, threads=None, set=None, out=None, for
         raise ConfigError([f"out: {out!r} is not legal; expected the folder of the run"])
     start = "force" if force else "resume" if resume else "fresh"
     request = _config.Request(config, changes)
-    if request.objects and resume and _resuming.has_checkpoints(os.path.abspath(out)):
+    if request.objects and resume and _resuming.has_checkpoints(full_path(out)):
         request.rules.memory.is_resumed = True
     with _own_code.in_workers(request.functions, workers), Line(progress) as line:
         with _own_code.with_true_remedies(request.functions):

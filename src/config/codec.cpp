@@ -10,6 +10,7 @@
 #include "config/spellings.hpp"
 #include "config/struct_walk.hpp"
 #include "config/unit_hints.hpp"
+#include "core/normal_path.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -81,7 +82,7 @@ bool can_be_read(const InputFile& file) {
 void report_missing(const Value& value, Reader& reader) {
   const InputFile& file = reader.files.back().file;
   std::error_code ignored;
-  const std::filesystem::path whole = std::filesystem::absolute(file.path, ignored).lexically_normal();
+  const std::filesystem::path whole = normal_path(std::filesystem::absolute(file.path, ignored));
   if (const std::string script = script_of(whole); !script.empty())
     return reader.error(
         value, fmt::format("{} does not come with the program; to fetch it, enter{}: '{}' '{}'", shown(value),
@@ -251,7 +252,7 @@ void read_input_file(InputFile& out, const Value& value, Reader& reader) {
 
 void write_input_file(const InputFile& value, JsonWriter& writer) {
   if (value.path.empty()) return writer.string("");  // The base config of a sweep may have no file.
-  writer.string(std::filesystem::absolute(value.path).lexically_normal().string());
+  writer.string(full_path(value.path).string());
 }
 
 std::optional<std::size_t> read_name(const Value& value, std::span<const std::string_view> legal, Reader& reader) {

@@ -21,6 +21,8 @@ from needs import needs  # noqa: E402
 PROGRAM, FAULTY_DISK = (str(Path(sys.argv.pop(1)).resolve()) for _ in range(2))
 NETWORK = {"seed": 1, "rounds": 8, "task": "synthetic", "miners": [{"count": 4}]}
 RUN = ("run", "network.json", "--checkpoint-every", "0")
+SCALE = ("scale", "network.json", "--nodes", "4", "--no-advice")
+PLAN = ("plan", "network.json", "--least", "/miners/0/count=3,4", "--require", "round_s <= 1 h", "--seeds", "2")
 OLD = TESTS / "releases/0.9.0/folders"
 GROUP = 4321 if os.geteuid() == 0 else max([os.getegid(), *os.getgroups()])
 UNSHARE = ["unshare", "--mount", *([] if os.geteuid() == 0 else ["--map-root-user"])]
@@ -30,6 +32,10 @@ CAN_MOUNT = shutil.which("unshare") and subprocess.run([*UNSHARE, "true"], check
 def identity(folder):
     status = folder.stat()
     return status.st_ino, oct(status.st_mode), status.st_gid
+
+
+def rights_in(folder):
+    return {path: identity(path)[1:] for path in folder.rglob("[!.]*")}
 
 
 def tables(folder):
@@ -79,7 +85,7 @@ class Folder(unittest.TestCase):
 
     def test_each_command_keeps_the_folder(self):
         (self.scratch / "load.json").write_text('{"load": "scatter_gather", "actors": 2, "duration": "1 ms"}')
-        commands = (RUN, ("stress", "load.json"), ("scale", "network.json", "--nodes", "4", "--no-advice"))
+        commands = (RUN, ("stress", "load.json"), SCALE)
         for command, mode in itertools.product(commands, (0o700, 0o3770)):
             with self.subTest(command=command[0], mode=oct(mode)):
                 self.make_folder(mode)
@@ -98,6 +104,41 @@ class Folder(unittest.TestCase):
         self.complete(*RUN)
         (self.out / "mine").touch()
         self.assertEqual(identity(self.out / "rounds.csv")[1:], identity(self.out / "mine")[1:])
+
+    def test_force_keeps_the_rights_of_what_it_replaces(self):
+        for command in (RUN, SCALE, PLAN):
+            with self.subTest(command[0]):
+                self.make_folder(0o755)
+                self.complete(*command)
+                for path, mode in zip(self.out.rglob("[!.]*"), itertools.cycle((0o600, 0o640, 0o666))):
+                    os.chown(path, -1, GROUP)
+                    path.chmod(0o750 if path.is_dir() else mode)
+                before = rights_in(self.out)
+                self.complete(*command, "--force")
+                self.assertEqual(self.call("report", "out").returncode, 0)
+                self.assertEqual(rights_in(self.out), before)
+
+    def test_two_dots_after_a_link_lead_above_its_target(self):
+        (self.scratch / "far/inner").mkdir(parents=True)
+        (self.scratch / "link").symlink_to("far/inner")
+        for command in (RUN, SCALE):
+            near = self.complete(*command, out=command[0])
+            self.assertTrue(self.complete(*command, "--set", "/rounds=3", "--force", out=f"link/../{command[0]}"))
+            self.assertEqual(tables(self.scratch / command[0]), near)
+        (self.scratch / "far/stakes.csv").write_text("stake\n1\n3\n")
+        miners = [{"stake": {"type": "csv", "path": "../stakes.csv", "column": "stake"}}]
+        (self.scratch / "link/own.json").write_text(json.dumps(NETWORK | {"miners": miners}))
+        self.assertEqual(self.complete("run", "link/own.json"), self.complete("run", "out/config.json", out="again"))
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can give a folder to another user")
+    def test_an_empty_volume_of_another_user_takes_the_advised_subfolder(self):
+        for command in (RUN, SCALE):
+            self.make_folder(0o777)
+            os.chown(self.out, 4321, -1)
+            refused = self.call(*command, "--out", "out")
+            self.assertEqual(refused.returncode, 2)
+            self.assertIn(f"--out {self.out}/result", refused.stderr)
+            self.assertTrue(self.complete(*command, out="out/result"))
 
     def test_an_interrupted_run_stays_private_and_resumes(self):
         expected = self.complete(*RUN, out="whole")

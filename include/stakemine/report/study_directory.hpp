@@ -40,6 +40,8 @@ enum class StudyStart {
 /// The contents of files by their names.
 using FileTexts = std::map<std::string, std::string>;
 
+class ReplacedFiles;
+
 /// While this object exists, no other process can write the same study. Reading is always possible. Not thread-safe.
 class StudyDirectory {
  public:
@@ -77,10 +79,13 @@ class StudyDirectory {
   StudyStart start_ = StudyStart::fresh;
   std::string set_aside_;
   std::unique_ptr<FileTexts> memory_;  ///< null for a folder on the disk
+  /// Null unless open() has removed an earlier study.
+  std::shared_ptr<const ReplacedFiles> replaced_;
 };
 
 /// Writes a temporary file, syncs it and renames it to `file`, so that `file` is always complete. \return its name and
 /// hash. \throws UserError if `file` is a folder, pipe or device, RunError if the disk is full or fails.
+/// A file that is replaced keeps its mode and group.
 NamedHash write_file_atomically(const std::filesystem::path& file, const std::function<void(std::ostream&)>& content);
 
 /// The first free one of <folder>/<name>-1, -2, …; with StudyStart::resume the last existing one.

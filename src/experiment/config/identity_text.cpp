@@ -5,6 +5,7 @@
 #include "stakemine/experiment/config.hpp"
 
 #include "config/interpreter.hpp"
+#include "core/normal_path.hpp"
 
 #include <filesystem>
 #include <map>
@@ -21,8 +22,7 @@ std::string text_without_bound_arguments(const ExperimentConfig& config) {
 std::string identity_text(const ExperimentConfig& config) {
   std::map<std::string, std::string> names;  // as JSON strings, by their absolute paths
   for (const config::NamedFile& named : config.files)
-    names.emplace(config::to_json(std::filesystem::absolute(named.file.path).lexically_normal().string()),
-                  config::to_json(named.file.written));
+    names.emplace(config::to_json(full_path(named.file.path).string()), config::to_json(named.file.written));
   std::string text = text_without_bound_arguments(config);
   for (const auto& [path, name] : names)
     for (std::size_t at = text.find(path); at != std::string::npos; at = text.find(path, at + name.size()))

@@ -4,6 +4,8 @@
 
 #include "stakemine/config/input_file.hpp"
 
+#include "core/normal_path.hpp"
+
 #include <filesystem>
 #include <set>
 #include <utility>
@@ -15,9 +17,7 @@ namespace stakemine::experiment {
 /// name and stamp; in the edited config, its path is absolute.
 [[nodiscard]] inline std::vector<config::NamedFile> joined_files(std::vector<config::NamedFile> files,
                                                                  std::vector<config::NamedFile> edited) {
-  const auto path_of = [](const config::NamedFile& named) {
-    return std::filesystem::absolute(named.file.path).lexically_normal();
-  };
+  const auto path_of = [](const config::NamedFile& named) { return full_path(named.file.path); };
   std::set<std::filesystem::path> known;
   for (const config::NamedFile& named : files) known.insert(path_of(named));
   for (config::NamedFile& named : edited)

@@ -4,6 +4,7 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "core/normal_path.hpp"
 #include "core/printable.hpp"
 
 #include <algorithm>
@@ -16,8 +17,7 @@ namespace {
 std::string name_in_result(const std::filesystem::path& file, const ExperimentConfig& config) {
   const auto is_namesake = [&](const config::NamedFile& named) {
     const std::filesystem::path other{named.file.path};
-    return other.filename() == file.filename() &&
-           absolute(other).lexically_normal() != absolute(file).lexically_normal();
+    return other.filename() == file.filename() && full_path(other) != full_path(file);
   };
   const bool needs_folder = std::ranges::any_of(config.files, is_namesake);
   return (needs_folder ? file.parent_path().filename() / file.filename() : file.filename()).string();

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
 
+#include "core/normal_path.hpp"
 #include "learning/data/column_doubts.hpp"
 #include "learning/data/csv_tables.hpp"
 #include "learning/data/file_differences.hpp"
@@ -137,7 +138,7 @@ std::vector<std::string> names_of_files(std::span<const std::string> paths) {
   std::vector<std::string> names;
   std::map<std::filesystem::path, std::string> seen;
   for (const std::string& path : paths) {
-    std::filesystem::path whole = std::filesystem::absolute(path).lexically_normal();
+    std::filesystem::path whole = full_path(path);
     if (whole.extension() == ".gz") whole.replace_extension();
     if (const auto [other, is_new] = seen.emplace(whole.replace_extension(), path); !is_new)
       throw UserError(fmt::format("{} and {} have the same name; list each file once", other->second, path));

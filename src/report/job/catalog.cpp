@@ -10,6 +10,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "config/shipped_hint.hpp"
+#include "core/normal_path.hpp"
 #include "report/store/stored_summary.hpp"
 
 #include <algorithm>
@@ -133,7 +134,7 @@ std::string shipped_config_text(std::string_view name, const std::string& folder
   const config::Value document = config::parse_json(text, file.string());
   if (ConfigInput{.file = file.string()}.kind() == ConfigKind::network) switch_on_tcp(document, text);
   for (const std::string& written : texts_in_document(document)) {
-    const std::filesystem::path named = (file.parent_path() / written).lexically_normal();
+    const std::filesystem::path named = normal_path(file.parent_path() / written);
     if (std::error_code ignored; !std::filesystem::is_regular_file(named, ignored)) continue;
     const std::string relative = config::to_json(written), absolute = config::to_json(named.string());
     for (std::size_t at = text.find(relative); at != std::string::npos; at = text.find(relative, at + absolute.size()))

@@ -11,6 +11,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/stress_report.hpp"
 
+#include "core/normal_path.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/replacing.hpp"
@@ -55,7 +56,7 @@ bool is_moved_input(const ConfigDifference& field, const config::NamedFile& inpu
   while (name.starts_with("../")) name.erase(0, 3);
   const std::string end = config::to_json("/" + name).substr(1);
   return field.values[0].ends_with(end) &&
-         field.values[1] == config::to_json(fs::absolute(input.file.path).lexically_normal().string());
+         field.values[1] == config::to_json(full_path(input.file.path).string());
 }
 
 // Threads and the memory limit change no result, nor does the place of inputs whose content is the same.
@@ -101,7 +102,7 @@ void refuse_more_rounds(const fs::path& target, const experiment::ExperimentConf
       "{}: contains a run of {} rounds, to which --resume cannot add any; to go on from its model, name another --out "
       "and add {}",
       target.string(), rounds->unsigned_integer(),
-      shell_command({"--set", "/task/start_from=" + fs::absolute(target).lexically_normal().string(), "--rounds",
+      shell_command({"--set", "/task/start_from=" + full_path(target).string(), "--rounds",
                      std::to_string(config.rounds - rounds->unsigned_integer())})));
 }
 

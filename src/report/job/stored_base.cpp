@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/stored_run.hpp"
 
+#include "core/normal_path.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
 
@@ -40,7 +41,7 @@ bool holds_document(const fs::path& file, const config::Value& document) {
 fs::path present_place_of_base(const fs::path& definition, const config::Value& base) {
   fs::path named = base_named_in(definition);
   if (holds_document(named, base)) return named;
-  const fs::path folder = fs::absolute(definition).lexically_normal().parent_path();
+  const fs::path folder = full_path(definition).parent_path();
   for (fs::path above = folder; above.has_relative_path(); above = above.parent_path())
     for (fs::path old = named.parent_path(); old.has_relative_path(); old = old.parent_path())
       if (fs::path moved = above / named.lexically_relative(old); holds_document(moved, base)) return moved;

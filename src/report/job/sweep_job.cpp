@@ -9,6 +9,7 @@
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/stored_files.hpp"
 
+#include "core/normal_path.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/goal.hpp"
@@ -104,7 +105,7 @@ void replace_paths(config::Value& value, const std::vector<NamedHash>& files) {
   } else if (value.is_array()) {
     for (config::Value& item : value.array()) replace_paths(item, files);
   } else if (value.is_string() && names_input(value.string(), files)) {
-    value = std::filesystem::absolute(value.string()).lexically_normal().string();
+    value = full_path(value.string()).string();
   }
 }
 

@@ -8,6 +8,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/normal_path.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/stored_base.hpp"
@@ -102,7 +103,7 @@ std::string describe_plan(const Sweep& sweep, const std::vector<study::CellEstim
 
 std::string trial_command(const Sweep& sweep, std::uint64_t cell, std::uint64_t seed) {
   std::vector<std::string> words{program_name(), "run",
-                                 std::filesystem::path{sweep.sweep_config().base.path}.lexically_normal().string()};
+                                 normal_path(sweep.sweep_config().base.path).string()};
   for (const config::Override& change : sweep.changes(cell)) {
     words.emplace_back("--set");
     words.push_back(config::pointer_of(change.path) + "=" + config::to_json(change.value));

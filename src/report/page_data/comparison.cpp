@@ -9,6 +9,7 @@
 #include "stakemine/report/metrics.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/normal_path.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
@@ -44,7 +45,7 @@ std::string plain(const std::string& json) {
 std::vector<std::string> folder_names(const std::vector<StoredRun>& runs) {
   std::vector<std::string> names;
   for (const StoredRun& run : runs)
-    names.push_back(std::filesystem::absolute(run.directory / "").lexically_normal().parent_path().filename().string());
+    names.push_back(full_path(run.directory / "").parent_path().filename().string());
   if (std::set<std::string>(names.begin(), names.end()).size() == names.size()) return names;
   for (std::size_t i = 0; i < runs.size(); ++i) names[i] = runs[i].directory.string();
   return names;
@@ -122,11 +123,11 @@ std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
 void render_comparison(std::ostream& out, const std::vector<StoredRun>& runs, const std::filesystem::path& page,
                        const Manifest& manifest) {
   const std::vector<std::string> names = names_of(runs);
-  const auto folder = std::filesystem::absolute(page).lexically_normal().parent_path();
+  const auto folder = full_path(page).parent_path();
   write_whole_page(out, PageKind::comparison, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {
     write_page_findings(json, findings_of(runs, names));
     members.objects("runs", indices_below(runs.size()), [&](std::size_t i) {
-      const auto report = std::filesystem::absolute(runs[i].directory / "report.html").lexically_normal();
+      const auto report = full_path(runs[i].directory / "report.html");
       members.text("name", names[i]);
       members.text("directory", runs[i].directory.string());
       members.text("link", report.lexically_relative(folder).string());

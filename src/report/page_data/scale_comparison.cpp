@@ -11,6 +11,7 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/normal_path.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
@@ -182,7 +183,7 @@ void render_scale_comparison(std::ostream& out, const std::vector<std::string>& 
   std::vector<std::string> names;
   for (const std::string& folder : folders) {
     studies.push_back(read_curves(folder));
-    names.push_back((std::filesystem::absolute(folder) / "").lexically_normal().parent_path().filename().string());
+    names.push_back((full_path(folder) / "").parent_path().filename().string());
   }
   if (std::set(names.begin(), names.end()).size() < names.size()) names = folders;
   write_whole_page(out, PageKind::scales, manifest, [&](config::JsonTextWriter& json, PageMembers& members) {

@@ -5,6 +5,7 @@
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/report/output_file.hpp"
 
+#include "core/platform/file_access.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/unfinished_run.hpp"
 
@@ -39,6 +40,7 @@ void link_or_copy(const fs::path& file, const fs::path& folder) {
       errno = error.value();
       throw_errno("write", name);
     }
+    platform::FileAccess{file}.give_to(temporary);
     FileDescriptor{temporary, O_RDONLY}.sync();
   }
   if (::rename(temporary.c_str(), name.c_str()) != 0) throw_errno("name", name);
@@ -47,6 +49,8 @@ void link_or_copy(const fs::path& file, const fs::path& folder) {
 }  // namespace
 
 void fill_with_run(const fs::path& folder, const fs::path& run) {
+  for (const std::string& name : names_in_folder(run))
+    if (is_file_of(FolderKind::run, name)) platform::FileAccess{folder / name}.give_to(run / name);
   FileDescriptor{folder / kUnfinishedMark, O_WRONLY | O_CREAT | O_NONBLOCK, "create"}.close();
   sync_directory(folder);
   remove_if_present(folder / kSignsOfAResult.back());

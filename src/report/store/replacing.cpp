@@ -7,6 +7,7 @@
 #include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/report/advice.hpp"
+#include "stakemine/report/manifest.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/study_directory.hpp"
 
@@ -23,6 +24,7 @@
 #include <utility>
 
 #include <fmt/core.h>
+#include <unistd.h>
 
 namespace stakemine::report {
 namespace {
@@ -259,6 +261,15 @@ std::string beginning_of(const fs::path& file, std::size_t bytes) {
   std::string beginning(bytes, ' ');
   in.read(beginning.data(), static_cast<std::streamsize>(bytes));
   return beginning.substr(0, static_cast<std::size_t>(in.gcount()));
+}
+
+void refuse_folder_of_other_owner(const fs::path& folder) {
+  if (!has_other_owner(folder)) return;
+  if (kind_of_folder(folder) == FolderKind::free && ::access(folder.c_str(), W_OK | X_OK) == 0)
+    throw UserError(fmt::format(
+        "{}: its owner is another user, and stakemine fills only your own folders; name a new folder in it: {}",
+        folder.string(), shell_command({"--out", (folder / "result").string()})));
+  refuse_other_owner(folder);
 }
 
 fs::path resolve_own_link(const fs::path& path) {

@@ -59,6 +59,10 @@ void check_same_kind(const std::filesystem::path& study, FolderKind wanted);
 void check_replacement(const std::filesystem::path& folder, FolderKind wanted,
                        std::span<const config::NamedFile> inputs = {});
 
+/// \throws UserError if the folder belongs to another user. For an empty one that can be written, such as a container's
+/// volume, the error advises a subfolder.
+void refuse_folder_of_other_owner(const std::filesystem::path& folder);
+
 /// Follows a symbolic link only if it belongs to this user, since another user's link may lead anywhere.
 [[nodiscard]] std::filesystem::path resolve_own_link(const std::filesystem::path& path);
 

@@ -3,11 +3,11 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/file_owner.hpp"
 #include "stakemine/core/platform.hpp"
 #include "stakemine/report/output_file.hpp"
 
 #include "core/lock_file.hpp"
+#include "core/normal_path.hpp"
 #include "core/platform/folder_access.hpp"
 #include "report/store/create_parents.hpp"
 #include "report/store/fill_folder.hpp"
@@ -37,10 +37,10 @@ bool is_run_file(std::string_view name) {
 }
 
 // Returns an absolute path, which does not depend on later changes of the working directory, without a trailing slash.
-fs::path normal_path(const fs::path& path) {
+fs::path path_of_target(const fs::path& path) {
   if (path.empty()) throw UserError("--out: the run directory's name is empty");
   std::error_code error;
-  fs::path normal = fs::absolute(path, error).lexically_normal();
+  fs::path normal = normal_path(fs::absolute(path, error));
   if (error) throw UserError(fmt::format("{}: {}", path.string(), error.message()));
   if (!normal.has_filename()) normal = normal.parent_path();
   if (!normal.has_filename()) throw UserError(fmt::format("{}: not a name for a run directory", path.string()));
@@ -94,7 +94,7 @@ bool takes_result(const fs::path& target, const fs::path& partial, Overwrite ove
 
 }  // namespace
 
-RunDirectory::RunDirectory(const fs::path& target) : target_(normal_path(target)) {
+RunDirectory::RunDirectory(const fs::path& target) : target_(path_of_target(target)) {
   std::string reason;
   OwnedFolder::Claim claim = OwnedFolder::Claim::foreign;
   try {
@@ -136,7 +136,7 @@ void RunDirectory::check_target(Overwrite overwrite) {
                                 may_be_replaced(target_) ? "; name another --out, or replace it with --force"
                                                          : ", and is not the folder of a run; name another --out"));
   check_replacement(target_, FolderKind::run);
-  refuse_other_owner(target_);
+  refuse_folder_of_other_owner(target_);
   if (::access(target_.c_str(), W_OK | X_OK) != 0)
     throw UserError(fmt::format("{}: the run directory cannot be written: {}; name another --out", target_.native(),
                                 std::strerror(errno)));

@@ -10,8 +10,11 @@
 #include "stakemine/report/run_directory.hpp"
 #include "stakemine/report/stored_run.hpp"
 
+#include "core/normal_path.hpp"
+#include "core/platform/file_access.hpp"
 #include "core/text_stream.hpp"
 #include "report/store/create_parents.hpp"
+#include "report/store/replaced_files.hpp"
 #include "report/store/replacing.hpp"
 
 #include <algorithm>
@@ -57,6 +60,29 @@ bool is_partial_file(std::string_view name) {
 
 void rename_file(const fs::path& from, const fs::path& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) throw_errno("name", to);
+}
+
+NamedHash write_with_access(const fs::path& file, const std::function<void(std::ostream&)>& content,
+                            const platform::FileAccess& access) {
+  // Renaming would replace a device or a pipe.
+  std::error_code error;
+  if (const fs::file_status there = fs::status(file, error); fs::exists(there) && !fs::is_regular_file(there))
+    throw UserError(fmt::format("{}: not a regular file; name another one", file.string()));
+  const fs::path partial = partial_name(file);
+  NamedHash written{file.filename().string(), ""};
+  OutputFile out{partial};
+  access.give_to(partial);
+  try {
+    content(out);
+    out.finish();
+    written.hash = out.hash();
+    rename_file(partial, file);
+  } catch (...) {
+    ::unlink(partial.c_str());
+    throw;
+  }
+  sync_directory(fs::absolute(file).parent_path());
+  return written;
 }
 
 constexpr const char* kParts = "parts";
@@ -188,7 +214,7 @@ bool holds_plan(const fs::path& folder) {
 }
 
 StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(start) {
-  fs::path target = fs::absolute(path).lexically_normal();
+  fs::path target = full_path(path);
   if (!target.has_filename()) target = target.parent_path();
   target = resolve_own_link(target);
   if (const FolderKind kind = kind_of_folder(target); kind != FolderKind::free && !is_study(kind)) {
@@ -211,7 +237,7 @@ StudyDirectory::StudyDirectory(const fs::path& path, StudyStart start) : start_(
     throw InUseError(fmt::format("{}: another process is writing this study; wait until it ends, or name another --out",
                                  target.string()));
   if (claim == OwnedFolder::Claim::foreign) {
-    refuse_other_owner(target);
+    refuse_folder_of_other_owner(target);
     throw not_a_study(target);
   }
   if (start == StudyStart::fresh && is_study(kind_of_folder(target))) throw exists_already(target);
@@ -242,10 +268,12 @@ study::Journal StudyDirectory::open(std::vector<NamedHash> identity) {
   }
   remove_parts(path());
   remove_partial_files(path());
+  replaced_ = std::make_shared<const ReplacedFiles>(path(), kind);
   remove_study_files(folder_, kind);
   // The old journal is replaced last and in one step, so that the study can be resumed if the process is killed.
   const fs::path partial = partial_name(file);
   auto journal = study::Journal::begin(partial, identity_text);
+  platform::FileAccess{file}.give_to(partial);
   rename_file(partial, file);
   folder_.sync();
   return journal;
@@ -275,6 +303,7 @@ void StudyDirectory::set_aside_other_results(const std::string& identity) {
 }
 
 NamedHash StudyDirectory::write(const fs::path& name, const std::function<void(std::ostream&)>& content) const {
+  if (replaced_) return write_with_access(path() / name, content, replaced_->access_of(path() / name));
   if (!memory_) return write_file_atomically(path() / name, content);
   TextStream text;
   content(text);
@@ -301,24 +330,7 @@ FileTexts StudyDirectory::take_files() {
 }
 
 NamedHash write_file_atomically(const fs::path& file, const std::function<void(std::ostream&)>& content) {
-  // Renaming would replace a device or a pipe.
-  std::error_code error;
-  if (const fs::file_status there = fs::status(file, error); fs::exists(there) && !fs::is_regular_file(there))
-    throw UserError(fmt::format("{}: not a regular file; name another one", file.string()));
-  const fs::path partial = partial_name(file);
-  NamedHash written{file.filename().string(), ""};
-  OutputFile out{partial};
-  try {
-    content(out);
-    out.finish();
-    written.hash = out.hash();
-    rename_file(partial, file);
-  } catch (...) {
-    ::unlink(partial.c_str());
-    throw;
-  }
-  sync_directory(fs::absolute(file).parent_path());
-  return written;
+  return write_with_access(file, content, platform::FileAccess{file});
 }
 
 fs::path numbered_directory(const fs::path& folder, std::string_view name, StudyStart start) {

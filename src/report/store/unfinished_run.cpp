@@ -5,6 +5,7 @@
 #include "stakemine/core/owned_folder.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
 
+#include "core/normal_path.hpp"
 #include "core/platform/folder_access.hpp"
 
 #include <string>
@@ -33,7 +34,7 @@ bool has_working_folders_inside(const fs::path& target) {
 fs::path working_folder_of(const fs::path& target, std::string_view ending) {
   fs::path name = target.has_filename() ? target : target.parent_path();
   if (std::error_code ignored; name.filename() == "." || name.filename() == "..")
-    name = fs::absolute(name, ignored).lexically_normal().parent_path();  // The normal form ends with a slash.
+    name = normal_path(fs::absolute(name, ignored)).parent_path();  // The normal form ends with a slash.
   if (has_working_folders_inside(name)) name /= kInnerName;
   return name += ending;
 }
