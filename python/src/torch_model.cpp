@@ -259,7 +259,7 @@ class TorchModel final : public learning::ExternalModel {
   }
 
   template <class... More>
-  [[nodiscard]] py::object compute(const char* function, const LabelledRows& rows, More... more) const {
+  [[nodiscard]] py::object compute(const char* function, const LabelledRows& rows, const More&... more) const {
     return session().working.attr(function)(features_of(rows), targets_of(rows), buffers(), more...);
   }
 

@@ -180,7 +180,7 @@ class ChunkRound {
 
   void take_response() {
     const auto found = std::ranges::min_element(open_, {}, [](const Copy& one) { return one.call->arrived_s; });
-    const Copy copy = *found;
+    const Copy copy = *found;  // NOLINT(performance-unnecessary-copy-initialization): the original is erased.
     open_.erase(found);
     if (copy.chunk != nullptr) {
       if (!queues_.deliver(*copy.chunk, *copy.call->node)) copy.call->outcome = "not_needed";
