@@ -234,8 +234,13 @@ WorkOutcome ChunkQueues::deliver(const Lease& lease, std::uint32_t place) {
 // Queues the shards of a failed chunk for a retry, except those that a piece has delivered or may still deliver.
 void ChunkQueues::return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed) {
   const ShardRange shards{chunks_[chunk].shards.first, uncut_shards(chunk)};
-  for (const std::size_t piece : pieces_.dissolve(chunk))
-    chunks_[piece].is_open() ? retry_backup(piece) : return_shards(piece, returns, failed);
+  for (const std::size_t piece : pieces_.dissolve(chunk)) {
+    if (chunks_[piece].is_open()) {
+      retry_backup(piece);
+    } else {
+      return_shards(piece, returns, failed);
+    }
+  }
   if (returns > most_returns_ || shards.count == 0) return;
   returned_.add({.shards = shards, .returns = returns, .failed = failed, .number = times_returned_++});
   waiting_shards_ += shards.count;
