@@ -130,6 +130,10 @@ class Folder(unittest.TestCase):
         (self.scratch / "link/own.json").write_text(json.dumps(NETWORK | {"miners": miners}))
         self.assertEqual(self.complete("run", "link/own.json"), self.complete("run", "out/config.json", out="again"))
 
+    def test_two_dots_may_follow_a_folder_that_does_not_exist(self):
+        self.complete(*RUN, "--history", out="missing/../out")
+        self.assertIn("history.csv", tables(self.out))
+
     @unittest.skipUnless(os.geteuid() == 0, "only root can give a folder to another user")
     def test_an_empty_volume_of_another_user_takes_the_advised_subfolder(self):
         for command in (RUN, SCALE):

@@ -32,7 +32,8 @@ bool has_working_folders_inside(const fs::path& target) {
 }  // namespace
 
 fs::path working_folder_of(const fs::path& target, std::string_view ending) {
-  fs::path name = target.has_filename() ? target : target.parent_path();
+  fs::path name = normal_path(target);
+  if (!name.has_filename()) name = name.parent_path();
   if (std::error_code ignored; name.filename() == "." || name.filename() == "..")
     name = normal_path(fs::absolute(name, ignored)).parent_path();  // The normal form ends with a slash.
   if (has_working_folders_inside(name)) name /= kInnerName;
