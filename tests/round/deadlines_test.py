@@ -60,6 +60,14 @@ class Heartbeats(unittest.TestCase):
             self.assertEqual((first_chunk(result), round(result.summary["round_s"])), (("lost", 106), round_s))
             self.assertEqual((result.summary["lost_share"], result.summary["ledger"]["offences"]), (0, 0))
 
+    def test_miners_work_again_after_a_long_outage_of_the_hub(self):
+        outage = {"hub_outage": [{"from": 20, "until": 35}]}
+        fixed_chunks = guided(10, heartbeat=True, queue="shared", chunk=100)
+        summary = run([{"count": 4}], fixed_chunks, 400, faults=outage).summary
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 140))
+        busy_coordinator = guided(10, heartbeat=True, queue="shared", chunk=100, probe=True) | {"message_time": 2}
+        self.assertEqual(run([{"count": 4}], busy_coordinator, 400, faults=outage).summary["lost_share"], 0)
+
     def test_one_shard_or_result_may_outlast_the_deadline(self):
         for result_size, round_s in ((0, 1), (1e8, 9)):
             summary = run([{}], guided(0.1, heartbeat=True), 1, result_size).summary

@@ -55,8 +55,7 @@ std::string slow_checker(const WaitTotals& waits, const Network& network, const 
   if (checker.empty()) return {};
   return fmt::format(
       "checks take {:.0f} % of the time, and the longest wait is for {}; checkers are not chosen by speed, because "
-      "fast "
-      "cheats would then check each other",
+      "fast cheats would then check each other",
       100 * share, checker);
 }
 
@@ -72,8 +71,7 @@ std::string slow_sum(const WaitTotals& waits, const NetworkRun& run, const RunRe
   if (share < kNotableShare || !is_of_bytes) return {};
   return fmt::format(
       "uploads take {:.0f} % of the time, and the longest wait is for miner {}, which sends its sum over a slow link; "
-      "no "
-      "other miner can send it",
+      "no other miner can send it",
       100 * share, longest->key);
 }
 

@@ -18,6 +18,7 @@ class MinerSilence {
         miner_(miner),
         from_(std::max(VirtualTime{}, now - *parts.setup.protocol.deadline())) {}
 
+  [[nodiscard]] VirtualTime first_begin() const { return next_outage(from_); }
   /// Returns the beginning of the first silence that lasts until `time` or longer, or kNever.
   [[nodiscard]] VirtualTime begin_around(VirtualTime time) const {
     for (VirtualTime heard = from_;;) {
@@ -84,6 +85,10 @@ VirtualTime heartbeat_timeout(const RunParts& parts, const AwaitedWork& work, Vi
 
 bool has_been_silent(const RunParts& parts, MinerIndex miner, VirtualTime now) {
   return later(MinerSilence{parts, miner, now}.begin_around(now), *parts.setup.protocol.deadline()) <= now;
+}
+
+bool has_been_heard(const RunParts& parts, MinerIndex miner, VirtualTime now) {
+  return parts.setup.protocol.has_heartbeats() && MinerSilence{parts, miner, now}.first_begin() > now;
 }
 
 }  // namespace stakemine::protocol

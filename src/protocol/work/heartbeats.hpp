@@ -31,5 +31,7 @@ struct AwaitedWork {
 
 /// Whether the miner itself has been silent for the whole deadline that ends now.
 [[nodiscard]] bool has_been_silent(const RunParts& parts, MinerIndex miner, VirtualTime now);
+/// Whether the run has heartbeats, and the miner was never silent during the deadline that ends now.
+[[nodiscard]] bool has_been_heard(const RunParts& parts, MinerIndex miner, VirtualTime now);
 
 }  // namespace stakemine::protocol

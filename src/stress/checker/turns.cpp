@@ -5,9 +5,9 @@
 namespace stakemine::stress::checker {
 namespace {
 
-// With heartbeats, a miner that has only lost a message is probed even without the key.
+// Heartbeats imply probes.
 bool may_probe(const CheckedRun& run) {
-  return run.config.protocol.dispatch->probe || (run.has_heartbeats && run.config.faults.any());
+  return run.config.protocol.dispatch->probe || run.has_heartbeats;
 }
 
 std::uint32_t patience_of(const CheckedRun& run) {
@@ -177,7 +177,7 @@ MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& o
 void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double waiting_until_s, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, own, law);
-  if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal() || !chunks.rules.probe) return;
+  if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
   const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, own);
   if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
       !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
