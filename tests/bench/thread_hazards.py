@@ -61,8 +61,8 @@ HAZARDS = [
     Hazard(
         "slices outlive a request with a quorum",
         MAILBOX,
-        "in_slices = !may_end_early",
-        "in_slices = !open.request.deadline",
+        "if (may_end_early || run_.mailbox",
+        "if (open.request.deadline || run_.mailbox",
         QUORUM,
     ),
     Hazard("a late miner writes its row while rows move", REQUEST, OWN_ROW, SHARED_ROW, DEADLINE),

@@ -37,7 +37,8 @@ class Configure(unittest.TestCase):
         return {file: [Path(name) for name in re.findall(r'#include "(.*)"', file.read_text())] for file in files}
 
     def test_a_user_gets_small_units_without_werror_and_without_tests(self):
-        self.assertIn("The tests are left out", self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_GTest=ON"))
+        no_room = {"CMAKE_BUILD_PARALLEL_LEVEL": "100000"}  # No machine has 3 GB for each of these compilers.
+        self.assertIn("The tests are left out", self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_GTest=ON", **no_room))
         commands = json.loads((self.folder / "build/compile_commands.json").read_text())
         self.assertLess(len(commands), 100)
         self.assertEqual([entry["file"] for entry in commands if "-Werror" in entry["command"]], [])
@@ -49,6 +50,11 @@ class Configure(unittest.TestCase):
         for module in ("report", "protocol", "experiment"):
             folder = ROOT / "src" / module
             self.assertCountEqual([file for file in compiled if folder in file.parents], folder.rglob("*.cpp"))
+
+    def test_large_units_have_a_limit_too(self):
+        self.configure("-DBUILD_TESTING=OFF", "-DSTAKEMINE_LARGE_UNITS=ON")
+        largest = max(sum(source.stat().st_size for source in sources) for sources in self.units().values())
+        self.assertIn(largest, range(420_000, 900_000))
 
     def test_a_library_that_is_too_old_is_not_asked_from_apt_again(self):
         package = self.folder / "prefix/lib/cmake/fmt"
