@@ -138,8 +138,8 @@ bool makes_miner_overdue(const ChunkRound& chunks, const Chunks& own, const Assi
   const auto goes_on = [&](const Assignment* other) {
     return other->sent_s <= work.ended_s && (other->ended_s > work.ended_s || other->arrived_s == work.ended_s);
   };
-  return chunks.is_overdue(work) &&
-         !(chunks.run.has_heartbeats && chunks.rules.prefetch > 0 && std::ranges::any_of(own, goes_on));
+  if (!chunks.is_overdue(work)) return false;
+  return !chunks.run.has_heartbeats || chunks.rules.prefetch == 0 || std::ranges::none_of(own, goes_on);
 }
 
 // A miner's state after its last chunk of a round.
