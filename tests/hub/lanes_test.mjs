@@ -147,6 +147,17 @@ await runTests({
     assert.ok(statSync(join(folder, 'plain/timeline.json')).size < 90000);
   },
 
+  async 'lanes show busy cores only with per_core, also if the page has only a part of the config'() {
+    const values = Array.from({length: 20000}, (_, miner) => 1 + miner / 7);
+    const miners = [{cores: 4, stake: {type: 'explicit', values}}];
+    for (const perCore of [true, false]) {
+      const protocol = {dispatch: {queue: 'guided', per_core: perCore}};
+      const {page} = await start(network(4, {rounds: 1, miners, protocol}));
+      assert.doesNotMatch(await page.evaluate('data.config'), /per_core/);
+      assert.equal((await texts(page, '#lanes'))[0].includes('share of busy cores'), perCore);
+    }
+  },
+
   async 'the first screen has each key figure once, and a whole chart'() {
     stakemine('run', config, '--rounds', '5', '--out', 'learning');
     stakemine('run', 'stake-mine-untrusted', '--rounds', '1', '--set', '/task/shards=5000', '--out', 'lanes');

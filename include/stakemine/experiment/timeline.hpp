@@ -50,6 +50,8 @@ struct Timeline {
   std::vector<double> arrivals_s;  ///< arrival times of at most 200 updates, evenly spaced among all, ascending
   std::uint64_t asked = 0, arrived = 0;
   std::vector<Lane> lanes{};  ///< at most 40, the largest stake first; empty without SimulateOptions::records_lanes
+  /// Says whether the lanes show the share of busy cores. It follows from the config, so checkpoints do not save it.
+  bool is_per_core = false;
 
   void serialize(Archive& archive) { archive(round, duration_s, rows, arrivals_s, asked, arrived, lanes); }
 };

@@ -79,6 +79,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Timeline>& timeline
   io("rows", timeline.rows);
   io("arrivals_s", timeline.arrivals_s);
   io.unless_empty("lanes", timeline.lanes);
+  io.only_if(timeline.is_per_core, "is_per_core", timeline.is_per_core);
 }
 
 }  // namespace stakemine::report

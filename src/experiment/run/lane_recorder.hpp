@@ -17,6 +17,7 @@ class LaneRecorder {
   LaneRecorder(const ExperimentConfig& config, const protocol::Population& population);
 
   [[nodiscard]] protocol::LaneLog& log() { return log_; }
+  [[nodiscard]] bool is_per_core() const { return is_per_core_; }
   /// The lanes of the round that is in the log. \param outages may be null.
   [[nodiscard]] std::vector<Lane> lanes(const protocol::RoundRecord& round, network::Availability* outages) const;
 

@@ -173,6 +173,7 @@ void RoundTimes::make_timeline(const protocol::RoundWaits& waits) {
 
 std::optional<Timeline> RoundTimes::take(Summary& summary) {
   if (timeline_) {
+    timeline_->is_per_core = lanes_ && lanes_->is_per_core();
     std::vector<double> all = std::exchange(timeline_->arrivals_s, {});
     std::ranges::sort(all);
     const std::size_t shown = std::min(kMaxArrivals, all.size());

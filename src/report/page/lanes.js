@@ -32,7 +32,7 @@ function shardWords({first, shards, parts}) {
 }
 
 const isComputing = (style) => ['rect', 'split', 'hatched'].includes(style.symbol);
-const isPerCore = () => data.config.includes('"per_core": true');
+const isPerCore = () => data.timeline.is_per_core === true;
 const showsCores = (style) => isComputing(style) && isPerCore();
 
 function barHint(colours, bar, style) {
