@@ -10,7 +10,7 @@ namespace stakemine {
 /// Other links stay in the path, which need not exist.
 [[nodiscard]] std::filesystem::path normal_path(const std::filesystem::path& path);
 
-/// The same for the absolute form of the path.
+/// Makes the path absolute, and then normal.
 [[nodiscard]] std::filesystem::path full_path(const std::filesystem::path& path);
 
 }  // namespace stakemine

@@ -58,8 +58,12 @@ LinkRows::Names LinkRows::read_comments() {
   while (from_start_.next()) {
     const bool is_candidate = may_be_comment(from_start_);
     const std::string_view first = from_start_.text(0);
-    (is_candidate ? candidates : nodes).emplace(first);
-    has_links = has_links || !is_candidate;
+    if (is_candidate) {
+      candidates.emplace(first);
+    } else {
+      nodes.emplace(first);
+      has_links = true;
+    }
     for (const std::size_t column : {ends_.from, ends_.to}) {
       if (column == 0) continue;
       const std::string_view end = from_start_.text(column);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Who may use a file, so that the file which replaces it can get the same rights.
+/// Remembers who may use a file, so that the file which replaces it can get the same rights.
 #pragma once
 
 #include <filesystem>
@@ -9,7 +9,7 @@
 
 namespace stakemine::platform {
 
-/// The mode, the group and the access control list of a file or folder. Symbolic links are not followed.
+/// Holds the mode, the group and the access control list of a file or folder. Symbolic links are not followed.
 class FileAccess {
  public:
   /// Remembers nothing if there is no such file or folder.

@@ -11,15 +11,18 @@
 
 namespace stakemine::protocol {
 
+[[nodiscard]] inline const char* remedy_for_route(engine::ActorId source, engine::ActorId target, std::size_t nodes) {
+  if (source == target) return "use a timer instead";
+  if (source > nodes || target > nodes) return "give the network a link for each node";
+  return "relay the message through actor 0, or use your own engine::Delay";
+}
+
 [[noreturn, gnu::cold, gnu::noinline]] inline void refuse_route(engine::ActorId source, engine::ActorId target,
                                                                 std::size_t nodes) {
   throw UserError(fmt::format(
       "a message from actor {} to actor {} has no route: the network only connects the hub (actor 0) with each node "
       "(actors 1 to {}); {}",
-      source, target, nodes,
-      source == target                   ? "use a timer instead"
-      : source > nodes || target > nodes ? "give the network a link for each node"
-                                         : "relay the message through actor 0, or use your own engine::Delay"));
+      source, target, nodes, remedy_for_route(source, target, nodes)));
 }
 
 /// An actor after the last node is at the hub, but can only receive. \throws UserError if there is no route.

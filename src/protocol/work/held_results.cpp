@@ -29,7 +29,7 @@ std::set<HeldResults::Key> HeldResults::destroyed_by(VirtualTime now) const {
   return destroyed;
 }
 
-// Of several results with one key, the last one counts, because a chunk replaces its backup pieces.
+// A chunk replaces its backup pieces, so this takes the last result that has the key.
 double HeldResults::booked_s(MinerIndex miner, ShardRange shards) const {
   if (!std::exchange(is_sorted_, true)) std::ranges::stable_sort(results_, {}, &Result::key);
   const auto found = std::ranges::equal_range(results_, Key{miner, shards.first}, {}, &Result::key);

@@ -50,11 +50,11 @@ void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
 }
 
 void WorkBook::enter_sum(const RoundState& round, const AssignmentRecord& record) {
-  enter_ring_sum(round, record);
+  draw_sum(round, record);
   if (history_ != nullptr) requested_sums_.push_back(record);
 }
 
-void WorkBook::enter_ring_sum(const RoundState& round, const AssignmentRecord& record) {
+void WorkBook::draw_sum(const RoundState& round, const AssignmentRecord& record) {
   if (lanes_ != nullptr) lanes_->add_sum(round, record);
   if (!observers_.empty()) observed_sums_.push_back(record);
 }

@@ -59,8 +59,8 @@ class WorkBook {
   void enter(RoundState& round, const AssignmentRecord& record);
   /// Enters a request for a miner's sum. It has no shards, and so changes no figure.
   void enter_sum(const RoundState& round, const AssignmentRecord& record);
-  /// Enters a miner's part in a ring of sums. The history does not show it, because nobody has requested it.
-  void enter_ring_sum(const RoundState& round, const AssignmentRecord& record);
+  /// Passes a sum to the lanes and the trace, but not to the history. A ring calls it, since nobody requests its sums.
+  void draw_sum(const RoundState& round, const AssignmentRecord& record);
   [[nodiscard]] bool keeps_history() const { return history_ != nullptr || scheduler_ != nullptr || is_observed_; }
   /// From here on, each RecordObserver among these gets the records too. They must outlive this.
   void show_to(const WorkObservers& observers);

@@ -363,7 +363,11 @@ Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try 
 Inspection inspect_list(const config::ProposedList& list, InspectOptions options) {
   const std::string choice = fmt::format(R"("{}" is read, as its largest table; --format list=NAME chooses another)",
                                          config::shown_text(list.name));
-  (list.is_guess ? warn_of_input : note_input)(options.file, choice);
+  if (list.is_guess) {
+    warn_of_input(options.file, choice);
+  } else {
+    note_input(options.file, choice);
+  }
   options.format.list = list.name;
   Inspection inspection = inspect(options);
   if (list.is_guess) add_to_warnings(inspection.config, options.file, choice);

@@ -145,7 +145,11 @@ void Trace::Picture::draw(const protocol::EndedRequest& request) {
                  {"requests", request.assignments.actor.size()},
                  {"responses", request.responses.count},
                  {"cancelled", request.responses.cancelled}});
-  by_group_ ? draw_groups(request) : note_miners(request);
+  if (by_group_) {
+    draw_groups(request);
+  } else {
+    note_miners(request);
+  }
 }
 
 void Trace::Picture::note_miners(const protocol::EndedRequest& request) {
@@ -170,7 +174,11 @@ void Trace::Picture::note(const protocol::EndedWork& work) {
 void Trace::Picture::take_records(std::span<const protocol::AssignmentRecord> assignments,
                                   std::span<const protocol::AssignmentRecord> sums) {
   if (first_left_out_) return;
-  by_group_ ? draw_sums_of_groups(sums) : miners_->take_records(assignments, sums);
+  if (by_group_) {
+    draw_sums_of_groups(sums);
+  } else {
+    miners_->take_records(assignments, sums);
+  }
 }
 
 // A miner's sum has several records if it is requested again, or if it goes round a ring.
