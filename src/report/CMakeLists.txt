@@ -115,6 +115,7 @@ stakemine_module(NAME report
     store/graph_files.cpp
     store/history_file.cpp
     store/joining_columns.cpp
+    store/lane_stack.cpp
     store/manifest.cpp
     store/members_io.cpp
     store/metrics.cpp

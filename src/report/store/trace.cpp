@@ -3,6 +3,7 @@
 
 #include "stakemine/protocol/messages.hpp"
 
+#include "report/store/lane_stack.hpp"
 #include "report/store/trace_events.hpp"
 #include "report/store/trace_miners.hpp"
 #include "report/store/waits_file.hpp"

@@ -4,6 +4,7 @@
 
 #include "stakemine/protocol/round_record.hpp"
 
+#include "report/store/lane_stack.hpp"
 #include "report/store/trace_events.hpp"
 
 #include <cstdint>
