@@ -31,6 +31,7 @@ set(round_python python3 -B ${CMAKE_CURRENT_SOURCE_DIR})
 add_test(NAME Round.ComparedRunsObeyTheLaws COMMAND ${round_python}/compared_runs_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.SilencesObeyTheLaws
   COMMAND ${round_python}/silences_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:random_rounds>)
+set_tests_properties(Round.SilencesObeyTheLaws PROPERTIES LABELS random TIMEOUT 1200)
 add_test(NAME Round.HasTheKnownAnswers COMMAND ${round_python}/known_answers_test.py $<TARGET_FILE:stakemine>)
 
 find_path(SIMGRID_INCLUDE_DIR simgrid/s4u.hpp)
