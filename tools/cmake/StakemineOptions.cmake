@@ -79,10 +79,6 @@ if(STAKEMINE_SANITIZE)
     $<BUILD_INTERFACE:-fsanitize=${STAKEMINE_SANITIZE}> $<BUILD_INTERFACE:-fno-omit-frame-pointer>
     $<BUILD_INTERFACE:-fno-sanitize-recover=all>)
   target_link_options(stakemine_options INTERFACE $<BUILD_INTERFACE:-fsanitize=${STAKEMINE_SANITIZE}>)
-  if(STAKEMINE_SANITIZE MATCHES "address" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # Each check becomes a call, which compiles faster than inline code.
-    target_compile_options(stakemine_options INTERFACE $<BUILD_INTERFACE:--param=asan-instrumentation-with-call-threshold=0>)
-  endif()
   if(STAKEMINE_SANITIZE MATCHES "thread")
     # Asio's fenced blocks use memory fences, which ThreadSanitizer does not support.
     target_compile_definitions(stakemine_options INTERFACE $<BUILD_INTERFACE:BOOST_ASIO_DISABLE_FENCED_BLOCK>)
