@@ -7,6 +7,7 @@ import re
 import tempfile
 import unittest
 
+import manual_examples
 import numpy as np
 
 import stakemine as sm
@@ -339,6 +340,7 @@ class TaskObjects(unittest.TestCase):
         names = {}
         exec(re.search(r"```python\n(.*?)```", page, re.DOTALL)[1], names)
         self.assertLess(list(names["run"].rounds["test_error"])[-1], 0.2)
+        manual_examples.check_example(self, "code/training-loops.md")
 
     def test_accept_attacks_on_updates(self):
         run = sm.run(network(), set={"/miners/1/behavior": {"type": "sign_flip", "scale": 1}})
