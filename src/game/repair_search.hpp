@@ -2,7 +2,7 @@
 /// Finds the smallest change of one rule at which no strategy is profitable.
 ///
 /// 1. The strictest value of a rule is tested against the strategies that are known to gain. While one still gains, a
-///    built-in range grows fourfold, up to its last end (docs/tutorials/incentives.md).
+///    built-in range grows fourfold, up to its last end (docs/internals/incentives.md).
 /// 2. Bisection finds the mildest value that stops them. A test has up to 256 pairs, or `pairs` for a rule of the
 ///    config.
 /// 3. That value is attacked: first with 512 identities, then by the smallest miner, then by a whole new search. That
