@@ -20,6 +20,10 @@ stakemine_module(NAME experiment
     config/prices.cpp
     config/validator_config.cpp
     config/work_of_configs.cpp
+    figures/column_figures.cpp
+    figures/figures.cpp
+    figures/money_figures.cpp
+    figures/summary_figures.cpp
     run/baselines.cpp
     run/checkpoints.cpp
     run/divide_rows.cpp

@@ -106,7 +106,6 @@ stakemine_module(NAME report
     page_data/waits_data.cpp
     page_data/whatif_page.cpp
     store/advice.cpp
-    store/column_figures.cpp
     store/create_parents.cpp
     store/csv_writer.cpp
     store/difference.cpp
@@ -120,7 +119,6 @@ stakemine_module(NAME report
     store/members_io.cpp
     store/metrics.cpp
     store/miners_file.cpp
-    store/money_figures.cpp
     store/old_formats.cpp
     store/output_file.cpp
     store/replacing.cpp
@@ -133,7 +131,6 @@ stakemine_module(NAME report
     store/stored_summary.cpp
     store/study_directory.cpp
     store/study_tables.cpp
-    store/summary_figures.cpp
     store/summary_json.cpp
     store/summary_pointer.cpp
     store/tables.cpp

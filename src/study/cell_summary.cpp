@@ -56,13 +56,13 @@ MeasureSummary summary_of_cell(const Estimator& estimator, std::span<const Obser
   MeasureSummary summary;
   summary.count = runs.size();
   if (runs.empty()) return summary;
-  const std::vector<double> plain = linearised(Pooling::mean, runs), values = linearised(estimator.pooling, runs);
+  const std::vector<double> plain = linearised(FigureKind::plain, runs), values = linearised(estimator.kind, runs);
   summary.mean = statistics::mean(values);
   summary.median = statistics::median(plain);
   summary.deviation = statistics::standard_deviation(plain);
   summary.student = estimate_figure(estimator, runs).interval;
   summary.bootstrap = statistics::widened_bootstrap_interval(values, key, estimator.range);
-  const std::vector<double> of_baseline = linearised(estimator.pooling, baseline);
+  const std::vector<double> of_baseline = linearised(estimator.kind, baseline);
   std::vector<double> differences;
   for (std::size_t i = 0; i < runs.size(); ++i)
     if (const auto same = std::ranges::find(baseline, runs[i].seed, &Observation::seed); same != baseline.end())
@@ -117,7 +117,7 @@ CellSummaries summarise_figures(std::span<const Trial> trials, std::span<const T
     const Estimator& own = estimators[measure];
     const std::size_t place = cell * measure_count + measure;
     all.estimates[place] = summary_of_cell(own, runs, others, {seed, cell, measure});
-    all.means[place] = own.pooling == Pooling::rate
+    all.means[place] = own.kind == FigureKind::rate
                            ? summary_of_cell({.range = own.range}, runs, others, {seed, cell, measure})
                            : all.estimates[place];
   };

@@ -20,7 +20,7 @@
 namespace stakemine::report::result_figures_test {
 namespace {
 
-constexpr const char* kRemedy = " needs a row in the table of figures (src/report/store/figure_table.hpp)";
+constexpr const char* kRemedy = " needs a row in the table of figures (src/experiment/figures/figure_table.hpp)";
 
 TEST(ResultFigures, DescribeEveryNumberOfTheSummary) {
   for (const std::string& pattern : summary_patterns()) EXPECT_NE(find_figure(pattern), nullptr) << pattern << kRemedy;

@@ -16,9 +16,9 @@ FigureEstimate of_seeds(const std::vector<double>& values, RunFacts facts = {.ha
 TEST(FigureEstimate, ARateIsTotalWorkOverTotalTimeInEachSetting) {
   // Each run does one job, in 10 s or in 30 s. The other setting does one job a second.
   std::vector<Observation> runs{{1.0 / 10, 1, {.time_s = 10}}, {1.0 / 30, 2, {.time_s = 30}}};
-  EXPECT_DOUBLE_EQ(estimate_figure({Pooling::rate}, runs).value, 2.0 / 40);
+  EXPECT_DOUBLE_EQ(estimate_figure({FigureKind::rate}, runs).value, 2.0 / 40);
   runs.insert(runs.end(), {{1, 1, {}, 1}, {1, 2, {}, 1}});
-  EXPECT_DOUBLE_EQ(estimate_figure({Pooling::rate}, runs).value, (2.0 / 40 + 1) / 2);
+  EXPECT_DOUBLE_EQ(estimate_figure({FigureKind::rate}, runs).value, (2.0 / 40 + 1) / 2);
 }
 
 TEST(FigureEstimate, OneSeedDecidesOnlyWithoutRandomDraws) {

@@ -3,6 +3,7 @@
 /// pages and docs/reference/results.md read these descriptions.
 #pragma once
 
+#include "stakemine/experiment/figure_units.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
 #include <cstdint>
@@ -11,24 +12,6 @@
 #include <vector>
 
 namespace stakemine::report {
-
-/// Says how a figure is written, and which values it can have. Only the signed units can be negative.
-enum class FigureUnit : std::uint8_t {
-  count,
-  number,
-  signed_number,
-  score,           ///< from 0 to 1, written as a number
-  share,           ///< from 0 to 1, written in percent
-  percent,         ///< may be above 1
-  signed_percent,  ///< such as the difference of two shares
-  flag,            ///< false or true, which count as 0 and 1
-  seconds,
-  bytes,
-  tokens,
-  money,  ///< units of 1e-9 token
-};
-
-enum class Better : std::uint8_t { neither, higher, lower };
 
 struct ResultFigure {
   /// A path in summary.json, in which `*` stands for any index, or a file and its column, such as "rounds.csv/bytes".
@@ -52,8 +35,6 @@ struct ResultFigure {
 [[nodiscard]] std::string pattern_of(std::string_view path);
 
 [[nodiscard]] std::string_view name_of(FigureUnit unit);
-/// The least and the largest value of a figure with this unit; they may be infinite.
-[[nodiscard]] statistics::Interval range_of(FigureUnit unit);
 
 /// The text of docs/reference/results.md.
 [[nodiscard]] std::string results_reference();

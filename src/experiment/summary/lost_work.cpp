@@ -6,6 +6,7 @@
 #include "stakemine/experiment/result.hpp"
 
 #include "config/upper_limit.hpp"
+#include "experiment/figures/figures.hpp"
 
 #include <algorithm>
 
@@ -59,13 +60,10 @@ Loss judge_loss(double share, std::span<const config::Condition> conditions) {
   return share > kNegligible + kRoundingError ? Loss::tolerated : Loss::negligible;
 }
 
-// The unit of a figure is the last word of its name.
 bool gains_from_loss(std::string_view path) {
-  if (path.starts_with('/')) path.remove_prefix(1);
-  const std::string_view name = path.substr(path.rfind('/') + 1);
-  return name.ends_with("_s") || name.find("bytes") != std::string_view::npos || name == "messages" ||
-         name == "seconds" || name == "speed_up" || name.ends_with("efficiency") || name == "compute_utilisation" ||
-         path.starts_with("cost/");
+  const FigureTraits traits =
+      find_description(path) != nullptr ? traits_of(path) : traits_of("rounds.csv/" + std::string{path});
+  return traits.is_flattered() || traits.lost_work == LostWork::until_target;
 }
 
 }  // namespace stakemine::experiment

@@ -14,7 +14,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
-#include "report/store/figure_table.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/useful_work.hpp"
@@ -206,7 +206,7 @@ std::vector<JudgedRow> ranked_rows(const std::vector<StoredRun>& runs, const std
         values.push_back({*value, runs[run].result.summary.seed, facts_of_stored_run(runs[run])});
     if (values.empty() || does_less[row]) continue;
     ranked.push_back({row, 1 - static_cast<double>(values.size()) / static_cast<double>(groups[row].size()),
-                      study::estimate_figure(estimator_of(figure.path), values)});
+                      study::estimate_figure(study::estimator_of(figure.path), values)});
   }
   std::ranges::stable_sort(ranked, {}, [&](const JudgedRow& one) {
     return std::pair{one.failed_share, figure.better == Better::higher ? -one.estimate.value : one.estimate.value};

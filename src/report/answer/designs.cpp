@@ -46,7 +46,7 @@ void check_cells_of_goal(const SweepReport& report, study::SearchRuns& runs, Des
 
 std::vector<study::Design> designs_of_cells(const SweepReport& report) {
   const study::Sweep& sweep = *report.sweep;
-  const std::vector<study::Pooling> poolings = study::poolings_of(sweep.sweep_config());
+  const std::vector<study::FigureKind> poolings = study::poolings_of(sweep.sweep_config());
   std::vector<study::Design> cells;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
     cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell), .poolings = poolings});

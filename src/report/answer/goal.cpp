@@ -98,9 +98,11 @@ std::string place_of_requirement(const study::SweepConfig& sweep, std::size_t in
 
 void add_implied_requirements(const study::Sweep& sweep, study::Goal& goal) {
   using Comparison = config::Condition::Comparison;
-  std::vector<study::JudgedFigure> figures{{goal.objective.path, goal.objective.metric}};
+  std::vector<study::JudgedFigure> figures{
+      {goal.objective.path, goal.objective.metric,
+       goal.direction == study::PlanGoal::least ? experiment::Better::lower : experiment::Better::higher}};
   for (const study::Requirement& one : goal.requirements)
-    figures.push_back({one.figure.path, one.figure.metric, one.is_upper_limit()});
+    figures.push_back({one.figure.path, one.figure.metric, study::wanted_by(one.condition)});
   // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
   const study::GoalFigure stop = goal_figure_of(sweep.sweep_config(), "stop_when/reached");
   if (stop.metric < sweep.sweep_config().metrics.size() && sweep.config(sweep.valid_cell()).stop_when &&

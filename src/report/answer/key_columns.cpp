@@ -7,8 +7,8 @@
 #include "experiment/summary/result_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/answer/choice.hpp"
-#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -139,7 +139,7 @@ Clause mean_text(std::string_view path, std::span<const study::Observation> valu
   if (values.empty()) return is_target && runs > 0 ? "not reached" : "";
   if (finite == 0) return format_result(path, values.front().value);
   if (finite < runs) return fmt::format("{} in {} of {}", is_target ? "reached" : "known", finite, runs);
-  const study::FigureEstimate found = study::estimate_figure(estimator_of(path), values);
+  const study::FigureEstimate found = study::estimate_figure(study::estimator_of(path), values);
   return number_cell(path, found.value, found.interval, limit);
 }
 

@@ -7,8 +7,8 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/wait_words.hpp"
-#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "study/judge/useful_work.hpp"
 #include "study/scale/curve_checks.hpp"
 #include "study/scale/probes.hpp"
@@ -353,7 +353,7 @@ study::FigureEstimate ScaleSize::throughput() const {
   for (study::Observation& run : runs)
     if (const auto own = std::ranges::find(rounds, run.seed, &study::Observation::seed); own != rounds.end())
       run.value /= own->value;
-  return study::estimate_figure(estimator_of("useful_flop_rate"), runs);
+  return study::estimate_figure(study::estimator_of("useful_flop_rate"), runs);
 }
 
 RowRuns ScaleSize::row() const {
@@ -378,7 +378,7 @@ std::string label_of_scale_column(const std::string& column) {
 }
 
 study::Estimator estimator_of_scale_column(const std::string& column) {
-  study::Estimator estimator = estimator_of(path_of_scale_column(column));
+  study::Estimator estimator = study::estimator_of(path_of_scale_column(column));
   if (std::ranges::count(study::scale_measure_names(), column) + std::ranges::count(study::kProbeWaitColumns, column) >
           0 ||
       column == "rounds_to_target" || column == "wait_retry_s")

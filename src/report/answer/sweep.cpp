@@ -274,7 +274,7 @@ class SweepFindings {
       for (std::size_t metric = 0; metric < std::min(hashes.size(), subjects.size()); ++metric)
         if (hashes[metric]) subjects[metric].insert(*hashes[metric]);
     }
-    const bool is_timed = judged_.gains_from_loss() || study::pooling_of(judged_.figure().path) == study::Pooling::rate || judged_.figure().unit == FigureUnit::seconds;
+    const bool is_timed = judged_.gains_from_loss() || study::traits_of(judged_.figure().path).kind == study::FigureKind::rate || judged_.figure().unit == FigureUnit::seconds;
     add_notes(findings, cells, is_timed ? ResultSubject::time : ResultSubject::other);
     for (std::size_t metric = 0; metric < subjects.size(); ++metric)
       if (subjects[metric].size() > 1)

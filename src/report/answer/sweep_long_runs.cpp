@@ -85,7 +85,7 @@ study::Ruling SweepLongRuns::revised(study::Ruling ruling) const {
 
 SweepLongRuns long_runs_of(const SweepReport& report, const JudgedSweep& judged, const std::optional<Ranking>& ranking,
                            study::SearchRuns* runs) {
-  if (!report.is_complete || !study::has_steady_state(judged.figure().path) ||
+  if (!report.is_complete || !study::traits_of(judged.figure().path).has_steady_state() ||
       study::varies_rounds(judged.sweep().axes()))
     return {};
   study::SearchRuns stored{report.check_records};

@@ -5,8 +5,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/verdicts.hpp"
-#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <algorithm>
 #include <array>
@@ -225,10 +225,11 @@ JudgedSweep::JudgedSweep(const SweepReport& report)
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target_ && !value));
   }
   if (figure_.path == "useful_rate" || figure_.path == "useful_shards") compare_flop(report);
-  estimator_ = estimator_of(figure_.path);
+  estimator_ = study::estimator_of(figure_.path);
   std::vector<study::JudgedFigure> figures{{figure_.path}};
   if (stop < metrics.size()) figures.push_back({"stop_when/reached", stop});
   const study::ProblemSize size = problem_size_of_sweep(report);
+  if (!gains_from_loss()) return;
   for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) compare_work(report, measure);
 }
 

@@ -8,9 +8,9 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
-#include "report/store/figure_table.hpp"
 #include "report/text/judgement_words.hpp"
 #include "report/text/table.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "study/judge/useful_work.hpp"
 
 #include <algorithm>
@@ -65,8 +65,8 @@ Clause MeanColumn::cell(std::span<const study::Observation> values, std::size_t 
   if (mean.numbers.empty()) return mean.empty() ? "–" : mean;
   ShownFigure shown = figure_in_table(file, column, std::move(where), mean.numbers.front().exact.value, mean.text);
   if (!rows.empty()) shown.place.set("rows", config::Value::Array(rows.begin(), rows.end()));
-  if (study::pooling_of(path) == study::Pooling::rate) {
-    const std::vector<double> weights = study::weights_of(study::Pooling::rate, values);
+  if (study::traits_of(path).kind == study::FigureKind::rate) {
+    const std::vector<double> weights = study::weights_of(study::FigureKind::rate, values);
     shown.place.set("weights", config::Value::Array(weights.begin(), weights.end()));
   }
   if (!file.empty()) mean.figures = {std::move(shown)};

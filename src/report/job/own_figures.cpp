@@ -49,8 +49,8 @@ void check_names_of_figures(std::span<const study::OwnFigure> figures) {
 
 // Returns the name of a metric's column. `messages` and `bytes` are those of a round in scale.csv.
 std::string column_of_scale_metric(const std::string& name) {
-  const bool means_other =
-      std::ranges::count(study::scale_measure_names(), name) > 0 && study::pooling_of(name) != study::Pooling::rate;
+  const bool means_other = std::ranges::count(study::scale_measure_names(), name) > 0 &&
+                           study::traits_of(name).kind != study::FigureKind::rate;
   return means_other ? std::string{kOfSummary} + name : name;
 }
 

@@ -14,7 +14,7 @@
 #include "report/job/stored_base.hpp"
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
-#include "report/store/figure_table.hpp"
+#include "study/judge/figure_estimate.hpp"
 #include "report/store/program_name.hpp"
 #include "study/judge/sweep_check.hpp"
 
@@ -72,7 +72,7 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
   StudyResult& result = report.result;
   std::vector<study::Estimator> estimators(result.measures.size());
   for (std::size_t i = 0; i < std::min(estimators.size(), sweep.sweep_config().metrics.size()); ++i)
-    estimators[i] = estimator_of(figure_path_of(sweep.sweep_config().metrics[i]));
+    estimators[i] = study::estimator_of(figure_path_of(sweep.sweep_config().metrics[i]));
   std::vector<study::RunFacts> facts(result.records.size());
   std::ranges::transform(result.records, facts.begin(), study::facts_of<study::TrialRecord>);
   study::CellSummaries cells = study::summarise_figures(result.trials, result.records, facts, result.cells.size(),

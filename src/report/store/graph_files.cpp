@@ -27,31 +27,4 @@ void write_links_csv(std::ostream& out, std::span<const experiment::LinkReport> 
   }
 }
 
-void add_graph_figures(FigureTable& table) {
-  using enum FigureUnit;
-  using enum Better;
-  table.add("graph/",
-            {{"link_count", "links", count, neither, "`graph/links` has the 2,000 busiest, the busiest first."}});
-  table.add("graph/places/*/", {
-                                   {"miners", "miners at a place", count, neither, "Those at this node of the graph."},
-                                   {"latency_s", "latency to a place", seconds, lower, "Of the route from the hub."},
-                                   {"x", "longitude", signed_number, neither, "Or the file's first coordinate."},
-                                   {"y", "latitude", signed_number, neither, "Or the file's second coordinate."},
-                               });
-  for (const char* prefix : {"graph/links/*/", "links.csv/"})
-    table.add(
-        prefix,
-        {
-            {"bandwidth_bps", "bandwidth of a link", number, neither, "In bit/s."},
-            {"latency_s", "latency of a link", seconds, neither, "In one direction."},
-            {"bytes_forward", "forward traffic of a link", bytes, lower,
-             "From `from` to `to`, in messages that have arrived."},
-            {"bytes_back", "backward traffic of a link", bytes, lower, "The same in the other direction."},
-            {"busy_forward", "forward use of a link", share, neither,
-             "The part of the run that these bytes need at full rate; 0 for a fatpipe."},
-            {"busy_back", "backward use of a link", share, neither, "The same in the other direction."},
-            {"busy_share", "use of a link", share, neither, "The larger of the two, or their sum for a shared link."},
-        });
-}
-
 }  // namespace stakemine::report

@@ -4,16 +4,11 @@
 
 #include "stakemine/experiment/graph_report.hpp"
 
-#include "report/store/figure_table.hpp"
-
 #include <iosfwd>
 #include <span>
 
 namespace stakemine::report {
 
 void write_links_csv(std::ostream& out, std::span<const experiment::LinkReport> links);
-
-/// Describes the columns of links.csv, and "graph" in summary.json.
-void add_graph_figures(FigureTable& table);
 
 }  // namespace stakemine::report

@@ -5,8 +5,6 @@
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
-#include "report/store/figure_table.hpp"
-
 #include <filesystem>
 
 namespace stakemine::report {
@@ -17,8 +15,5 @@ void write_joining_cells(CsvWriter& csv, const experiment::MinerJoining& miner);
 /// Reads what the page's chart needs: each miner's rows, and its three figures by the measure. Does nothing if the
 /// summary has no comparison. \throws UserError if the file is damaged.
 void read_joining_columns(const std::filesystem::path& file, experiment::RunResult& result);
-
-/// Describes these columns and the same numbers of summary.json. Requires the figures of the other columns.
-void add_joining_figures(FigureTable& table);
 
 }  // namespace stakemine::report

@@ -4,8 +4,6 @@
 
 #include "stakemine/protocol/round_record.hpp"
 
-#include "report/store/figure_table.hpp"
-
 #include <array>
 #include <filesystem>
 #include <functional>
@@ -35,8 +33,5 @@ inline constexpr std::array<LabelledWait, protocol::kWaitColumns.size()> kLabell
 /// Calls `see` for each row of the run's table, and not at all if it has none. \throws UserError if it is damaged.
 void read_waits_csv(const std::filesystem::path& directory,
                     const std::function<void(Round, const protocol::RoundWaits&)>& see);
-
-/// Describes the table's columns, and "waits" of summary.json.
-void add_wait_figures(FigureTable& table);
 
 }  // namespace stakemine::report

@@ -13,13 +13,6 @@
 namespace stakemine::study {
 namespace {
 
-// The last words of the paths of figures. All others are plain means.
-constexpr auto kRateFigures = std::to_array<std::string_view>(
-    {"useful_rate", "useful_flop_rate", "speed_up", "efficiency", "parallel_efficiency", "compute_utilisation",
-     "utilisation", "utilisation_to_nodes", "utilisation_to_hub", "utilisation_to_children",
-     "utilisation_from_children", "messages_per_second", "busy_share"});
-constexpr auto kLossFigures = std::to_array<std::string_view>({"lost_share", "destroyed_work"});
-
 // Their slash keeps these names apart from those of users' figures.
 constexpr const char *kDrawsFact = "/random_draws", *kRiskFact = "/assignments_at_risk";
 constexpr const char* kQuorumFact = "/quorum_count";
@@ -53,14 +46,14 @@ double jackknife_excess(double weight, double relative_value, double runs) {
 std::optional<statistics::Interval> interval_of_sample(const Estimator& estimator, std::span<const double> sample,
                                                        double assignments_at_risk) {
   std::optional<statistics::Interval> interval = statistics::student_interval(sample, estimator.range);
-  if (!interval || estimator.pooling == Pooling::mean) return interval;
+  if (!interval || (estimator.kind != FigureKind::rate && estimator.kind != FigureKind::loss)) return interval;
   const double middle = statistics::mean(sample);
   if (middle > 0) {
     const double factor = std::exp(statistics::student_interval(sample).value_or(*interval).high / middle - 1);
     interval->high = middle * factor;
-    if (estimator.pooling == Pooling::rate) interval->low = middle / factor;
+    if (estimator.kind == FigureKind::rate) interval->low = middle / factor;
   }
-  if (estimator.pooling == Pooling::loss && assignments_at_risk > 0)
+  if (estimator.kind == FigureKind::loss && assignments_at_risk > 0)
     interval->high = std::max(interval->high, 3 / assignments_at_risk);
   interval->high = std::min(interval->high, std::max(middle, estimator.range.high));
   return interval;
@@ -102,12 +95,9 @@ bool may_hide_rare_fault(std::span<const RunFacts> runs) {
   return in_all_runs != 0 && runs.size() < kSeedsWithoutLoss;
 }
 
-Pooling pooling_of(std::string_view path) {
-  // A column describes a single round or miner, and a user's own figure may have any name.
-  if (path.find(".csv/") != std::string_view::npos || path.starts_with("own/")) return Pooling::mean;
-  const std::string_view name = path.substr(path.rfind('/') + 1);
-  if (std::ranges::count(kRateFigures, name) > 0) return Pooling::rate;
-  return std::ranges::count(kLossFigures, name) > 0 ? Pooling::loss : Pooling::mean;
+Estimator estimator_of(std::string_view path) {
+  const experiment::FigureTraits traits = traits_of(path);
+  return {traits.kind, range_of(traits.unit)};
 }
 
 std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial, const experiment::ExperimentConfig& config,
@@ -142,18 +132,18 @@ RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures, std::span<
           .unobserved_faults = unobserved_faults_in(stored_facts)};
 }
 
-double pooled_value(Pooling pooling, std::span<const Observation> runs) {
+double pooled_value(FigureKind kind, std::span<const Observation> runs) {
   // The sum of equal figures can be rounded, and their mean then lie on the wrong side of an equal limit.
   if (std::ranges::count(runs, runs.front().value, &Observation::value) == std::ssize(runs)) return runs.front().value;
-  const std::vector<double> weights = weights_of(pooling, runs);
+  const std::vector<double> weights = weights_of(kind, runs);
   double sum = 0;
   for (std::size_t i = 0; i < runs.size(); ++i) sum += weights[i] * runs[i].value;
   return sum / static_cast<double>(runs.size());
 }
 
-std::vector<double> weights_of(Pooling pooling, std::span<const Observation> runs) {
+std::vector<double> weights_of(FigureKind kind, std::span<const Observation> runs) {
   std::vector<double> weights(runs.size(), 1);
-  if (pooling != Pooling::rate) return weights;
+  if (kind != FigureKind::rate) return weights;
   std::map<std::uint64_t, double> total_s, counts;
   for (const Observation& one : runs) {
     total_s[one.setting] += one.run.time_s;
@@ -165,17 +155,17 @@ std::vector<double> weights_of(Pooling pooling, std::span<const Observation> run
   return weights;
 }
 
-std::vector<double> linearised(Pooling pooling, std::span<const Observation> runs) {
+std::vector<double> linearised(FigureKind kind, std::span<const Observation> runs) {
   std::vector<double> values(runs.size());
   std::ranges::transform(runs, values.begin(), &Observation::value);
-  if (pooling != Pooling::rate) return values;
+  if (kind != FigureKind::rate) return values;
   struct Pool {
     double rate = 0, runs = 0, added = 0;
   };
   std::map<std::uint64_t, Pool> pools;
   for (const auto& [setting, own] : by_setting(runs))
-    pools[setting] = {pooled_value(pooling, own), static_cast<double>(own.size())};
-  const std::vector<double> weights = weights_of(pooling, runs);
+    pools[setting] = {pooled_value(kind, own), static_cast<double>(own.size())};
+  const std::vector<double> weights = weights_of(kind, runs);
   for (std::size_t i = 0; i < runs.size(); ++i) {
     Pool& pool = pools[runs[i].setting];
     const double deviation = weights[i] * (values[i] - pool.rate);
@@ -191,7 +181,7 @@ std::vector<double> linearised(Pooling pooling, std::span<const Observation> run
 FigureEstimate estimate_figure(const Estimator& estimator, std::span<const Observation> runs) {
   FigureEstimate found;
   if (runs.empty()) return found;
-  const std::vector<double> values = linearised(estimator.pooling, runs);
+  const std::vector<double> values = linearised(estimator.kind, runs);
   std::map<std::uint64_t, std::vector<double>> of_seeds;
   std::map<std::uint64_t, std::vector<RunFacts>> of_settings;
   double at_risk = 0;

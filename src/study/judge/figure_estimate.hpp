@@ -6,6 +6,8 @@
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/cell_summary.hpp"
 
+#include "experiment/figures/figures.hpp"
+
 #include <cstdint>
 #include <limits>
 #include <map>
@@ -16,20 +18,16 @@
 
 namespace stakemine::study {
 
-/// Says how the seeds of a figure combine.
-enum class Pooling : std::uint8_t {
-  mean,
-  rate,  ///< total work over total time: the mean, weighted by the simulated time of each run
-  loss,  ///< the mean of a share that most runs underestimate, so its interval reaches further upwards
-};
-/// \param path as in the table of figures (report/result_figures.hpp), which publishes this rule.
-[[nodiscard]] Pooling pooling_of(std::string_view path);
+using experiment::FigureKind;
+using experiment::traits_of;
 
 struct Estimator {
-  Pooling pooling = Pooling::mean;
+  FigureKind kind = FigureKind::plain;
   /// The values that the figure can have. Intervals end there.
   statistics::Interval range{-std::numeric_limits<double>::infinity(), std::numeric_limits<double>::infinity()};
 };
+
+[[nodiscard]] Estimator estimator_of(std::string_view path);
 
 /// What an estimate must know of a run, apart from the figure.
 struct RunFacts {
@@ -71,14 +69,14 @@ struct Observation {
 };
 
 /// The estimate for the runs of one setting. Equal values give exactly that value. \param runs at least one.
-[[nodiscard]] double pooled_value(Pooling pooling, std::span<const Observation> runs);
+[[nodiscard]] double pooled_value(FigureKind kind, std::span<const Observation> runs);
 /// [runs] how much each run counts. The weights of a setting have the mean 1.
-[[nodiscard]] std::vector<double> weights_of(Pooling pooling, std::span<const Observation> runs);
+[[nodiscard]] std::vector<double> weights_of(FigureKind kind, std::span<const Observation> runs);
 /// [runs] numbers whose mean is the estimate, and whose spread gives its error, so that tests of means apply to them.
 /// They are the values themselves, except for a rate R: there they are R + weight · (value − R), the linearised ratio
 /// estimator (the delta method). A run with much of both the time and the work pulls R towards its own value, so its
 /// deviation is enlarged as in the jackknife.
-[[nodiscard]] std::vector<double> linearised(Pooling pooling, std::span<const Observation> runs);
+[[nodiscard]] std::vector<double> linearised(FigureKind kind, std::span<const Observation> runs);
 
 struct FigureEstimate {
   double value = 0;

@@ -50,11 +50,11 @@ Ruling ruling_on(std::span<const double> margins) {
 }
 
 Constraint Constraint::of(const config::Condition& condition, std::span<const Observation> runs) {
-  const Pooling pooling = pooling_of(condition.figure);
-  const double side = config::is_upper_limit(condition) ? -1 : 1, mean = pooled_value(pooling, runs);
+  const FigureKind kind = traits_of(condition.figure).kind;
+  const double side = config::is_upper_limit(condition) ? -1 : 1, mean = pooled_value(kind, runs);
   Constraint constraint{condition.holds(mean), side * (mean - condition.limit)};
   if (std::isfinite(mean))
-    for (const double value : linearised(pooling, runs)) constraint.margins.push_back(side * (value - condition.limit));
+    for (const double value : linearised(kind, runs)) constraint.margins.push_back(side * (value - condition.limit));
   return constraint;
 }
 

@@ -25,7 +25,7 @@ std::vector<Observation> watched_values(const WatchedFigure& figure, std::span<c
 // A tiny loss can double without mattering to anybody.
 bool differs_notably(const WatchedFigure& figure, double before, double after) {
   constexpr double kLeastLoss = 0.005;
-  const double least = pooling_of(figure.path) == Pooling::loss ? kLeastLoss : 0;
+  const double least = traits_of(figure.path).kind == FigureKind::loss ? kLeastLoss : 0;
   return std::abs(after - before) > std::max(least, kNotableDrift * std::max(std::abs(before), std::abs(after)));
 }
 
@@ -51,11 +51,11 @@ bool lie_beside(std::span<const Observation> runs, double value) {
 // \param before begins with the seeds of `after`. \param times_as_long each run of `after` is.
 FigureDrift measure_drift(const WatchedFigure& figure, std::span<const Observation> before,
                           std::span<const Observation> after, double times_as_long) {
-  const Pooling pooling = pooling_of(figure.path);
-  const FigureEstimate known = estimate_figure({pooling}, before);
-  const double later = pooled_value(pooling, after);
+  const FigureKind kind = traits_of(figure.path).kind;
+  const FigureEstimate known = estimate_figure({kind}, before);
+  const double later = pooled_value(kind, after);
   // The repeated seeds may be unusual ones, so a difference counts only as far as their own short runs show it too.
-  const double from_own = later - pooled_value(pooling, before.first(after.size()));
+  const double from_own = later - pooled_value(kind, before.first(after.size()));
   const double shift = std::clamp(later - known.value, std::min(0.0, from_own), std::max(0.0, from_own));
   // Without a drift, the longer runs would scatter like the mean of so many short ones. That widens the interval.
   const double worth = times_as_long * static_cast<double>(after.size());
@@ -139,16 +139,6 @@ class LongRunTest {
 
 }  // namespace
 
-bool has_steady_state(std::string_view path) {
-  // These are the last words of paths. All rates and losses have a steady state too.
-  constexpr auto kNames =
-      std::to_array<std::string_view>({"round_s", "per_round", "response_s", "latency_mean_s", "latency_median_s",
-                                       "overhead", "error_rate", "caught_share", "wrong_share", "reward_share",
-                                       "pay_share", "pay_against_honest", "honest_share", "validators_share"});
-  if (path.find(".csv/") != std::string_view::npos || path.starts_with("own/")) return false;
-  return pooling_of(path) != Pooling::mean || std::ranges::count(kNames, path.substr(path.rfind('/') + 1)) > 0;
-}
-
 FigureDrift LongRun::drift_of(std::string_view path) const {
   const auto found = std::ranges::find(figures, path, &FigureDrift::path);
   return found == figures.end() ? FigureDrift{} : *found;
@@ -175,7 +165,7 @@ Ruling LongRun::revised(Ruling ruling) const {
 }
 
 std::shared_ptr<const LongRun> repeat_for_longer(LongRunSubject subject, SearchRuns& runs) {
-  std::erase_if(subject.figures, [](const WatchedFigure& one) { return !has_steady_state(one.path); });
+  std::erase_if(subject.figures, [](const WatchedFigure& one) { return !traits_of(one.path).has_steady_state(); });
   if (subject.figures.empty() || subject.short_runs.empty()) return nullptr;
   const std::optional<LongerLength> length = stored_longer_length(subject.short_runs.front().figures);
   return length ? std::make_shared<const LongRun>(LongRunTest{std::move(subject), *length, runs}.run()) : nullptr;

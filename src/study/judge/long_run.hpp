@@ -18,10 +18,6 @@ namespace stakemine::study {
 /// A figure that changes by a smaller share in longer runs is good enough.
 inline constexpr double kNotableDrift = 0.05;
 
-/// Whether a figure of summary.json is a rate, a share or a mean of rounds. Totals and the quality of a model are not:
-/// they are meant to change with the number of rounds.
-[[nodiscard]] bool has_steady_state(std::string_view path);
-
 struct WatchedFigure {
   std::string path;
   std::size_t place = 0;  ///< among the values of a record

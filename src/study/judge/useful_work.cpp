@@ -7,6 +7,7 @@
 #include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
+#include "config/upper_limit.hpp"
 #include "experiment/summary/lost_work.hpp"
 
 #include <algorithm>
@@ -35,22 +36,11 @@ std::optional<double> lost_in_region_of(const std::string& path, const experimen
   return std::nullopt;
 }
 
-bool tells_quality(const JudgedFigure& figure) {
-  const std::string& path = figure.path;
-  const std::string name = path.substr(path.rfind('/') + 1);
-  return name.find("_to_target") != std::string::npos || name.starts_with("test_") || name == "train_loss" ||
-         name == "error_rate" || path.starts_with("scores/") || path == "stop_when/time_s" ||
-         path.starts_with("useful_");
-}
-
-WorkMeasure::Basis basis_of_figure(const std::string& path) {
-  using enum WorkMeasure::Basis;
-  if (path == "speed_up" || path.ends_with("efficiency") || path.ends_with("utilisation")) return assigned;
-  const bool is_column = path.starts_with("rounds.csv/");
-  const bool is_of_round = is_column ? !path.ends_with("virtual_time_s")
-                                     : path.find("round") != std::string::npos || path.starts_with("regions/") ||
-                                           path.find("latency") != std::string::npos;
-  return is_of_round ? round : run;
+// Whether the goal asks for something that lost work cannot flatter.
+bool demands_quality(const JudgedFigure& figure) {
+  using enum experiment::LostWork;
+  const experiment::LostWork effect = figure.traits.lost_work;
+  return effect == counted || ((effect == harms || effect == until_target) && figure.wanted == figure.traits.better);
 }
 
 // A shorter `step_time` describes a faster machine, and no smaller job.
@@ -175,6 +165,10 @@ bool has_decisive_start(std::span<const std::optional<double>> values) {
   return work_in(values).value_or(RunWork{}).is_decided_by_start;
 }
 
+experiment::Better wanted_by(const config::Condition& condition) {
+  return config::is_upper_limit(condition) ? experiment::Better::lower : experiment::Better::higher;
+}
+
 double WorkMeasure::of(const RunWork& work) const {
   if (basis == Basis::region)
     return figure < work.lost_in_region.size() ? 1 - work.lost_in_region[figure].value_or(0) : 1;
@@ -233,24 +227,30 @@ std::string_view objective_in_flop(const Sweep& sweep) {
 
 std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size) {
   using enum WorkMeasure::Basis;
-  const auto gains = [](const JudgedFigure& one) { return experiment::gains_from_loss(one.path); };
-  const auto has = [&](const char* path) { return std::ranges::count(figures, path, &JudgedFigure::path) > 0; };
-  const auto limits = [&](const std::string& path) {
+  using enum experiment::Better;
+  using enum experiment::LostWork;
+  const auto wants = [&](const std::string& path, experiment::Better side) {
     return std::ranges::any_of(figures,
-                               [&](const JudgedFigure& one) { return one.path == path && one.has_upper_limit; });
+                               [&](const JudgedFigure& one) { return one.path == path && one.wanted == side; });
   };
-  const auto first = std::ranges::find_if(figures, gains);
-  if (first == figures.end() || std::ranges::any_of(figures, tells_quality)) return {};
-  WorkMeasure::Basis basis = basis_of_figure(first->path);
-  if (basis == run && has("stop_when/reached")) return {};  // The figure is then that of reaching a target.
-  if (basis == run && has("rounds")) basis = round;
-  if (size == ProblemSize::varies || has("speed_up") || has("efficiency") || has("parallel_efficiency"))
-    basis = assigned;
-  std::vector<WorkMeasure> measures{
-      {.basis = basis, .allows_loss = limits("lost_share"), .in_flop = size == ProblemSize::other_shards}};
+  const auto has = [&](const char* path) { return std::ranges::count(figures, path, &JudgedFigure::path) > 0; };
+  auto first = std::ranges::find_if(figures, &experiment::FigureTraits::is_flattered, &JudgedFigure::traits);
+  if (first == figures.end())
+    first = std::ranges::find(figures, unknown, [](const JudgedFigure& one) { return one.traits.lost_work; });
+  if (first == figures.end() || std::ranges::any_of(figures, demands_quality)) return {};
+
+  const experiment::LostWork effect = first->traits.lost_work;
+  if (effect == flatters_run && has("stop_when/reached")) return {};  // It is then a total until a target.
+  const bool is_share = size == ProblemSize::varies || effect == flatters_share || effect == unknown ||
+                        wants("speed_up", higher) || wants("efficiency", higher) ||
+                        wants("parallel_efficiency", higher);
+  const WorkMeasure::Basis of_amount = effect == flatters_round || has("rounds") ? round : run;
+  std::vector<WorkMeasure> measures{{.basis = is_share ? assigned : of_amount,
+                                     .allows_loss = wants("lost_share", lower),
+                                     .in_flop = size == ProblemSize::other_shards}};
   for (const JudgedFigure& one : figures) {
     const std::string name = region_of_figure(one.path);
-    if (!name.empty() && gains(one) && !limits(name + "/lost_share") &&
+    if (!name.empty() && one.traits.is_flattered() && !wants(name + "/lost_share", lower) &&
         std::ranges::count(measures, name, &WorkMeasure::region) == 0)
       measures.push_back({.basis = region, .figure = one.place, .region = name});
   }

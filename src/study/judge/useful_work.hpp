@@ -3,7 +3,10 @@
 #pragma once
 
 #include "stakemine/config/axis.hpp"
+#include "stakemine/config/condition.hpp"
 #include "stakemine/experiment/result.hpp"
+
+#include "experiment/figures/figures.hpp"
 
 #include <optional>
 #include <span>
@@ -69,9 +72,13 @@ struct WorkMeasure {
 /// A figure that a study judges by.
 struct JudgedFigure {
   std::string path;
-  std::size_t place = 0;  ///< among the figures of append_work()
-  bool has_upper_limit = false;
+  std::size_t place = 0;                                    ///< among the figures of append_work()
+  experiment::Better wanted = experiment::Better::neither;  ///< by the objective, or by the side of a limit
+  experiment::FigureTraits traits = experiment::traits_of(path);
 };
+
+/// The side of its limit on which a condition wants its figure.
+[[nodiscard]] experiment::Better wanted_by(const config::Condition& condition);
 
 enum class ProblemSize : std::uint8_t {
   fixed,
@@ -95,7 +102,7 @@ enum class ProblemSize : std::uint8_t {
 /// shard. Otherwise it is empty. A search must know that before its first run.
 [[nodiscard]] std::string_view objective_in_flop(const Sweep& sweep);
 
-/// The comparisons that these figures imply; none if one of them tells the quality of the result.
+/// The comparisons that these figures imply; none if one of them demands a quality of the result.
 /// \param figures the objective first.
 [[nodiscard]] std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size);
 

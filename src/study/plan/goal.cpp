@@ -78,16 +78,17 @@ std::optional<double> Design::mean(std::size_t metric) const {
   const std::vector<Observation> found = observations(metric);
   const auto is_finite = [](const Observation& one) { return std::isfinite(one.value); };
   if (runs.empty() || std::ranges::count_if(found, is_finite) < std::ssize(runs)) return std::nullopt;
-  return pooled_value(pooling(metric), found);
+  return pooled_value(kind(metric), found);
 }
 
 FigureEstimate Design::estimate(std::size_t metric) const {
-  return estimate_figure({.pooling = pooling(metric)}, observations(metric));
+  return estimate_figure({.kind = kind(metric)}, observations(metric));
 }
 
-std::vector<Pooling> poolings_of(const SweepConfig& sweep) {
-  std::vector<Pooling> poolings(sweep.metrics.size());
-  std::ranges::transform(sweep.metrics, poolings.begin(), pooling_of, &MetricConfig::field);
+std::vector<FigureKind> poolings_of(const SweepConfig& sweep) {
+  std::vector<FigureKind> poolings(sweep.metrics.size());
+  std::ranges::transform(sweep.metrics, poolings.begin(),
+                         [](const MetricConfig& one) { return traits_of(one.field).kind; });
   return poolings;
 }
 

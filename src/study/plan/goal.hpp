@@ -83,7 +83,7 @@ struct Design {
   std::string refusal{};                    ///< why the config does not accept it; empty if it does
   std::vector<DesignRun> runs{};
   bool has_all_seeds = false;
-  std::vector<Pooling> poolings{};  ///< [metrics]; a metric without one has a plain mean
+  std::vector<FigureKind> poolings{};  ///< [metrics]; a metric without one has a plain mean
 
   /// The estimate of a metric (figure_estimate.hpp). Absent without runs, or if one of them has no finite value.
   [[nodiscard]] std::optional<double> mean(std::size_t metric) const;
@@ -91,14 +91,14 @@ struct Design {
   [[nodiscard]] FigureEstimate estimate(std::size_t metric) const;
   /// The values of the runs that have one.
   [[nodiscard]] std::vector<Observation> observations(std::size_t metric) const;
-  [[nodiscard]] Pooling pooling(std::size_t metric) const {
-    return metric < poolings.size() ? poolings[metric] : Pooling::mean;
+  [[nodiscard]] FigureKind kind(std::size_t metric) const {
+    return metric < poolings.size() ? poolings[metric] : FigureKind::plain;
   }
   [[nodiscard]] double mean_work(const WorkMeasure& measure) const;
 };
 
 /// [metrics]
-[[nodiscard]] std::vector<Pooling> poolings_of(const SweepConfig& sweep);
+[[nodiscard]] std::vector<FigureKind> poolings_of(const SweepConfig& sweep);
 
 /// Sets Requirement::most_work from the designs that have a result under all seeds.
 void find_most_work(Goal& goal, std::span<const Design> designs);

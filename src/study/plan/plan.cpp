@@ -170,8 +170,7 @@ class PlanSearch {
  private:
   void imply_conditions() {
     std::vector<JudgedFigure> figures;
-    for (const config::Condition& one : conditions_)
-      figures.push_back({one.figure, figures.size(), config::is_upper_limit(one)});
+    for (const config::Condition& one : conditions_) figures.push_back({one.figure, figures.size(), wanted_by(one)});
     const auto has_stop = [&](const PlanAttempt& one) { return ends_with(one, kHasStop); };
     result_.implies_stop = std::ranges::count(figures, "stop_when/reached", &JudgedFigure::path) == 0 &&
                            std::ranges::any_of(result_.attempts, has_stop);
@@ -290,7 +289,8 @@ class PlanSearch {
     for (std::size_t i = 0; i < conditions_.size(); ++i)
       repeated.figures.push_back({conditions_[i].figure, i == 0 ? 0 : kPlanValues + i - 1, conditions_[i]});
     // Under a deadline, a round stays short however much work it loses.
-    if (std::ranges::any_of(conditions_, has_steady_state, &config::Condition::figure))
+    if (std::ranges::any_of(conditions_,
+                            [](const config::Condition& one) { return traits_of(one.figure).has_steady_state(); }))
       repeated.figures.push_back({"lost_share", kPlanLostShare});
     return repeat_for_longer(std::move(repeated), runs_);
   }

@@ -30,7 +30,7 @@ namespace stakemine::study {
                                                        std::string_view path) {
   const std::vector<Observation> runs = observations_of(attempt, condition);
   if (runs.size() < attempt.runs.size()) return std::nullopt;
-  const double value = pooled_value(pooling_of(path), runs);
+  const double value = pooled_value(traits_of(path).kind, runs);
   return (condition == 0 ? !std::isnan(value) : std::isfinite(value)) ? std::optional{value} : std::nullopt;
 }
 

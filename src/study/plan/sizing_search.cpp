@@ -48,7 +48,7 @@ std::vector<DesignPoint> points_across(const DesignSpace& space, const DesignPoi
 double error_of_mean(const Design& design, std::size_t metric) {
   const double mean = design.mean(metric).value_or(0), count = static_cast<double>(design.runs.size());
   double squares = 0;
-  for (const double value : linearised(design.pooling(metric), design.observations(metric)))
+  for (const double value : linearised(design.kind(metric), design.observations(metric)))
     squares += std::pow(value - mean, 2);
   return std::sqrt(squares / (count - 1) / count);
 }

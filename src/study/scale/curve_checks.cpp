@@ -11,15 +11,15 @@ namespace stakemine::study {
 namespace {
 
 // A size without runs has the value 0.
-FigureEstimate estimate_of_probes(std::span<const Probe> runs, Pooling pooling, const auto& figure) {
+FigureEstimate estimate_of_probes(std::span<const Probe> runs, FigureKind kind, const auto& figure) {
   std::vector<Observation> values;
   for (const Probe& run : runs) values.push_back({std::invoke(figure, run), values.size(), run.facts});
-  return values.empty() ? FigureEstimate{} : estimate_figure({pooling, {0, INFINITY}}, values);
+  return values.empty() ? FigureEstimate{} : estimate_figure({kind, {0, INFINITY}}, values);
 }
 
 // The useful work per second ranks the sizes under both strong and weak scaling.
 FigureEstimate throughput_of_size(const ScaleStudy& study, std::uint64_t nodes, Probes& probes) {
-  return estimate_of_probes(probes.run_seeds(nodes, study.repetitions(nodes)), Pooling::rate,
+  return estimate_of_probes(probes.run_seeds(nodes, study.repetitions(nodes)), FigureKind::rate,
                             [](const Probe& run) { return run.work > 0 ? run.work / *run.round_s : 0; });
 }
 
@@ -59,7 +59,7 @@ std::optional<PeakSize> try_peak(const ScaleStudy& study, std::uint64_t nodes, c
   const FigureEstimate own = throughput_of_size(study, nodes, probes), best = throughput_of_size(study, rival, probes);
   if (runs.empty() || best.value <= 0 || !is_clearly_more(own, best)) return std::nullopt;
   const auto useful = [](std::span<const Probe> all) {
-    return estimate_of_probes(all, Pooling::mean, &Probe::useful_share).value;
+    return estimate_of_probes(all, FigureKind::plain, &Probe::useful_share).value;
   };
   if (shortfall_of(useful(runs), useful(probes.run_seeds(rival, study.repetitions(rival)))) > kToleratedShortfall)
     return std::nullopt;
@@ -70,7 +70,8 @@ std::optional<PeakSize> try_peak(const ScaleStudy& study, std::uint64_t nodes, c
   const double later = in_long_run(nodes, probes.long_run(nodes, seeds));
   for (const SizeLimits& size : search.sizes)
     if (in_long_run(size.nodes, size.long_run) >= later) return std::nullopt;
-  const FigureEstimate round = estimate_of_probes(runs, Pooling::mean, [](const Probe& run) { return *run.round_s; });
+  const FigureEstimate round =
+      estimate_of_probes(runs, FigureKind::plain, [](const Probe& run) { return *run.round_s; });
   return PeakSize{nodes, round.value, round.interval, own.value / best.value};
 }
 
