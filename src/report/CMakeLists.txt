@@ -33,7 +33,6 @@ stakemine_module(NAME report
     answer/stress.cpp
     answer/stress_comparison.cpp
     answer/sweep.cpp
-    answer/sweep_long_runs.cpp
     answer/sweep_ranking.cpp
     answer/verdicts.cpp
     answer/wait_words.cpp

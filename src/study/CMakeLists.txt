@@ -1,15 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 stakemine_module(NAME study
   SOURCES cell_summary.cpp check_cells.cpp estimate.cpp journal.cpp limits.cpp old_formats.cpp process_meter.cpp
-          scale.cpp scale_fits.cpp search_runs.cpp study.cpp sweep.cpp sweep_config.cpp
+          scale.cpp scale_fits.cpp study.cpp sweep.cpp sweep_config.cpp
           batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
-          judge/figure_estimate.cpp judge/judge.cpp judge/long_run.cpp judge/random_draws.cpp judge/run_length.cpp
-          judge/sweep_check.cpp judge/time_limits.cpp judge/useful_work.cpp
-          plan/design_check.cpp plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/goal.cpp
-          plan/plan.cpp plan/plan_check.cpp plan/plan_config.cpp plan/sizing_search.cpp plan/surrogate.cpp
-          plan/sweep_goal.cpp
-          scale/advice_check.cpp scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp
-          scale/curve_checks.cpp scale/design_search.cpp scale/dispatch_designs.cpp scale/graph_candidates.cpp
-          scale/levelling.cpp scale/limit_search.cpp scale/limit_trials.cpp scale/model_designs.cpp scale/probes.cpp
+          runs/changes.cpp runs/random_draws.cpp runs/run_facts.cpp runs/run_view.cpp runs/run_work.cpp
+          runs/scale_record.cpp runs/search_runs.cpp
+          judge/advice_check.cpp judge/design_check.cpp judge/field_goal.cpp judge/figure_estimate.cpp judge/goal.cpp
+          judge/judge.cpp judge/long_run.cpp judge/plan_check.cpp judge/run_length.cpp judge/sweep_check.cpp
+          judge/sweep_long_runs.cpp judge/sweep_ranking.cpp judge/sweep_trials.cpp judge/time_limits.cpp
+          judge/useful_work.cpp
+          plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
+          plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
+          scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp scale/curve_checks.cpp
+          scale/design_search.cpp scale/dispatch_designs.cpp scale/graph_candidates.cpp scale/levelling.cpp
+          scale/limit_search.cpp scale/limit_trials.cpp scale/model_designs.cpp scale/probes.cpp
           scale/relief_search.cpp scale/scaled_values.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

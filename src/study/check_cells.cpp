@@ -6,7 +6,7 @@
 #include "stakemine/study/study.hpp"
 
 #include "experiment/run/feature_memory.hpp"
-#include "study/search_trials.hpp"
+#include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <functional>

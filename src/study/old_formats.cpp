@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/old_formats.hpp"
 
+#include "stakemine/core/versions.hpp"
 #include "stakemine/study/limit_search.hpp"
 
-#include "study/scale/probes.hpp"
+#include "study/runs/scale_record.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -64,14 +65,6 @@ bool has_limit_search(std::span<const TrialRecord> records) {
   return std::ranges::any_of(records, has_probe_values);
 }
 
-std::optional<std::uint64_t> old_unobserved_faults(std::span<const experiment::KeyFigure> facts) {
-  constexpr double kEscaped = 2;
-  if (const auto kinds = std::ranges::find(facts, "/spared_faults", &experiment::KeyFigure::path); kinds != facts.end())
-    return static_cast<std::uint64_t>(std::lround(kinds->value));
-  const auto found = std::ranges::find(facts, "/chance_faults", &experiment::KeyFigure::path);
-  return found == facts.end() ? std::nullopt : std::optional{found->value == kEscaped ? 1U : 0U};
-}
-
 bool decide_as_old_judge(Judge& judge, CandidateSource& source, SeedRange seeds) {
   OldJournalSource old{source};
   return judge.decide(old, seeds) || old.has_ended();
@@ -106,6 +99,30 @@ bool is_finished_grid(const ScaleStudy& study, std::span<const TrialRecord> reco
   const auto is_trial = [&](const TrialRecord& record) { return record.trial < study.trial_count(); };
   return !has_limit_search(records) &&
          static_cast<std::uint64_t>(std::ranges::count_if(records, is_trial)) == study.grid_trials();
+}
+
+bool predates_table_of_figures(const std::vector<NamedHash>& identity) {
+  constexpr std::uint64_t kFirstResultsWithTable = 11;
+  return results_version_of(identity) < kFirstResultsWithTable;
+}
+
+experiment::FigureTraits traits_by_name(std::string_view path) {
+  using enum experiment::LostWork;
+  constexpr auto kSteady =
+      std::to_array<std::string_view>({"round_s", "per_round", "response_s", "latency_mean_s", "latency_median_s",
+                                       "overhead", "error_rate", "caught_share", "wrong_share", "reward_share",
+                                       "pay_share", "pay_against_honest", "honest_share", "validators_share"});
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  experiment::FigureTraits traits = traits_of(path);
+  if ((traits.kind == FigureKind::steady && std::ranges::count(kSteady, name) == 0) || name == "busy_forward" ||
+      name == "busy_back")
+    traits.kind = FigureKind::plain;
+  if (traits.lost_work == unknown)
+    traits.lost_work = name.ends_with("_s") || name.find("bytes") != std::string_view::npos ? flatters_run : no_gain;
+  if (traits.lost_work == until_target || name.starts_with("test_") || name == "train_loss" || name == "error_rate" ||
+      path.starts_with("scores/"))
+    traits.lost_work = counted;  // These lifted the rule of useful work, on either side of a limit.
+  return traits;
 }
 
 }  // namespace stakemine::study

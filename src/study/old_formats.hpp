@@ -15,8 +15,6 @@ namespace stakemine::study {
 [[nodiscard]] bool has_limit_search(std::span<const TrialRecord> records);
 /// The kind of a note that was stored without one. Only here is a warning recognised by its words.
 [[nodiscard]] std::string kind_of_old_note(std::string_view topic, std::string_view text);
-/// RunFacts::unobserved_faults from older facts. 0.9.0 had one flag for all faults, and 0.10.0 one for each kind.
-[[nodiscard]] std::optional<std::uint64_t> old_unobserved_faults(std::span<const experiment::KeyFigure> facts);
 
 struct StoredRules : JudgeRules {
   bool has_old_judge = false;  ///< the journal is from before 0.10.0, and needs decide_as_old_judge()
@@ -29,5 +27,9 @@ struct StoredRules : JudgeRules {
 [[nodiscard]] std::vector<std::optional<double>> values_to_store(const JudgeRules& rules);
 /// The same for the plan of a sweep file whose journal has this format. Absent if today's rules apply.
 [[nodiscard]] std::optional<JudgeRules> old_rules_of_designs(std::uint64_t format);
+
+/// Whether a journal with this identity is from before 0.12.0. Its search was then guided by traits_by_name().
+[[nodiscard]] bool predates_table_of_figures(const std::vector<NamedHash>& identity);
+[[nodiscard]] experiment::FigureTraits traits_by_name(std::string_view path);
 
 }  // namespace stakemine::study

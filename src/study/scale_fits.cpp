@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/study/scale.hpp"
 
-#include "study/scale/advice_check.hpp"
+#include "study/judge/advice_check.hpp"
 
 #include <algorithm>
 #include <cmath>

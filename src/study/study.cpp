@@ -20,7 +20,7 @@
 #include "study/judge/run_length.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/process_meter.hpp"
-#include "study/search_trials.hpp"
+#include "study/runs/search_trials.hpp"
 
 #include <algorithm>
 #include <charconv>

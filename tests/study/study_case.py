@@ -21,7 +21,7 @@ class StudyCase(unittest.TestCase):
 
     def call(self, *words, status=0):
         done = subprocess.run([PROGRAM, *words], cwd=self.folder, capture_output=True, text=True, check=False)
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+        self.assertIn(done.returncode, (0, 1) if status is None else (status,), done.stdout + done.stderr)
         return " ".join((done.stdout + done.stderr).split())
 
     def write(self, name, content):

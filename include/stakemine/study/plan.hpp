@@ -45,7 +45,8 @@ struct PlanConfig {
   std::vector<config::Condition> further_conditions{};     ///< the same, parsed; not a field of the document
   /// Values between the ends are rounded to so many digits, unless the field takes only whole numbers. Absent: six.
   std::optional<std::uint64_t> digits{};
-  bool checks_answer = true;  ///< false: the search ends without new seeds; not a field of the document
+  bool checks_answer = true;     ///< false: the search ends without new seeds; not a field of the document
+  bool has_old_journal = false;  ///< it is followed by the rules from before 0.12.0; not a field of the document
 
   static const config::ObjectDescription& description();
 };
@@ -77,6 +78,7 @@ struct PlanAttempt {
   bool loses_too_much = false;
   std::vector<std::optional<double>> further_means{};  ///< [further conditions]
   bool misses_stop = false;  ///< a run does not reach `stop_when`, and no condition allows that
+  bool may_meet = false;     ///< whether the conditions hold somewhere in their 95 % intervals
 
   /// The largest of its runs.
   [[nodiscard]] double lost_share() const;

@@ -182,7 +182,7 @@ study::RunFacts facts_of_stored_run(const StoredRun& run) try {
   const experiment::ExperimentConfig config =
       experiment::read_config_text(run.config_text, "config.json", run.directory);
   // A run's folder does not say which faults have struck.
-  return study::facts_in({}, {}, study::facts_to_store({}, config, run.result, experiment::no_strikes(config)));
+  return study::facts_in(study::facts_to_store({}, config, run.result, experiment::no_strikes(config)));
 } catch (const UserError&) {
   return {.has_random_draws = true};
 }

@@ -91,14 +91,14 @@ class DesignFindings {
       if (!one.is_implied && one.figure.metric == metric) column.limit = one.condition.limit;
     const std::vector<study::Observation> values = design.observations(metric);
     std::vector<std::uint64_t> rows;
-    for (const study::DesignRun& run : design.runs) rows.push_back(run.row);
+    for (const study::RunView& run : design.runs) rows.push_back(run.row);
     return column.cell(values, rows.size(), config::Value::make_object(), rows).of(study_->name_of(design));
   }
 
-  [[nodiscard]] Place place_of(const study::Design& design) const {
-    if (!is_rival(design)) return Place::set_aside;
+  [[nodiscard]] RankPlace place_of(const study::Design& design) const {
+    if (!is_rival(design)) return RankPlace::set_aside;
     const auto candidate = [metric = goal_->objective.metric](const study::Design& one) {
-      return Candidate{.estimate = one.estimate(metric)};
+      return SweepOption{.estimate = one.estimate(metric)};
     };
     return place_beside(candidate(chosen()), candidate(design));
   }
@@ -124,7 +124,7 @@ class DesignFindings {
     add_spare_columns(table, asked, study_->currency);
     table.add_words("result", designs, [&](const study::Design* one) {
       std::string text = study_->fault_of(*one);
-      if (text.empty()) text = place_of(*one) < Place::worse ? name_of(place_of(*one)) : study_->verdict_on(*one);
+      if (text.empty()) text = place_of(*one) < RankPlace::worse ? name_of(place_of(*one)) : study_->verdict_on(*one);
       return one->has_all_seeds || one->runs.empty() ? text
                                                      : fmt::format("{} ({})", text, plural(one->runs.size(), "seed"));
     });
@@ -175,17 +175,18 @@ class DesignFindings {
     const auto& checks = study_->result.checks;
     const bool is_safer = checks.size() > 1 && checks.back().ruling == study::Ruling::confirmed;
     Designs meeting{&chosen()};
-    std::map<Place, std::vector<std::string>> names;
+    std::map<RankPlace, std::vector<std::string>> names;
     for (const study::Design* one : ranked_)
       if (is_rival(*one)) names[place_of(*meeting.emplace_back(one))].push_back(study_->name_of(*one));
-    return say("{} {}{}{}: `{}`{}, {}{}{}", goal_->direction == study::PlanGoal::least ? "Lowest" : "Highest",
-               head_of_figure(goal_->objective.path),
-               goal_->requirements.empty() ? ""
-               : is_safer                  ? " safely within the conditions"
-                                           : " within the conditions",
-               so_far, study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
-               mean(chosen(), goal_->objective.metric), rows_of(meeting).harms_of_first(asked_),
-               close_rivals(names[Place::tie], names[Place::undecided], chosen().estimate(goal_->objective.metric)));
+    return say(
+        "{} {}{}{}: `{}`{}, {}{}{}", goal_->direction == study::PlanGoal::least ? "Lowest" : "Highest",
+        head_of_figure(goal_->objective.path),
+        goal_->requirements.empty() ? ""
+        : is_safer                  ? " safely within the conditions"
+                                    : " within the conditions",
+        so_far, study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
+        mean(chosen(), goal_->objective.metric), rows_of(meeting).harms_of_first(asked_),
+        close_rivals(names[RankPlace::tie], names[RankPlace::undecided], chosen().estimate(goal_->objective.metric)));
   }
 
   [[nodiscard]] Clause text_of(const study::DesignCheck& check) const {
@@ -279,7 +280,7 @@ class DesignFindings {
     const study::DesignCheck* const check = study_->result.check_of(study_->result.chosen);
     const auto longer = check != nullptr ? check->long_run : nullptr;
     if (add_long_runs(findings_, {{"", longer}}, kRoundsInFile) || study::has_tested_warm_up(longer)) return;
-    if (std::ranges::all_of(chosen().runs, study::has_decisive_start, &study::DesignRun::values))
+    if (std::ranges::all_of(chosen().runs, &study::RunView::is_decided_by_start))
       findings_.add_warning("warm_up", kStartWarning);
   }
 

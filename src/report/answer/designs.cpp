@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/designs.hpp"
 
+#include "stakemine/report/metrics.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "experiment/summary/cost.hpp"
 #include "report/answer/goal.hpp"
-#include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/sweep_check.hpp"
@@ -19,22 +19,13 @@
 namespace stakemine::report {
 namespace {
 
-study::DesignRun run_of_sweep(const SweepReport& report, const study::TrialRecord& record, std::uint64_t seed) {
-  study::DesignRun run = study::DesignRun::of(record, seed);
-  if (!record.failure.empty()) return run;
-  const TrialJudgement judgement = judgement_in(record.values, report.result.measures.size());
-  run.outcome = judgement.outcome;
-  run.lost_share = judgement.lost_share.value_or(0);
-  return run;
-}
-
 // If runs are missing, as in the journals from before 0.10.0, the ruling on the others stands.
 void check_cells_of_goal(const SweepReport& report, study::SearchRuns& runs, DesignStudy& designs) {
   const auto fill = [&](std::size_t cell, study::Design& design, study::SeedRange seeds, study::Hardware hardware) {
     const study::RunRequest request = study::check_request(*report.sweep, cell, seeds, hardware);
     if (!runs.prepare({&request, 1})) return false;
     for (const auto& [number, trial] : request.runs)
-      design.runs.push_back(run_of_sweep(report, *runs.find(number), trial.seed));
+      design.runs.push_back(designs.goal.layout.view(*runs.find(number), trial.seed));
     return true;
   };
   const auto config = [&](std::size_t cell) { return report.sweep->config(cell); };
@@ -44,12 +35,11 @@ void check_cells_of_goal(const SweepReport& report, study::SearchRuns& runs, Des
   (void)study::check_designs(designs.goal, {seeds, seeds}, tools, designs.result);
 }
 
-std::vector<study::Design> designs_of_cells(const SweepReport& report) {
+std::vector<study::Design> designs_of_cells(const SweepReport& report, const study::RecordLayout& layout) {
   const study::Sweep& sweep = *report.sweep;
-  const std::vector<study::FigureKind> poolings = study::poolings_of(sweep.sweep_config());
   std::vector<study::Design> cells;
   for (std::uint64_t cell = 0; cell < sweep.cell_count(); ++cell)
-    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell), .poolings = poolings});
+    cells.push_back({.labels = report.result.cells[cell], .changes = sweep.axis_changes(cell)});
   std::uint64_t row = 0;
   for (const study::TrialRecord& record : report.result.records) {
     const study::Trial& trial = report.result.trials[record.trial];
@@ -57,7 +47,7 @@ std::vector<study::Design> designs_of_cells(const SweepReport& report) {
     if (!record.failure.empty() && sweep.skips(trial.cell)) {
       design.refusal = sweep.refusal_of(design.changes);
     } else {
-      design.runs.emplace_back(run_of_sweep(report, record, trial.seed)).row = row;
+      design.runs.emplace_back(layout.view(record, trial.seed)).row = row;
       design.has_all_seeds = design.runs.size() == sweep.sweep_config().repetitions;
     }
     ++row;
@@ -123,9 +113,9 @@ std::vector<std::string> DesignStudy::asked_paths() const {
 
 std::string DesignStudy::fault_of(const study::Design& design, const study::Design* peer) const {
   if (!design.refusal.empty()) return "is skipped: " + design.refusal;
-  for (const study::DesignRun& run : design.runs)
-    if (!run.has_worked())
-      return run.failure.empty() ? std::string{outcome_words(run.outcome)} : "failed: " + run.failure;
+  for (const study::RunView& run : design.runs)
+    if (!has_worked(run))
+      return run.failure.empty() ? std::string{outcome_words(run.judgement.outcome)} : "failed: " + run.failure;
   const std::optional<study::Criteria> criteria = study::criteria_of(goal, design);
   if (!criteria) {
     if (design.runs.empty()) return "has no run yet";
@@ -186,7 +176,7 @@ void complete_study(DesignStudy& designs) {
 
 DesignStudy designs_of_sweep(const SweepReport& report, study::SearchRuns* runs) {
   DesignStudy designs{.sweep = report.sweep, .goal = read_goal(*report.sweep), .metrics = report.result.measures};
-  designs.result.designs = designs_of_cells(report);
+  designs.result.designs = designs_of_cells(report, designs.goal.layout);
   study::find_most_work(designs.goal, designs.result.designs);
   designs.result.chosen = study::best_design(designs.goal, designs.result.designs);
   if (study::SearchRuns stored{report.check_records};

@@ -5,8 +5,8 @@
 #include "stakemine/report/sweep_report.hpp"
 
 #include "report/answer/finding.hpp"
-#include "study/plan/goal.hpp"
-#include "study/plan/sizing_search.hpp"
+#include "study/judge/design_check.hpp"
+#include "study/judge/goal.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -96,37 +96,15 @@ std::string place_of_requirement(const study::SweepConfig& sweep, std::size_t in
   return fmt::format("{}: /require/{}", sweep.file, index);
 }
 
-void add_implied_requirements(const study::Sweep& sweep, study::Goal& goal) {
-  using Comparison = config::Condition::Comparison;
-  std::vector<study::JudgedFigure> figures{
-      {goal.objective.path, goal.objective.metric,
-       goal.direction == study::PlanGoal::least ? experiment::Better::lower : experiment::Better::higher}};
-  for (const study::Requirement& one : goal.requirements)
-    figures.push_back({one.figure.path, one.figure.metric, study::wanted_by(one.condition)});
-  // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
-  const study::GoalFigure stop = goal_figure_of(sweep.sweep_config(), "stop_when/reached");
-  if (stop.metric < sweep.sweep_config().metrics.size() && sweep.config(sweep.valid_cell()).stop_when &&
-      std::ranges::count(figures, stop.path, &study::JudgedFigure::path) == 0) {
-    goal.requirements.push_back({.figure = stop,
-                                 .text = stop.path + " >= 1",
-                                 .condition = {stop.path, Comparison::at_least, 1},
-                                 .is_implied = true});
-    figures.push_back({stop.path, stop.metric});
-  }
-  const bool adds_spares = study::adds_only_miners(study::varied_paths(sweep.axes())) &&
-                           sweep.config(sweep.valid_cell()).protocol.quorum > 1.0;
-  const study::ProblemSize size = adds_spares ? study::ProblemSize::fixed : study::problem_size_of(sweep.axes());
-  for (const study::WorkMeasure& measure : study::implied_measures(figures, size)) {
-    // The missing work is written like a lost share.
-    study::GoalFigure figure = goal_figure_of(sweep.sweep_config(), "lost_share");
-    figure.name = measure.region.empty() ? "missing work" : "missing work in " + measure.region;
-    goal.requirements.push_back({.figure = figure,
-                                 .text = fmt::format("{} <= {:g} %", figure.name, 100 * study::kToleratedShortfall),
-                                 .condition = {figure.path, Comparison::at_most, study::kToleratedShortfall},
-                                 .is_implied = true,
-                                 .work = measure,
-                                 .most_work = std::make_shared<double>(0)});
-  }
+study::Variation variation_of(const study::Sweep& sweep) {
+  const ExperimentConfig config = sweep.config(sweep.valid_cell());
+  study::Variation variation{.paths = study::varied_paths(sweep.axes()),
+                             .has_stop = config.stop_when.has_value(),
+                             .has_counted_quorum = config.protocol.quorum > 1.0};
+  for (const config::Axis& axis : sweep.axes())
+    if (variation.paths.size() == 1 && axis.points.size() > 1)
+      variation.is_one_number = axis.points.front().number.has_value();
+  return variation;
 }
 
 // One cell that can have the figure is enough. Of a large grid, only a sample is asked.
@@ -151,9 +129,16 @@ std::string why_unavailable(const std::string& path, const ExperimentConfig& con
   return tokens.front() == "regions" && tokens.size() > 1 ? why_no_such_region(tokens[1], config) : "";
 }
 
-study::Goal read_goal(const study::Sweep& whole) {
+std::vector<std::string> metric_paths(const study::SweepConfig& sweep) {
+  std::vector<std::string> paths(sweep.metrics.size());
+  std::ranges::transform(sweep.metrics, paths.begin(), figure_path_of);
+  return paths;
+}
+
+study::Goal read_goal(const study::Sweep& whole, study::RecordLayout::Kind kind, study::RecordLayout::TraitsOf traits) {
   const study::SweepConfig& sweep = whole.sweep_config();
   study::Goal goal{.direction = sweep.least ? study::PlanGoal::least : study::PlanGoal::most,
+                   .layout = {kind, metric_paths(sweep), traits},
                    .objective = goal_figure_of(sweep, sweep.least.value_or(sweep.most.value_or("")))};
   if (const std::string_view flop = study::objective_in_flop(whole); !flop.empty())
     goal.objective = goal_figure_of(sweep, flop);
@@ -167,7 +152,7 @@ study::Goal read_goal(const study::Sweep& whole) {
                                  .text = text,
                                  .condition = conditions.back()});
   }
-  add_implied_requirements(whole, goal);
+  study::add_implied_requirements(goal, variation_of(whole));
   return goal;
 }
 

@@ -4,14 +4,19 @@
 
 #include "stakemine/study/sweep.hpp"
 
-#include "study/plan/goal.hpp"
+#include "study/judge/goal.hpp"
 
 #include <string>
 
 namespace stakemine::report {
 
+/// The paths by which the table of figures knows the metrics.
+[[nodiscard]] std::vector<std::string> metric_paths(const study::SweepConfig& sweep);
+
 /// Requires a sweep that has a goal. \throws UserError if a figure is unknown or a condition is not legal.
-[[nodiscard]] study::Goal read_goal(const study::Sweep& whole);
+[[nodiscard]] study::Goal read_goal(const study::Sweep& whole,
+                                    study::RecordLayout::Kind kind = study::RecordLayout::Kind::sweep,
+                                    study::RecordLayout::TraitsOf traits = experiment::traits_of);
 
 /// What follows the number in a condition on a cost; else empty.
 [[nodiscard]] std::string currency_in(const std::string& condition);

@@ -9,6 +9,7 @@
 #include "report/answer/choice.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "study/runs/run_view.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -6,7 +6,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/plan/plan_check.hpp"
+#include "study/runs/changes.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -11,11 +11,7 @@
 
 namespace stakemine::report {
 
-struct NamedLongRun {
-  std::string name;                           ///< such as "100 nodes"; empty for the only answer of a study
-  std::shared_ptr<const study::LongRun> run;  ///< may be null
-  bool changes_verdict = false;               ///< if so, a drift within the printed interval is worth a warning too
-};
+using study::NamedLongRun;
 
 /// Warns of the first of these runs that has failed or whose figures differ. A footnote says if the runs have ended
 /// before the outages settle. \param rounds_option such as "use `--rounds {}`". \return whether it has warned.

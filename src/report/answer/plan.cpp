@@ -11,10 +11,7 @@
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
-#include "study/judge/useful_work.hpp"
-#include "study/plan/plan_check.hpp"
-#include "study/plan/plan_endings.hpp"
-#include "study/plan/plan_figures.hpp"
+#include "study/judge/field_goal.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -48,9 +45,9 @@ std::string value_of_attempt(const config::Value& value) {
 }
 
 // The start can also be the reason why the next value, or every value, misses a condition.
-bool depends_on_start(const study::PlanResult& result) {
-  const auto is_short = [](const std::optional<PlanAttempt>& attempt) {
-    return attempt && std::ranges::all_of(attempt->runs, study::has_decisive_start, &study::PlanRun::further_figures);
+bool depends_on_start(const study::Goal& goal, const study::PlanResult& result) {
+  const auto is_short = [&](const std::optional<PlanAttempt>& attempt) {
+    return attempt && std::ranges::all_of(design_of(goal, *attempt).runs, &study::RunView::is_decided_by_start);
   };
   if (is_short(result.meets)) return !study::has_tested_warm_up(result.long_run) || result.long_run->misleads();
   return is_short(result.fails);
@@ -60,17 +57,10 @@ bool warns_of_lost_packets(const PlanAttempt& attempt) {
   return std::ranges::count(attempt.runs.front().notes, "packet_loss", &experiment::RunNote::kind) > 0;
 }
 
-// The values of a run are those of all conditions, and then those of study::PlanEnding.
-std::optional<double> value_of_plan_run(const study::PlanRun& run, std::size_t index) {
-  if (index == 0) return run.figure;
-  return index <= run.further_figures.size() ? run.further_figures[index - 1] : std::nullopt;
-}
-
 class PlanFindings {
  public:
   explicit PlanFindings(const PlanReport& report) : report_(&report), plan_(&report.plan), result_(&report.result) {
-    conditions_.insert(conditions_.begin(), report.condition);
-    for (const config::Condition& condition : conditions_) paths_.push_back(condition.figure);
+    for (const study::Requirement& one : goal_.requirements) paths_.push_back(one.figure.path);
     if (const auto& advised = result_->advised) {
       std::erase_if(attempts_, [&](const PlanAttempt& one) { return one.number == advised->number; });
       attempts_.push_back(*advised);
@@ -107,14 +97,16 @@ class PlanFindings {
   [[nodiscard]] SearchRows rows_of(const std::vector<PlanAttempt>& attempts) const {
     SearchRows rows;
     for (const PlanAttempt& one : attempts)
-      rows.add(value_of_attempt(one.value), one.runs).is_rejected = used_ && one.number != used_->number;
+      rows.add(value_of_attempt(one.value), design_of(goal_, one).runs).is_rejected =
+          used_ && one.number != used_->number;
     return rows;
   }
 
   [[nodiscard]] Clause mean(const PlanAttempt& attempt, std::size_t index) const {
-    const std::vector<study::Observation> values = study::observations_of(attempt, index);
+    const std::vector<study::Observation> values = design_of(goal_, attempt).observations(index);
     const MeanColumn column{paths_[index], report_->currency, is_advised(attempt) ? "" : "plan.csv",
-                            index == 0 ? "figure" : fmt::format("figure_{}", index + 1), conditions_[index].limit};
+                            index == 0 ? "figure" : fmt::format("figure_{}", index + 1),
+                            goal_.requirements[index].condition.limit};
     return column.cell(values, attempt.runs.size(), config::Value::make_object({{"value", attempt.number}}))
         .of(value_of_attempt(attempt.value));
   }
@@ -137,7 +129,10 @@ class PlanFindings {
     if (!attempt.failure().empty()) return "a run failed: " + attempt.failure();
     if (!attempt.mean) return "a run has no " + paths_.front();
     if (attempt.misses_stop) return "misses stop_when";
-    return attempt.loses_too_much ? "too little useful work" : "";
+    if (attempt.loses_too_much) return "too little useful work";
+    for (const study::PlanRun& run : attempt.runs)
+      if (!attempt.meets && !study::has_worked(run.outcome)) return std::string{outcome_words(run.outcome)};
+    return {};
   }
 
   [[nodiscard]] ResultTable table(const std::vector<PlanAttempt>& attempts) const {
@@ -153,10 +148,8 @@ class PlanFindings {
     table.add_words("result", attempts, [&](const PlanAttempt& one) -> std::string {
       if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
       if (is_too_close(one)) return "too close";
-      const auto misses = std::ranges::count_if(one.runs, [&](const study::PlanRun& run) {
-        for (std::size_t i = 0; i < conditions_.size(); ++i)
-          if (!conditions_[i].holds(value_of_plan_run(run, i).value_or(NAN))) return true;
-        return false;
+      const auto misses = std::ranges::count_if(design_of(goal_, one).runs, [&](const study::RunView& run) {
+        return !standing_of(goal_, study::Design{.runs = {run}}).meets();
       });
       return misses == 0 ? "meets" : fmt::format("meets, but not in {} of {} runs", misses, one.runs.size());
     });
@@ -166,7 +159,7 @@ class PlanFindings {
   [[nodiscard]] std::string unlucky_values() const {
     std::vector<std::string> names;
     for (const PlanAttempt& one : attempts_)
-      if (study::sample_of(conditions_, one).may_hold()) names.push_back(value_of_attempt(one.value));
+      if (one.may_meet) names.push_back(value_of_attempt(one.value));
     return unlucky_candidates(names, "--seeds");
   }
 
@@ -186,9 +179,10 @@ class PlanFindings {
                      : "",
                  unlucky_values());
     SearchRows meeting;
-    meeting.add("", meets->runs);
+    meeting.add("", design_of(goal_, *meets).runs);
     for (const PlanAttempt& one : attempts_)
-      if (one.meets && !is_too_close(one)) meeting.add("with " + value_of_attempt(one.value), one.runs);
+      if (one.meets && !is_too_close(one))
+        meeting.add("with " + value_of_attempt(one.value), design_of(goal_, one).runs);
     return say("{}{} `{}` with `{}`: {}{}, {}{}.", plan_->goal == study::PlanGoal::least ? "Least" : "Largest",
                result_->safer && !may_lack_margin() ? " safe" : "", plan_->pointer, require,
                value_of_attempt(meets->value), fails || result_->advised ? "" : " (the end of the range)",
@@ -198,10 +192,11 @@ class PlanFindings {
   // The figures that miss their limits.
   [[nodiscard]] Clause misses_of(const PlanAttempt& attempt) const {
     std::vector<Clause> misses{other_miss_of(attempt)};
-    for (std::size_t i = 0; i <= attempt.further_means.size(); ++i)
-      if (const auto value = study::mean_of(attempt, i); value && !conditions_[i].holds(*value))
-        misses.push_back(
-            say("{} {}", head_of_figure(paths_[i]), format_beside_limit(paths_[i], *value, conditions_[i].limit)));
+    const study::Design design = design_of(goal_, attempt);
+    for (const study::Requirement& one : goal_.requirements)
+      if (const auto value = design.pooled(one.figure.metric); value && !one.holds(*value))
+        misses.push_back(say("{} {}", head_of_figure(one.figure.path),
+                             format_beside_limit(one.figure.path, *value, one.condition.limit)));
     return join_clauses(misses, "; ");
   }
 
@@ -234,7 +229,7 @@ class PlanFindings {
   void add_warm_up() {
     if (add_long_runs(findings_, {{"", result_->long_run}}, kRoundsByFlag)) return;
     const auto& noisy = report_->with_noise;
-    if (depends_on_start(*result_) || (noisy && depends_on_start(*noisy)))
+    if (depends_on_start(goal_, *result_) || (noisy && depends_on_start(goal_, *noisy)))
       findings_.add_warning("warm_up", kStartWarning);
   }
 
@@ -253,8 +248,8 @@ class PlanFindings {
               result_->gave_up ? "search gave up" : head_of_figure(paths_.front()) + " both rises and falls"));
     const auto& meets = result_->meets;
     if (!meets || std::ranges::count(paths_, "rounds") > 0) return;
-    for (const study::PlanRun& run : meets->runs)
-      if (const double due = value_of_plan_run(run, paths_.size() + study::kRoundsIfCutOff).value_or(0); due > 0)
+    for (const study::RunView& run : design_of(goal_, *meets).runs)
+      if (const double due = run.rounds_if_cut_off; due > 0)
         return findings_.add_warning("early_end", say(kEarlyEndWarning, fmt::format("{:.0f}", due)));
   }
 
@@ -262,7 +257,7 @@ class PlanFindings {
   const study::PlanConfig* plan_;
   const study::PlanResult* result_;
   std::optional<PlanAttempt> used_ = result_->advised ? result_->advised : result_->meets;
-  std::vector<config::Condition> conditions_ = plan_->further_conditions;
+  study::Goal goal_ = study::goal_of_plan(*plan_, report_->condition);
   std::vector<std::string> paths_;  // [conditions]
   std::vector<PlanAttempt> attempts_ = result_->attempts;
   Findings findings_{

@@ -9,9 +9,9 @@
 #include "report/answer/wait_words.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
-#include "study/judge/useful_work.hpp"
+#include "study/judge/goal.hpp"
+#include "study/runs/scale_record.hpp"
 #include "study/scale/curve_checks.hpp"
-#include "study/scale/probes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -186,10 +186,8 @@ class CurveVerdict {
  private:
   // A model that learns nothing in a few rounds still shows how long these take.
   [[nodiscard]] bool has_failed(const ScaleSize& size) const {
-    using enum experiment::Outcome;
     const auto found = std::ranges::find(report_.search.sizes, size.nodes(), &study::SizeLimits::nodes);
-    return found != report_.search.sizes.end() &&
-           (found->outcome == no_updates || found->outcome == diverged || found->outcome == cut_short);
+    return found != report_.search.sizes.end() && found->outcome && !study::has_worked(*found->outcome);
   }
 
   // A better size may lie between those of the study.

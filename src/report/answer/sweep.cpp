@@ -6,7 +6,7 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/findings_of.hpp"
-#include "report/answer/sweep_long_runs.hpp"
+#include "report/answer/long_run_words.hpp"
 #include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
@@ -48,7 +48,7 @@ class SweepFindings {
     if (ranking_ && ranking_->is_averaged) findings.add(table_of_choices(*ranking_));
     findings.add("measure", FindingRank::basis, judged_.replacement());
     findings.add(ranking_ ? "choice" : "range", FindingRank::answer, verdict);
-    const SweepLongRuns longer = long_runs_of(report_, judged_, ranking_);
+    const study::SweepLongRuns longer = long_runs_of(report_, judged_, ranking_);
     if (ranking_ && ranking_->unfit.empty()) add_doubts(*ranking_, longer, findings);
     if (!add_long_runs(findings, longer.cells, kRoundsInFile) && !longer.has_tested_warm_up() && depends_on_start())
       findings.add_warning("warm_up", kStartWarning);
@@ -61,11 +61,11 @@ class SweepFindings {
   [[nodiscard]] ResultTable table_of_cells(std::size_t most, FindingRank rank) const {
     std::set<std::uint64_t> cells = quoted_;
     for (std::uint64_t cell = 0; cell < sweep_.cell_count() && cells.size() < most; ++cell) cells.insert(cell);
-    std::vector<Candidate> rows;
+    std::vector<SweepOption> rows;
     for (const std::uint64_t cell : cells) rows.push_back(cell_candidate(judged_, cell));
     if (ranking_ && !ranking_->is_averaged)
-      for (const Candidate& one : ranking_->ranked)
-        if (cells.contains(one.cell)) std::ranges::find(rows, one.cell, &Candidate::cell)->place = one.place;
+      for (const SweepOption& one : ranking_->ranked)
+        if (cells.contains(one.cell)) std::ranges::find(rows, one.cell, &SweepOption::cell)->place = one.place;
     ResultTable table = table_of(rows, all_axes_, rank);
     if (rows.size() < sweep_.cell_count())
       table.caption = fmt::format("{} of {}; {}summary.csv has all", rows.size(), plural(sweep_.cell_count(), "cell"),
@@ -77,7 +77,7 @@ class SweepFindings {
   using Axes = std::vector<std::size_t>;
 
   // \param metric absent for the figure that replaces the first metric.
-  [[nodiscard]] Clause mean(const Candidate& one, const Axes& axes, std::optional<std::size_t> metric) const {
+  [[nodiscard]] Clause mean(const SweepOption& one, const Axes& axes, std::optional<std::size_t> metric) const {
     std::vector<study::Observation> values;
     for (const std::uint64_t row : one.rows) {
       const study::TrialRecord& record = report_.result.records[row];
@@ -96,19 +96,19 @@ class SweepFindings {
         .of(one.name);
   }
 
-  [[nodiscard]] Clause measure_of(const Candidate& one, const Axes& axes) const {
+  [[nodiscard]] Clause measure_of(const SweepOption& one, const Axes& axes) const {
     return mean(one, axes, judged_.replacement().empty() ? std::optional<std::size_t>{0} : std::nullopt);
   }
 
   // Only times are compared by their ratio, and only if all runs of both rows have worked.
-  [[nodiscard]] std::vector<std::optional<double>> ratios_to_best(const std::vector<Candidate>& rows, bool is_averaged) const {
+  [[nodiscard]] std::vector<std::optional<double>> ratios_to_best(const std::vector<SweepOption>& rows, bool is_averaged) const {
     std::vector<std::optional<double>> ratios(rows.size());
-    const auto is_whole = [](const Candidate& one) { return !one.estimate.by_seed.empty() && one.missing == 0 && one.failures.failed == 0; };
+    const auto is_whole = [](const SweepOption& one) { return !one.estimate.by_seed.empty() && one.missing == 0 && one.failures.failed == 0; };
     if (judged_.figure().unit != FigureUnit::seconds) return ratios;
     if (ranking_ && (!ranking_->unfit.empty() || ranking_->is_averaged != is_averaged || !is_whole(ranking_->best())))
       return ratios;
     double lowest = INFINITY;
-    for (const Candidate& one : rows)
+    for (const SweepOption& one : rows)
       if (is_whole(one)) lowest = std::min(lowest, one.estimate.value);
     const double reference = ranking_ ? ranking_->best().estimate.value : lowest;
     for (std::size_t row = 0; row < rows.size(); ++row)
@@ -116,7 +116,7 @@ class SweepFindings {
     return ratios;
   }
 
-  [[nodiscard]] ResultTable table_of(const std::vector<Candidate>& rows, const Axes& axes, FindingRank rank) const {
+  [[nodiscard]] ResultTable table_of(const std::vector<SweepOption>& rows, const Axes& axes, FindingRank rank) const {
     // A sweep without a list of metrics has all numbers of the summary, and the user has chosen none of them.
     constexpr std::size_t kMostChosenMetrics = 10;
     const StudyResult& result = report_.result;
@@ -124,17 +124,17 @@ class SweepFindings {
     ResultTable table{.topic = is_averaged ? "choices" : "cells", .words = axes_of_words(sweep_)};
     for (const std::size_t axis : axes)
       table.add_column(result.axes[axis], rows,
-                       [&](const Candidate& one) { return shown_label(sweep_, axis, result.cells[one.cell][axis]); });
-    table.add_column(measure_, rows, [&](const Candidate& one) { return measure_of(one, axes); });
+                       [&](const SweepOption& one) { return shown_label(sweep_, axis, result.cells[one.cell][axis]); });
+    table.add_column(measure_, rows, [&](const SweepOption& one) { return measure_of(one, axes); });
     std::vector<std::string> shown{judged_.figure().path};
     for (std::size_t metric = 0; !is_averaged && metric < std::min(metrics_.size(), result.measures.size()); ++metric) {
       if (metric > 0 && is_brief && metrics_.size() > kMostChosenMetrics) break;
       shown.push_back(figure_path_of(metrics_[metric]));
       if (metric > 0 || !judged_.replacement().empty())
         table.add_column(head_of_metric(metrics_[metric]), rows,
-                         [&](const Candidate& one) { return mean(one, axes, metric); });
+                         [&](const SweepOption& one) { return mean(one, axes, metric); });
       if (metric > 0 || rows.size() < 2 || (is_brief && !sweep_.sweep_config().baseline.is_object())) continue;
-      table.add_column("to baseline", rows, [&](const Candidate& one) -> Clause {
+      table.add_column("to baseline", rows, [&](const SweepOption& one) -> Clause {
         if (one.cell == result.baseline) return "baseline";
         const study::MeasureSummary &own = result.estimate(one.cell, 0),
                                     &base = result.summary(sweep_.baseline_cell(), 0);
@@ -151,9 +151,9 @@ class SweepFindings {
     table.spare.emplace_back("to baseline");
     const std::string ratio = table.spare.emplace_back(ranking_ ? "ratio to best" : "ratio to lowest");
     table.add_ratios(measure_, ratio, ratios_to_best(rows, is_averaged));
-    table.add_words("result", rows, [&](const Candidate& one) {
+    table.add_words("result", rows, [&](const SweepOption& one) {
       const bool is_ranked = ranking_ && ranking_->unfit.empty();
-      return join_clauses({is_ranked ? name_of(one.place) : "", one.failures.failed > 0 ? one.failures.text() : ""},
+      return join_clauses({is_ranked ? name_of(one.place) : "", one.failures.failed > 0 ? failures_text(one.failures) : ""},
                           "; ");
     });
     return table;
@@ -172,11 +172,11 @@ class SweepFindings {
   }
 
   Clause best_verdict(const Ranking& ranking) {
-    const Candidate& best = ranking.best();
+    const SweepOption& best = ranking.best();
     const bool is_higher = judged_.figure().better == Better::higher;
-    std::map<Place, std::vector<std::string>> names;
+    std::map<RankPlace, std::vector<std::string>> names;
     const char* among = "";
-    for (const Candidate& one : ranking.ranked) {
+    for (const SweepOption& one : ranking.ranked) {
       names[one.place].push_back(one.name);
       const double own = one.estimate.value, of_best = best.estimate.value;
       const bool looks_better = !one.estimate.by_seed.empty() && (is_higher ? own > of_best : own < of_best);
@@ -185,11 +185,11 @@ class SweepFindings {
       if (one.failures.lossy == 0 && *among == 0) among = " of those that fail least";
     }
     quoted_.insert(best.cell);
-    std::string rivals = close_rivals(names[Place::tie], names[Place::undecided], best.estimate);
+    std::string rivals = close_rivals(names[RankPlace::tie], names[RankPlace::undecided], best.estimate);
     if (const std::string doubt = doubt_about(ranking.ranked); !doubt.empty())
       rivals.insert(rivals.size() - 1, "; " + doubt);
     if (best.missing > 0 && best.failures.failed > 0)
-      return say("Fewest failed runs: `{}`, which {}{}", best.name, best.failures.text(), rivals);
+      return say("Fewest failed runs: `{}`, which {}{}", best.name, failures_text(best.failures), rivals);
     return say("{} {}{}{}: `{}`{}, {}{}{}", is_higher ? "Highest" : "Lowest", measure_,
                ranking.is_averaged ? " on average" : "", among, best.name, as_in_config(sweep_, ranking.changes),
                measure_of(best, ranking.axes), ranking.harms, rivals);
@@ -198,10 +198,10 @@ class SweepFindings {
   // The verdict of a sweep that chooses nothing.
   Clause range_verdict() {
     if (ranking_) return say("Nothing is ranked: {}.", ranking_->unfit);
-    std::vector<Candidate> whole;
+    std::vector<SweepOption> whole;
     FailedRuns all;
     for (std::uint64_t cell = 0; cell < sweep_.cell_count(); ++cell) {
-      Candidate one = cell_candidate(judged_, cell);
+      SweepOption one = cell_candidate(judged_, cell);
       std::uint64_t values = 0;
       for (std::uint64_t repetition = 0; repetition < judged_.repetitions(); ++repetition) {
         all.add(judged_.trial(cell, repetition));
@@ -210,17 +210,17 @@ class SweepFindings {
       if (values > 0 && values >= one.rows.size()) whole.push_back(std::move(one));
     }
     // A cell that fails to do its work may have a short time or little traffic for that reason.
-    const auto has_failed = [](const Candidate& one) { return one.failures.failed > 0; };
+    const auto has_failed = [](const SweepOption& one) { return one.failures.failed > 0; };
     const bool omits_cells = judged_.gains_from_loss() && !std::ranges::all_of(whole, has_failed) &&
                              std::erase_if(whole, has_failed) > 0;
     if (failure_count(report_.result) == all.runs) return "No run was finished, so there is no result.";
-    if (all.failed == all.runs) return say("Nothing is ranked: the network {}.", all.text());
+    if (all.failed == all.runs) return say("Nothing is ranked: the network {}.", failures_text(all));
     const std::string name = capitalised(measure_) + (omits_cells ? " of the cells that do their work" : "");
-    const std::string failures = all.failed > 0 ? "; the network " + all.text() : "";
+    const std::string failures = all.failed > 0 ? "; the network " + failures_text(all) : "";
     if (whole.empty()) return say("{}: no cell has a value under all seeds{}.", name, failures);
-    const auto [least, most] = std::ranges::minmax_element(whole, {}, [](const Candidate& one) { return one.estimate.value; });
+    const auto [least, most] = std::ranges::minmax_element(whole, {}, [](const SweepOption& one) { return one.estimate.value; });
     quoted_ = {least->cell, most->cell};
-    const auto end = [&](const Candidate& one) { return say("{} (`{}`)", measure_of(one, all_axes_), one.name); };
+    const auto end = [&](const SweepOption& one) { return say("{} (`{}`)", measure_of(one, all_axes_), one.name); };
     if (least->cell == most->cell) return say("{}: {}{}.", name, end(*most), failures);
     const bool is_single = most->estimate.rests_on_one_seed() || least->estimate.rests_on_one_seed();
     const char* const doubt = is_single ? ", with no clear difference from one seed" : ", with no clear difference";
@@ -229,7 +229,7 @@ class SweepFindings {
     return join_clauses({range, doubt_about(std::vector{*least, *most})}, "; ") += ".";
   }
 
-  void add_doubts(const Ranking& ranking, const SweepLongRuns& longer, Findings& findings) const {
+  void add_doubts(const Ranking& ranking, const study::SweepLongRuns& longer, Findings& findings) const {
     if (!ranking.exceptions.empty())
       findings.add("exception", FindingRank::answer,
                    say("Clearly better than `{}` in the same setting: {}.", ranking.best().name,
@@ -244,7 +244,7 @@ class SweepFindings {
       if (evidence != study::Ruling::confirmed || doubt_about(ranking.ranked).empty())
         add_ruling(findings, evidence, ruling_text(evidence, ranking.seeds, study::Hardware::as_described, what));
     }
-    if (std::ranges::any_of(ranking.ranked, [](const Candidate& one) { return one.failures.lossy > 0; }))
+    if (std::ranges::any_of(ranking.ranked, [](const SweepOption& one) { return one.failures.lossy > 0; }))
       findings.add("loss", FindingRank::basis,
                    "To rank all options, make `useful_rate` or a time to a `target` the first metric.");
   }
@@ -253,9 +253,9 @@ class SweepFindings {
   [[nodiscard]] bool depends_on_start() const {
     const std::string& path = judged_.figure().path;
     if (!judged_.gains_from_loss() && path != "useful_rate" && path != "useful_flop_rate") return false;
-    const auto values_of = [&](std::uint64_t row) { return std::span{report_.result.records[row].values}; };
-    const auto is_short = [&](const Candidate& one) {
-      return std::ranges::all_of(one.rows, study::has_decisive_start, values_of);
+    const auto run_of = [&](std::uint64_t row) { return judged_.run(row); };
+    const auto is_short = [&](const SweepOption& one) {
+      return std::ranges::all_of(one.rows, &study::RunView::is_decided_by_start, run_of);
     };
     if (ranking_) return is_short(ranking_->best());
     return std::ranges::any_of(quoted_, [&](std::uint64_t cell) { return is_short(cell_candidate(judged_, cell)); });

@@ -6,12 +6,13 @@
 
 #include "report/answer/key_columns.hpp"
 #include "study/judge/judge.hpp"
+#include "study/runs/run_view.hpp"
 
 #include <list>
 
 namespace stakemine::report {
 
-// These name the implied conditions (study/judge/useful_work.hpp, study/plan/plan_endings.hpp), and how to lift them.
+// These name the implied conditions (study/judge/goal.hpp), and how to lift them.
 [[nodiscard]] std::string work_rule();
 inline constexpr const char* kStopRule = "`stop_when/reached >= 1` (to drop this, require `stop_when/reached >= 0`)";
 inline constexpr const char* kStartWarning = "the start of the run decides its time and cost; set more `/rounds`";
@@ -21,15 +22,14 @@ inline constexpr const char* kEarlyEndWarning =
 /// Holds the runs of a search as the rows of a table.
 class SearchRows {
  public:
-  template <class Runs>
-  RowRuns& add(std::string name, const Runs& runs) {
+  RowRuns& add(std::string name, std::span<const study::RunView> runs) {
     rows_.push_back({std::move(name)});
     for (const auto& run : runs) {
       study::TrialRecord& record = records_.emplace_back();
       record.key_figures = run.key_figures;
       record.notes = run.notes;
       record.failure = run.failure;
-      if constexpr (requires { run.figures; }) record.figures = run.figures;
+      record.figures = run.figures;
       rows_.back().runs.push_back(&record);
     }
     return rows_.back();

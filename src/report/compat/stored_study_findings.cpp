@@ -27,7 +27,7 @@ Clause stored_mean_of_design(const DesignStudy& designs, const study::Design& de
                           designs.metrics[figure.metric]};
   std::vector<std::uint64_t> rows;
   rows.reserve(design.runs.size());
-  for (const study::DesignRun& run : design.runs) rows.push_back(run.row);
+  for (const study::RunView& run : design.runs) rows.push_back(run.row);
   return column.cell(design.observations(figure.metric), rows.size(), config::Value::make_object(), rows)
       .of(designs.name_of(design));
 }
@@ -46,7 +46,7 @@ void keep_chosen_design(const DesignStudy& designs, Findings& findings) {
   }
   findings.keep("machines", card, format_count(designs.servers + designs.aggregators()));
   if (!designs.is_met()) return findings.keep("figures", answer, join_clauses(figures, ", "));
-  for (const study::DesignRun& run : chosen.runs) {
+  for (const study::RunView& run : chosen.runs) {
     keep_untimed_messages(run.notes, findings);
     keep_forgery(run.key_figures, findings);
   }

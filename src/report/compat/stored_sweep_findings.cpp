@@ -42,7 +42,7 @@ class SweepTopics {
   using enum FindingRank;
 
   // The estimate from the runs that have the metric.
-  [[nodiscard]] std::optional<ShownFigure> mean(const Candidate& one, std::size_t metric) const {
+  [[nodiscard]] std::optional<ShownFigure> mean(const SweepOption& one, std::size_t metric) const {
     const StudyResult& result = report_.result;
     std::vector<study::Observation> values;
     std::vector<std::uint64_t> rows;
@@ -64,7 +64,7 @@ class SweepTopics {
     const Clause cell = column.cell(values, rows.size(), where, rows).of(one.name);
     return cell.figures.empty() ? std::nullopt : std::optional{cell.figures.front()};
   }
-  [[nodiscard]] Clause named_mean(const Candidate& one, std::size_t metric = 0) const {
+  [[nodiscard]] Clause named_mean(const SweepOption& one, std::size_t metric = 0) const {
     const std::optional<ShownFigure> figure = mean(one, metric);
     return figure ? say("{}: {}", *figure, one.name) : one.name;
   }
@@ -72,8 +72,8 @@ class SweepTopics {
   void keep_choice(const Ranking& ranking) {
     findings_.keep("measure", answer, ranking.unfit);
     std::vector<Clause> tied;
-    for (const Candidate& one : ranking.ranked)
-      if (one.place < Place::worse) tied.push_back(named_mean(one));
+    for (const SweepOption& one : ranking.ranked)
+      if (one.place < RankPlace::worse) tied.push_back(named_mean(one));
     if (tied.size() > 1) findings_.keep("tie", basis, join_clauses(tied, "; "));
     for (const std::uint64_t row : ranking.best().rows)
       keep_forgery(report_.result.records[row].key_figures, findings_);
@@ -89,43 +89,44 @@ class SweepTopics {
     const double least_gap = std::isfinite(range_of(figure.unit).high) ? 0.01 : 0.05;
     const std::optional<ShownFigure> own = mean(ranking.best(), metric);
     if (!own || figure.better == Better::neither) return;
-    const auto lead = [&](const Candidate& one) {
+    const auto lead = [&](const SweepOption& one) {
       const double gap = mean(one, metric).value_or(*own).value - own->value;
-      if (one.place == Place::set_aside) return 0.0;
+      if (one.place == RankPlace::set_aside) return 0.0;
       return figure.better == Better::higher ? gap : -gap;
     };
-    const Candidate& rival = *std::ranges::max_element(ranking.ranked, {}, lead);
+    const SweepOption& rival = *std::ranges::max_element(ranking.ranked, {}, lead);
     if (lead(rival) > least_gap * std::abs(own->value))
       findings_.keep("price", answer, say("{}; {}", named_mean(rival, metric), named_mean(ranking.best(), metric)));
   }
 
   // Names the first two neighbours, by their means, that do not differ clearly.
   void keep_tie_of_cells() {
-    std::vector<Candidate> measured = cells_;
-    std::erase_if(measured, [](const Candidate& one) { return one.estimate.by_seed.empty(); });
-    std::ranges::stable_sort(measured, std::greater{}, [](const Candidate& one) { return one.estimate.value; });
+    std::vector<SweepOption> measured = cells_;
+    std::erase_if(measured, [](const SweepOption& one) { return one.estimate.by_seed.empty(); });
+    std::ranges::stable_sort(measured, std::greater{}, [](const SweepOption& one) { return one.estimate.value; });
     for (std::size_t next = 1; next < measured.size(); ++next)
       if (!study::is_clearly_more(measured[next - 1].estimate, measured[next].estimate))
         return findings_.keep("tie", basis, say("{}; {}", named_mean(measured[next - 1]), named_mean(measured[next])));
   }
 
   void keep_failures() {
-    const auto failed = [](const Candidate& one) { return one.failures.failed; };
-    const auto count = std::ranges::count_if(cells_, [&](const Candidate& one) { return failed(one) > 0; });
-    const Candidate& worst = *std::ranges::max_element(cells_, {}, failed);
-    const Clause example = count > 0 ? say("{} {}", worst.name, worst.failures.text()) : "";
+    const auto failed = [](const SweepOption& one) { return one.failures.failed; };
+    const auto count = std::ranges::count_if(cells_, [&](const SweepOption& one) { return failed(one) > 0; });
+    const SweepOption& worst = *std::ranges::max_element(cells_, {}, failed);
+    const Clause example = count > 0 ? say("{} {}", worst.name, failures_text(worst.failures)) : "";
     findings_.keep("failures", answer, example);
     findings_.keep("cells with failed runs", card,
                    join_clauses({fmt::format("{} of {}", count, cells_.size()), example}, ": "));
-    for (const Candidate& one : cells_)
-      if (one.failures.lossy > 0) return findings_.keep("loss", basis, say("{} {}", one.name, one.failures.text()));
+    for (const SweepOption& one : cells_)
+      if (one.failures.lossy > 0)
+        return findings_.keep("loss", basis, say("{} {}", one.name, failures_text(one.failures)));
   }
 
   void keep_best_and_worst() {
     const Better better = judged_.figure().better;
-    const Candidate *best = nullptr, *worst = nullptr;
+    const SweepOption *best = nullptr, *worst = nullptr;
     double most = 0, least = 0;
-    for (const Candidate& one : cells_) {
+    for (const SweepOption& one : cells_) {
       const std::optional<ShownFigure> figure = mean(one, 0);
       if (!figure) continue;
       const double merit = better == Better::lower ? -figure->value : figure->value;
@@ -149,7 +150,7 @@ class SweepTopics {
   Findings& findings_;
   JudgedSweep judged_;
   const std::vector<study::MetricConfig>& metrics_ = report_.sweep->sweep_config().metrics;
-  std::vector<Candidate> cells_;
+  std::vector<SweepOption> cells_;
 };
 
 }  // namespace

@@ -20,7 +20,8 @@
 #include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/work_metric_names.hpp"
-#include "study/scale/candidates.hpp"
+#include "study/runs/changes.hpp"
+#include "study/runs/run_view.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>
@@ -202,11 +203,7 @@ study::PlanSubject PlanJob::subject() const {
   const auto measure = [this](const experiment::RunResult& result, const experiment::ExperimentConfig& of_run) {
     std::vector<std::optional<double>> figures = metrics_.measure(result);
     measure_own_figures(figures_of_conditions(report_), question_.figures, result, of_run, figures);
-    const experiment::Summary& run = result.summary;  // The next three are those of PlanEnding.
-    const bool is_cut_off = !run.stop_when && run.failure.empty() && !experiment::has_all_rounds(run);
-    figures.emplace_back(run.stop_when && !run.stop_when->reached ? 1.0 : 0.0);
-    figures.emplace_back(is_cut_off ? static_cast<double>(run.rounds_configured) : 0.0);
-    figures.emplace_back(run.stop_when ? 1.0 : 0.0);
+    study::append_ending(result.summary, figures);
     metrics_.append_work(result, figures);
     return figures;
   };

@@ -15,6 +15,7 @@
 #include "report/job/conclusions.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/store/work_metric_path.hpp"
+#include "study/old_formats.hpp"
 
 #include <functional>
 
@@ -141,6 +142,7 @@ PlanReport read_plan_report(const std::filesystem::path& folder) {
     throw UserError(fmt::format("{}: differs from the plan of the runs in {}; undo the change", file, kJournalName));
   report.condition = read_requirement(report.plan.require, file + ": /require");
   read_further_requirements(report.plan, file + ": /also_require");
+  report.plan.has_old_journal = study::predates_table_of_figures(stored.identity);
   report.result = study::follow_plan(report.plan, report.condition, stored.records);
   return report;
 }

@@ -18,7 +18,7 @@
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
 #include "study/scale/limit_trials.hpp"
-#include "study/scale/probes.hpp"
+#include "study/runs/scale_record.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>

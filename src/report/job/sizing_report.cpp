@@ -24,15 +24,16 @@ using config::Value;
 // A design that the config refuses has one row without a seed.
 void write_design_rows(CsvWriter& csv, const DesignStudy& designs, const study::Design& design, const char* step) {
   const bool meets = study::standing_of(designs.goal, design).meets();
-  const std::vector<study::DesignRun> refused{{.failure = design.refusal}};
-  for (const study::DesignRun& run : design.refusal.empty() ? design.runs : refused) {
+  const std::vector<study::RunView> refused{{.failure = design.refusal}};
+  for (const study::RunView& run : design.refusal.empty() ? design.runs : refused) {
     for (const std::string& label : design.labels) csv.cell(label);
     csv.cell(design.refusal.empty() ? step : "skipped");
     csv.cell(design.refusal.empty() ? std::to_string(run.seed) : "");
     for (std::size_t i = 0; i < designs.metrics.size(); ++i)
       csv.cell(i < run.values.size() ? run.values[i] : std::nullopt);
     csv.cell(meets ? 1U : 0U);
-    csv.cell(run.has_worked() || !run.failure.empty() ? std::string_view{run.failure} : outcome_words(run.outcome));
+    csv.cell(has_worked(run) || !run.failure.empty() ? std::string_view{run.failure}
+                                                     : outcome_words(run.judgement.outcome));
     csv.end_row();
   }
 }
@@ -58,7 +59,7 @@ void number_design_rows(study::SearchResult& result) {
   std::uint64_t row = 0;
   for (study::Design& design : result.designs) {
     row += design.refusal.empty() ? 0 : 1;
-    for (study::DesignRun& run : design.runs) run.row = row++;
+    for (study::RunView& run : design.runs) run.row = row++;
   }
 }
 
@@ -104,7 +105,7 @@ Value check_as_json(const DesignStudy& designs) {
   const study::DesignCheck& own = *designs.result.check_of(designs.result.chosen);
   const study::Design& fresh = own.design;
   Value::Array seeds;
-  for (const study::DesignRun& run : fresh.runs) seeds.emplace_back(run.seed);
+  for (const study::RunView& run : fresh.runs) seeds.emplace_back(run.seed);
   Value check = Value::make_object({{"seeds", seeds},
                                     {"meets", study::standing_of(designs.goal, fresh).meets()},
                                     {"figures", figures_as_json(designs.goal, fresh)}});
@@ -138,8 +139,9 @@ Value sizing_summary(const DesignStudy& designs, const Findings& findings) {
 }  // namespace
 
 DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs,
-                          const std::optional<study::JudgeRules>& old_rules) {
-  DesignStudy designs{.sweep = &sweep, .goal = read_goal(sweep), .is_plan = true};
+                          const std::optional<study::JudgeRules>& old_rules, study::RecordLayout::TraitsOf traits) {
+  DesignStudy designs{
+      .sweep = &sweep, .goal = read_goal(sweep, study::RecordLayout::Kind::sizing, traits), .is_plan = true};
   designs.metrics = Metrics{sweep.sweep_config()}.names();
   designs.result = study::search_designs(sweep, designs.goal, runs, old_rules);
   number_design_rows(designs.result);
@@ -176,7 +178,9 @@ void write_stored_sizing(const std::filesystem::path& folder, const StudyDirecto
   const study::StoredTrials stored = study::Journal::read(folder / kJournalName);  // refuses a newer format
   const study::Sweep sweep = read_stored_sweep(folder / "plan.json");
   study::DesignRuns runs{sweep, stored.records};
-  write_sizing_files(directory, follow_sizing(sweep, runs, study::old_rules_of_designs(stored.format)), manifest);
+  const auto traits = study::predates_table_of_figures(stored.identity) ? study::traits_by_name : study::traits_of;
+  write_sizing_files(directory, follow_sizing(sweep, runs, study::old_rules_of_designs(stored.format), traits),
+                     manifest);
 }
 
 }  // namespace stakemine::report

@@ -6,6 +6,7 @@
 #include "stakemine/report/study_directory.hpp"
 
 #include "report/answer/designs.hpp"
+#include "study/plan/sizing_search.hpp"
 
 #include <filesystem>
 #include <map>
@@ -15,7 +16,8 @@ namespace stakemine::report {
 
 /// Searches as far as `runs` allows. \param sweep has a goal, and must outlive the result.
 [[nodiscard]] DesignStudy follow_sizing(const study::Sweep& sweep, study::DesignRuns& runs,
-                                        const std::optional<study::JudgeRules>& old_rules = {});
+                                        const std::optional<study::JudgeRules>& old_rules = {},
+                                        study::RecordLayout::TraitsOf traits = experiment::traits_of);
 
 /// The means of the objective and of the conditions' figures, by their names in the file.
 [[nodiscard]] std::map<std::string, double> goal_figures_of(const study::Goal& goal, const study::Design& design);

@@ -5,7 +5,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "report/answer/designs.hpp"
-#include "report/answer/sweep_long_runs.hpp"
+#include "report/answer/sweep_ranking.hpp"
 #include "report/answer/verdicts.hpp"
 
 #include <algorithm>
@@ -44,8 +44,8 @@ std::optional<RunPair> pair_of(const JudgedSweep& judged, std::uint64_t from, st
 }
 
 // With one seed, a sweep still names the best value. The caveat of its advice says what that rests on.
-bool is_guess_against(const Ranking& ranking, const Candidate& rival) {
-  return rival.place == Place::undecided && ranking.seeds == 1;
+bool is_guess_against(const Ranking& ranking, const SweepOption& rival) {
+  return rival.place == RankPlace::undecided && ranking.seeds == 1;
 }
 
 // Returns the first pair in which the chosen value does better. A pair with finite numbers is preferred, and then one
@@ -54,8 +54,8 @@ std::optional<RunPair> telling_pair(const JudgedSweep& judged, const Ranking& ra
   const study::Sweep& sweep = judged.sweep();
   const std::vector<std::uint64_t>& cells = ranking.settings;
   std::vector<std::uint64_t> rejected;
-  for (const Candidate& one : ranking.ranked)
-    if (one.place >= Place::worse || is_guess_against(ranking, one)) rejected.push_back(one.cell);
+  for (const SweepOption& one : ranking.ranked)
+    if (one.place >= RankPlace::worse || is_guess_against(ranking, one)) rejected.push_back(one.cell);
   const std::uint64_t own = cell_on_axes(sweep, sweep.baseline_cell(), ranking.axes);
   std::optional<RunPair> best;
   std::tuple<bool, bool, bool, bool> best_merit;
@@ -150,7 +150,7 @@ std::optional<SweepAdvice> advise_by_goal(const DesignStudy& designs) {
   if (const auto* const check = designs.result.check_of(to);
       check != nullptr && check->ruling == study::Ruling::transient)
     caveat = join_clauses({caveat, "it does not hold in longer runs"}, "; ").text;
-  for (const study::DesignRun& run : best.runs)
+  for (const study::RunView& run : best.runs)
     if (caveat.empty()) caveat = shut_out_note(run.notes);
   return advice_of_pair(sweep, {from, to, 0, objective.path, before, after}, best.changes, details, caveat);
 }
@@ -164,17 +164,17 @@ std::optional<SweepAdvice> advise(const SweepReport& report) {
   if (!ranking || !ranking->unfit.empty()) return std::nullopt;
   const std::optional<RunPair> pair = telling_pair(judged, *ranking);
   if (!pair) return std::nullopt;
-  const Candidate& chosen = ranking->best();
+  const SweepOption& chosen = ranking->best();
   const config::Value::Object details{{"choice", chosen.name},
                                       {"chosen_by", judged.figure().label},
                                       {"mean", chosen.estimate.value},
                                       {"seeds", std::uint64_t{chosen.estimate.by_seed.size()}}};
   const bool is_refuted = confirmation_of(report, judged, *ranking).first == study::Ruling::refuted;
   const bool is_guess =
-      std::ranges::any_of(ranking->ranked, [&](const Candidate& one) { return is_guess_against(*ranking, one); });
+      std::ranges::any_of(ranking->ranked, [&](const SweepOption& one) { return is_guess_against(*ranking, one); });
   const Clause caveat = join_clauses(
       {ranking->harms.empty() ? "" : "the best mean" + ranking->harms, ranking->shut_out,
-       chosen.failures.failed > 0 ? chosen.failures.text() : "", is_refuted ? "refuted on new seeds" : "",
+       chosen.failures.failed > 0 ? failures_text(chosen.failures) : "", is_refuted ? "refuted on new seeds" : "",
        is_guess ? "it rests on one seed" : "", doubt_about(ranking->ranked),
        long_runs_of(report, judged, ranking).winner.empty() ? "" : "another option is better in longer runs"},
       "; ");

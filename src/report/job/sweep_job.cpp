@@ -13,7 +13,7 @@
 #include "experiment/config/stop_condition.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/goal.hpp"
-#include "report/answer/sweep_long_runs.hpp"
+#include "report/answer/sweep_ranking.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/stored_base.hpp"
@@ -24,7 +24,7 @@
 #include "report/page_data/learning_curves.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/judge/sweep_check.hpp"
-#include "study/search_trials.hpp"
+#include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>
@@ -292,10 +292,10 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
   }
   const JudgedSweep judged{report};
   const std::optional<Ranking> ranking = rank_choices(report, judged);
-  if (ranking) {
+  if (ranking && ranking->unfit.empty()) {
     std::vector<study::RunRequest> requests;
     std::vector<study::CellEstimate> estimates;
-    for (const Candidate* one : ranking->to_confirm())
+    for (const SweepOption* one : ranking->to_confirm())
       for (const std::uint64_t row : one->rows) {
         const study::Trial trial = sweep_.trial(report.result.records[row].trial);
         requests.push_back(

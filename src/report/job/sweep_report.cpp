@@ -17,6 +17,7 @@
 #include "study/judge/figure_estimate.hpp"
 #include "report/store/program_name.hpp"
 #include "study/judge/sweep_check.hpp"
+#include "study/runs/run_view.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -74,7 +75,7 @@ SweepReport make_sweep_report(const Sweep& sweep, std::vector<std::string> metri
   for (std::size_t i = 0; i < std::min(estimators.size(), sweep.sweep_config().metrics.size()); ++i)
     estimators[i] = study::estimator_of(figure_path_of(sweep.sweep_config().metrics[i]));
   std::vector<study::RunFacts> facts(result.records.size());
-  std::ranges::transform(result.records, facts.begin(), study::facts_of<study::TrialRecord>);
+  std::ranges::transform(result.records, facts.begin(), study::facts_of);
   study::CellSummaries cells = study::summarise_figures(result.trials, result.records, facts, result.cells.size(),
                                                         estimators, result.baseline, sweep.first_seed());
   result.summaries = std::move(cells.means);

@@ -144,7 +144,7 @@ void write_failures(JsonTextWriter& json, const SweepReport& report, const Shown
   std::vector<std::string> texts, losses;
   for (const std::uint64_t cell : shown.cells) {
     const FailedRuns failures = failed_runs_of(judged, cell);
-    texts.push_back(failures.failed > 0 ? failures.text() : "");
+    texts.push_back(failures.failed > 0 ? failures_text(failures) : "");
     losses.push_back(loss_words(failures.lost_share()));
   }
   if (report.sweep->sweep_config().has_goal()) {

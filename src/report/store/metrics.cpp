@@ -9,11 +9,9 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
 
-#include "report/store/old_formats.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
-#include "study/judge/useful_work.hpp"
-#include "study/search_trials.hpp"
+#include "study/runs/run_view.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -223,20 +221,8 @@ void Metrics::append_work(const RunResult& result, std::vector<std::optional<dou
 }
 
 TrialJudgement judgement_in(const std::vector<std::optional<double>>& values, std::size_t metrics) {
-  constexpr std::size_t kValuesOfJudgement = 4;
-  if (values.size() < metrics + kValuesOfJudgement)
-    return {.outcome = outcome_from_metrics(values), .value = {}, .guess_accuracy = {}};
-  TrialJudgement judgement{.outcome = study::stored_outcome(values[metrics]),
-                           .measure = study::stored_measure(values[metrics + 1]),
-                           .value = values[metrics + 2],
-                           .guess_accuracy = values[metrics + 3]};
-  const auto further = values.begin() + static_cast<std::ptrdiff_t>(metrics + kValuesOfJudgement);
-  const auto end = values.begin() + static_cast<std::ptrdiff_t>(study::values_before_work(values));
-  if (further < end) {
-    judgement.lost_share = *further;
-    judgement.subjects.assign(further + 1, end);
-  }
-  return judgement;
+  const auto [outcome, measure, value, guess, lost_share, subjects] = study::judgement_of_sweep_run(values, metrics);
+  return {outcome, measure, value, guess, lost_share, subjects};
 }
 
 void check_summary_number(const std::string& path, const std::string& place) {

@@ -36,12 +36,6 @@ void upgrade(experiment::Summary& summary, const config::Value& document) {
   summary.metrics[index] = summary.scores->figures.auc;
 }
 
-// 0.1.0 and 0.2.0 stored no judgement of a trial.
-experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values) {
-  const bool has_diverged = !values.empty() && std::isnan(values.front().value_or(0));
-  return has_diverged ? experiment::Outcome::diverged : experiment::Outcome::completed;
-}
-
 bool has_findings(const Manifest& manifest) {
   return std::ranges::count(manifest.files, kFindingsName, &NamedHash::name) > 0;
 }

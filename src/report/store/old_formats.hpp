@@ -16,8 +16,6 @@ void upgrade(experiment::RunResult& result);
 void upgrade(experiment::Summary& summary, const config::Value& document);
 /// Before 0.6.0, an axis could have the name of a later column of its table.
 void upgrade_columns(std::vector<std::string>& columns);
-/// The outcome of a sweep's trial whose journal has only the values of the metrics.
-[[nodiscard]] experiment::Outcome outcome_from_metrics(const std::vector<std::optional<double>>& values);
 
 /// Whether `stored` is the checksum that releases before 0.12.0 gave to the same PyTorch module. Both are JSON strings.
 [[nodiscard]] bool is_older_module_checksum(std::string_view stored, std::string_view current);

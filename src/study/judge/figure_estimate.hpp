@@ -7,6 +7,7 @@
 #include "stakemine/study/cell_summary.hpp"
 
 #include "experiment/figures/figures.hpp"
+#include "study/runs/run_facts.hpp"
 
 #include <cstdint>
 #include <limits>
@@ -29,36 +30,10 @@ struct Estimator {
 
 [[nodiscard]] Estimator estimator_of(std::string_view path);
 
-/// What an estimate must know of a run, apart from the figure.
-struct RunFacts {
-  double time_s = 1;               ///< all runs weigh the same if their journal lacks the time
-  double assignments_at_risk = 0;  ///< those that a random fault could have struck
-  bool has_random_draws = false;   ///< known only for the first seed of a config
-  /// A bit for each of experiment::chance_faults_of() that has not struck the run. Absent if that list is empty.
-  std::optional<std::uint64_t> unobserved_faults{};
-};
 /// So many seeds show a fault that strikes 2 % of the runs, with a probability of 96 %.
 inline constexpr std::uint64_t kSeedsWithoutLoss = 160;
 /// Whether a fault has struck none of these runs of one config, and they are too few to call it negligible.
 [[nodiscard]] bool may_hide_rare_fault(std::span<const RunFacts> runs);
-/// The facts that TrialRecord::figures keeps of a run.
-[[nodiscard]] std::vector<experiment::KeyFigure> facts_to_store(const Trial& trial,
-                                                                const experiment::ExperimentConfig& config,
-                                                                const experiment::RunResult& result,
-                                                                const network::FaultStrikes& strikes);
-/// Returns the value that has this name, if there is one.
-[[nodiscard]] std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name);
-/// Whether the facts are those of a config whose `quorum` is a count. Only the first seed of a config tells it.
-[[nodiscard]] bool has_counted_quorum(std::span<const experiment::KeyFigure> stored_facts);
-/// \param values those of a run of a sweep or a plan, which end with its work (useful_work.hpp).
-[[nodiscard]] RunFacts facts_in(std::span<const experiment::KeyFigure> key_figures,
-                                std::span<const std::optional<double>> values,
-                                std::span<const experiment::KeyFigure> stored_facts = {});
-/// The same for a TrialRecord or a DesignRun.
-template <class Run>
-[[nodiscard]] RunFacts facts_of(const Run& run) {
-  return facts_in(run.key_figures, run.values, run.figures);
-}
 
 /// The value of a figure in one run.
 struct Observation {

@@ -3,7 +3,7 @@
 
 #include "config/upper_limit.hpp"
 #include "experiment/summary/chance_faults.hpp"
-#include "study/judge/random_draws.hpp"
+#include "study/runs/random_draws.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -12,12 +12,12 @@ namespace stakemine::study {
 namespace {
 
 // Empty if a run lacks the figure.
-std::vector<Observation> watched_values(const WatchedFigure& figure, std::span<const TrialRecord> records) {
+std::vector<Observation> watched_values(const WatchedFigure& figure, std::span<const RunView> runs) {
   std::vector<Observation> values;
-  for (const TrialRecord& record : records) {
-    const double value = figure.place < record.values.size() ? record.values[figure.place].value_or(NAN) : NAN;
+  for (const RunView& run : runs) {
+    const double value = run.figure(figure.path).value_or(NAN);
     if (!std::isfinite(value)) return {};
-    values.push_back({value, values.size(), facts_of(record)});
+    values.push_back({value, values.size(), run.facts});
   }
   return values;
 }
@@ -91,7 +91,7 @@ class LongRunTest {
     result_.long_length = stored_length(long_runs_.front().figures);
     if (std::ranges::none_of(subject_.figures, std::bind_front(&LongRunTest::is_suspect, this))) return true;
 
-    const std::uint64_t seeds = facts_of(subject_.short_runs.front()).has_random_draws ? kLongRunSeeds : 1;
+    const std::uint64_t seeds = subject_.short_runs.front().facts.has_random_draws ? kLongRunSeeds : 1;
     if (!extend(subject_.short_runs, seeds, "short", subject_.config) || !extend(long_runs_, seeds, "long", longer))
       return false;
     const double times_as_long = result_.long_length.rounds / result_.short_length.rounds;
@@ -115,7 +115,7 @@ class LongRunTest {
   }
 
   // Appends runs of this config until `records` has so many seeds.
-  bool extend(std::vector<TrialRecord>& records, std::uint64_t seeds, std::string_view kind,
+  bool extend(std::vector<RunView>& records, std::uint64_t seeds, std::string_view kind,
               std::function<experiment::ExperimentConfig()> config) {
     RunRequest request{.config = std::move(config), .may_fail = true};
     for (std::uint64_t k = records.size(); k < seeds; ++k) {
@@ -126,14 +126,15 @@ class LongRunTest {
     result_.lacks_runs = !runs_.prepare({&request, 1});
     if (result_.lacks_runs) return false;
     for (const RunRequest::Run& one : request.runs)
-      if (result_.failure.empty()) result_.failure = records.emplace_back(*runs_.find(one.number)).failure;
+      if (result_.failure.empty())
+        result_.failure = records.emplace_back(subject_.layout.view(*runs_.find(one.number))).failure;
     return result_.failure.empty();
   }
 
   LongRunSubject subject_;
   LongerLength length_;
   SearchRuns& runs_;
-  std::vector<TrialRecord> long_runs_;
+  std::vector<RunView> long_runs_;
   LongRun result_;
 };
 
@@ -165,7 +166,9 @@ Ruling LongRun::revised(Ruling ruling) const {
 }
 
 std::shared_ptr<const LongRun> repeat_for_longer(LongRunSubject subject, SearchRuns& runs) {
-  std::erase_if(subject.figures, [](const WatchedFigure& one) { return !traits_of(one.path).has_steady_state(); });
+  std::erase_if(subject.figures, [&](const WatchedFigure& one) {
+    return !subject.layout.metrics().at(subject.layout.place_of(one.path)).traits.has_steady_state();
+  });
   if (subject.figures.empty() || subject.short_runs.empty()) return nullptr;
   const std::optional<LongerLength> length = stored_longer_length(subject.short_runs.front().figures);
   return length ? std::make_shared<const LongRun>(LongRunTest{std::move(subject), *length, runs}.run()) : nullptr;

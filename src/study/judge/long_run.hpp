@@ -5,7 +5,8 @@
 
 #include "study/judge/judge.hpp"
 #include "study/judge/run_length.hpp"
-#include "study/search_runs.hpp"
+#include "study/runs/run_view.hpp"
+#include "study/runs/search_runs.hpp"
 
 #include <functional>
 #include <memory>
@@ -20,7 +21,6 @@ inline constexpr double kNotableDrift = 0.05;
 
 struct WatchedFigure {
   std::string path;
-  std::size_t place = 0;  ///< among the values of a record
   std::optional<config::Condition> condition{};
   double harmless_factor = 1;  ///< a change of the first seed by about this factor needs no further seeds
 };
@@ -30,8 +30,9 @@ struct LongRunSubject {
   std::string name;                                      ///< tells its runs from those of other subjects in a journal
   std::function<experiment::ExperimentConfig()> config;  ///< is called only to simulate
   Trial first_trial{};
-  std::vector<TrialRecord> short_runs{};  ///< under consecutive seeds, from that of `first_trial` on
-  std::vector<WatchedFigure> figures{};   ///< those without a steady state are ignored
+  RecordLayout layout{};
+  std::vector<RunView> short_runs{};     ///< under consecutive seeds, from that of `first_trial` on
+  std::vector<WatchedFigure> figures{};  ///< metrics of the layout; those without a steady state are ignored
 };
 
 struct FigureDrift {
@@ -76,5 +77,11 @@ struct LongRun {
 
 /// The numbers of these runs in a journal have this bit. Those of a sweep's new seeds (sweep_check.hpp) do not.
 inline constexpr std::uint64_t kLongRunBit = std::uint64_t{1} << 61U;
+
+struct NamedLongRun {
+  std::string name;                    ///< such as "100 nodes"; empty for the only answer of a study
+  std::shared_ptr<const LongRun> run;  ///< may be null
+  bool changes_verdict = false;        ///< if so, a drift within the printed interval is worth a warning too
+};
 
 }  // namespace stakemine::study

@@ -2,9 +2,9 @@
 #include "study/judge/run_length.hpp"
 
 #include "study/judge/judge.hpp"
-#include "study/judge/random_draws.hpp"
 #include "study/judge/useful_work.hpp"
-#include "study/scale/candidates.hpp"
+#include "study/runs/changes.hpp"
+#include "study/runs/random_draws.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -5,7 +5,7 @@
 #include "stakemine/study/limit_search.hpp"
 
 #include "study/judge/judge.hpp"
-#include "study/search_runs.hpp"
+#include "study/runs/search_runs.hpp"
 
 namespace stakemine::study {
 

@@ -7,12 +7,14 @@
 #include "stakemine/network/graph.hpp"
 #include "stakemine/network/regions.hpp"
 #include "stakemine/network/star.hpp"
+#include "stakemine/study/plan.hpp"
 
 #include "config/value_like.hpp"
-#include "study/scale/candidates.hpp"
+#include "study/runs/changes.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 namespace stakemine::study {
 namespace {
@@ -73,6 +75,12 @@ experiment::ExperimentConfig on_hardware(experiment::ExperimentConfig config, Ha
   if (auto& time_s = config.protocol.message_time_s) *time_s /= kSlowerSpeed;
   if (auto& speed = config.protocol.coordinator_speed_flops) *speed *= kSlowerSpeed;
   return config;
+}
+
+double with_margin(PlanGoal goal, double limit_s) {
+  const double exact = goal == PlanGoal::least ? limit_s / kSlowerSpeed : limit_s * kSlowerSpeed;
+  const double step = std::pow(10, std::floor(std::log10(exact)) - 1);
+  return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
 }
 
 }  // namespace stakemine::study

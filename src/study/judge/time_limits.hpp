@@ -16,6 +16,8 @@ struct ExperimentConfig;
 
 namespace stakemine::study {
 
+enum class PlanGoal : std::uint8_t;
+
 enum class Hardware : std::uint8_t { as_described, slower, slower_with_long_limits };
 /// Tells the runs on this hardware apart in a journal.
 [[nodiscard]] const char* mark_of(Hardware hardware);
@@ -34,5 +36,8 @@ inline constexpr const char* kOnSlowerHardware = "with links and computers that 
 /// Latencies and the times of faults stay as they are. \param changes have set the time limits in question.
 [[nodiscard]] experiment::ExperimentConfig on_hardware(experiment::ExperimentConfig config, Hardware hardware,
                                                        std::span<const config::Override> changes);
+
+/// Moves a time limit as far as the slower hardware moves all times, and rounds it to two digits on the safe side.
+[[nodiscard]] double with_margin(PlanGoal goal, double limit_s);
 
 }  // namespace stakemine::study

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/useful_work.hpp"
 
-#include "stakemine/config/changes.hpp"
-#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/sweep.hpp"
 #include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
 #include "config/upper_limit.hpp"
-#include "experiment/summary/lost_work.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -16,25 +13,6 @@
 
 namespace stakemine::study {
 namespace {
-
-// A record ends with these values: the lost shares of regions, the useful flop and their rate, five further members of
-// RunWork, the number of the regions' values, and a marker. The journals of 0.6.0 have another marker, and no flop.
-constexpr double kWorkMark = -0x1.776f726cp+40, kMarkWithoutFlop = -0x1.776f726bp+40;
-constexpr std::size_t kValuesOfWork = 7, kValuesOfFlop = 2;
-
-std::string region_of_figure(const std::string& path) {
-  return path.starts_with("regions/") ? path.substr(0, path.rfind('/')) : "";
-}
-
-std::optional<double> lost_in_region_of(const std::string& path, const experiment::Summary& summary) {
-  if (region_of_figure(path).empty()) return std::nullopt;
-  const std::string name = config::pointer_tokens("/" + path).at(1);
-  for (std::size_t i = 0; i < summary.regions.size(); ++i)
-    if (name == std::to_string(i)) return summary.regions[i].lost_share;
-  for (const experiment::RegionReport& region : summary.regions)
-    if (name == region.name || name == "name=" + region.name) return region.lost_share;
-  return std::nullopt;
-}
 
 // Whether the goal asks for something that lost work cannot flatter.
 bool demands_quality(const JudgedFigure& figure) {
@@ -60,57 +38,7 @@ bool divides_job_among_miners(const experiment::ExperimentConfig& config) {
   return timing != nullptr ? timing->scaling == tasks::Scaling::strong : config.task.is<tasks::LearningTask>();
 }
 
-bool waits_for_shared_link(const experiment::Summary& summary) {
-  return summary.waits && std::ranges::any_of(summary.waits->causes, [](const auto& cause) {
-           return cause.name == "shared_link" && cause.share > kNotableLinkWait;
-         });
-}
-
-// The mean time of all rounds, divided by that of the second half.
-double slowdown_by_first_half(const std::vector<experiment::RoundRecord>& rounds) {
-  if (rounds.size() < 2) return 1;
-  const experiment::RoundRecord &middle = rounds[rounds.size() / 2 - 1], &last = rounds.back();
-  const double all_s = last["virtual_time_s"].value_or(0), late_s = all_s - middle["virtual_time_s"].value_or(0);
-  if (late_s <= 0) return 1;
-  return all_s / late_s * static_cast<double>(last.round - middle.round) / static_cast<double>(last.round);
-}
-
 }  // namespace
-
-bool is_decided_by_start(const experiment::RunResult& result) {
-  constexpr double kMuchMore = 1.25, kNotable = 1.05;
-  if (result.summary.stop_when && result.summary.stop_when->reached) return false;  // It would stop there again.
-  const protocol::RoundTotals& totals = result.totals;
-  if (const protocol::MetricTotal& staleness = totals["staleness_mean"]; staleness.rounds > 0) {
-    // An assignment lasts as many rounds as its update is stale. Each miner ends the run with about half of one that
-    // does not count, which is 5 % of ten.
-    constexpr double kFewestTurns = 10;
-    const auto rounds = static_cast<double>(staleness.rounds);
-    const bool gets_faster = waits_for_shared_link(result.summary) && slowdown_by_first_half(result.rounds) > kNotable;
-    return totals["results"].count() < 2 * result.summary.miners ||
-           rounds < (gets_faster ? kTurnsOnSharedLink : kFewestTurns) * staleness.sum.value() / rounds;
-  }
-  if (result.rounds.size() < 2 || result.rounds.size() < result.summary.rounds) return false;
-  const experiment::RoundRecord& first = result.rounds.front();
-  const double first_s = first["duration_s"].value_or(0), first_bytes = first["bytes"].value_or(0);
-  const auto is_smaller = [&](const experiment::RoundRecord& later) {
-    return later["duration_s"] < first_s && later["bytes"] < first_bytes / kMuchMore;
-  };
-  const double all_s = totals["duration_s"].sum.value(), count = static_cast<double>(result.rounds.size());
-  return all_s / count > kNotable * (all_s - first_s) / (count - 1) &&
-         std::all_of(result.rounds.begin() + 1, result.rounds.end(), is_smaller);
-}
-
-RunWork work_of(const experiment::Summary& summary) {
-  const double assigned = experiment::ended_shards(summary), lost = experiment::lost_share(summary);
-  return {
-      .useful = summary.useful_shards.value_or(assigned * (1 - lost)),
-      .assigned = assigned,
-      .rounds = static_cast<double>(summary.rounds),
-      .lost_share = lost,
-      .useful_flop = summary.useful_flop.value_or(0),
-      .useful_flop_rate = summary.virtual_time_s > 0 ? summary.useful_flop.value_or(0) / summary.virtual_time_s : 0};
-}
 
 // Shards of random lengths differ a little from run to run.
 bool have_different_shards(std::span<const RunWork> runs) {
@@ -122,47 +50,6 @@ bool have_different_shards(std::span<const RunWork> runs) {
     most = std::max(most, run.flop_per_shard());
   }
   return most > kAlike * least;
-}
-
-void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
-                 std::vector<std::optional<double>>& values) {
-  const experiment::Summary& summary = result.summary;
-  const std::size_t regional = summary.regions.empty() ? 0 : figures.size();
-  for (const std::string& path : figures.first(regional)) values.push_back(lost_in_region_of(path, summary));
-  const RunWork work = work_of(summary);
-  values.insert(values.end(), {work.useful_flop, work.useful_flop_rate});
-  values.insert(values.end(), {work.useful, work.assigned, work.rounds, work.lost_share,
-                               is_decided_by_start(result) ? 1 : 0, static_cast<double>(regional), kWorkMark});
-}
-
-std::size_t values_before_work(std::span<const std::optional<double>> values) {
-  if (values.empty() || (values.back() != kWorkMark && values.back() != kMarkWithoutFlop)) return values.size();
-  const std::size_t own = kValuesOfWork + (values.back() == kWorkMark ? kValuesOfFlop : 0);
-  if (values.size() < own) return values.size();
-  const std::size_t end = values.size() - own;
-  const double regional = values[values.size() - 2].value_or(-1);
-  return regional >= 0 && regional <= static_cast<double>(end) ? end - static_cast<std::size_t>(regional)
-                                                               : values.size();
-}
-
-std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
-  const auto all = values.subspan(values_before_work(values));
-  if (all.empty()) return std::nullopt;
-  const std::size_t of_flop = all.back() == kWorkMark ? kValuesOfFlop : 0;
-  const auto own = all.last(kValuesOfWork), regional = all.first(all.size() - kValuesOfWork - of_flop);
-  const auto flop = all.subspan(regional.size(), of_flop);
-  return RunWork{.useful = own[0].value_or(0),
-                 .assigned = own[1].value_or(0),
-                 .rounds = own[2].value_or(0),
-                 .lost_share = own[3].value_or(0),
-                 .is_decided_by_start = std::fmod(own[4].value_or(0), 2) == 1,  // 0.7.0 has more flags there.
-                 .lost_in_region = {regional.begin(), regional.end()},
-                 .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
-                 .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0)};
-}
-
-bool has_decisive_start(std::span<const std::optional<double>> values) {
-  return work_in(values).value_or(RunWork{}).is_decided_by_start;
 }
 
 experiment::Better wanted_by(const config::Condition& condition) {

@@ -4,9 +4,9 @@
 
 #include "stakemine/config/axis.hpp"
 #include "stakemine/config/condition.hpp"
-#include "stakemine/experiment/result.hpp"
 
 #include "experiment/figures/figures.hpp"
+#include "study/runs/run_work.hpp"
 
 #include <optional>
 #include <span>
@@ -20,42 +20,8 @@ class Sweep;
 /// A design may do this share less useful work than the one that does most.
 inline constexpr double kToleratedShortfall = 0.1;
 
-/// Asynchronous miners begin together. If they wait for a shared link for over kNotableLinkWait of the time, they drift
-/// apart only slowly. A run then needs kTurnsOnSharedLink updates from each miner, a tenth of which the warm-up may
-/// cost.
-inline constexpr double kNotableLinkWait = 0.05, kTurnsOnSharedLink = 100;
-
-/// What a run has done. A journal keeps it behind the other values of the run.
-struct RunWork {
-  double useful = 0, assigned = 0, rounds = 0, lost_share = 0;
-  bool is_decided_by_start = false;
-  /// [figures] or empty: the lost share of the region that each figure is about.
-  std::vector<std::optional<double>> lost_in_region{};
-  double useful_flop = 0, useful_flop_rate = 0;  ///< 0 before 0.7.0
-
-  /// 0 if no useful shard took any work.
-  [[nodiscard]] double flop_per_shard() const { return useful > 0 ? useful_flop / useful : 0; }
-};
-
 /// Whether numbers of shards cannot be compared between these runs, because a shard is more work in some of them.
 [[nodiscard]] bool have_different_shards(std::span<const RunWork> runs);
-
-/// Whether more rounds would change the time of a round: the first one sends much more and takes longer than any other,
-/// or an asynchronous run has too few turns of each miner, or is still getting faster on a shared link.
-[[nodiscard]] bool is_decided_by_start(const experiment::RunResult& result);
-
-/// Leaves `is_decided_by_start` and `lost_in_region` unset. Before 0.6.0, all accepted shards count as useful.
-[[nodiscard]] RunWork work_of(const experiment::Summary& summary);
-
-/// \param figures the paths in summary.json of what the study measures.
-void append_work(const experiment::RunResult& result, std::span<const std::string> figures,
-                 std::vector<std::optional<double>>& values);
-/// The number of values before those that append_work() has added.
-[[nodiscard]] std::size_t values_before_work(std::span<const std::optional<double>> values);
-/// Absent for a failed run, and in the journals of releases before 0.6.0.
-[[nodiscard]] std::optional<RunWork> work_in(std::span<const std::optional<double>> values);
-/// As is_decided_by_start().
-[[nodiscard]] bool has_decisive_start(std::span<const std::optional<double>> values);
 
 /// One way in which the work of designs is compared.
 struct WorkMeasure {

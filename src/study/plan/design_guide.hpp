@@ -3,8 +3,8 @@
 /// probability that they meet all conditions (Gardner et al. 2014, Bayesian Optimization with Inequality Constraints).
 #pragma once
 
+#include "study/judge/goal.hpp"
 #include "study/plan/design_space.hpp"
-#include "study/plan/goal.hpp"
 #include "study/plan/surrogate.hpp"
 
 #include <optional>

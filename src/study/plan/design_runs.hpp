@@ -2,9 +2,9 @@
 /// The runs of a plan over a sweep file. They come from its journal, and those that it lacks are run and added.
 #pragma once
 
+#include "study/judge/goal.hpp"
 #include "study/judge/time_limits.hpp"
-#include "study/plan/goal.hpp"
-#include "study/search_runs.hpp"
+#include "study/runs/search_runs.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -33,7 +33,7 @@ class DesignRuns {
   DesignRuns(const Sweep& sweep, Journal& journal, Measure measure, StudyOptions options);
 
   /// Appends the runs to their designs. Returns false if some are missing; the others are appended all the same.
-  [[nodiscard]] bool fill(std::span<const WantedRuns> wanted);
+  [[nodiscard]] bool fill(const RecordLayout& layout, std::span<const WantedRuns> wanted);
   [[nodiscard]] SearchRuns& search_runs() { return runs_; }
 
  private:

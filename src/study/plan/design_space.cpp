@@ -4,7 +4,7 @@
 #include "stakemine/config/changes.hpp"
 
 #include "config/value_like.hpp"
-#include "study/plan/plan_check.hpp"
+#include "study/judge/time_limits.hpp"
 
 #include <algorithm>
 #include <cmath>

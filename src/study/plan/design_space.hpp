@@ -4,7 +4,7 @@
 
 #include "stakemine/study/sweep.hpp"
 
-#include "study/plan/goal.hpp"
+#include "study/judge/goal.hpp"
 
 #include <cstddef>
 #include <cstdint>

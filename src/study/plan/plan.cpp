@@ -5,15 +5,12 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/json.hpp"
 
-#include "config/upper_limit.hpp"
 #include "config/value_like.hpp"
 #include "study/batch/batch.hpp"
+#include "study/judge/plan_check.hpp"
 #include "study/old_formats.hpp"
-#include "study/plan/goal.hpp"
-#include "study/plan/plan_check.hpp"
-#include "study/plan/plan_endings.hpp"
-#include "study/plan/plan_figures.hpp"
-#include "study/search_runs.hpp"
+#include "study/runs/changes.hpp"
+#include "study/runs/search_runs.hpp"
 
 #include <algorithm>
 #include <array>
@@ -77,30 +74,12 @@ std::vector<RunRequest> first_requests(const PlanConfig& plan, const PlanSubject
   return requests;
 }
 
-enum PlanValue : std::uint8_t { kPlanFigure, kPlanOutcome, kPlanLostShare, kPlanValues };
-
-std::vector<std::optional<double>> plan_values(const PlanSubject& subject, const experiment::RunResult& result,
-                                               const experiment::ExperimentConfig& config) {
+StoredValues plan_values(const PlanSubject& subject, const experiment::RunResult& result,
+                         const experiment::ExperimentConfig& config) {
   auto values = subject.all_figures ? subject.all_figures(result, config) : std::vector{subject.figure(result)};
-  values.insert(values.begin() + kPlanOutcome, kPlanValues - kPlanOutcome, std::nullopt);
-  values[kPlanOutcome] = static_cast<double>(experiment::judge(result.summary).outcome);
-  values[kPlanLostShare] = experiment::lost_share(result.summary);
   if (subject.further_figures && !subject.all_figures)
     for (const std::optional<double>& figure : subject.further_figures(result)) values.push_back(figure);
-  return values;
-}
-
-PlanRun plan_run_of(const TrialRecord& record) {
-  std::vector<std::optional<double>> values = record.values;
-  values.resize(std::max<std::size_t>(kPlanValues, values.size()));
-  return {.figure = values[kPlanFigure],
-          .failure = record.failure,
-          .outcome = stored_outcome(values[kPlanOutcome]),
-          .lost_share = values[kPlanLostShare].value_or(0),
-          .further_figures = {values.begin() + kPlanValues, values.end()},
-          .key_figures = record.key_figures,
-          .notes = record.notes,
-          .facts = record.figures};
+  return with_outcome(RecordLayout::Kind::plan, result.summary, std::move(values));
 }
 
 bool rises_and_falls(std::span<const PlanAttempt> attempts) {
@@ -142,15 +121,12 @@ class PlanSearch {
   // \param width so many runs keep all threads busy.
   PlanSearch(const PlanConfig& plan, const config::Condition& condition, const PlanSubject& subject, SearchRuns& runs,
              std::size_t width)
-      : plan_(plan), subject_(subject), runs_(runs), width_(width), conditions_(plan.further_conditions) {
-    conditions_.insert(conditions_.begin(), condition);
-  }
+      : plan_(plan), subject_(subject), runs_(runs), width_(width), goal_(goal_of_plan(plan, condition)) {}
 
   PlanResult follow() && {
     runs_.prepare(first_requests(plan_, subject_));
     for (const config::Value& value : first_values(plan_)) attempt(value);
     imply_conditions();
-    for (PlanAttempt& one : result_.attempts) judge(one);
     if (!result_.wanted.empty()) return std::move(result_);
     const std::vector<PlanAttempt>& first = result_.attempts;
     result_.monotonic = !rises_and_falls(first);
@@ -169,46 +145,12 @@ class PlanSearch {
 
  private:
   void imply_conditions() {
-    std::vector<JudgedFigure> figures;
-    for (const config::Condition& one : conditions_) figures.push_back({one.figure, figures.size(), wanted_by(one)});
-    const auto has_stop = [&](const PlanAttempt& one) { return ends_with(one, kHasStop); };
-    result_.implies_stop = std::ranges::count(figures, "stop_when/reached", &JudgedFigure::path) == 0 &&
-                           std::ranges::any_of(result_.attempts, has_stop);
-    if (result_.implies_stop) figures.push_back({"stop_when/reached"});
-    const auto has_quorum = [](const PlanAttempt& one) { return has_counted_quorum(one.runs.front().facts); };
-    const bool adds_spares = adds_only_miners(std::array{config::pointer_tokens(plan_.pointer)}) &&
-                             std::ranges::any_of(result_.attempts, has_quorum);
-    for (const WorkMeasure& measure :
-         implied_measures(figures, adds_spares ? ProblemSize::fixed : ProblemSize::varies)) {
-      double& most = most_work_.emplace_back(measure, 0).second;
-      for (const PlanAttempt& one : result_.attempts)
-        if (one.mean) most = std::max(most, further_figures_of(one).mean_work(measure));
+    complete_goal(goal_, plan_, result_.attempts);
+    for (const Requirement& one : goal_.requirements) {
+      if (one.work) result_.compares_work = true;
+      if (one.is_implied && !one.work) result_.implies_stop = true;
     }
-    result_.compares_work = !most_work_.empty();
-  }
-
-  [[nodiscard]] static Design further_figures_of(const PlanAttempt& one) {
-    Design further;
-    for (const PlanRun& run : one.runs)
-      further.runs.push_back({.values = run.further_figures, .lost_share = run.lost_share});
-    return further;
-  }
-
-  [[nodiscard]] bool ends_with(const PlanAttempt& one, PlanEnding ending) const {
-    const std::size_t place = plan_.further_conditions.size() + ending;
-    return std::ranges::any_of(one.runs, [&](const PlanRun& run) {
-      return work_in(run.further_figures) && place < values_before_work(run.further_figures) &&
-             run.further_figures[place] == 1.0;
-    });
-  }
-
-  void judge(PlanAttempt& one) const {
-    one.misses_stop = result_.implies_stop && ends_with(one, kMissesItsStop);
-    one.loses_too_much =
-        one.mean && std::ranges::any_of(most_work_, [&](const auto& most) {
-          return shortfall_of(further_figures_of(one).mean_work(most.first), most.second) > kToleratedShortfall;
-        });
-    one.meets = misses_of(one) == 0;
+    for (PlanAttempt& one : result_.attempts) judge_attempt(goal_, one);
   }
 
   // Returns the values that the judge may test, the safest first and the answer last. The safest is the next initial
@@ -255,7 +197,7 @@ class PlanSearch {
       TrialRecord record;
       record.trial = number;
       const config::Override change{config::pointer_tokens(plan_.pointer), answer.value};
-      const double shards = work_in(answer.runs.front().further_figures).value_or(RunWork{}).assigned;
+      const double shards = goal_.layout.view(answer.runs.front(), 0).work.value_or(RunWork{}).assigned;
       record.values = values_to_store(JudgeRules::of(subject_.config(answer.value), {&change, 1}, shards));
       runs_.store(record, {});
     }
@@ -264,15 +206,15 @@ class PlanSearch {
       return measure(value, seeds, {}, hardware);
     };
     const auto between = [this](const PlanAttempt& nearer, const PlanAttempt& further) {
-      return next_middles(plan_, nearer.value, further.value, (misses_of(further) & ~misses_of(nearer)) != 0 ? 1 : 0);
+      return next_middles(plan_, nearer.value, further.value,
+                          (misses_of(further).bits & ~misses_of(nearer).bits) != 0 ? 1 : 0);
     };
     const bool may_repeat = plan_.pointer != "/rounds" && stored_longer_length(answer.runs.front().facts);
     const auto repeat = [&](const config::Value& value, SeedRange seeds) {
       return may_repeat ? long_run_of(value, seeds) : nullptr;
     };
     // A plan from before 0.9.0 may have ended without a check, or after the first one.
-    if (check_answer(plan_, rules, {measure_on, conditions_, values_to_check(answer, rules), between, repeat},
-                     result_) ||
+    if (check_answer(plan_, rules, {measure_on, &goal_, values_to_check(answer, rules), between, repeat}, result_) ||
         !rules.is_at_boundary) {
       result_.wanted.clear();
       result_.early_runs.clear();
@@ -284,14 +226,14 @@ class PlanSearch {
   std::shared_ptr<const LongRun> long_run_of(const config::Value& value, SeedRange seeds) {
     const RunRequest request = plan_request(plan_, subject_, value, seeds);
     if (!runs_.prepare({&request, 1})) return std::make_shared<const LongRun>(LongRun{.lacks_runs = true});
-    LongRunSubject repeated{config::to_json(value), request.config, request.runs.front().trial};
-    for (const RunRequest::Run& run : request.runs) repeated.short_runs.push_back(*runs_.find(run.number));
-    for (std::size_t i = 0; i < conditions_.size(); ++i)
-      repeated.figures.push_back({conditions_[i].figure, i == 0 ? 0 : kPlanValues + i - 1, conditions_[i]});
+    LongRunSubject repeated{config::to_json(value), request.config, request.runs.front().trial, goal_.layout};
+    for (const RunRequest::Run& run : request.runs)
+      repeated.short_runs.push_back(goal_.layout.view(*runs_.find(run.number)));
+    repeated.figures = watched_figures(goal_);
     // Under a deadline, a round stays short however much work it loses.
-    if (std::ranges::any_of(conditions_,
-                            [](const config::Condition& one) { return traits_of(one.figure).has_steady_state(); }))
-      repeated.figures.push_back({"lost_share", kPlanLostShare});
+    const auto conditions = std::span{goal_.layout.metrics()}.first(repeated.figures.size());
+    if (std::ranges::any_of(conditions, &experiment::FigureTraits::has_steady_state, &StoredMetric::traits))
+      repeated.figures.push_back({"lost_share"});
     return repeat_for_longer(std::move(repeated), runs_);
   }
 
@@ -323,35 +265,19 @@ class PlanSearch {
       return std::nullopt;
     }
     for (const EarlyPlanRun& one : known) made.runs.push_back(one.run);
-    for (std::size_t i = 0; i < conditions_.size(); ++i)
-      (i == 0 ? made.mean : made.further_means.emplace_back()) = estimate_of(made, i, conditions_[i].figure);
-    judge(made);
+    judge_attempt(goal_, made);
     return made;
   }
 
-  // A bit for each condition that the attempt misses, and one for the implied ones.
-  [[nodiscard]] std::uint64_t misses_of(const PlanAttempt& one) const {
-    std::uint64_t bits = one.loses_too_much || one.misses_stop ? 1 : 0;
-    for (std::size_t i = 0; i < conditions_.size(); ++i)
-      if (const std::optional<double> mean = mean_of(one, i); !mean || !conditions_[i].holds(*mean))
-        bits |= std::uint64_t{2} << i;
-    return bits;
-  }
-
-  // The sum of the relative distances from the limits that the attempt misses.
-  [[nodiscard]] double distance_of(const PlanAttempt& one) const {
-    double sum = 0;
-    for (std::size_t i = 0; i < conditions_.size(); ++i)
-      if (const std::optional<double> mean = mean_of(one, i); !mean || !conditions_[i].holds(*mean))
-        sum += mean && std::isfinite(*mean) ? Requirement{.condition = conditions_[i]}.distance(*mean) : 2;
-    return sum;
+  [[nodiscard]] Misses misses_of(const PlanAttempt& one) const {
+    return study::misses_of(goal_, design_of(goal_, one));
   }
 
   // None of the first values meets the conditions. Some may still do so between two neighbours that fail for different
   // reasons, such as a value that is fast enough but loses too much, and one that loses little but is too slow.
   void search_between_misses() {
     const auto edge = std::ranges::adjacent_find(result_.attempts, [&](const PlanAttempt& a, const PlanAttempt& b) {
-      return a.mean && b.mean && (misses_of(a) & misses_of(b)) == 0;
+      return a.mean && b.mean && (misses_of(a).bits & misses_of(b).bits) == 0;
     });
     if (edge != result_.attempts.end()) {
       PlanAttempt preferred = *edge, other = *std::next(edge);
@@ -361,7 +287,7 @@ class PlanSearch {
         if (!attempt(middle.front())) return;
         const PlanAttempt& tried = result_.attempts.back();
         if (tried.meets) return bisect(tried, preferred);
-        ((misses_of(tried) & misses_of(preferred)) != 0 ? preferred : other) = tried;
+        ((misses_of(tried).bits & misses_of(preferred).bits) != 0 ? preferred : other) = tried;
       }
     }
     if (plan_.digits) search_dip();  // The journal of a plan without digits, as before 0.9.0, lacks these runs.
@@ -373,8 +299,10 @@ class PlanSearch {
   // Returns the distance of the attempt from the implied conditions, and then from the stated ones.
   [[nodiscard]] std::pair<double, double> remoteness_of(const PlanAttempt& one) const {
     if (!one.mean) return {2, 0};
-    return {std::max(one.misses_stop ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
-            conditions_.size() > 1 ? distance_of(one) : std::abs(*one.mean - conditions_[0].limit)};
+    const Misses misses = misses_of(one);
+    return {std::max(one.misses_stop || misses.has_failed ? 1.0 : 0.0, one.loses_too_much ? one.lost_share() : 0),
+            plan_.further_conditions.empty() ? std::abs(*one.mean - goal_.requirements[0].condition.limit)
+                                             : misses.distance};
   }
 
   // A figure that falls and rises again may meet its limit only in a narrow dip. So this halves the gaps on both sides
@@ -430,8 +358,7 @@ class PlanSearch {
   const PlanSubject& subject_;
   SearchRuns& runs_;
   std::size_t width_;
-  std::vector<config::Condition> conditions_;
-  std::vector<std::pair<WorkMeasure, double>> most_work_;
+  Goal goal_;
   PlanResult result_;
 };
 

@@ -93,7 +93,7 @@ class SizingSearch {
   [[nodiscard]] bool is_met(const Goal& goal) const { return best_standing(goal).meets(); }
 
   void fill(const std::vector<WantedRuns>& wanted) {
-    if (!runs_->fill(wanted)) throw RunsAreMissing{};
+    if (!runs_->fill(goal_.layout, wanted)) throw RunsAreMissing{};
   }
 
   // Runs the first seed of the points that are new. Returns whether there were any.
@@ -354,7 +354,7 @@ class SizingSearch {
     Goal stricter = goal_;
     const auto config = [this](std::size_t index) { return sweep_->config_with(result_.designs[index].changes); };
     const auto add_runs = [this](std::size_t, Design& design, SeedRange seeds, Hardware hardware) {
-      return runs_->fill({{{&design, seeds.first, seeds.count, hardware}}});
+      return runs_->fill(goal_.layout, {{{&design, seeds.first, seeds.count, hardware}}});
     };
     const auto propose = [&](const DesignCheck& failed) -> std::optional<std::size_t> {
       const bool is_late =

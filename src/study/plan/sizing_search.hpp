@@ -12,7 +12,7 @@
 ///     limits.
 #pragma once
 
-#include "study/plan/design_check.hpp"
+#include "study/judge/design_check.hpp"
 #include "study/plan/design_runs.hpp"
 
 namespace stakemine::study {

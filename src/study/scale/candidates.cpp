@@ -383,10 +383,4 @@ std::vector<config::Override> overrides_of(std::span<const Candidate> candidates
   return overrides;
 }
 
-experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
-                                            const std::vector<config::Override>& overrides) {
-  base.aggregation.share_is_assumed = false;  // the resolved text states the share
-  return experiment::edit_config(base, overrides);
-}
-
 }  // namespace stakemine::study

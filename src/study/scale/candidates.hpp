@@ -7,6 +7,8 @@
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/study/limit_search.hpp"
 
+#include "study/runs/changes.hpp"
+
 #include <cstddef>
 #include <memory>
 #include <span>
@@ -75,8 +77,5 @@ struct Peer {
 
 /// The values for `--set`.
 [[nodiscard]] std::vector<config::Override> overrides_of(std::span<const Candidate> candidates);
-/// The config that `--set` makes of the resolved text of `base`. \throws UserError if it is not legal.
-[[nodiscard]] experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
-                                                          const std::vector<config::Override>& overrides);
 
 }  // namespace stakemine::study

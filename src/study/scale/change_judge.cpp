@@ -4,7 +4,6 @@
 #include "stakemine/core/error.hpp"
 
 #include "study/judge/useful_work.hpp"
-#include "study/plan/plan_check.hpp"
 
 #include <algorithm>
 #include <array>

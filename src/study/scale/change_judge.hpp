@@ -2,8 +2,9 @@
 /// Compares a network of one size with the same network after a change.
 #pragma once
 
-#include "study/scale/advice_check.hpp"
+#include "study/judge/advice_check.hpp"
 #include "study/scale/candidates.hpp"
+#include "study/scale/probes.hpp"
 
 #include <cstdint>
 #include <optional>

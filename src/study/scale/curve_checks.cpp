@@ -2,7 +2,6 @@
 #include "study/scale/curve_checks.hpp"
 
 #include "study/judge/useful_work.hpp"
-#include "study/plan/plan_check.hpp"
 
 #include <algorithm>
 #include <cmath>

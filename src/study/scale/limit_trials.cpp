@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/limit_trials.hpp"
 
-#include "study/search_runs.hpp"
+#include "study/runs/search_runs.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -5,7 +5,7 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/sweep.hpp"
 
-#include "study/search_trials.hpp"
+#include "study/runs/search_trials.hpp"
 
 #include <functional>
 #include <map>

@@ -2,8 +2,8 @@
 /// Lets the judge test the best design of a sweep file, and then the next best ones until one holds.
 #pragma once
 
+#include "study/judge/goal.hpp"
 #include "study/judge/long_run.hpp"
-#include "study/plan/goal.hpp"
 
 namespace stakemine::study {
 
@@ -37,9 +37,6 @@ struct DesignTools {
   std::optional<JudgeRules> old_rules{};
   SearchRuns* long_runs = nullptr;  ///< makes the longer runs; null: there are none
 };
-
-/// Returns one constraint for each requirement. A last one says whether the design has a result at all.
-[[nodiscard]] Sample sample_of(const Goal& goal, const Design& design);
 
 /// Adds the checks, and makes the design to use the chosen one. \param seeds the first new ones; all earlier ones are
 /// the study's own. \return false if a run is missing.

@@ -2,8 +2,10 @@
 /// Compares the runs of a network without and with a change, under the same seeds.
 #pragma once
 
+#include "stakemine/study/limit_search.hpp"
+
 #include "study/judge/judge.hpp"
-#include "study/scale/probes.hpp"
+#include "study/runs/scale_record.hpp"
 
 #include <utility>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/plan/design_check.hpp"
+#include "study/judge/design_check.hpp"
 
 #include "study/old_formats.hpp"
-#include "study/scale/probes.hpp"
+#include "study/runs/changes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -33,7 +33,7 @@ class DesignSource final : public CandidateSource {
 
   JudgeRules rules() override {
     const Design& design = result_.designs[present().index];
-    const double shards = work_in(design.runs.front().values).value_or(RunWork{}).assigned;
+    const double shards = design.runs.front().work.value_or(RunWork{}).assigned;
     return tools_.old_rules.value_or(JudgeRules::of(tools_.config(present().index), design.changes, shards));
   }
 
@@ -42,7 +42,17 @@ class DesignSource final : public CandidateSource {
     Design fresh = result_.designs[check.index];
     fresh.runs.clear();
     if (!tools_.fill(check.index, fresh, seeds, hardware)) return std::nullopt;
-    *std::array{&check.design, &check.slower, &check.long_limits}.at(static_cast<std::size_t>(hardware)) = fresh;
+    switch (hardware) {
+      case Hardware::as_described:
+        check.design = fresh;
+        break;
+      case Hardware::slower:
+        check.slower = fresh;
+        break;
+      case Hardware::slower_with_long_limits:
+        check.long_limits = fresh;
+        break;
+    }
     return sample_of(goal_, fresh);
   }
 
@@ -52,13 +62,12 @@ class DesignSource final : public CandidateSource {
     LongRunSubject subject{.name = text_of_changes(check.design.changes),
                            .config = [&] { return tools_.config(check.index); },
                            .first_trial = {.seed = check.design.runs.front().seed},
-                           .figures = {{goal_.objective.path, goal_.objective.metric}}};
-    for (const DesignRun& run : check.design.runs) {
+                           .layout = goal_.layout,
+                           .figures = watched_figures(goal_)};
+    for (const RunView& run : check.design.runs) {
       if (run.seed != subject.first_trial.seed + subject.short_runs.size()) break;  // An axis of seeds leaves gaps.
-      subject.short_runs.push_back({0, run.failure, "", run.values, {}, run.key_figures, {}, run.figures});
+      subject.short_runs.push_back(run);
     }
-    for (const Requirement& one : goal_.requirements)
-      if (!one.is_implied) subject.figures.push_back({one.figure.path, one.figure.metric, one.condition});
     check.long_run = repeat_for_longer(std::move(subject), *tools_.long_runs);
     if (check.long_run == nullptr) return;
     check.ruling = check.long_run->revised(check.ruling);
@@ -120,20 +129,6 @@ class DesignSource final : public CandidateSource {
 const DesignCheck* SearchResult::check_of(std::optional<std::size_t> index) const {
   const auto found = std::ranges::find(checks, index, &DesignCheck::index);
   return found == checks.end() ? nullptr : &*found;
-}
-
-Sample sample_of(const Goal& goal, const Design& design) {
-  Sample sample{std::vector(goal.requirements.size() + 1, kConstraintWithoutResult)};
-  for (const DesignRun& run : design.runs) sample.runs.push_back(facts_of(run));
-  const std::optional<Criteria> criteria = criteria_of(goal, design);
-  sample.constraints.back().holds = criteria.has_value();
-  for (std::size_t i = 0; criteria && i < goal.requirements.size(); ++i) {
-    const Requirement& one = goal.requirements[i];
-    const double mean = (*criteria)[i + 1];
-    sample.constraints[i] = one.is_implied ? Constraint{one.holds(mean), one.is_upper_limit() ? -mean : mean}
-                                           : Constraint::of(one.condition, design.observations(one.figure.metric));
-  }
-  return sample;
 }
 
 bool check_designs(const Goal& goal, SeedRange seeds, const DesignTools& tools, SearchResult& result) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/search_runs.hpp"
+#include "study/runs/search_runs.hpp"
 
 #include "stakemine/study/limit_search.hpp"
 

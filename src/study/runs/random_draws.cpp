@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/judge/random_draws.hpp"
+#include "study/runs/random_draws.hpp"
 
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/config/python_name.hpp"

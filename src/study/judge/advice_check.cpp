@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/scale/advice_check.hpp"
+#include "study/judge/advice_check.hpp"
 
 #include "study/judge/useful_work.hpp"
 

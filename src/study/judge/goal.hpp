@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The question of a sweep file with `least` or `most`, and how designs are judged by it. A sweep judges its cells with
-/// these functions, and a plan the designs that it has tried.
+/// The question of a plan or of a sweep with `least` or `most`. Only these functions decide whether runs meet it.
 #pragma once
 
 #include "stakemine/config/condition.hpp"
 #include "stakemine/config/document.hpp"
 #include "stakemine/experiment/judgement.hpp"
 #include "stakemine/study/plan.hpp"
-#include "stakemine/study/sweep_config.hpp"
 
-#include "study/judge/figure_estimate.hpp"
+#include "study/judge/long_run.hpp"
 #include "study/judge/useful_work.hpp"
+#include "study/runs/run_view.hpp"
 
 #include <compare>
 #include <cstddef>
@@ -46,8 +45,10 @@ struct Requirement {
 
 struct Goal {
   PlanGoal direction = PlanGoal::least;
-  GoalFigure objective{};
+  RecordLayout layout{};
+  GoalFigure objective{};  ///< has no path in a plan of one field, which seeks an end of that field
   std::vector<Requirement> requirements{};
+  bool ignores_outcomes = false;  ///< as the plans of one field did before 0.12.0
 
   /// The same goal with another limit for one requirement.
   [[nodiscard]] Goal with_limit(std::size_t requirement, double limit) const;
@@ -57,51 +58,50 @@ struct Goal {
   [[nodiscard]] double gain(double value, double other) const;
 };
 
+/// Describes how the designs of a study differ.
+struct Variation {
+  std::vector<std::vector<std::string>> paths;  ///< of the fields
+  bool is_one_number = false;
+  bool has_stop = false;            ///< whether the config has "stop_when"
+  bool has_counted_quorum = false;  ///< whether its `quorum` is a count
+};
+
+/// Appends what goes without saying: a design reaches its "stop_when", and does nearly as much work as the others.
+void add_implied_requirements(Goal& goal, const Variation& variation);
+
 /// The answer says what a limit costs that is this much looser or tighter.
 inline constexpr double kLimitStep = 0.1;
 
-struct DesignRun {
-  std::uint64_t seed = 0;
-  std::string failure{};  ///< empty if the run has a result
-  experiment::Outcome outcome = experiment::Outcome::completed;
-  std::vector<std::optional<double>> values{};  ///< begins with the sweep's metrics
-  std::uint64_t row = 0;                        ///< in the study's table, from 0
-  double lost_share = 0;                        ///< stands in for the useful work that older journals lack
-  std::vector<experiment::KeyFigure> key_figures{};
-  std::vector<experiment::RunNote> notes{};
-  std::vector<experiment::KeyFigure> figures{};  ///< as in TrialRecord
-
-  [[nodiscard]] static DesignRun of(const TrialRecord& record, std::uint64_t seed);
-  /// Whether it finished its rounds with updates, and did not diverge.
-  [[nodiscard]] bool has_worked() const;
-};
+/// Whether a run with this outcome finished its rounds with updates, and did not diverge.
+[[nodiscard]] bool has_worked(experiment::Outcome outcome);
+[[nodiscard]] bool has_worked(const RunView& run);
 
 /// A value for each axis, and the runs with these values.
 struct Design {
   std::vector<std::string> labels{};        ///< [axes]
   std::vector<config::Override> changes{};  ///< those of the axes
   std::string refusal{};                    ///< why the config does not accept it; empty if it does
-  std::vector<DesignRun> runs{};
+  std::vector<RunView> runs{};
   bool has_all_seeds = false;
-  std::vector<FigureKind> poolings{};  ///< [metrics]; a metric without one has a plain mean
 
   /// The estimate of a metric (figure_estimate.hpp). Absent without runs, or if one of them has no finite value.
   [[nodiscard]] std::optional<double> mean(std::size_t metric) const;
+  /// The same, but it may be infinite.
+  [[nodiscard]] std::optional<double> pooled(std::size_t metric) const;
   /// The same with its interval. Requires that it is present.
   [[nodiscard]] FigureEstimate estimate(std::size_t metric) const;
   /// The values of the runs that have one.
   [[nodiscard]] std::vector<Observation> observations(std::size_t metric) const;
-  [[nodiscard]] FigureKind kind(std::size_t metric) const {
-    return metric < poolings.size() ? poolings[metric] : FigureKind::plain;
-  }
+  /// Requires a run.
+  [[nodiscard]] FigureKind kind(std::size_t metric) const { return runs.front().metrics->at(metric).traits.kind; }
   [[nodiscard]] double mean_work(const WorkMeasure& measure) const;
 };
 
-/// [metrics]
-[[nodiscard]] std::vector<FigureKind> poolings_of(const SweepConfig& sweep);
-
 /// Sets Requirement::most_work from the designs that have a result under all seeds.
 void find_most_work(Goal& goal, std::span<const Design> designs);
+
+/// The figure that a requirement limits; absent if a run lacks it.
+[[nodiscard]] std::optional<double> figure_in(const Design& design, const Requirement& requirement);
 
 /// The objective, followed by the figure of each requirement.
 using Criteria = std::vector<double>;
@@ -122,6 +122,20 @@ struct Standing {
 [[nodiscard]] Standing standing_of(const Goal& goal, const Design& design);
 /// The indices of the requirements that these figures miss.
 [[nodiscard]] std::vector<std::size_t> missed_requirements(const Goal& goal, const Criteria& criteria);
+
+/// Tells a search in which ways a design misses the goal, even if it has no result.
+struct Misses {
+  bool has_failed = false;  ///< a run has not worked
+  std::uint64_t bits = 0;   ///< the lowest for that and for the implied conditions, and then one for each written one
+  double distance = 0;      ///< the sum over the written conditions
+};
+[[nodiscard]] Misses misses_of(const Goal& goal, const Design& design);
+
+/// Returns one constraint for each requirement. A last one says whether the design has a result at all.
+[[nodiscard]] Sample sample_of(const Goal& goal, const Design& design);
+
+/// The objective and the conditions that the user has written.
+[[nodiscard]] std::vector<WatchedFigure> watched_figures(const Goal& goal);
 
 /// The best design with all seeds that meets the goal, or else the closest. Absent if none has a result.
 [[nodiscard]] std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs);

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/plan/plan_check.hpp"
-
-#include "study/plan/plan_figures.hpp"
+#include "study/judge/plan_check.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <cstdlib>
 #include <utility>
-
-#include <fmt/core.h>
 
 namespace stakemine::study {
 namespace {
@@ -23,11 +18,10 @@ class ValueSource final : public CandidateSource {
     const double edge = result_->fails.value_or(answer()).number;
     for (const PlanAttempt& one : result_->attempts) {
       const bool is_near = plan.goal == PlanGoal::least ? one.number >= edge : one.number <= edge;
-      is_near ? judge_.learn_misses(sample_of(tools_.conditions, one))
-              : judge_.learn_spread(sample_of(tools_.conditions, one));
+      judge_.learn_spread(sample(one));
+      if (is_near) judge_.learn_misses(sample(one));
     }
-    if (std::ranges::any_of(sample_of(tools_.conditions, answer()).constraints, &Constraint::varies))
-      rules_.is_stochastic = true;
+    if (std::ranges::any_of(sample(answer()).constraints, &Constraint::varies)) rules_.is_stochastic = true;
     const SeedRange seeds = rules_.is_stochastic ? SeedRange{plan.seeds, plan.seeds} : SeedRange{};
     const bool is_complete =
         rules_.has_old_judge ? decide_as_old_judge(judge_, *this, seeds) : judge_.decide(*this, seeds) && repeat_best();
@@ -55,6 +49,9 @@ class ValueSource final : public CandidateSource {
   };
 
   [[nodiscard]] const PlanAttempt& answer() const { return *result_->meets; }
+  [[nodiscard]] Sample sample(const PlanAttempt& one) const {
+    return sample_of(*tools_.goal, design_of(*tools_.goal, one));
+  }
   JudgeRules rules() override { return static_cast<const JudgeRules&>(rules_); }
   void record(Ruling ruling) override { tests_.back().ruling = ruling; }
 
@@ -64,7 +61,7 @@ class ValueSource final : public CandidateSource {
     tests_.back().seeds = seeds;
     if (hardware == Hardware::as_described) tests_.back().described = made;
     if (hardware == Hardware::slower) tests_.back().slower = made;
-    return sample_of(tools_.conditions, *made);
+    return sample(*made);
   }
 
   // A value that fails in longer runs is not replaced, because the user may mean a short job. Returns false if a run
@@ -97,7 +94,7 @@ class ValueSource final : public CandidateSource {
       if (const std::vector<config::Value> middle = tools_.between(rejected[i - 1], rejected[i]); !middle.empty()) {
         tools_.values.insert(tools_.values.begin(), middle.front());
         // A lost message costs ten minutes under a deadline of ten minutes, which says nothing about a short one.
-        judge_.prefer_misses(sample_of(tools_.conditions, rejected[i - 1]));
+        judge_.prefer_misses(sample(rejected[i - 1]));
         return true;
       }
     return false;
@@ -112,27 +109,6 @@ class ValueSource final : public CandidateSource {
 };
 
 }  // namespace
-
-Sample sample_of(std::span<const config::Condition> conditions, const PlanAttempt& attempt) {
-  Sample sample;
-  for (std::size_t i = 0; i < conditions.size(); ++i)
-    sample.constraints.push_back(mean_of(attempt, i) ? Constraint::of(conditions[i], observations_of(attempt, i))
-                                                     : kConstraintWithoutResult);
-  sample.constraints.push_back({!attempt.loses_too_much && !attempt.misses_stop, -attempt.lost_share()});
-  for (const PlanRun& run : attempt.runs)
-    sample.runs.push_back(facts_in(run.key_figures, run.further_figures, run.facts));
-  return sample;
-}
-
-double with_digits(double number, std::uint64_t digits) {
-  return std::strtod(fmt::format("{:.{}g}", number, digits).c_str(), nullptr);
-}
-
-double with_margin(PlanGoal goal, double limit_s) {
-  const double exact = goal == PlanGoal::least ? limit_s / kSlowerSpeed : limit_s * kSlowerSpeed;
-  const double step = std::pow(10, std::floor(std::log10(exact)) - 1);
-  return with_digits(step * (goal == PlanGoal::least ? std::ceil(exact / step) : std::floor(exact / step)), 2);
-}
 
 bool check_answer(const PlanConfig& plan, const StoredRules& rules, CheckTools tools, PlanResult& result) {
   return ValueSource{rules, std::move(tools), result}.run(plan);

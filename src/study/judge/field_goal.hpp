@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Presents a plan of one field to the judge: its conditions are a goal, and each value is a design.
+#pragma once
+
+#include "study/judge/goal.hpp"
+
+namespace stakemine::study {
+
+/// Returns the goal with the conditions that the user has written.
+[[nodiscard]] Goal goal_of_plan(const PlanConfig& plan, const config::Condition& condition);
+/// Adds the implied conditions. \param first the values whose useful work is the reference.
+void complete_goal(Goal& goal, const PlanConfig& plan, std::span<const PlanAttempt> first);
+[[nodiscard]] Design design_of(const Goal& goal, const PlanAttempt& attempt);
+/// Sets the means and the verdicts of an attempt from its runs.
+void judge_attempt(const Goal& goal, PlanAttempt& attempt);
+
+}  // namespace stakemine::study

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Applies the changes that a search makes to a config, and names them in a journal.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+
+namespace stakemine::study {
+
+/// The config that `--set` makes of the resolved text of `base`. \throws UserError if it is not legal.
+[[nodiscard]] experiment::ExperimentConfig with_overrides(experiment::ExperimentConfig base,
+                                                          const std::vector<config::Override>& overrides);
+
+/// Equal changes have equal texts.
+[[nodiscard]] std::string text_of_changes(const std::vector<config::Override>& set);
+
+/// The nearest number with so many significant digits.
+[[nodiscard]] double with_digits(double number, std::uint64_t digits);
+
+}  // namespace stakemine::study

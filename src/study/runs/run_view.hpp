@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Decodes the records of a journal. Each kind of study has stored its values in another order, and these orders stay.
+/// Only this file and scale_record.hpp know them.
+#pragma once
+
+#include "stakemine/study/plan.hpp"
+
+#include "experiment/figures/figures.hpp"
+#include "study/runs/run_facts.hpp"
+#include "study/runs/run_work.hpp"
+
+#include <memory>
+
+namespace stakemine::study {
+
+using StoredValues = std::vector<std::optional<double>>;
+
+inline constexpr const char* kStopFigure = "stop_when/reached";
+
+/// A figure that a study stores for each run.
+struct StoredMetric {
+  std::string path;
+  experiment::FigureTraits traits;
+};
+
+/// What a journal keeps of experiment::Judgement. Plans have only the outcome and the lost share.
+struct StoredJudgement {
+  experiment::Outcome outcome = experiment::Outcome::completed;
+  experiment::Measure measure = experiment::Measure::time;
+  std::optional<double> value{};           ///< of this measure
+  std::optional<double> guess_accuracy{};  ///< of always predicting the most frequent class
+  std::optional<double> lost_share{};      ///< stands in for the useful work that older journals lack
+  StoredValues subjects{};                 ///< as in report::TrialJudgement
+};
+
+/// A stored run, in the same form for all studies.
+struct RunView {
+  std::uint64_t seed = 0;
+  std::string failure{};  ///< empty if the run has a result
+  std::shared_ptr<const std::vector<StoredMetric>> metrics{};
+  StoredValues values{};  ///< [metrics]
+  StoredJudgement judgement{};
+  std::optional<RunWork> work{};  ///< absent for a failed run, and before 0.6.0
+  RunFacts facts{};
+  // These three are those of the TrialRecord.
+  std::vector<experiment::KeyFigure> key_figures{}, figures{};
+  std::vector<experiment::RunNote> notes{};
+  std::uint64_t row = 0;  ///< in the study's table, from 0
+  // Only a plan of one field stores these two.
+  bool has_stop = false;         ///< whether the config has "stop_when"
+  double rounds_if_cut_off = 0;  ///< the configured rounds, if the run ended sooner without a failure or "stop_when"
+
+  /// Absent if the study or the run lacks it.
+  [[nodiscard]] std::optional<double> figure(std::string_view path) const;
+  [[nodiscard]] bool is_decided_by_start() const { return work && work->is_decided_by_start; }
+};
+
+class RecordLayout {
+ public:
+  /// The comments list the values of a record.
+  enum class Kind : std::uint8_t {
+    sweep,   ///< the metrics, the judgement, the work
+    sizing,  ///< the metrics, the work, the outcome
+    plan,    ///< the first metric, the outcome, the lost share, the other metrics, the ending, the work
+    scale,   ///< see scale_record.hpp
+  };
+  using TraitsOf = experiment::FigureTraits (*)(std::string_view path);
+
+  RecordLayout() = default;
+  /// \param paths of the metrics. A plan also gets kStopFigure and "lost_share".
+  RecordLayout(Kind kind, std::vector<std::string> paths, TraitsOf traits = experiment::traits_of);
+
+  [[nodiscard]] const std::vector<StoredMetric>& metrics() const { return *metrics_; }
+  /// The place of the first metric with this path; their number if there is none.
+  [[nodiscard]] std::size_t place_of(std::string_view path) const;
+  [[nodiscard]] RunView view(const TrialRecord& record, std::uint64_t seed = 0) const;
+  /// Requires Kind::plan.
+  [[nodiscard]] RunView view(const PlanRun& run, std::uint64_t seed) const;
+
+ private:
+  Kind kind_ = Kind::sweep;
+  std::shared_ptr<const std::vector<StoredMetric>> metrics_;
+};
+
+// These read a part of a record, for the installed types that hold it.
+[[nodiscard]] RunFacts facts_of(const TrialRecord& record);
+[[nodiscard]] PlanRun plan_run_of(const TrialRecord& record);
+[[nodiscard]] StoredJudgement judgement_of_sweep_run(const StoredValues& values, std::size_t metrics);
+
+/// \param figures the paths in summary.json of what the study measures.
+void append_work(const experiment::RunResult& result, std::span<const std::string> figures, StoredValues& values);
+/// Appends how the run of a plan has ended. A run that stops early may be short and cheap without reaching its aim.
+void append_ending(const experiment::Summary& run, StoredValues& values);
+/// Adds the outcome to the other values of a run of either kind of plan.
+[[nodiscard]] StoredValues with_outcome(RecordLayout::Kind kind, const experiment::Summary& run, StoredValues values);
+
+}  // namespace stakemine::study

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Writes and reads the values that the journal of a scaling study has for each run.
+#pragma once
+
+#include "stakemine/experiment/judgement.hpp"
+#include "stakemine/study/scale.hpp"
+
+#include "study/runs/run_facts.hpp"
+
+#include <array>
+
+namespace stakemine::study {
+
+/// The columns of scale.csv for the times of experiment::WaitReport, in their order.
+inline constexpr std::array kProbeWaitColumns{
+    "wait_queue_s",   "wait_download_s",    "wait_compute_s", "wait_paused_s", "wait_upload_s", "wait_shared_link_s",
+    "wait_timeout_s", "wait_coordinator_s", "wait_votes_s",   "wait_absent_s", "wait_hub_s"};
+
+/// The search keeps these figures of a finished run.
+struct Probe {
+  experiment::Outcome outcome = experiment::Outcome::completed;
+  double time_s = 0;
+  std::optional<double> speed_up;
+  double work = 0;       ///< useful work of a round: flop, or shards if they take no work
+  double decisions = 0;  ///< changes of the model, committed rounds and ratings that arrived in time
+  double lost_share = 0;
+  // Older journals lack the rest.
+  std::optional<double> round_s{}, cost{};
+  experiment::Measure measure = experiment::Measure::time;
+  std::optional<double> quality{};  ///< the value of the measure
+  bool is_decided_by_start = false;
+  double useful_share = 1;  ///< of the assigned shards
+  std::optional<double> useful_rate{};
+  double shards = 0;                  ///< of a round
+  std::optional<double> pay_moved{};  ///< as in experiment::DispatchReport
+  bool has_untimed_messages = false;
+  std::vector<experiment::KeyFigure> key_figures{};
+  std::optional<double> rounds{}, useful_shards{}, useful_flop{};  ///< of the whole run
+  std::optional<double> time_to_target_s{}, rounds_to_target{};    ///< absent unless it has reached a target
+  std::optional<double> target_figure{};                           ///< the last value of the target's column
+  bool shares_a_link = false;                                      ///< as experiment::shares_a_link()
+  std::vector<std::optional<double>> waits_s{};                    ///< [kProbeWaitColumns] means of a round
+  std::optional<double> parallel_efficiency{}, participants{};     ///< the latter are the miners with work in a round
+  RunFacts facts{};
+};
+
+/// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.
+[[nodiscard]] std::optional<config::Condition> target_of(const ScaleStudy& study);
+
+/// The values that a trial stores for the search, behind those of ScaleMeasure.
+void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
+                         std::vector<std::optional<double>>& values);
+
+/// Whether a record has the values of append_probe_values().
+[[nodiscard]] bool has_probe_values(const TrialRecord& record);
+
+/// Reads the figures of a probe. Absent if the record lacks them, or its run has failed.
+[[nodiscard]] std::optional<Probe> probe_of(const TrialRecord& record);
+
+/// The figure of a trial that has this name in scale.csv, wherever the record keeps it. Absent if it has none.
+[[nodiscard]] std::optional<double> scale_figure(const TrialRecord& record, std::string_view name);
+
+}  // namespace stakemine::study
