@@ -242,6 +242,27 @@ Violations report_folder_violations(const std::vector<SourceFile>& files) {
   return found;
 }
 
+Violations study_folder_violations(const SourceFile& file) {
+  static const std::map<std::string, int> kLayers{{"study/batch/", 0}, {"study/runs/", 1}, {"study/judge/", 2},
+                                                  {"study/plan/", 3},  {"study/scale/", 3}, {"report/answer/", 3}};
+  static const std::map<std::string, std::string> kOwners{{"stored_outcome(", "src/study/runs/"},
+                                                          {"stored_measure(", "src/study/runs/"},
+                                                          {"ruling_on(", "src/study/"},
+                                                          {"Constraint::of(", "src/study/judge/"}};
+  if (!file.path.starts_with("src/")) return {};
+  Violations found;
+  for (const auto& [call, owner] : kOwners)
+    if (!file.path.starts_with(owner) && file.text.find(call) != std::string::npos)
+      found.push_back(at(file, 1) + "only " + owner + " may call " + call + ")");
+  const auto layer_of = [](const std::string& path) { return kLayers.find(path.substr(0, path.rfind('/') + 1)); };
+  const auto own = layer_of(file.path.substr(4));
+  if (own == kLayers.end()) return found;
+  for (const auto& [line, target] : includes_of(file))
+    if (const auto other = layer_of(target); other != kLayers.end() && other != own && other->second >= own->second)
+      found.push_back(at(file, line) + own->first + " may not include " + target);
+  return found;
+}
+
 Violations library_violations(const SourceFile& file) {
   const std::string_view path = file.path;
   if (!starts_with_any(path, {"include/", "src/", "tools/"})) return {};

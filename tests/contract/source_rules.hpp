@@ -44,6 +44,9 @@ using Violations = std::vector<std::string>;
 /// Finds includes against the direction of the subfolders of src/report: `store` uses no other one, and no other one
 /// uses `job`. A public header belongs to the subfolder that has a source of its name.
 [[nodiscard]] Violations report_folder_violations(const std::vector<SourceFile>& files);
+/// The same for src/study, whose layers are `batch`, `runs`, `judge`, and the two searches `plan` and `scale`. It also
+/// finds wording that includes a search, a ruling outside the judge, and a record that is decoded outside `runs`.
+[[nodiscard]] Violations study_folder_violations(const SourceFile& file);
 /// Finds libraries in the wrong modules (nlohmann/json, Asio, TBB), third-party headers in public headers, threads and
 /// clocks in families, and a missing header of fmt that only its older versions forgive.
 [[nodiscard]] Violations library_violations(const SourceFile& file);

@@ -54,6 +54,10 @@ TEST(SourceTree, KeepsTheDirectionOfIncludesInReport) {
   EXPECT_THAT(report_folder_violations(read_sources(STAKEMINE_SOURCE_DIR)), IsEmpty());
 }
 
+TEST(SourceTree, KeepsTheLayersOfStudies) {
+  for (const SourceFile& one : read_sources(STAKEMINE_SOURCE_DIR)) EXPECT_THAT(study_folder_violations(one), IsEmpty());
+}
+
 // A rare warning with a misspelt kind would otherwise fail its assertion only when a user meets it.
 TEST(SourceTree, NamesOnlyKindsOfWarningsThatTheTableHas) {
   const std::vector<SourceFile> files = read_sources(STAKEMINE_SOURCE_DIR);
@@ -145,6 +149,16 @@ TEST(ReportFolderRule, RefusesIncludesAgainstTheDirection) {
   EXPECT_EQ(violations("src/report/answer/a.cpp", "stakemine/report/run_job.hpp").size(), 1U);
   EXPECT_THAT(violations("src/report/job/a.cpp", "stakemine/report/wording.hpp"), IsEmpty());
   EXPECT_THAT(violations("src/report/text/a.cpp", "report/store/b.hpp"), IsEmpty());
+}
+
+TEST(StudyFolderRule, RefusesIncludesAndCallsAgainstTheLayers) {
+  const auto count = [](const char* path, const char* text) { return study_folder_violations(file(path, text)).size(); };
+  EXPECT_EQ(count("src/study/plan/a.cpp", "#include \"study/judge/b.hpp\"\n"), 0U);
+  EXPECT_EQ(count("src/study/plan/a.cpp", "#include \"study/scale/b.hpp\"\n"), 1U);
+  EXPECT_EQ(count("src/study/runs/a.cpp", "#include \"study/judge/b.hpp\"\n"), 1U);
+  EXPECT_EQ(count("src/report/answer/a.cpp", "#include \"study/plan/b.hpp\"\n"), 1U);
+  EXPECT_EQ(count("src/report/answer/a.cpp", "return study::ruling_on(leads);\n"), 1U);
+  EXPECT_EQ(count("src/study/plan/a.cpp", "return stored_outcome(values[1]);\n"), 1U);
 }
 
 TEST(LibraryRule, AllowsEachLibraryOnlyInItsModules) {

@@ -83,7 +83,7 @@ struct AdviceCheck {
   std::optional<BeforeAndAfter> idle_share{};  ///< the mean share of the miners without work in a round
   std::optional<BeforeAndAfter> round_s{};     ///< arithmetic means
   bool lacks_price = false;                    ///< it adds machines for which the config's prices have none
-  std::optional<double> long_run_gain{};       ///< the factor in longer runs, if it differs from Remedy::factor
+  std::optional<double> long_run_gain{};       ///< the factor in longer runs, if it differs from that of short ones
   std::optional<double> long_run_loss{};       ///< the lost share with the change in longer runs, if it differs
   std::optional<double> long_run_round_s{};    ///< the same for the round time
 };
@@ -97,7 +97,7 @@ struct Remedy {
   /// seed.
   std::string metric;
   double before = 0, after = 0;
-  /// Under the seeds of `check`. Absent if no work was done before the change.
+  /// Under the seeds of `check`, or in longer runs if it is larger there. Absent if no work was done before the change.
   std::optional<SpeedFactor> factor;
   /// The share of the time that vanishes if these fields are relieved completely; only for "virtual_time_s".
   std::optional<double> time_share;

@@ -70,7 +70,7 @@ std::string advice_caption(std::span<const SizedRemedy> rows, bool has_one_size,
   const auto& check = rows.front().remedy->check;
   if (!has_one_sample || !check) return text + (std::ranges::all_of(rows, is_confirmed_change) ? ", confirmed on new seeds" : "");
   if (check->new_seeds == 0) return text + ", not confirmed on new seeds";
-  if (check->long_run_gain) return text + ", not confirmed";
+  if (check->long_run_gain && !check->is_confirmed) return text + ", not confirmed";
   return fmt::format("{}, {}confirmed on {}", text, check->is_confirmed ? "" : "not ", plural(check->new_seeds, "new seed"));
 }
 

@@ -11,7 +11,6 @@
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/goal.hpp"
 #include "study/runs/scale_record.hpp"
-#include "study/scale/curve_checks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -179,7 +178,7 @@ class CurveVerdict {
     const ScaleSize& last = working_.back();
     if (working_.size() > 1 && report_.fits.kind == study::ScalingKind::strong) return shortest_round();
     if (working_.size() > 1 && last.mean("speed_up"))
-      return best_of(working_, "speed_up", "Highest throughput" + scope());
+      return best_of(working_, "speed_up", "Highest throughput of these sizes");
     return say("Round time at {}: {}.", nodes_of({last}), mean_of_size(last, kRoundColumn));
   }
 
@@ -188,13 +187,6 @@ class CurveVerdict {
   [[nodiscard]] bool has_failed(const ScaleSize& size) const {
     const auto found = std::ranges::find(report_.search.sizes, size.nodes(), &study::SizeLimits::nodes);
     return found != report_.search.sizes.end() && found->outcome && !study::has_worked(*found->outcome);
-  }
-
-  // A better size may lie between those of the study.
-  [[nodiscard]] std::string scope() const {
-    std::vector<std::uint64_t> nodes;
-    for (const ScaleSize& size : working_) nodes.push_back(size.nodes());
-    return study::fitted_peak(report_.fits, nodes) ? " of these sizes" : "";
   }
 
   // Names the size that overtakes the best one in longer runs; empty if none does.
@@ -222,8 +214,9 @@ class CurveVerdict {
     });
     // A model may need more of the shorter rounds, so they are not called faster.
     const std::string measure = report_.quality.empty() ? "Fastest" : "Shortest round";
-    return best_of(whole, kRoundColumn,
-                   measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : scope()));
+    return best_of(
+        whole, kRoundColumn,
+        measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : " of these sizes"));
   }
 
   // Whether the warm-up can explain why a size is slower than the best one. Without longer runs, this is an estimate:
@@ -403,8 +396,7 @@ std::string target_words(const ScaleReport& report) {
 }
 
 std::string quality_label(const ScaleReport& report) {
-  const std::string label = figure_of("rounds.csv/" + report.quality).label;
-  return label.substr(0, label.find(" on test rows"));
+  return label_of_scale_column(report.quality);
 }
 
 Findings curve_findings(const ScaleReport& report) {

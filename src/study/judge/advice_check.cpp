@@ -86,6 +86,38 @@ std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs) {
   return factors.size() == 1 ? SpeedFactor{factors.front()} : mean_of_factors(std::move(factors));
 }
 
+bool has_not_failed(const Probe& before, const Probe& after) {
+  using experiment::Outcome;
+  if (after.outcome == Outcome::not_learned) return before.outcome != Outcome::learned;
+  return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
+}
+
+// A run that stops at a target may have fewer rounds.
+bool keeps_everything(const Probe& before, const Probe& after) {
+  constexpr double kAll = 1 - 1e-9;
+  const auto decisions = [](const Probe& one) { return one.decisions / one.rounds.value_or(1); };
+  return after.work >= kAll * before.work && decisions(after) >= kAll * decisions(before);
+}
+
+bool gives_up_sooner(std::span<const ProbePair> pairs) {
+  double before = 0, after = 0;
+  for (const ProbePair& pair : pairs) {
+    before += 1 - pair.first.lost_share;
+    after += 1 - pair.second.lost_share;
+  }
+  return after < (1 - experiment::kToleratedLoss) * before;
+}
+
+double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other) {
+  const auto totals = [](std::span<const ProbePair> pairs) {
+    std::pair sums{1e-12, 1e-12};
+    for (const auto& [before, after] : pairs)
+      sums = {sums.first + after.useful_share, sums.second + after.decisions / after.rounds.value_or(1)};
+    return sums;
+  };
+  return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
+}
+
 // With a target, less work in a round is acceptable, because the time to the target includes its effect.
 bool loses_work(std::span<const ProbePair> pairs) {
   const double useful = paired_mean(pairs, &Probe::useful_share)->after;
@@ -153,6 +185,28 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
   remedy.mean_cost = geometric_mean(pairs, &Probe::cost);
   remedy.check = std::move(check);
   return remedy;
+}
+
+double spread_by_faults(std::span<const Probe> runs) {
+  if (runs.empty() || !runs.front().facts.unobserved_faults) return 1;
+  const auto [fastest, slowest] = std::ranges::minmax_element(runs, {}, &Probe::round_s);
+  return fastest->round_s > 0.0 ? *slowest->round_s / *fastest->round_s : 1;
+}
+
+// A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
+bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
+  if (after.revised(Ruling::confirmed) != Ruling::confirmed) return false;
+  remedy.check->long_run_loss = after.differing_value("lost_share");
+  remedy.check->long_run_round_s = after.differing_value("round_s");
+  if (!remedy.factor || before.throughput_factor() <= 0) return true;
+  const double drift = after.throughput_factor() / before.throughput_factor(), gain = drift * remedy.factor->value;
+  std::optional<statistics::Interval>& interval = remedy.factor->interval;
+  if (std::abs(drift - 1) <= kNotableDrift || (interval && interval->contains(gain))) return true;
+  remedy.check->long_run_gain = gain;
+  if (drift < 1) return false;
+  remedy.factor->value = gain;
+  if (interval) interval = {drift * interval->low, drift * interval->high};
+  return true;
 }
 
 }  // namespace stakemine::study

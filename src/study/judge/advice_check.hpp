@@ -4,7 +4,7 @@
 
 #include "stakemine/study/limit_search.hpp"
 
-#include "study/judge/judge.hpp"
+#include "study/judge/long_run.hpp"
 #include "study/runs/scale_record.hpp"
 
 #include <utility>
@@ -28,6 +28,14 @@ struct ComparedFigure {
 /// Absent if no pair has done work.
 [[nodiscard]] std::optional<SpeedFactor> mean_factor(std::span<const ProbePair> pairs);
 
+/// A change is not blamed for a model that learns nothing, if the unchanged network learns nothing either.
+[[nodiscard]] bool has_not_failed(const Probe& before, const Probe& after);
+/// Whether the change keeps all the work and all the decisions of a round.
+[[nodiscard]] bool keeps_everything(const Probe& before, const Probe& after);
+/// A network that loses more of its job may be faster only because it gives up sooner.
+[[nodiscard]] bool gives_up_sooner(std::span<const ProbePair> pairs);
+/// The share of its useful work and of its decisions that a changed network keeps on other hardware.
+[[nodiscard]] double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other);
 /// Whether the change does too little work in the mean, or under one seed loses ten points more than its mean shows.
 [[nodiscard]] bool loses_work(std::span<const ProbePair> pairs);
 [[nodiscard]] bool learns_less(std::span<const ProbePair> pairs);
@@ -36,5 +44,12 @@ struct ComparedFigure {
 
 /// Returns a remedy in which only the factor and the means are set, also those of `check`. \param pairs at least one.
 [[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);
+
+/// The factor by which faults that strike by chance make the slowest of these runs longer than the fastest; else 1.
+[[nodiscard]] double spread_by_faults(std::span<const Probe> runs);
+
+/// Whether the gain of a change lasts in longer runs. `remedy` gets the figures that differ there. If the gain grows,
+/// its factor and interval grow with it.
+[[nodiscard]] bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy);
 
 }  // namespace stakemine::study

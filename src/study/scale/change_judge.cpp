@@ -12,13 +12,6 @@
 namespace stakemine::study {
 namespace {
 
-// A change is not blamed for a model that learns nothing, if the unchanged network learns nothing either.
-bool has_not_failed(const Probe& before, const Probe& after) {
-  using experiment::Outcome;
-  if (after.outcome == Outcome::not_learned) return before.outcome != Outcome::learned;
-  return after.outcome == Outcome::learned || after.outcome == Outcome::completed;
-}
-
 // The number of rounds in which the search screens its changes. A task with a model needs several, because the first
 // round sends the model uncompressed. Cheap runs are not shortened at all.
 std::uint64_t screening_rounds(const experiment::ExperimentConfig& config) try {
@@ -38,35 +31,7 @@ bool changes_design(const Candidates& change) {
   });
 }
 
-// A run that stops at a target may have fewer rounds.
-bool keeps_everything(const Probe& before, const Probe& after) {
-  constexpr double kAll = 1 - 1e-9;
-  const auto decisions = [](const Probe& one) { return one.decisions / one.rounds.value_or(1); };
-  return after.work >= kAll * before.work && decisions(after) >= kAll * decisions(before);
-}
-
-// A network that loses more of its job may be faster only because it gives up sooner.
-bool gives_up_sooner(std::span<const ProbePair> pairs) {
-  double before = 0, after = 0;
-  for (const ProbePair& pair : pairs) {
-    before += 1 - pair.first.lost_share;
-    after += 1 - pair.second.lost_share;
-  }
-  return after < (1 - experiment::kToleratedLoss) * before;
-}
-
 constexpr double kLossOnSlowerHardware = 0.01;
-
-// The share of its useful work and of its decisions that a changed network keeps on other hardware.
-double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other) {
-  const auto totals = [](std::span<const ProbePair> pairs) {
-    std::pair sums{1e-12, 1e-12};
-    for (const auto& [before, after] : pairs)
-      sums = {sums.first + after.useful_share, sums.second + after.decisions / after.rounds.value_or(1)};
-    return sums;
-  };
-  return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
-}
 
 bool is_time_limit(const Candidate& one) {
   return one.kind() == config::Relief::Kind::shortens || one.path.back() == "deadline";
@@ -122,7 +87,26 @@ std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange se
   return found;
 }
 
+ChangeJudge::ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds)
+    : probes_(probes),
+      nodes_(nodes),
+      seeds_(seeds),
+      base_(base),
+      spread_(seeds > 1 && !is_stalled() && !base.target_figure ? spread_by_faults(probes.run_seeds(nodes, seeds))
+                                                                : 1) {}
+
+// A change that leaves the time as it is has no effect that luck could hide.
+bool ChangeJudge::may_be_luck(double first_gain) const {
+  return spread_ >= kLeastGain && std::abs(first_gain - 1) > kLeastDifference && first_gain * spread_ >= kLeastGain &&
+         first_gain < kLeastGain * spread_;
+}
+
 double ChangeJudge::gain(const Candidates& change) {
+  const double first = first_gain(change);
+  return may_be_luck(first) ? factor(change).value_or(SpeedFactor{0}).value : first;
+}
+
+double ChangeJudge::first_gain(const Candidates& change) {
   const std::optional<Probe> after = run(change, 0);
   if (!after || !has_not_failed(base_, *after)) return 0;
   const std::array pair{ProbePair{base_, *after}};
@@ -133,7 +117,7 @@ double ChangeJudge::gain(const Candidates& change) {
 
 std::optional<AdviceAim> ChangeJudge::aim(const Candidates& change) {
   if (gain(change) <= 0) return std::nullopt;
-  const auto [best, constraint] = best_aim(pairs(change, {}));
+  const auto [best, constraint] = best_aim(pairs(change, {0, may_be_luck(first_gain(change)) ? seeds_ : 1}));
   return constraint.holds ? std::optional{best} : std::nullopt;
 }
 
@@ -170,11 +154,11 @@ std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
     return time_limit;
   };
   const int first = step_at_most(0.9 * time_limit.current);
-  if (gain({at(first)}) <= 1) return std::nullopt;
+  if (first_gain({at(first)}) <= 1) return std::nullopt;
   int safe = first;
   for (int unsafe = first - kMostSteps; safe - unsafe > 1;) {
     const int middle = unsafe + (safe - unsafe) / 2;
-    (gain({at(middle)}) > 1 ? safe : unsafe) = middle;
+    (first_gain({at(middle)}) > 1 ? safe : unsafe) = middle;
   }
   for (std::uint64_t seed = 1; seed < seeds_; ++seed)
     while (!loses_nothing(at(safe), seed))
@@ -249,20 +233,7 @@ bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
   // A time limit was confirmed on later seeds, so only the first of the study's own has run with it.
   const std::uint64_t seeds = std::ranges::any_of(change, is_time_limit) ? 1 : seeds_;
   const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change), before.get());
-  if (after != nullptr && after->revised(Ruling::confirmed) != Ruling::confirmed) return false;
-  // A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
-  if (after != nullptr) {
-    remedy.check->long_run_loss = after->differing_value("lost_share");
-    remedy.check->long_run_round_s = after->differing_value("round_s");
-  }
-  if (after != nullptr && remedy.factor && before->throughput_factor() > 0) {
-    const double drift = after->throughput_factor() / before->throughput_factor(), gain = drift * remedy.factor->value;
-    const auto& interval = remedy.factor->interval;
-    if (std::abs(drift - 1) > kNotableDrift && !(interval && interval->contains(gain))) {
-      remedy.check->long_run_gain = gain;
-      return false;
-    }
-  }
+  if (after != nullptr && !lasts_in_longer_runs(*before, *after, remedy)) return false;
   if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
   return base_.target_figure || (!base_.is_decided_by_start && !run(change, 0).value_or(base_).is_decided_by_start);
 }
@@ -274,8 +245,8 @@ std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experimen
                          .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
                          .is_at_boundary = false};
   ChangeSource source{*this, change, rules};
-  // Time limits were tuned under all seeds of the study, and other changes under the first.
-  if (!Judge{}.decide(source, {std::ranges::any_of(change, is_time_limit) ? seeds_ : 1, seeds_}) ||
+  const bool has_used_all_seeds = std::ranges::any_of(change, is_time_limit) || may_be_luck(first_gain(change));
+  if (!Judge{}.decide(source, {has_used_all_seeds ? seeds_ : 1, seeds_}) ||
       source.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
     return std::nullopt;
 

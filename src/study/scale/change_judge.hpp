@@ -16,8 +16,7 @@ namespace stakemine::study {
 class ChangeJudge {
  public:
   /// \param base the unchanged network under the first seed. \param seeds number of seeds for factors and time limits.
-  ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds)
-      : probes_(probes), nodes_(nodes), seeds_(seeds), base_(base) {}
+  ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds);
 
   /// A judge that simulates only the first few rounds under the first seed, and does not look at what is learned. It
   /// leaves factors and time limits to this judge, which must outlive it. Absent if whole runs are cheap, or if the
@@ -30,14 +29,15 @@ class ChangeJudge {
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
 
-  /// Returns the factor that the change gains under the first seed; 0 if it must not be advised.
+  /// Returns the factor that the change gains; 0 if it must not be advised. The first seed decides, unless faults
+  /// may have put it on the wrong side of kLeastGain. Then it is factor(), by which the bottleneck is judged too.
   [[nodiscard]] double gain(const Candidates& change);
   /// The mean gain over the study's seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
   /// The same under the first seed alone.
   [[nodiscard]] std::optional<SpeedFactor> first_factor(const Candidates& change);
   [[nodiscard]] const Probe& base() const { return base_; }
-  /// Says what the change achieves under the first seed.
+  /// Says what the change achieves under the seeds of gain().
   [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
   /// The share of the shards that the changed network loses under the first seed.
   [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
@@ -56,6 +56,8 @@ class ChangeJudge {
  private:
   class ChangeSource;
 
+  [[nodiscard]] double first_gain(const Candidates& change);
+  [[nodiscard]] bool may_be_luck(double first_gain) const;
   /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
   [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds,
                                              Hardware hardware = Hardware::as_described);
@@ -71,6 +73,7 @@ class ChangeJudge {
   Probes& probes_;
   std::uint64_t nodes_, seeds_;
   Probe base_;
+  double spread_;                 ///< spread_by_faults() of the unchanged network
   ChangeJudge* whole_ = nullptr;  ///< null unless this one screens
   std::uint64_t rounds_ = 0;      ///< if it screens
 };
