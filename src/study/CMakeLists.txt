@@ -2,7 +2,7 @@
 stakemine_module(NAME study
   SOURCES cell_summary.cpp check_cells.cpp estimate.cpp journal.cpp limits.cpp old_formats.cpp process_meter.cpp
           scale.cpp scale_fits.cpp study.cpp sweep.cpp sweep_config.cpp
-          batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp
+          batch/batch.cpp batch/run_queue.cpp batch/study_ranks.cpp batch/together.cpp
           runs/changes.cpp runs/random_draws.cpp runs/run_facts.cpp runs/run_view.cpp runs/run_work.cpp
           runs/scale_record.cpp runs/search_runs.cpp
           judge/advice_check.cpp judge/design_check.cpp judge/field_goal.cpp judge/figure_estimate.cpp judge/goal.cpp
@@ -14,5 +14,5 @@ stakemine_module(NAME study
           scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp scale/curve_checks.cpp
           scale/design_search.cpp scale/dispatch_designs.cpp scale/graph_candidates.cpp scale/levelling.cpp
           scale/limit_search.cpp scale/limit_trials.cpp scale/model_designs.cpp scale/probes.cpp
-          scale/relief_search.cpp scale/scaled_values.cpp
+          scale/relief_search.cpp scale/scaled_values.cpp scale/size_search.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

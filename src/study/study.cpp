@@ -40,14 +40,15 @@ using SteadyClock = std::chrono::steady_clock;
 class StudyLoop {
  public:
   StudyLoop(const Study& study, const std::vector<CellEstimate>& estimates, Journal& journal,
-            const StudyOptions& options, tasks::LoadedData& data)
+            const StudyOptions& options, tasks::LoadedData& data, std::span<const std::uint64_t> numbers = {})
       : study_(study),
         estimates_(estimates),
         journal_(journal),
         options_(options),
         workers_(batch_threads(options.threads)),
         memory_bytes_(options.memory_limit_bytes.value_or(usable_memory_bytes())),
-        data_(data) {
+        data_(data),
+        numbers_(numbers) {
     STAKEMINE_ASSERT(estimates.size() == study.cell_count());
   }
 
@@ -62,7 +63,7 @@ class StudyLoop {
                                if (!record) throw Interrupted{};
                                serialize_record(*record, result);
                              },
-                         .store = [this](std::size_t /*place*/, Archive& result) { store(result); }};
+                         .store = [&](std::size_t place, Archive& result) { store(pending[place], result); }};
     const bool is_complete = run_batch(batch, {workers_, memory_bytes_, options_.stop});
     journal_.sync();
     return is_complete;
@@ -87,7 +88,7 @@ class StudyLoop {
   // The first run of a process is slower than later ones. Its cost must not distort the first measurement.
   void warm_up(const std::vector<std::uint64_t>& pending) const {
     constexpr double kCheapS = 0.05;
-    if (options_.order != StudyOptions::Order::one_at_a_time || pending.empty()) return;
+    if (options_.order == StudyOptions::Order::concurrent || pending.empty()) return;
     // The estimate does not know what a user's own work costs.
     if (simulated_work_of(study_.config(study_.trial(pending.front()).cell)) != nullptr) return;
     if (seconds_of(pending.front()) < kCheapS) (void)run_trial(pending.front(), {.threads = workers_, .is_alone = true});
@@ -98,7 +99,12 @@ class StudyLoop {
   RunNeeds needs_of(std::uint64_t trial) const {
     const std::uint64_t cell = study_.trial(trial).cell;
     RunNeeds needs{.memory_bytes = estimates_[cell].memory_bytes};
-    if (options_.order != StudyOptions::Order::one_at_a_time) return needs;
+    if (!numbers_.empty()) needs.number = numbers_[trial];
+    if (options_.order == StudyOptions::Order::concurrent) return needs;
+    if (options_.order == StudyOptions::Order::first_seeds_alone && study_.trial(trial).repetition > 0 && workers_ > 1) {
+      needs.priority = study_.cell_count() - cell;  // The last cell is the largest.
+      return needs;
+    }
     needs.isolation = RunNeeds::Isolation::process;
     if (ranks_of_study().count() == 1) return needs;
     // Other ranks would distort the rounds of the wall clock, and take the cores of further threads.
@@ -128,9 +134,8 @@ class StudyLoop {
   std::optional<TrialRecord> run_trial(std::uint64_t index, const RunGrant& grant) const {
     const Trial trial = study_.trial(index);
     TrialRecord record;
-    record.trial = index;
     // A measured trial loads its own data.
-    const bool is_measured = options_.order == StudyOptions::Order::one_at_a_time;
+    const bool is_measured = options_.order != StudyOptions::Order::concurrent && grant.is_alone;
     const bool records_failures = options_.failures == StudyOptions::Failures::record;
     const auto began = SteadyClock::now();
     try {
@@ -180,9 +185,10 @@ class StudyLoop {
     return record;
   }
 
-  void store(Archive& result) {
+  void store(std::uint64_t trial, Archive& result) {
     TrialRecord record;
     serialize_record(record, result);
+    record.trial = trial;
     journal_.append(record);
     done_s_ += seconds_of(record.trial);
     if (options_.observer != nullptr)
@@ -196,6 +202,7 @@ class StudyLoop {
   unsigned workers_;
   double memory_bytes_;
   tasks::LoadedData& data_;
+  std::span<const std::uint64_t> numbers_;
   double work_s_ = 0, done_s_ = 0;
 };
 
@@ -227,9 +234,9 @@ bool run_study(const Study& study, const std::vector<CellEstimate>& estimates, J
 }
 
 bool run_search_step(const Study& step, const std::vector<CellEstimate>& estimates, const StudyOptions& options,
-                     tasks::LoadedData& data) {
+                     tasks::LoadedData& data, std::span<const std::uint64_t> numbers) {
   Journal unstored = Journal::in_memory();
-  return StudyLoop{step, estimates, unstored, options, data}.run();
+  return StudyLoop{step, estimates, unstored, options, data, numbers}.run();
 }
 
 }  // namespace stakemine::study

@@ -5,7 +5,8 @@ stakemine_test(NAME study_test
           figure_estimate_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
-stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp LIBRARIES stakemine::study fmt::fmt)
+stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp together_test.cpp
+  LIBRARIES stakemine::study fmt::fmt)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   foreach(script estimates folders answers scaling stake_mine imbalance new_seeds one_judge remedies brute_force
                  long_runs designs goal_laws)

@@ -165,8 +165,10 @@ std::shared_ptr<const study::LongRun> long_run_of(const ScaleReport& report, con
 // Names the best size by the measure that fits the study.
 class CurveVerdict {
  public:
-  CurveVerdict(const ScaleReport& report, const ScaleSizes& sizes)
-      : report_(report), working_(sizes_where(sizes, [&](const ScaleSize& size) { return !has_failed(size); })) {}
+  CurveVerdict(const ScaleReport& report, const ScaleSizes& sizes, CurveStage stage)
+      : report_(report),
+        stage_(stage),
+        working_(sizes_where(sizes, [&](const ScaleSize& size) { return !has_failed(size); })) {}
 
   [[nodiscard]] Clause text() const {
     if (report_.target) {
@@ -183,6 +185,10 @@ class CurveVerdict {
   }
 
  private:
+  [[nodiscard]] std::shared_ptr<const study::LongRun> known_long_run(const ScaleSize& size) const {
+    return stage_ == CurveStage::tested ? long_run_of(report_, size) : nullptr;
+  }
+
   // A model that learns nothing in a few rounds still shows how long these take.
   [[nodiscard]] bool has_failed(const ScaleSize& size) const {
     const auto found = std::ranges::find(report_.search.sizes, size.nodes(), &study::SizeLimits::nodes);
@@ -194,7 +200,7 @@ class CurveVerdict {
   [[nodiscard]] std::string long_run_winner(const ScaleSizes& sizes, const ScaleSize& best,
                                             const std::function<double(const ScaleSize&)>& speed) const {
     const auto later = [&](const ScaleSize& size) {
-      const auto run = long_run_of(report_, size);
+      const auto run = known_long_run(size);
       return run != nullptr && !run->lacks_runs && run->failure.empty() ? speed(size) * run->throughput_factor() : 0;
     };
     const ScaleSize winner = std::ranges::max(sizes, {}, later);
@@ -223,7 +229,7 @@ class CurveVerdict {
   // all miners of an asynchronous run begin together, and their last updates are unfinished. That can cost each of
   // them a few turns, and a larger network has fewer turns in the same rounds.
   [[nodiscard]] bool may_be_slower_by_start(const ScaleSize& size, const ScaleSize& best, double ratio) const {
-    if (const auto own = long_run_of(report_, size), of_best = long_run_of(report_, best);
+    if (const auto own = known_long_run(size), of_best = known_long_run(best);
         study::has_tested_warm_up(own) && study::has_tested_warm_up(of_best)) {
       const double catches_up = own->throughput_factor() / of_best->throughput_factor();
       return catches_up > 1 && ratio < (1 + study::kNotableDrift) * catches_up;
@@ -292,6 +298,7 @@ class CurveVerdict {
   }
 
   const ScaleReport& report_;
+  CurveStage stage_;
   ScaleSizes working_;  // ascending
 };
 
@@ -311,6 +318,11 @@ void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& f
   for (const ScaleSize& size : sizes) runs.insert(runs.begin(), {nodes_of({size}), long_run_of(report, size)});
   if (!add_long_runs(findings, runs, kRoundsByFlag) && !study::has_tested_warm_up(runs.front().run))
     findings.add_warning("warm_up", start_warning(report, sizes.back()));
+  if (const auto& [name, run, decides] = runs.front();
+      run != nullptr && run->is_shortened && !run->is_whole && !run->lacks_runs)
+    findings.add("start", FindingRank::basis,
+                 say("Tested for {} with {}; without `--no-advice`, the test is longer.",
+                     plural(static_cast<std::uint64_t>(run->long_length.rounds), "round"), name));
 }
 
 }  // namespace
@@ -399,7 +411,7 @@ std::string quality_label(const ScaleReport& report) {
   return label_of_scale_column(report.quality);
 }
 
-Findings curve_findings(const ScaleReport& report) {
+Findings curve_findings(const ScaleReport& report, CurveStage stage) {
   using enum FindingRank;
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
   Findings findings{title_of_curve(report, sizes)};
@@ -416,7 +428,7 @@ Findings curve_findings(const ScaleReport& report) {
                  format_duration(*report.longest_shard_s) + " on the fastest core, in the mean of the seeds",
                  "longest shard");
   add_notes(findings, runs_of_sizes(all_sizes(report)));
-  if (!sizes.empty()) add_warm_up(report, sizes, findings);
+  if (!sizes.empty() && stage == CurveStage::tested) add_warm_up(report, sizes, findings);
   const ScaleSize largest{report.network, report.network.cells.size() - 1};
   if (const auto shards = largest.mean("shards"); shards && *shards < report.cores && !report.is_asynchronous)
     findings.add_warning(
@@ -432,7 +444,18 @@ Findings curve_findings(const ScaleReport& report) {
       findings.add_warning("missing_metric", fmt::format("no run has a finite value of `{}`", column));
   if (report.outgrows_trace)
     findings.add_warning("short_trace", "added miners never fail unless the trace of outages lists them");
-  findings.add("curve", answer, CurveVerdict{report, sizes}.text());
+  findings.add("curve", answer, CurveVerdict{report, sizes, stage}.text());
+  return findings;
+}
+
+Findings long_run_findings(const ScaleReport& report) {
+  Findings findings;
+  const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
+  if (sizes.empty()) return findings;
+  add_warm_up(report, sizes, findings);
+  const Clause verdict = CurveVerdict{report, sizes, CurveStage::tested}.text();
+  if (verdict.text != CurveVerdict{report, sizes, CurveStage::measured}.text().text)
+    findings.add("curve", FindingRank::answer, verdict);
   return findings;
 }
 

@@ -57,8 +57,14 @@ inline constexpr std::string_view kOfSummary = "summary/";
 /// The name of ScaleReport::quality in a sentence, such as "accuracy".
 [[nodiscard]] std::string quality_label(const ScaleReport& report);
 
-/// It needs only the trials of the grid.
-[[nodiscard]] Findings curve_findings(const ScaleReport& report);
+enum class CurveStage : std::uint8_t {
+  measured,  ///< only the trials of the grid count
+  tested,    ///< the longer runs count too
+};
+
+[[nodiscard]] Findings curve_findings(const ScaleReport& report, CurveStage stage = CurveStage::tested);
+/// What the second stage adds to the first. It repeats the verdict if that changes.
+[[nodiscard]] Findings long_run_findings(const ScaleReport& report);
 /// Appends the bottleneck and the advice.
 [[nodiscard]] Findings with_advice(const ScaleReport& report, Findings findings);
 

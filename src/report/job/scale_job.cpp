@@ -17,9 +17,9 @@
 #include "report/store/work_metric_path.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/scale_terminal.hpp"
+#include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
-#include "study/scale/curve_checks.hpp"
-#include "study/scale/limit_trials.hpp"
+#include "study/runs/random_draws.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -104,12 +104,30 @@ class CurveTrials final : public study::Study {
 };
 
 // Names the trial of the curve that is running. \param has_ended [trials of the grid]
-std::string running_trial(const study::ScaleStudy& study, const std::vector<bool>& has_ended) {
-  const auto next = std::find(has_ended.begin(), has_ended.end(), false);
-  if (next == has_ended.end()) return "the curve is complete";
-  const study::Trial trial = study.trial(static_cast<std::uint64_t>(next - has_ended.begin()));
+std::string running_trial(const study::ScaleStudy& study, const std::vector<bool>& has_ended,
+                          const study::StudyOptions& trials) {
+  std::vector<study::Trial> open;
+  for (std::uint64_t index = 0; index < has_ended.size(); ++index)
+    if (!has_ended[index] && (open.empty() || open.back().cell != study.trial(index).cell))
+      open.push_back(study.trial(index));
+  if (open.empty()) return "the curve is complete";
+  auto running = open.begin();
+  if (trials.order == study::StudyOptions::Order::first_seeds_alone && study::batch_threads(trials.threads) > 1)
+    running = std::min(std::ranges::find(open, 0U, &study::Trial::repetition), open.end() - 1);
+  const study::Trial trial = *running;
   const std::uint64_t nodes = study.cell(trial.cell).nodes;
   return fmt::format("now {}, seed {} of {}", plural(nodes, "node"), trial.repetition + 1, study.repetitions(nodes));
+}
+
+// One run of each size suffices to time the simulator, unless real time is the subject of the study.
+study::StudyOptions options_of_curve(const study::ScaleStudy& study, study::StudyOptions trials) {
+  const experiment::ExperimentConfig& config = study.base();
+  const bool is_timed = study.threads().size() > 1 || config.runtime.clock == experiment::Clock::wall;
+  if (is_timed || trials.keeps_rounds || study::has_users_code(config)) return trials;
+  trials.order = study::StudyOptions::Order::first_seeds_alone;
+  trials.threads = study.threads().back();
+  trials.memory_limit_bytes = config.runtime.memory_limit_bytes;
+  return trials;
 }
 
 // These runs are not timed, so several can go at once. A user's functions may share a state, which forbids that.
@@ -123,31 +141,16 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
   return trials;
 }
 
-// Returns false if it was interrupted.
-bool repeat_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
-                  const StudyJobOptions& options) {
-  const study::SearchObserver show = [&](double /*share*/, std::uint64_t /*nodes*/) {
-    show_progress(options, {.what = "repeating sizes for longer", .share = {}});
-  };
-  const study::Probes::Simulator simulator{journal, trials, show};
-  study::Probes probes{study, journal.records(), &simulator};
-  study::repeat_sizes(study, probes);
-  return probes.missing() == 0;
-}
-
-void seek_advice(const study::ScaleStudy& study, study::Journal& journal, study::StudyOptions trials,
-                 const StudyJobOptions& options) {
-  // The number of runs is not known in advance, so no time is promised.
-  auto show_next_run = [&options, run = 0U]() mutable {
+// Makes the longer runs, and searches for advice. The number of runs is not known in advance, so no time is promised.
+void examine_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
+                   const StudyJobOptions& options) {
+  auto show_next_run = [&, run = 0U]() mutable {
     const std::string what = fmt::format("searching for advice, run {} (--no-advice omits this)", ++run);
-    show_progress(options, {.what = what, .share = {}});
+    show_progress(options, {.what = study.options().seeks_advice ? what : "repeating sizes for longer", .share = {}});
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});
   show_next_run();
-  TrialCallback progress{[&](const study::TrialRecord& /*record*/, double /*share*/) { show_next_run(); }};
-  trials.observer = &progress;
-  if (study::run_limit_trials(study, journal, trials))
-    study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
+  study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
 }
 
 study::ScaleStudy study_of(experiment::ExperimentConfig config, const study::ScaleOptions& scale,
@@ -178,32 +181,32 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const std::string resolved = experiment::resolved_text(config);
   begin_scale_files(session.directory(), study_, resolved, session.manifest());
 
-  std::vector<bool> has_ended = session.journal().finished(study_.grid_trials());
-  show_progress(options_, {.what = running_trial(study_, has_ended), .share = 0, .begins_part = true});
-  TrialCallback progress{[&](const study::TrialRecord& record, double share) {
-    has_ended[record.trial] = true;
-    show_progress(options_, {.what = running_trial(study_, has_ended), .share = share});
-  }};
   study::StudyOptions trials;
   trials.order = study::StudyOptions::Order::one_at_a_time;
   trials.stop = std::move(stop);
-  trials.observer = &progress;
   trials.keeps_rounds = std::ranges::any_of(study_.options().metrics, [](const std::string& column) {
     return find_figure(path_of_scale_column(column)) == nullptr || !work_metric_in(column).empty();
   });
   // Threads are compared by their real work, and a figure of the user's may read its results.
   trials.asks_only_times = study_.threads().size() == 1 && !trials.keeps_rounds;
   trials.inputs = &inputs_;
-  const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), trials) &&
-                         repeat_curve(study_, session.journal(), options_of_search(study_, trials), options_);
+  study::StudyOptions of_curve = options_of_curve(study_, trials);
+  std::vector<bool> has_ended = session.journal().finished(study_.grid_trials());
+  show_progress(options_, {.what = running_trial(study_, has_ended, of_curve), .share = 0, .begins_part = true});
+  TrialCallback progress{[&](const study::TrialRecord& record, double share) {
+    has_ended[record.trial] = true;
+    show_progress(options_, {.what = running_trial(study_, has_ended, of_curve), .share = share});
+  }};
+  of_curve.observer = &progress;
+  const bool has_curve = study::run_study(CurveTrials{study_}, estimates_, session.journal(), of_curve);
   ScaleJobResult result;
   result.report = make_scale_report(study_, session.journal().records());
   if (options_.found)
     options_.found(with_config_name(std::filesystem::path{config.file}.stem().string(), curve_text(result.report)));
-  if (has_curve && result.report.seeks_advice && !result.report.is_in_real_time) {
-    seek_advice(study_, session.journal(), options_of_search(study_, trials), options_);
+  if (has_curve && !result.report.is_in_real_time) {
+    examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
     result.report = make_scale_report(study_, session.journal().records());
-    if (options_.found) options_.found(advice_text(result.report));
+    if (const std::string text = advice_text(result.report); options_.found && !text.empty()) options_.found(text);
   }
   session.end_work(trials.stop);
 

@@ -45,7 +45,7 @@ const std::vector<std::string> kCostNames{"wall_s", "cpu_s", "peak_memory_bytes"
 
 std::vector<std::optional<double>> costs_of(const TrialRecord& record, double nodes, double configured_rounds) {
   std::vector<std::optional<double>> costs(kCosts);
-  if (!record.failure.empty()) return costs;
+  if (!record.failure.empty() || !record.cost.cpu_s) return costs;  // Other runs have slowed it down.
   const double rounds = study::probe_of(record).value_or(study::Probe{}).rounds.value_or(configured_rounds);
   const double wall_s = record.cost.wall_s;
   costs[kWall] = wall_s;

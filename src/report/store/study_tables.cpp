@@ -87,7 +87,7 @@ void write_times_csv(std::ostream& out, const StudyResult& study) {
   CsvWriter csv{out};
   const bool compares_threads = !study.measures.empty() && study.measures.back() == "thread_speed_up";
   std::vector<std::string> columns{"repetition", "wall_s", "cpu_s", "peak_memory_bytes"};
-  if (compares_threads) columns.emplace_back("thread_speed_up");
+  if (compares_threads) columns.insert(columns.end(), {"thread_speed_up", "shared_machine"});
   head_with_axes(csv, study, columns);
   for (const TrialRecord& record : study.records) {
     const study::Trial& trial = study.trials[record.trial];
@@ -97,6 +97,7 @@ void write_times_csv(std::ostream& out, const StudyResult& study) {
     csv.cell(record.cost.cpu_s);
     csv.cell(record.cost.peak_memory_bytes);
     if (compares_threads) csv.cell(record.values.back());
+    if (compares_threads) csv.cell(record.failure.empty() && !record.cost.cpu_s ? 1U : 0U);
     csv.end_row();
   }
 }

@@ -13,7 +13,7 @@ namespace stakemine::report {
 
 // Real times are no stored findings, because those depend on config and seed alone.
 std::string curve_text(const ScaleReport& report) {
-  Findings findings = curve_findings(report);
+  Findings findings = curve_findings(report, CurveStage::measured);
   const StudyResult& runs = report.simulator;
   const std::size_t threads = runs.cells.size() / report.network.cells.size();
   ResultTable table{.topic = "threads",
@@ -30,7 +30,8 @@ std::string curve_text(const ScaleReport& report) {
 }
 
 std::string advice_text(const ScaleReport& report) {
-  return '\n' + result_text(with_advice(report, Findings{}));
+  const std::string text = result_text(with_advice(report, long_run_findings(report)));
+  return text.empty() ? text : '\n' + text;
 }
 
 std::string limits_table(const ScaleReport& report) {

@@ -10,6 +10,7 @@
 
 #include "study/batch/run_queue.hpp"
 #include "study/batch/study_ranks.hpp"
+#include "study/batch/together.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -62,7 +63,8 @@ void sleep_until_true(const std::function<bool()>& is_done) {
 // These threads are not oneTBB's. It would count a worker that is busy with a run as available to that run's own pool,
 // so a run on the wall clock would wait for ever for its first thread.
 void on_batch_threads(const RunBatch& batch, const BatchLimits& limits, const std::function<void()>& work) {
-  const auto threads = static_cast<unsigned>(std::min<std::size_t>(limits.threads, batch.count));
+  const auto threads =
+      batch.grow ? limits.threads : static_cast<unsigned>(std::min<std::size_t>(limits.threads, batch.count));
   (void)engine::run_jobs(threads, threads, {}, [&](std::uint64_t /*thread*/) -> std::function<void()> {
     work();
     return [] {};
@@ -83,7 +85,7 @@ class FirstRank {
         limits_(limits),
         ranks_(ranks),
         rank_count_(ranks != nullptr ? ranks->count() : 1),
-        queue_(needs_of_runs(), resources_of_ranks()) {}
+        queue_(needs_of_runs(0, batch.count), resources_of_ranks()) {}
 
   void run() {
     serve();
@@ -94,18 +96,18 @@ class FirstRank {
     }
     sleep_until_true([this] {
       serve();
-      return stored_ == batch_.count || has_given_up();
+      return stored_ == queue_.size() || has_given_up();
     });
     if (failure_) std::rethrow_exception(failure_);
-    if (stored_ < batch_.count) throw Interrupted{};
+    if (stored_ < queue_.size()) throw Interrupted{};
     for (std::size_t rank = 1; rank < rank_count_; ++rank) ranks_->send(rank, "");
     copy_from_first_rank(ended_);
   }
 
  private:
-  [[nodiscard]] std::vector<RunNeeds> needs_of_runs() const {
+  [[nodiscard]] std::vector<RunNeeds> needs_of_runs(std::size_t first, std::size_t end) const {
     std::vector<RunNeeds> needs;
-    for (std::size_t index = 0; index < batch_.count; ++index) needs.push_back(batch_.needs(index));
+    for (std::size_t index = first; index < end; ++index) needs.push_back(batch_.needs(index));
     return needs;
   }
 
@@ -136,7 +138,7 @@ class FirstRank {
 
   std::optional<RunGrant> next_own_run() {
     std::unique_lock lock{mutex_};
-    const auto can_go_on = [this] { return !own_.empty() || !queue_.has_waiting_runs() || failure_; };
+    const auto can_go_on = [this] { return !own_.empty() || !expects_runs() || failure_; };
     // A wait without a time limit needs a newer C++ library than that of Red Hat 9.
     while (!can_go_on() && !limits_.stop.stop_requested())
       changed_.wait_for(lock, limits_.stop, std::chrono::hours{1}, can_go_on);
@@ -147,7 +149,7 @@ class FirstRank {
   }
 
   void serve() {
-    noting_failure(batch_.count, [this] {
+    noting_failure(SIZE_MAX, [this] {
       const std::scoped_lock lock{mutex_};
       for (std::size_t rank = 1; rank < rank_count_; ++rank) collect_results(rank);
       hand_out_runs();
@@ -164,6 +166,8 @@ class FirstRank {
   }
 
   // The functions below need the mutex while there are other threads.
+  [[nodiscard]] bool may_grow() const { return batch_.grow && ranks_ == nullptr; }
+  [[nodiscard]] bool expects_runs() const { return may_grow() ? stored_ < queue_.size() : queue_.has_waiting_runs(); }
   [[nodiscard]] bool has_given_up() const { return failure_ || limits_.stop.stop_requested(); }
 
   void collect_results(std::size_t rank) {
@@ -193,6 +197,8 @@ class FirstRank {
     queue_.end(rank, ended.grant);
     ++stored_;
     if (ranks_ != nullptr) ended_.push_back(std::move(ended));
+    if (may_grow() && !has_given_up()) queue_.add(needs_of_runs(queue_.size(), batch_.grow()));
+    if (!expects_runs()) changed_.notify_all();
   }
 
   const RunBatch& batch_;
@@ -247,6 +253,7 @@ void work_for_first_rank(const RunBatch& batch, const BatchLimits& limits, Study
 
 bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
   if (batch.count == 0) return true;
+  if (has_shared_queue()) return join_shared_queue(batch);
   if (!ranks_of_study().is_connected()) return false;
   if (ranks_of_study().is_first()) {
     FirstRank{batch, limits, StudyRanks::current()}.run();

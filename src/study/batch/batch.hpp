@@ -19,6 +19,8 @@ struct RunNeeds {
   };
   double memory_bytes = 0;
   Isolation isolation = Isolation::none;
+  std::size_t priority = 0;  ///< runs with a lower number start first
+  std::uint64_t number = 0;  ///< in the journal, if the run belongs to a search
 };
 
 /// The permission to start a run.
@@ -38,6 +40,8 @@ struct RunBatch {
   std::function<void(const RunGrant& grant, Archive& result)> run;
   /// Reads a result. It is called on every rank, one call at a time, in the order in which the runs have ended.
   std::function<void(std::size_t index, Archive& result)> store;
+  /// May add runs, and returns the new count. A single process calls it after each call of `store`, but ranks never do.
+  std::function<std::size_t()> grow{};
 };
 
 /// Limits what a batch may use of this process.
@@ -48,7 +52,8 @@ struct BatchLimits {
 };
 
 /// Collective. No further run starts after a stop or an exception. \return whether all results were stored. \throws the
-/// exception of the run with the lowest index, or the error of another rank.
+/// exception of the run with the lowest index, or the error of another rank. Within with_one_queue(), the runs join
+/// that queue, whose limits apply.
 [[nodiscard]] bool run_batch(const RunBatch& batch, const BatchLimits& limits);
 
 /// Resolves a thread option: `threads`, or this process's share of the cores if it is 0.

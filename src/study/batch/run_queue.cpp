@@ -3,16 +3,26 @@
 
 #include <algorithm>
 #include <cmath>
-#include <numeric>
+#include <span>
 #include <utility>
 
 namespace stakemine::study {
 
-RunQueue::RunQueue(std::vector<RunNeeds> runs, std::vector<RankResources> ranks)
-    : runs_(std::move(runs)), ranks_(std::move(ranks)), order_(runs_.size()), rank_use_(ranks_.size()) {
+RunQueue::RunQueue(const std::vector<RunNeeds>& runs, std::vector<RankResources> ranks)
+    : ranks_(std::move(ranks)), rank_use_(ranks_.size()) {
   for (const RankResources& rank : ranks_) all_threads_ += rank.threads;
-  std::iota(order_.begin(), order_.end(), std::size_t{0});
-  std::stable_partition(order_.begin(), order_.end(), [this](std::size_t run) { return least_threads(run, 0) == 1; });
+  add(runs);
+}
+
+void RunQueue::add(const std::vector<RunNeeds>& runs) {
+  if (runs.empty()) return;
+  runs_.insert(runs_.end(), runs.begin(), runs.end());
+  while (order_.size() < runs_.size()) order_.push_back(order_.size());
+  const auto waiting = std::span{order_}.subspan(taken_);
+  const auto turn = [this](std::size_t run) { return std::pair{runs_[run].priority, least_threads(run, 0) > 1}; };
+  if (!std::ranges::is_sorted(waiting, {}, turn)) std::ranges::stable_sort(waiting, {}, turn);
+  open_runs_ = waiting.size();
+  for (const RankUse& use : rank_use_) open_runs_ += use.runs;
 }
 
 unsigned RunQueue::least_threads(std::size_t run, std::size_t rank) const {
@@ -32,10 +42,11 @@ double RunQueue::share_of_machine(std::size_t run, std::size_t rank) const {
 
 std::optional<RunGrant> RunQueue::take(std::size_t rank) {
   if (!has_waiting_runs()) return std::nullopt;
-  const std::size_t run = order_[taken_], runs_of_rank = (runs_.size() + ranks_.size() - 1) / ranks_.size();
+  const std::size_t run = order_[taken_], runs_of_rank = (open_runs_ + ranks_.size() - 1) / ranks_.size();
   const unsigned available = ranks_[rank].threads, least = least_threads(run, rank);
-  const unsigned threads = std::max(least, static_cast<unsigned>(available / runs_of_rank));
   RankUse& use = rank_use_[rank];
+  const unsigned idle = available - std::min(available, use.threads);
+  const unsigned threads = std::max(least, std::min(idle, static_cast<unsigned>(available / runs_of_rank)));
   const bool may_wait_there =
       rank != 0 && threads == 1 && use.threads == use.runs && runs_.size() - taken_ >= 2 * all_threads_;
   if (use.threads + threads > (may_wait_there ? 2 * available : available)) return std::nullopt;

@@ -23,18 +23,22 @@ struct RankResources {
 };
 
 /// A run takes at least as large a share of its rank's threads as of its memory, so the runs of a rank fit together.
-/// If there are fewer runs than threads, each gets several. Runs start in their order, but those that need more than
-/// one thread come last. A run that exceeds the memory starts when it is alone. Not thread-safe.
+/// If there are fewer runs than threads, each gets several. Runs start by their priority and then in their order, but
+/// those that need more than one thread come last. A run that exceeds the memory starts when it is alone. Not
+/// thread-safe.
 class RunQueue {
  public:
-  RunQueue(std::vector<RunNeeds> runs, std::vector<RankResources> ranks);
+  RunQueue(const std::vector<RunNeeds>& runs, std::vector<RankResources> ranks);
 
+  /// The runs get the next indices.
+  void add(const std::vector<RunNeeds>& runs);
   /// Returns the next run if the rank has room for it. While many runs are left, the ranks after the first get two for
   /// each thread, so that they do not wait for a message between runs.
   [[nodiscard]] std::optional<RunGrant> take(std::size_t rank);
   /// Frees what a run has taken.
   void end(std::size_t rank, const RunGrant& grant);
 
+  [[nodiscard]] std::size_t size() const { return runs_.size(); }
   [[nodiscard]] bool has_waiting_runs() const { return taken_ < order_.size(); }
   [[nodiscard]] bool is_busy(std::size_t rank) const { return rank_use_[rank].runs > 0; }
 
@@ -53,6 +57,7 @@ class RunQueue {
   std::vector<RankResources> ranks_;
   std::vector<std::size_t> order_;
   std::size_t taken_ = 0, all_threads_ = 0;
+  std::size_t open_runs_ = 0;  // those that had not ended when the last ones were added
   std::vector<RankUse> rank_use_;
   std::map<std::string, MachineUse> machine_use_;
 };

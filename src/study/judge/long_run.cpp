@@ -77,6 +77,10 @@ class LongRunTest {
 
   LongRun run() && {
     result_.short_length = result_.long_length = stored_length(subject_.short_runs.front().figures);
+    const double wanted = length_.rounds;
+    length_ = within_budget(length_, result_.short_length, subject_.most_assignments);
+    result_.is_shortened = length_.rounds < wanted;
+    if (result_.is_shortened) subject_.name += " shortened";
     if (length_.rounds > 0 && !compare()) return std::move(result_);
     if (result_.long_length.time_s < length_.horizon_s) result_.missed_horizon_s = length_.horizon_s;
     result_.is_whole = !length_.is_capped && !result_.missed_horizon_s;

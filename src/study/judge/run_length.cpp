@@ -17,7 +17,9 @@ namespace {
 
 constexpr const char *kRoundsFact = "/rounds", *kTimeFact = "/time_s", *kLongerRoundsFact = "/longer/rounds",
                      *kHorizonFact = "/longer/horizon_s", *kStopsFact = "/longer/stops",
-                     *kCappedFact = "/longer/capped";
+                     *kAssignmentsFact = "/assignments", *kCappedFact = "/longer/capped";
+
+constexpr double kTimesAsLong = 8;
 
 // Collects how long the outages of a config need.
 struct OutageHorizon {
@@ -64,7 +66,7 @@ double assignments_made(const experiment::ExperimentConfig& config, const experi
 
 std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config, const RunLength& run,
                                           double most_assignments, double fewest_rounds) {
-  constexpr double kTimesAsLong = 8, kMostTimesAsLong = 1000;
+  constexpr double kMostTimesAsLong = 1000;
   const bool has_ended_early = run.rounds < static_cast<double>(config.rounds);
   if (config.runtime.clock == experiment::Clock::wall || config.stop_when || has_ended_early || has_users_code(config))
     return std::nullopt;
@@ -85,6 +87,14 @@ std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& co
                       .is_capped = most < wanted};
 }
 
+LongerLength within_budget(LongerLength length, const RunLength& run, double most_assignments) {
+  const double most = run.assignments > 0 ? std::floor(run.rounds * most_assignments / run.assignments) : INFINITY;
+  if (most >= length.rounds) return length;
+  length.rounds = most < 2 * run.rounds ? 0 : most;
+  length.is_capped = length.is_capped || !length.stops_at_horizon || most < kTimesAsLong * run.rounds;
+  return length;
+}
+
 experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& config, const LongerLength& length) {
   std::vector<config::Override> set{{{"rounds"}, static_cast<std::uint64_t>(length.rounds)}};
   if (length.stops_at_horizon)
@@ -99,7 +109,7 @@ void store_lengths(const experiment::ExperimentConfig& config, const experiment:
   if (config.runtime.clock == experiment::Clock::wall) return;
   const experiment::Summary& summary = result.summary;
   const RunLength run{static_cast<double>(summary.rounds), summary.virtual_time_s, assignments_made(config, result)};
-  facts.insert(facts.end(), {{kRoundsFact, run.rounds}, {kTimeFact, run.time_s}});
+  facts.insert(facts.end(), {{kRoundsFact, run.rounds}, {kTimeFact, run.time_s}, {kAssignmentsFact, run.assignments}});
   // An asynchronous round has only a few updates, so its warm-up is measured in the turns of a miner.
   const double turns = config.protocol.is_asynchronous() && is_decided_by_start(result) ? kTurnsOnSharedLink : 0;
   const double updates = std::max(1.0, result.totals["results"].sum.value() / run.rounds);
@@ -113,7 +123,8 @@ void store_lengths(const experiment::ExperimentConfig& config, const experiment:
 }
 
 RunLength stored_length(std::span<const experiment::KeyFigure> facts) {
-  return {named_value(facts, kRoundsFact).value_or(0), named_value(facts, kTimeFact).value_or(0)};
+  return {named_value(facts, kRoundsFact).value_or(0), named_value(facts, kTimeFact).value_or(0),
+          named_value(facts, kAssignmentsFact).value_or(0)};
 }
 
 std::optional<LongerLength> stored_longer_length(std::span<const experiment::KeyFigure> facts) {

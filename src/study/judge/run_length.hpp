@@ -34,6 +34,12 @@ struct LongerLength {
 [[nodiscard]] std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config,
                                                         const RunLength& run, double most_assignments,
                                                         double fewest_rounds = 0);
+/// Each longer run of a curve without advice gets this budget instead of the judge's: 160 rounds of 400 miners.
+inline constexpr double kQuickAssignments = 64'000;
+
+/// Shortens a longer run to a smaller budget. \param run the short one.
+[[nodiscard]] LongerLength within_budget(LongerLength length, const RunLength& run, double most_assignments);
+
 /// Returns the config of the longer run. \throws UserError if it is not legal.
 [[nodiscard]] experiment::ExperimentConfig with_length(const experiment::ExperimentConfig& config,
                                                        const LongerLength& length);
@@ -41,7 +47,7 @@ struct LongerLength {
 /// Appends both lengths of a run to its facts (TrialRecord::figures), so that a search can be followed without configs.
 void store_lengths(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
                    std::vector<experiment::KeyFigure>& facts);
-/// It has no assignments.
+/// It has no assignments before 0.12.0.
 [[nodiscard]] RunLength stored_length(std::span<const experiment::KeyFigure> facts);
 /// Also absent in the journals from before 0.11.0, whose studies therefore stay finished without longer runs.
 [[nodiscard]] std::optional<LongerLength> stored_longer_length(std::span<const experiment::KeyFigure> facts);

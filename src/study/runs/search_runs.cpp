@@ -4,9 +4,9 @@
 #include "stakemine/study/limit_search.hpp"
 
 #include "study/batch/study_ranks.hpp"
+#include "study/batch/together.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 namespace stakemine::study {
@@ -56,32 +56,42 @@ SearchRuns::SearchRuns(Simulator simulator) : simulator_(std::move(simulator)) {
 }
 
 bool SearchRuns::prepare(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
+  std::vector<std::uint64_t> needed;
+  for (const RunRequest& request : requests)
+    for (const auto& [number, trial] : request.runs) {
+      if (request.is_ahead) continue;
+      if (ahead_.contains(number)) store(ahead_.extract(number).mapped(), trial);
+      needed.push_back(number);
+    }
+  const auto has_all = [&] { return std::ranges::all_of(needed, [this](auto one) { return records_.contains(one); }); };
+  if (has_all() || is_stopped_ || simulator_.journal == nullptr) return has_all();
+  if (!simulate(requests, std::move(estimates)) || !wait_for_other_parts(has_all)) is_stopped_ = true;
+  return !is_stopped_;
+}
+
+bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates) {
   std::vector<Trial> missing;
-  std::set<std::uint64_t> numbers;
-  bool has_all = true;
+  std::vector<std::uint64_t> numbers;
   for (std::size_t cell = 0; cell < requests.size(); ++cell)
     for (std::size_t place = 0; place < requests[cell].runs.size(); ++place) {
       const auto& [number, trial] = requests[cell].runs[place];
-      if (!requests[cell].is_ahead && ahead_.contains(number)) store(ahead_.extract(number).mapped(), trial);
-      if (records_.contains(number) || !numbers.insert(number).second) continue;
+      if (records_.contains(number) || !begun_.insert(number).second) continue;
       missing.push_back({cell, place, trial.seed});
-      has_all = has_all && requests[cell].is_ahead;
+      numbers.push_back(number);
     }
-  if (has_all || is_stopped_ || simulator_.journal == nullptr) return has_all;
+  if (missing.empty()) return true;
   Batch batch{*this, requests, std::move(missing)};
   StudyOptions options = simulator_.options;
   options.observer = &batch;
   options.part = {};
   if (std::ranges::all_of(requests, &RunRequest::may_fail)) options.failures = StudyOptions::Failures::record;
   if (estimates.empty()) {
-    const bool may_overlap =
-        numbers.size() > 1 && (options.order == StudyOptions::Order::concurrent || ranks_of_study().count() > 1);
+    const bool may_overlap = has_shared_queue() || (numbers.size() > 1 && has_parallel_runs(options));
     estimates = may_overlap ? estimate_cells(batch) : std::vector<CellEstimate>(requests.size());
     // These runs are not timed, so they need no warming up, which a short estimate would cause.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
-  is_stopped_ = !run_search_step(batch, estimates, options, data_);
-  return !is_stopped_;
+  return run_search_step(batch, estimates, options, data_, numbers);
 }
 
 void SearchRuns::check(std::span<const RunRequest> requests, config::InputFiles& inputs) {
@@ -99,6 +109,11 @@ void SearchRuns::store(const TrialRecord& record, const Trial& trial, double sha
   records_[record.trial] = record;
   if (simulator_.observer) return simulator_.observer(record, trial);
   if (simulator_.options.observer != nullptr) simulator_.options.observer->trial_finished(record, share);
+}
+
+bool has_parallel_runs(const StudyOptions& options) {
+  return ranks_of_study().count() > 1 ||
+         (options.order != StudyOptions::Order::one_at_a_time && batch_threads(options.threads) > 1);
 }
 
 }  // namespace stakemine::study

@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <span>
 
 namespace stakemine::study {
@@ -59,10 +60,17 @@ class SearchRuns {
  private:
   class Batch;
 
+  /// Makes the runs that no part of the search (batch/together.hpp) has begun. Returns false if it is interrupted.
+  bool simulate(std::span<const RunRequest> requests, std::vector<CellEstimate> estimates);
+
   Simulator simulator_;
   std::map<std::uint64_t, TrialRecord> records_, ahead_;
+  std::set<std::uint64_t> begun_;
   tasks::LoadedData data_;
   bool is_stopped_ = false;
 };
+
+/// Whether these options let several runs take place at once, on threads or ranks.
+[[nodiscard]] bool has_parallel_runs(const StudyOptions& options);
 
 }  // namespace stakemine::study

@@ -37,7 +37,9 @@ template <class Enum>
 [[nodiscard]] std::vector<CellEstimate> estimate_cells(const Study& study);
 
 /// As run_study(), for one step of a search. Only the observer gets the records. \param data is shared by all steps.
+/// \param numbers [trials] in the search's journal.
 [[nodiscard]] bool run_search_step(const Study& step, const std::vector<CellEstimate>& estimates,
-                                   const StudyOptions& options, tasks::LoadedData& data);
+                                   const StudyOptions& options, tasks::LoadedData& data,
+                                   std::span<const std::uint64_t> numbers);
 
 }  // namespace stakemine::study

@@ -66,12 +66,6 @@ std::optional<Probe> ChangeJudge::run(const Candidates& change, std::uint64_t se
   return probes_.run(request(change, seed));
 }
 
-void ChangeJudge::prepare(std::span<const Candidates> changes) {
-  std::vector<ProbeRequest> batch;
-  for (const Candidates& change : changes) batch.push_back(request(change, 0));
-  probes_.prepare(batch);
-}
-
 std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange seeds, Hardware hardware) {
   std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
@@ -195,7 +189,12 @@ class ChangeJudge::ChangeSource final : public CandidateSource {
 
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
     const std::uint64_t missing = judge_.probes_.missing();
-    const std::vector<ProbePair> made = judge_.pairs(change_, judge_.seeds_ == 1 ? SeedRange{} : seeds, hardware);
+    std::vector kinds{hardware};
+    if (hardware == Hardware::as_described && rules_.tests_margin) kinds.push_back(Hardware::slower);  // It comes next.
+    const auto run_on = [&](Hardware one) {
+      return judge_.pairs(change_, judge_.seeds_ == 1 ? SeedRange{} : seeds, one);
+    };
+    const std::vector<ProbePair> made = map_together(kinds, run_on).front();
     if (hardware == Hardware::as_described) tested = made;
     if (judge_.probes_.missing() > missing || made.empty()) return std::nullopt;
     // A time limit or a quorum may cut off much work only under a rare seed.

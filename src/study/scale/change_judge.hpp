@@ -23,8 +23,6 @@ class ChangeJudge {
   /// first rounds are unlike the others.
   [[nodiscard]] std::optional<ChangeJudge> screening(const experiment::ExperimentConfig& config);
   [[nodiscard]] bool screens() const { return whole_ != nullptr; }
-  /// Simulates these changes together, under the first seed. It only saves time: gain() alone gives the same.
-  void prepare(std::span<const Candidates> changes);
 
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }

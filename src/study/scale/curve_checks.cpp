@@ -33,10 +33,9 @@ std::map<std::uint64_t, std::shared_ptr<const LongRun>> repeat_sizes(const Scale
   std::map<std::uint64_t, std::shared_ptr<const LongRun>> found;
   if (target_of(study)) return found;
   const auto repeat = [&](std::uint64_t nodes) { found[nodes] = probes.long_run(nodes, study.repetitions(nodes)); };
-  repeat(best_size(study, probes));
-  repeat(study.sizes().back());
+  for_each_together(std::array{study.sizes().back(), best_size(study, probes)}, repeat);
   if (std::ranges::any_of(found, [](const auto& one) { return one.second != nullptr && one.second->misleads(); }))
-    std::ranges::for_each(study.sizes(), repeat);
+    for_each_together(study.sizes(), repeat);
   return found;
 }
 

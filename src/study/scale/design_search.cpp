@@ -34,29 +34,36 @@ Candidate balanced(Candidate number, std::uint64_t nodes, int twelfths) {
   return number;
 }
 
+// Calls a part for each element, with a list of its own to add to, and joins the lists in order.
+template <class Item>
+std::vector<Item> gather_together(const auto& elements, const auto& add) {
+  std::vector<Item> all;
+  const auto items_of = [&](const auto& element) {
+    std::vector<Item> items;
+    add(element, items);
+    return items;
+  };
+  for (std::vector<Item>& items : map_together(elements, items_of)) std::ranges::move(items, std::back_inserter(all));
+  return all;
+}
+
 class DesignSearch {
  public:
   DesignSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge, ReliefSearch& reliefs)
-      : config_(config), judge_(judge), reliefs_(reliefs) {
-    prepare_limits();
-    add_settings();
-    add_servers();
-    add_tree();
-    add_wait();
-    add_compression();
-    add_quorum();
-  }
+      : config_(config), judge_(judge), reliefs_(reliefs) {}
 
   std::vector<Change> run() {
+    constexpr std::array kSources{&DesignSearch::add_settings,    &DesignSearch::add_servers,
+                                  &DesignSearch::add_tree,        &DesignSearch::add_wait,
+                                  &DesignSearch::add_compression, &DesignSearch::add_quorum};
+    options_ = gather_together<DesignOption>(kSources, [this](auto add, Options& options) { (this->*add)(options); });
     std::vector<Change> found;
     std::size_t best = 0, best_option = 0;
     // Of two changes that gain about the same, the one that loses less is combined with others.
     const auto merit = [&](const Change& one) { return one.gain * (1 - judge_.lost_share(one.moderate)); };
-    std::vector<DesignOption> promising = options_;
-    std::erase_if(promising, [this](const DesignOption& option) { return !may_help(option); });
-    prepare(promising, {}, 1);
+    const auto tried = map_together(options_, [this](DesignOption& option) { return try_alone(option); });
     for (std::size_t index = 0; index < options_.size(); ++index) {
-      const std::optional<Change> alone = try_alone(options_[index]);
+      const std::optional<Change>& alone = tried[index];
       if (!alone) continue;
       found.push_back(*alone);
       if (found.size() > 1 && merit(*alone) <= merit(found[best])) continue;
@@ -65,18 +72,17 @@ class DesignSearch {
     }
     if (found.empty()) return found;
     options_.erase(options_.begin() + static_cast<std::ptrdiff_t>(best_option));
-    Change together = found[best];
-    for (int parts = 2; parts <= 3 && add_best_option(together); ++parts) found.push_back(together);
+    Change combined = found[best];
+    for (int parts = 2; parts <= 3 && add_best_option(combined); ++parts) found.push_back(combined);
     return found;
   }
 
   // Chunks do the job of several other changes. They are not combined with those, so that both ways are advised.
-  void try_chunks(double most_chunks, std::vector<Change>& found, SizeLimits& size) {
-    std::vector<DesignOption> options =
-        dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks, size);
-    std::erase_if(options, [this](const DesignOption& one) { return !(judge_.gain(one.relieves) >= kLeastGain); });
-    prepare(options, {}, 1);
-    for (const DesignOption& one : options) offer(one, found);
+  std::vector<Change> try_chunks(double most_chunks, SizeLimits& size) {
+    const Options options = dispatch_designs(config_, joined_changes(reliefs_.limits()), judge_, most_chunks, size);
+    return gather_together<Change>(options, [this](const DesignOption& one, std::vector<Change>& found) {
+      if (judge_.gain(one.relieves) >= kLeastGain) offer(one, found);
+    });
   }
 
   // A ring leaves the sum with the miners, so it suits only those that train a model themselves. It has no use
@@ -139,6 +145,8 @@ class DesignSearch {
   }
 
  private:
+  using Options = std::vector<DesignOption>;
+
   void offer(const DesignOption& option, std::vector<Change>& found) {
     if (const Candidates* const chosen = option.variants.empty() ? nullptr : choose(option, {}, 1)) {
       const Candidates& complete = option.relieves.empty() ? *chosen : option.relieves;
@@ -168,38 +176,29 @@ class DesignSearch {
     return of_limit(joined_changes(reliefs_.limits()), name);
   }
 
-  // The options depend on the gains of these limits.
-  void prepare_limits() {
-    std::vector<Candidates> limits = reliefs_.limits();
-    std::erase_if(limits, [](const Candidates& one) {
-      return advice_kind_of(one) != AdviceKind::design && one.front().field->dimension != config::Dimension::bandwidth;
-    });
-    judge_.prepare(limits);
-  }
-
-  void add_settings() {
+  void add_settings(Options& options) {
     const auto is_switch = [](const Candidate& one) { return one.kind() == config::Relief::Kind::becomes; };
-    for (const Candidates& limit : reliefs_.limits()) {
-      if (advice_kind_of(limit) != AdviceKind::design) continue;
+    options = gather_together<DesignOption>(reliefs_.limits(), [&](const Candidates& limit, Options& own) {
+      if (advice_kind_of(limit) != AdviceKind::design) return;
       if (judge_.gain(limit) >= kLeastGain) {
-        options_.push_back({.variants = {reliefs_.smallest(limit, std::numeric_limits<double>::infinity()).moderate},
-                            .relieves = limit});
+        own.push_back({.variants = {reliefs_.smallest(limit, std::numeric_limits<double>::infinity()).moderate},
+                       .relieves = limit});
       } else if (std::ranges::all_of(limit, is_switch)) {
-        options_.push_back({.variants = {limit}});  // Another limit may hide this one.
+        own.push_back({.variants = {limit}});  // Another limit may hide this one.
       }
-    }
-    std::ranges::move(balance_designs(config_, judge_.base()), std::back_inserter(options_));
-    std::ranges::move(model_designs(config_, joined_changes(reliefs_.limits()), judge_), std::back_inserter(options_));
+    });
+    std::ranges::move(balance_designs(config_, judge_.base()), std::back_inserter(options));
+    std::ranges::move(model_designs(config_, joined_changes(reliefs_.limits()), judge_), std::back_inserter(options));
   }
 
-  void add_servers() {
+  void add_servers(Options& options) {
     for (Candidate parts : multipliers_of(config_)) {
       DesignOption option{.variants = {}, .sample = 2, .relieves = limit_named(parts.limit())};
       for (const double factor : {2, 4, 10}) {
         parts.target = std::min(factor * parts.current, parts.field->range.maximum);
         option.variants.push_back({parts});
       }
-      options_.push_back(std::move(option));
+      options.push_back(std::move(option));
     }
   }
 
@@ -246,7 +245,7 @@ class DesignSearch {
     }
   }
 
-  void add_tree() {
+  void add_tree(Options& options) {
     constexpr int kFewest = 3, kUsual = 6, kMost = 9;
     DesignOption option;
     Candidates type;
@@ -273,12 +272,12 @@ class DesignSearch {
               balanced(number, config_.miner_count(), number.path.back() == "fan_in" ? twelfths : 12 - twelfths));
       }
     if (!type.empty()) relieve_regions(type, numbers, option);
-    if (!option.variants.empty()) options_.push_back(std::move(option));
-    if (config_.exchange.is_tree() && !miners_in_turn().empty()) options_.push_back({.variants = {miners_in_turn()}});
+    if (!option.variants.empty()) options.push_back(std::move(option));
+    if (config_.exchange.is_tree() && !miners_in_turn().empty()) options.push_back({.variants = {miners_in_turn()}});
   }
 
   // Without a wait, one lost message holds back all updates of its aggregator until the deadline.
-  void add_wait() {
+  void add_wait(Options& options) {
     static const config::FieldOptions kWait{.dimension = config::Dimension::duration,
                                             .relief = config::shortens("time limits")};
     const Candidate wait{.path = {"exchange", "wait"}, .field = &kWait, .current = judge_.base().round_s.value_or(0)};
@@ -292,10 +291,10 @@ class DesignSearch {
       option.variants.push_back({wait});
       option.variants.back().front().target = round_number(step_at_most(wait.current) - step);
     }
-    options_.push_back(std::move(option));
+    options.push_back(std::move(option));
   }
 
-  void add_compression() {
+  void add_compression(Options& options) {
     constexpr std::string_view kLimit = "large messages";
     constexpr std::string_view kCaution = "Rounding changes what a model learns; only a task that learns shows how.";
     static const std::array kRoundings{
@@ -317,10 +316,10 @@ class DesignSearch {
         most = judge_.gain(limit);
         option.relieves = limit;
       }
-    options_.push_back(std::move(option));
+    options.push_back(std::move(option));
   }
 
-  void add_quorum() {
+  void add_quorum(Options& options) {
     constexpr std::string_view kLimit = "the last miners";
     constexpr std::string_view kCaution = "The work of the slowest miners is lost, with any data that only they hold.";
     static const config::FieldOptions kQuorum{.relief = config::becomes("1", kLimit, kCaution)};
@@ -328,7 +327,7 @@ class DesignSearch {
     DesignOption option{.variants = {}, .sample = 2};
     for (const double share : {0.99, 0.95, 0.9})
       option.variants.push_back({Candidate{.path = {"protocol", "quorum"}, .field = &kQuorum, .target = share}});
-    options_.push_back(std::move(option));
+    options.push_back(std::move(option));
   }
 
   bool may_help(const DesignOption& option) {
@@ -342,26 +341,12 @@ class DesignSearch {
     return sampled > 0 && sampled < kLeastGain * gain;
   }
 
-  // Makes the runs that choose() needs for these options in two batches: the samples, and all others.
-  void prepare(std::span<const DesignOption> options, const Candidates& change, double gain) {
-    std::vector<Candidates> batch;
-    const auto add = [&](const Candidates& variant) {
-      if (Candidates both = with_addition(change, variant); is_legal(both)) batch.push_back(std::move(both));
-    };
-    for (const DesignOption& option : options) add(option.variants[option.sample.value_or(0)]);
-    judge_.prepare(std::exchange(batch, {}));
-    for (const DesignOption& option : options)
-      if (!fails_in_sample(option, change, gain)) std::ranges::for_each(option.variants, add);
-    judge_.prepare(batch);
-  }
-
   // Returns the variant to add to a change, which has this gain; null if none helps.
   const Candidates* choose(const DesignOption& option, const Candidates& change, double gain) {
     constexpr double kKeptByMilder = 0.9;
     const auto gain_with = [&](const Candidates& variant) { return gain_of(with_addition(change, variant)); };
     if (fails_in_sample(option, change, gain)) return nullptr;
-    std::vector<double> gains;
-    for (const Candidates& variant : option.variants) gains.push_back(gain_with(variant));
+    const std::vector<double> gains = map_together(option.variants, gain_with);
     const double wanted = std::max(kLeastGain * gain, part_of_gain(std::ranges::max(gains), kKeptByMilder));
     const auto mildest = std::ranges::find_if(gains, [&](double one) { return one >= wanted; });
     return mildest == gains.end() ? nullptr : &option.variants[static_cast<std::size_t>(mildest - gains.begin())];
@@ -390,16 +375,17 @@ class DesignSearch {
     return alone;
   }
 
-  bool add_best_option(Change& together) {
+  bool add_best_option(Change& combined) {
     constexpr double kWorthAnotherChange = 1.5;
     auto best_option = options_.end();
     Candidates best;
-    double best_gain = kWorthAnotherChange * together.gain;
-    prepare(options_, together.moderate, together.gain);
+    double best_gain = kWorthAnotherChange * combined.gain;
+    const auto variants =
+        map_together(options_, [&](const DesignOption& one) { return choose(one, combined.moderate, combined.gain); });
     for (auto option = options_.begin(); option != options_.end(); ++option) {
-      const Candidates* const chosen = choose(*option, together.moderate, together.gain);
+      const Candidates* const chosen = variants.begin()[option - options_.begin()];
       if (chosen == nullptr) continue;
-      Candidates change = with_addition(together.moderate, *chosen);
+      Candidates change = with_addition(combined.moderate, *chosen);
       if (judge_.gain(change) < best_gain) continue;
       best_gain = judge_.gain(change);
       best = std::move(change);
@@ -407,8 +393,8 @@ class DesignSearch {
     }
     if (best_option == options_.end()) return false;
     options_.erase(best_option);
-    together.moderate = std::move(best);
-    together.gain = best_gain;
+    combined.moderate = std::move(best);
+    combined.gain = best_gain;
     return true;
   }
 
@@ -428,7 +414,7 @@ bool is_better_remedy(ChangeJudge& judge, const Candidates& one, const Candidate
 }
 
 void add_best_remedy(ChangeJudge& judge, const std::vector<Candidates>& variants, std::vector<Change>& found) {
-  judge.prepare(variants);
+  for_each_together(variants, [&](const Candidates& one) { (void)judge.aim(one); });
   Candidates best;
   for (const Candidates& one : variants)
     if (judge.aim(one) && (best.empty() || is_better_remedy(judge, one, best))) best = one;
@@ -440,11 +426,14 @@ void add_best_remedy(ChangeJudge& judge, const std::vector<Candidates>& variants
 std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
                                    ReliefSearch& reliefs, double most_chunks, SizeLimits& size) {
   DesignSearch search{config, judge, reliefs};
-  std::vector<Change> found = search.run();
-  search.try_chunks(most_chunks, found, size);
-  search.try_ring(found);
-  search.try_tree_instead_of_ring(found);
-  search.try_early_reassignment(found);
+  std::vector<Change> found, chunks, others;
+  const auto try_others = [&] {
+    search.try_ring(others);
+    search.try_tree_instead_of_ring(others);
+    search.try_early_reassignment(others);
+  };
+  together({[&] { found = search.run(); }, [&] { chunks = search.try_chunks(most_chunks, size); }, try_others});
+  for (std::vector<Change>* const more : {&chunks, &others}) std::ranges::move(*more, std::back_inserter(found));
   return found;
 }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/limit_trials.hpp"
 
-#include "study/runs/search_runs.hpp"
-
 #include <algorithm>
 #include <cmath>
 #include <functional>
@@ -30,7 +28,17 @@ std::vector<Gain> gains_of_first_seeds(const ScaleStudy& study, const SearchRuns
   return gains_without_limits(study, records);
 }
 
-// Returns false if a run is missing.
+}  // namespace
+
+// The square root is half of a gain on a logarithmic scale. The other seeds may make up for that much.
+bool BottleneckRace::is_contender(double gain) const {
+  return gain >= std::sqrt(std::max(best_, kLeastGain));
+}
+
+void BottleneckRace::enter(const SpeedFactor& factor) {
+  if (!factor.interval || factor.interval->low > 1) best_ = std::max(best_, factor.value);
+}
+
 bool prepare_limit_trials(const ScaleStudy& study, SearchRuns& runs) {
   const std::uint64_t seeds = study.repetitions(study.sizes().back());
   if (!runs.prepare(limit_requests(study, std::nullopt, 1))) return false;
@@ -44,24 +52,6 @@ bool prepare_limit_trials(const ScaleStudy& study, SearchRuns& runs) {
       if (gain.limit == first.limit) race.enter({gain.factor, gain.interval});
   }
   return true;
-}
-
-}  // namespace
-
-// The square root is half of a gain on a logarithmic scale. The other seeds may make up for that much.
-bool BottleneckRace::is_contender(double gain) const {
-  return gain >= std::sqrt(std::max(best_, kLeastGain));
-}
-
-void BottleneckRace::enter(const SpeedFactor& factor) {
-  if (!factor.interval || factor.interval->low > 1) best_ = std::max(best_, factor.value);
-}
-
-bool run_limit_trials(const ScaleStudy& study, Journal& journal, const StudyOptions& options) {
-  SearchRuns runs{{.journal = &journal, .options = options, .measure = std::bind_front(&ScaleStudy::measure, &study)}};
-  for (const TrialRecord& record : journal.records())
-    if (record.failure.empty()) runs.alias(record.trial, record);
-  return prepare_limit_trials(study, runs);
 }
 
 bool has_needed_trials(const ScaleStudy& study, std::span<const TrialRecord> records) {

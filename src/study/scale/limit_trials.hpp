@@ -5,6 +5,8 @@
 
 #include "stakemine/study/limit_search.hpp"
 
+#include "study/runs/search_runs.hpp"
+
 namespace stakemine::study {
 
 /// Tells which limits deserve all seeds. Ask it about the largest gains first.
@@ -19,8 +21,8 @@ class BottleneckRace {
   double best_ = 1;  // the largest gain whose interval lies above 1
 };
 
-/// Runs the chosen trials that the journal lacks. Call it after those of the grid. \return false if it was interrupted.
-[[nodiscard]] bool run_limit_trials(const ScaleStudy& study, Journal& journal, const StudyOptions& options);
+/// Runs the chosen trials that are missing. Call it after those of the grid. \return whether all have a record.
+[[nodiscard]] bool prepare_limit_trials(const ScaleStudy& study, SearchRuns& runs);
 /// Whether the records have the whole grid, and all chosen trials.
 [[nodiscard]] bool has_needed_trials(const ScaleStudy& study, std::span<const TrialRecord> records);
 

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 
 #include "study/own_work_trials.hpp"
+#include "study/scale/limit_trials.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -33,8 +34,6 @@ experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t
   return sized;
 }
 
-// The search reuses the study's own trials: the unchanged networks, and most of those without a limit. With a target
-// accuracy it cannot, because only its own runs stop at the target.
 Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator)
     : study_(study),
       simulator_(simulator),
@@ -43,16 +42,27 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
                                                .options = simulator->options,
                                                .measure = std::bind_front(&ScaleStudy::measure, &study),
                                                .observer = std::bind_front(&Probes::observe, this)}}) {
+  reuse_trials(records);
+}
+
+// The search reuses the study's own trials: the unchanged networks, and most of those without a limit. With a target
+// accuracy it cannot, because only its own runs stop at the target.
+void Probes::reuse_trials(std::span<const TrialRecord> records) {
   std::map<std::optional<Limit>, std::vector<config::Override>> lifted;
   for (const TrialRecord& record : records) {
-    if (record.trial >= study.trial_count() || (!has_probe_values(record) && record.failure.empty())) continue;
-    const Trial trial = study.trial(record.trial);
-    const auto [nodes, threads, limit] = study.cell(trial.cell);
+    if (record.trial >= study_.trial_count() || (!has_probe_values(record) && record.failure.empty())) continue;
+    const Trial trial = study_.trial(record.trial);
+    const auto [nodes, threads, limit] = study_.cell(trial.cell);
+    if (record.failure.empty()) runs_.alias(record.trial, record);
     if (!limit && trial.repetition == 0) curve_[nodes] = probe_of(record);
-    if (study.options().target_accuracy || limit == Limit::speed) continue;  // No relief gives equal speeds.
-    if (limit && !lifted.contains(limit)) lifted[limit] = changes_without(*limit, base_of_size(study, nodes));
+    if (study_.options().target_accuracy || limit == Limit::speed) continue;  // No relief gives equal speeds.
+    if (limit && !lifted.contains(limit)) lifted[limit] = changes_without(*limit, base_of_size(study_, nodes));
     if (!limit || !lifted[limit].empty()) runs_.alias(probe_number({nodes, trial.repetition, lifted[limit]}), record);
   }
+}
+
+void Probes::run_limit_trials() {
+  if (simulator_ != nullptr && prepare_limit_trials(study_, runs_)) reuse_trials(simulator_->journal.records());
 }
 
 experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request) const {
@@ -84,7 +94,11 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
     }
   }
   runs_.prepare(requests);
-  if (lacks_memory_) throw RunError(kLackOfMemory);  // Such a failure says nothing about the change.
+  for (const RunRequest& request : requests)  // A lack of memory says nothing about the change.
+    for (const RunRequest::Run& run : request.runs)
+      if (const TrialRecord* const record = runs_.find(run.number);
+          record != nullptr && record->failure == kLackOfMemory)
+        throw RunError(kLackOfMemory);
 }
 
 std::optional<Probe> Probes::run(const ProbeRequest& request) {
@@ -125,8 +139,8 @@ std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64
   // meets the same faults under that seed, and keeps its gain if it changes by the same factor.
   if (unchanged != nullptr && std::abs(unchanged->throughput_factor() - 1) < kNotableDrift)
     subject.figures.front().harmless_factor = unchanged->drift_of("round_s").first_seed_factor;
+  if (!study_.options().seeks_advice) subject.most_assignments = kQuickAssignments;
   std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
-  lacks_memory_ = false;  // The failure of a longer run is reported, and does not end the study.
   if (found != nullptr && found->lacks_runs) ++missing_;
   return found;
 }
@@ -136,8 +150,7 @@ std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {
 }
 
 void Probes::observe(const TrialRecord& record, const Trial& trial) {
-  const std::uint64_t nodes = trial.cell;
-  lacks_memory_ = lacks_memory_ || record.failure == kLackOfMemory;
+  const std::uint64_t nodes = is_search_trial(record.trial) ? trial.cell : study_.sizes().back();
   // The number of runs is not known in advance, so the share approaches 1 without reaching it.
   constexpr double kUsualRuns = 4;
   const double usual_nodes = kUsualRuns * std::accumulate(study_.sizes().begin(), study_.sizes().end(), 0.0);

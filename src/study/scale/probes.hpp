@@ -4,6 +4,7 @@
 
 #include "stakemine/study/limit_search.hpp"
 
+#include "study/batch/together.hpp"
 #include "study/judge/long_run.hpp"
 #include "study/runs/changes.hpp"
 #include "study/runs/scale_record.hpp"
@@ -36,6 +37,8 @@ class Probes {
   /// \param simulator null: only the records are used.
   Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator);
 
+  /// Simulates those of the study's trials that limit_trials.hpp chooses, so that the search can reuse them.
+  void run_limit_trials();
   /// Simulates those of these independent runs that are not known yet. All runs of the search take place here.
   void prepare(std::span<const ProbeRequest> batch);
   /// Absent if the config is not legal, or its run fails or is missing.
@@ -54,13 +57,13 @@ class Probes {
 
  private:
   [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request) const;
+  void reuse_trials(std::span<const TrialRecord> records);
   void observe(const TrialRecord& record, const Trial& trial);
 
   const ScaleStudy& study_;
   const Simulator* simulator_;
   SearchRuns runs_;
   std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
-  bool lacks_memory_ = false;
   std::uint64_t missing_ = 0;
   double simulated_nodes_ = 0;
 };

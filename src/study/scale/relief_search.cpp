@@ -75,8 +75,11 @@ std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, ChangeJud
   const auto is_by_chance = [](const Candidate& one) {
     return one.limit() == "faults" || one.path.back() == "slowdown";
   };
-  std::vector<NamedLimit*> by_gain;
-  for (NamedLimit& limit : limits) by_gain.emplace_back(&limit)->factor = judge.first_factor(limit.relief);
+  std::vector<NamedLimit*> by_gain = map_together(limits, [&](NamedLimit& limit) {
+    if (std::ranges::any_of(limit.relief, is_by_chance)) (void)judge.factor(limit.relief);  // Their runs need not wait.
+    limit.factor = judge.first_factor(limit.relief);
+    return &limit;
+  });
   std::ranges::stable_sort(by_gain, std::greater{},
                            [](const NamedLimit* one) { return one->factor ? one->factor->value : 0; });
   BottleneckRace race;
@@ -151,18 +154,17 @@ std::vector<Change> ReliefSearch::search(bool is_largest) {
   const double least_share = is_largest ? kSecondaryGain : kAlikeGain;
   std::vector<Candidates> advisable = limits_;  // Nobody can choose to have no faults.
   std::erase_if(advisable, [](const Candidates& one) { return one.front().limit() == "faults"; });
-  std::vector<Change> tried;
-  judge_.prepare(advisable);
-  for (const Candidates& limit : advisable) tried.push_back(best_part(limit, 2));
+  std::vector<Change> tried = map_together(advisable, [this](const Candidates& one) { return best_part(one, 2); });
   std::ranges::stable_sort(tried, std::greater<>{}, &Change::gain);
   // More shards are another job, so their gain must not hide the limits of this one.
   double best_gain = 0;
   for (const Change& change : tried)
     if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
-  std::vector<Change> changes;
-  for (const Change& change : tried)
-    if (changes.size() < kMostLimits && change.gain >= std::max(kLeastGain, part_of_gain(best_gain, least_share)))
-      changes.push_back(smallest(change.complete, kLargestPurchase));
+  tried.resize(std::min(tried.size(), kMostLimits));
+  std::erase_if(
+      tried, [&](const Change& one) { return one.gain < std::max(kLeastGain, part_of_gain(best_gain, least_share)); });
+  std::vector<Change> changes =
+      map_together(tried, [this](const Change& one) { return smallest(one.complete, kLargestPurchase); });
 
   // Limits that hide each other gain only together.
   constexpr double kLeastCombinedGain = 1.25;
