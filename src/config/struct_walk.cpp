@@ -53,6 +53,7 @@ class HashWalk final : public StructWalk {
 class CheckWalk final : public StructWalk {
  public:
   explicit CheckWalk(Reader& reader) : reader_(reader) {}
+  [[nodiscard]] const std::vector<std::string>& illegal_zeros() const { return illegal_zeros_; }
 
   void visit(const ObjectDescription& description, const void* object) override {
     const std::size_t errors = reader_.error_count();
@@ -105,8 +106,9 @@ class CheckWalk final : public StructWalk {
   }
 
   void check_range(double value, const FieldOptions& options) {
-    if (!options.range.contains(value))
-      reader_.error({}, fmt::format("{} is not legal; expected a {}", value, number_text(options)));
+    if (options.range.contains(value)) return;
+    if (value == 0) illegal_zeros_.push_back(reader_.pointer());
+    reader_.error({}, fmt::format("{} is not legal; expected a {}", value, number_text(options)));
   }
   void quantity(double value, const FieldOptions& options) override { check_range(value, reader_.resolve(options)); }
   void integer(std::int64_t value) override { check_range(static_cast<double>(value), field_->options()); }
@@ -132,6 +134,7 @@ class CheckWalk final : public StructWalk {
   Reader& reader_;
   const Field* field_ = nullptr;
   std::deque<Level> levels_;
+  std::vector<std::string> illegal_zeros_;
 };
 
 }  // namespace
@@ -143,9 +146,10 @@ std::uint64_t fingerprint_of(const ObjectDescription& description, const void* o
   return walk.hash();
 }
 
-void check_struct(const ObjectDescription& description, const void* object, Reader& reader) {
+std::vector<std::string> check_struct(const ObjectDescription& description, const void* object, Reader& reader) {
   CheckWalk walk{reader};
   walk.visit(description, object);
+  return walk.illegal_zeros();
 }
 
 }  // namespace stakemine::config

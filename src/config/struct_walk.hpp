@@ -47,6 +47,7 @@ class StructWalk : public JsonWriter {
                                            std::span<const Field* const> ignored = {});
 
 /// Reports what reading would refuse: numbers outside their ranges, empty choices, and failed checks across fields.
-void check_struct(const ObjectDescription& description, const void* object, Reader& reader);
+/// \return the pointers of the numbers that are 0, and must not be.
+std::vector<std::string> check_struct(const ObjectDescription& description, const void* object, Reader& reader);
 
 }  // namespace stakemine::config

@@ -78,6 +78,15 @@ class ChangedInCode : public testing::Test {
   test::ScratchPath path_;
 };
 
+TEST_F(ChangedInCode, NamesTheMistakeBeforeItsConsequence) {
+  Config config;
+  config.task = tasks::Task::family().choose("timing");
+  const auto run = [&] { (void)simulate(config); };
+  EXPECT_THAT(run, testing::ThrowsMessage<UserError>(HasSubstr("/miners: the groups have no miners")));
+  config.miners.emplace_back().count = 4;
+  EXPECT_THAT(run, testing::ThrowsMessage<UserError>(testing::StartsWith("/task/parameters")));
+}
+
 TEST_F(ChangedInCode, ARunEqualsThatOfItsStoredConfig) {
   const Config bases[] = {listed(), listed({config::Override::parse("/aggregation=trimmed_mean")})};
   for (std::uint64_t trial = 0; trial < test::few_or_all(40U, 300U); ++trial) {

@@ -154,6 +154,7 @@ struct ExperimentConfig {
   /// Not a field: a hash of the values when they were last checked. If code has changed one since, simulate() and the
   /// jobs complete and check a copy.
   std::uint64_t checked_hash = 0;
+  std::vector<std::string> mistakes_in_code{};  ///< Not a field: the errors that this check has found.
 
   static const config::ObjectDescription& description();
   [[nodiscard]] stake::AllocationConfig allocation_or_default() const {

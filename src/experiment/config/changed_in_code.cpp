@@ -5,6 +5,7 @@
 
 #include "config/struct_walk.hpp"
 #include "core/illegal_input.hpp"
+#include "core/printable.hpp"
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/features.hpp"
 #include "experiment/summary/input_notes.hpp"
@@ -59,27 +60,30 @@ std::uint64_t hash_of_values(const ExperimentConfig& config) {
 
 // Adds the errors that a step reports. Each begins with its pointer. \return whether there was none.
 bool collect_mistakes(std::vector<std::string>& mistakes, const std::function<void(config::Reader&)>& step) {
-  constexpr std::string_view kEmptyFileName = ": ";
   config::Reader reader{{}, {}};
   step(reader);
   try {
     reader.throw_if_errors();
   } catch (const UserError& error) {
-    for (const std::string& line : error.lines()) mistakes.push_back(line.substr(kEmptyFileName.size()));
+    for (const std::string& line : error.lines()) mistakes.push_back(line);
   }
   return reader.error_count() == 0;
 }
 
+struct RefusedMistakes : UserError {
+  using UserError::UserError;
+};
+
 [[noreturn]] void refuse_mistakes(const ExperimentConfig& config, std::vector<std::string> mistakes) {
   if (!config.file.empty())
     for (std::string& line : mistakes) line.insert(0, config.file + ": ");
-  throw UserError(std::move(mistakes));
+  throw RefusedMistakes(std::move(mistakes));
 }
 
-// Most mistakes with which no run is possible meet an assertion. These would divide by zero, or never end.
-bool is_fatal_zero(const std::string& mistake) {
+// Most mistakes with which no run is possible meet an assertion. A 0 in these fields would divide by zero, or never
+// end.
+bool is_divisor(const std::string& place) {
   constexpr std::array kDivisors{"/fragments", "/size", "/rounds_per_epoch", "/batch_size", "/chunk"};
-  const std::string place = mistake.substr(0, mistake.find(": 0 is not legal"));
   return std::ranges::any_of(kDivisors, [&](const char* key) { return place.ends_with(key); }) ||
          (place.find("compression/") != std::string::npos && place.ends_with("/count"));
 }
@@ -141,12 +145,12 @@ std::vector<std::string> complete_and_find_mistakes(ExperimentConfig& config) {
   const IllegalInput unchecked;
   if (config.aggregation.share_is_assumed && config.aggregation.byzantine_weight)
     config.aggregation.byzantine_share.reset();
-  std::vector<std::string> mistakes;
+  std::vector<std::string> mistakes, zeros;
   try {
     collect_mistakes(mistakes, [&](config::Reader& reader) {
-      config::check_struct(ExperimentConfig::description(), &config, reader);
+      zeros = config::check_struct(ExperimentConfig::description(), &config, reader);
     });
-    if (std::ranges::any_of(mistakes, is_fatal_zero)) refuse_mistakes(config, mistakes);
+    if (std::ranges::any_of(zeros, is_divisor)) refuse_mistakes(config, mistakes);
     complete_again(config, mistakes);
     collect_mistakes(mistakes, [&](config::Reader& reader) { check_sections(config, reader); });
     if (!mistakes.empty() && has_fatal_conflict(config)) refuse_mistakes(config, mistakes);
@@ -172,23 +176,28 @@ bool is_checked(const ExperimentConfig& config) try {
 
 ExperimentConfig completed(ExperimentConfig config) {
   if (is_checked(config)) return config;
-  std::erase_if(config.input_warnings, [](const std::string& warning) { return warning.ends_with(kMistakeMark); });
+  for (const std::string& mistake : config.mistakes_in_code)
+    std::erase(config.input_warnings, printable(mistake + std::string{kMistakeMark}));
   const InputWarnings warnings;
-  for (const std::string& mistake : complete_and_find_mistakes(config))
+  config.mistakes_in_code = complete_and_find_mistakes(config);
+  for (const std::string& mistake : config.mistakes_in_code)
     warn_of_input(config.file, mistake + std::string{kMistakeMark});
   config.input_warnings = with_input_warnings(config.input_warnings, warnings, config);
   return config;
 }
 
 void despite_mistakes(const ExperimentConfig& config, const std::function<void()>& work) {
-  std::vector<std::string> mistakes;
-  for (const std::string& warning : config.input_warnings)
-    if (warning.ends_with(kMistakeMark)) mistakes.push_back(warning.substr(0, warning.size() - kMistakeMark.size()));
+  std::vector<std::string> mistakes = config.mistakes_in_code;
   if (mistakes.empty()) return work();
   try {
     const IllegalInput illegal;
     work();
   } catch (const FailedAssertion&) {
+    refuse_mistakes(config, std::move(mistakes));
+  } catch (const RefusedMistakes&) {  // An inner call has named them.
+    throw;
+  } catch (const UserError& error) {
+    mistakes.push_back("with these mistakes, the run ended in: " + error.lines().front());
     refuse_mistakes(config, std::move(mistakes));
   }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/run/wait_totals.hpp"
 
+#include "protocol/waits/own_link.hpp"
+
 #include <algorithm>
 #include <numeric>
 #include <string>
@@ -41,8 +43,9 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
   };
   count(WaitSource::computing, waits[WaitKind::compute]);
   // Chunks that share only their miner's own link wait for that miner.
-  const double own_s = waits.link.starts_with("miner ") ? shared_s : 0;
-  const bool is_of_last = own_s > 0 && waits.miner && waits.link == "miner " + std::to_string(*waits.miner);
+  const std::optional<MinerIndex> owner = protocol::owner_of_link(waits.link);
+  const double own_s = owner ? shared_s : 0;
+  const bool is_of_last = own_s > 0 && owner == waits.miner;
   const protocol::WaitPart alone = both_transfers(waits[WaitKind::download], waits[WaitKind::upload]);
   count(WaitSource::messages, both_transfers({own_s, waits.miner, is_of_last ? own_s : 0}, alone));
   count(waits[WaitKind::paused].miner ? WaitSource::pause : WaitSource::server_pause, waits[WaitKind::paused]);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/waits/full_links.hpp"
 
+#include "protocol/waits/own_link.hpp"
+
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -45,7 +47,7 @@ std::string full_link_of(const LinkWait& delay, const RequestTrips& trips, const
     }
   }
   const std::string_view name = route.begin()[std::ranges::max_element(busy_s) - busy_s.begin()].name;
-  return name.empty() ? "miner " + std::to_string(delay.miner) : std::string{name};
+  return name.empty() ? name_of_own_link(delay.miner) : std::string{name};
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "experiment/run/simulate_as_is.hpp"
 #include "report/store/count_cell.hpp"
+#include "report/store/old_formats.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -84,9 +85,7 @@ void replay_history(const StoredRun& run, Round last, protocol::HistoryObserver&
     return read_history_csv(run.directory / "history.csv", last, observer);
   try {
     if (run.result.summary.clock == "wall") throw UserError("it ran on the wall clock");
-    // The lines with "your" list code that was only present.
-    const auto was_used = [](const std::string& line) { return line.find(" your ") == std::string::npos; };
-    if (std::ranges::any_of(run.manifest.python_code, was_used)) throw UserError("it ran Python code");
+    if (has_run_python_code(run.manifest)) throw UserError("it ran Python code");
     const experiment::ExperimentConfig config = repeatable_config(run);
     notify("The folder has no history.csv, so the run is simulated again.");
     if (!simulate_history(config, run.result, last, observer)) throw UserError("its config now gives another digest");

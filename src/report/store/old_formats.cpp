@@ -36,6 +36,12 @@ void upgrade(experiment::Summary& summary, const config::Value& document) {
   summary.metrics[index] = summary.scores->figures.auc;
 }
 
+// A line has a hash and a name. The names of code that was only present begin with "your".
+bool has_run_python_code(const Manifest& manifest) {
+  return !std::ranges::all_of(
+      manifest.python_code, [](std::string_view line) { return line.substr(line.find(' ') + 1).starts_with("your "); });
+}
+
 bool has_findings(const Manifest& manifest) {
   return std::ranges::count(manifest.files, kFindingsName, &NamedHash::name) > 0;
 }

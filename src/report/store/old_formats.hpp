@@ -20,6 +20,8 @@ void upgrade_columns(std::vector<std::string>& columns);
 /// Whether `stored` is the checksum that releases before 0.12.0 gave to the same PyTorch module. Both are JSON strings.
 [[nodiscard]] bool is_older_module_checksum(std::string_view stored, std::string_view current);
 
+/// A manifest has no flag for this, because it also lists code that was only present.
+[[nodiscard]] bool has_run_python_code(const Manifest& manifest);
 [[nodiscard]] bool has_input_hashes(const Manifest& manifest);
 /// Whether the folder was written with findings.json. Today's scripts can then draw the data of its page.
 [[nodiscard]] bool has_findings(const Manifest& manifest);
