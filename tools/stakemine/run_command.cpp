@@ -12,12 +12,16 @@
 #include "stakemine/report/run_job.hpp"
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/tables.hpp"
+#include "stakemine/report/wording.hpp"
 #include "stakemine/terminal.hpp"
 
 #include "core/platform/single_heap.hpp"
 #include "engine/parallel_meter.hpp"
+#include "experiment/summary/warning_kinds.hpp"
+#include "report/store/program_name.hpp"
 #include "report/text/result_text.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -93,6 +97,19 @@ void print_left_out(const experiment::ExperimentConfig& config) {
   if (!line.empty()) print_note(line);
 }
 
+// The stored config has all changes of the command line, so `scale` examines this very network.
+void advise_scale(const experiment::ExperimentConfig& config, const report::RunJobResult& done) {
+  const auto has_remedies = [](const std::string& kind) {
+    return experiment::warning_kind(kind).remedies == experiment::Remedies::by_scale;
+  };
+  const auto has_sybils = [](const experiment::MinerGroup& group) { return group.identities > 1; };
+  if (std::ranges::none_of(done.result.summary.warning_kinds, has_remedies) ||
+      config.runtime.clock == experiment::Clock::wall || std::ranges::any_of(config.miners, has_sybils))
+    return;
+  const std::string file = (done.directory / "config.json").string(), nodes = std::to_string(config.miner_count());
+  print_result("  remedies     " + report::shell_command({report::program_name(), "scale", file, "--nodes", nodes}) + '\n');
+}
+
 // \param cost null for a single rank.
 int run_and_print(const RunArguments& arguments, experiment::ExperimentConfig network,
                   const std::stop_source& interrupt, Ranks& ranks, CostEstimate* cost) {
@@ -134,6 +151,7 @@ int run_and_print(const RunArguments& arguments, experiment::ExperimentConfig ne
       const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
       print_result(report::with_config_name(std::filesystem::path{config.file}.stem().string(),
                                             report::closing_summary(done.result, {}, verbosity)));
+      advise_scale(config, done);
       if (!arguments.verbose) print_left_out(config);
       advise_profile(config);
       print_report_line(done.directory, stdout);

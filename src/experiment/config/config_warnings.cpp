@@ -36,8 +36,7 @@ void warn_of_small_buffer(const ExperimentConfig& config, Warnings& warnings) {
   const std::uint64_t buffer = config.protocol.asynchronous.value_or(protocol::AsynchronousConfig{}).buffer;
   const auto warn = [&](std::string_view consequence) {
     add_warning(warnings, "small_buffer",
-                fmt::format("/protocol/asynchronous/buffer is {}, so {}; raise the buffer, for example to 5", buffer,
-                            consequence));
+                fmt::format("/protocol/asynchronous/buffer is {}, so {}", buffer, consequence));
   };
   std::string rule = config.aggregation.rule.make()->works_on_one_update() ? "" : config.aggregation.rule.name();
   for (const auto& step : config.aggregation.pre)
@@ -91,7 +90,7 @@ void warn_of_small_samples(const ExperimentConfig& config, std::uint64_t rounds,
     add_warning(warnings, "small_sample",
                 fmt::format("/validators/{}/sample is {}, so at the end a validator has rated only about {:.0f} % of "
                             "the miners, and those "
-                            "that too few validators have rated earn nothing; raise the sample, or run more epochs",
+                            "that too few validators have rated earn nothing",
                             index, *sample, 100 * rated));
   }
 }
@@ -138,7 +137,7 @@ void warn_of_few_clients(const ExperimentConfig& config, Warnings& warnings) {
     add_warning(
         warnings, "few_clients",
         fmt::format("/protocol/verification/copies is {}, but clients_per_round is {}, and only a round's miners "
-                    "compute copies, so shards can be lost undecided; lower the copies, or draw more miners",
+                    "compute copies, so shards can be lost undecided",
                     rule->maximum_copies(), drawn));
 }
 
@@ -217,7 +216,7 @@ void warn_of_waiting_aggregators(const ExperimentConfig& config, Warnings& warni
     add_warning(
         warnings, "waiting_aggregators",
         "/exchange/wait is not set, so an aggregator that misses one message waits until the deadline, and the updates "
-        "of all its miners are lost; set it, or /faults/loss/retransmit");
+        "of all its miners are lost; nothing sends it again without /faults/loss/retransmit");
 }
 
 // These are warnings and no errors, so that a study can vary the weighting and the reward.

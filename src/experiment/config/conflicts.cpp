@@ -169,12 +169,4 @@ std::span<const Conflict> conflicts() {
   return rows;
 }
 
-bool could_accumulate(const ExperimentConfig& config) {
-  if (config.protocol.accumulate) return false;
-  ExperimentConfig changed = config;
-  changed.protocol.accumulate = true;
-  config::Reader reader{config.file, {}};
-  return check_all_conflicts(changed, reader) && reader.error_count() == 0;
-}
-
 }  // namespace stakemine::experiment

@@ -60,8 +60,6 @@ struct Conflict {
 
 /// Reports the conflicts of all steps but `model`. \return whether the checks outside this table may follow.
 [[nodiscard]] bool check_all_conflicts(const ExperimentConfig& config, config::Reader& reader);
-/// Whether the config lacks /protocol/accumulate, and would have no conflict with it.
-[[nodiscard]] bool could_accumulate(const ExperimentConfig& config);
 /// Reports the conflicts of one step, in one line for each field.
 void check_conflicts(ConflictStep step, const ExperimentConfig& config, config::Reader& reader);
 /// \throws UserError with them.

@@ -37,7 +37,7 @@ std::string quorum_rounded_in_tree(const ExperimentConfig& config, const Network
   const auto rounds = static_cast<double>(run.rounds.size());
   return fmt::format(
       "/protocol/{} asks for {:.0f} of {:.0f} updates, but the tree waits for {:.0f}, because each aggregator "
-      "rounds its part up; give each aggregator more miners, or set /exchange/wait",
+      "rounds its part up (/exchange/aggregators, /exchange/wait)",
       config.protocol.quorum ? "quorum" : "over_provisioning", wanted / rounds, asked / rounds, taken / rounds);
 }
 

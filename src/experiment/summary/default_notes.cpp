@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/default_notes.hpp"
 
+#include "stakemine/config/distributions.hpp"
 #include "stakemine/config/units.hpp"
 #include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
@@ -9,6 +10,8 @@
 #include "experiment/summary/assumed_values.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -127,6 +130,25 @@ void add_idle_members(const ExperimentConfig& config, std::string& list) {
   for (const MinerGroup& group : config.miners) add(group.behavior, kNoUpdates);
 }
 
+std::string speed_text(double flops) {
+  constexpr std::array kPrefixes{"", "k", "M", "G", "T", "P", "E"};
+  constexpr double kStep = 1000;
+  double scaled = flops;
+  for (const char* const prefix : kPrefixes) {
+    if (std::round(scaled) < kStep) return fmt::format("{:.3g} {}flop/s", scaled, prefix);
+    scaled /= kStep;
+  }
+  return fmt::format("{:.2g} flop/s", flops);
+}
+
+// Lists of real stakes count in tiny units, so speeds that follow them can be far from what the config seems to say.
+std::string speeds_by_stake(const ExperimentConfig& config, const MinerTable& miners) {
+  const auto follows = [](const MinerGroup& group) { return config::ByStake::options_of(group.speed) != nullptr; };
+  if (miners.speed_flops.empty() || std::ranges::none_of(config.miners, follows)) return {};
+  const auto [least, most] = std::ranges::minmax(miners.speed_flops);
+  return fmt::format("{} to {}", speed_text(least), speed_text(most));
+}
+
 }  // namespace
 
 std::string inputs_without_effect(const ExperimentConfig& config, Clock clock) {
@@ -165,6 +187,7 @@ std::vector<RunNote> input_notes_of(const Network& network, const RunResult& res
     append_input(defaults, text);
     if (result.totals["attacker_weight_share"].mean() > 0.0) add_warning(notes, "default_of_defence", text);
   }
+  add_warning(notes, "speeds", speeds_by_stake(config, result.miners));
   add_warning(notes, "defaults", defaults);
   add_warning(notes, "no_effect", inputs_without_effect(config, config.runtime.clock));
   return notes;

@@ -46,13 +46,12 @@ void warn_of_rounding(const ExperimentConfig& config, RunResult& result) {
                                 std::ranges::adjacent_find(quotas, std::not_equal_to{}) != quotas.end();
   std::string text = fmt::format(
       "{} {}{:.0f} % of the time, because all wait for a miner that has more than its "
-      "exact share; {}{}",
+      "exact share; that depends on {}{}",
       result.summary.lengths ? std::string{cause_of_inexact_shares(result.summary)} + " cost"
                              : "rounding to whole shards costs",
       result.summary.imbalance->rounding > 0.995 ? "over " : "",
-      std::min(99.0, 100 * result.summary.imbalance->rounding),
-      may_round_better ? R"(set /allocation/type to "dhondt", which gives the smallest miners no work, or )" : "",
-      result.summary.lengths ? "hand out the shards with /protocol/dispatch" : "divide the same job into finer shards");
+      std::min(99.0, 100 * result.summary.imbalance->rounding), may_round_better ? "/allocation/type and on " : "",
+      result.summary.lengths ? "/protocol/dispatch" : "the number of shards");
   add_warning(result.summary, may_round_better ? "rounding" : "coarse_shards", std::move(text));
 }
 
@@ -62,6 +61,8 @@ bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary
   const auto& rules = config.protocol.dispatch;
   if (!rules || !rules->steal || rules->backups > 0 || protocol::queue_of(config.protocol).sizes_chunks) return false;
   if (config.protocol.has_heartbeats() && has_sized_chunks(config)) return false;  // One backup is implied.
+  // Nobody else may take over a check.
+  if (summary.verification && summary.verification->checking_s > kMost * summary.virtual_time_s) return false;
   return summary.waits && summary.parallel_efficiency.value_or(1) < kMost &&
          std::ranges::any_of(summary.waits->causes,
                              [](const WaitCause& cause) { return cause.name == "slow_miner" && cause.share > kMost; });
@@ -81,10 +82,9 @@ void report_imbalance(const ExperimentConfig& config, RunResult& result) {
   const double turns = static_cast<double>(summary.rounds) * static_cast<double>(summary.miners);
   summary.idle_share = std::max(0.0, 1 - result.totals["participants"].sum.value() / turns);
   if (waits_for_slow_chunk(config, summary))
-    add_warning(
-        summary, "slow_chunk",
-        "most of the time passes while all wait for the chunk of a slow miner; set /protocol/dispatch/backups to 1, so "
-        "that a free miner repeats it");
+    add_warning(summary, "slow_chunk",
+                "most of the time passes while all wait for the chunk of a slow miner, which nobody repeats "
+                "(/protocol/dispatch/backups is 0)");
   const bool is_divided_in_advance =
       result.totals["rounding_s"].rounds > 0 && !(config.protocol.dispatch && config.protocol.dispatch->steal);
   if (!is_divided_in_advance || !summary.waits || !summary.parallel_efficiency) return;

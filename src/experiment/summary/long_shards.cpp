@@ -79,8 +79,8 @@ std::string shard_beyond_deadline(const Network& network, const NetworkRun& run,
   const std::string others =
       fmt::format(", and {} other {} too long as well", too_long - 1, too_long == 2 ? "shard is" : "shards are");
   return fmt::format(
-      "no miner can finish shard {} within the deadline of {:.6g} s: the fastest needs {:.6g} s or more{}; raise "
-      "/protocol/deadline, or split the long shards",
+      "no miner can finish shard {} within the deadline of {:.6g} s: the fastest needs {:.6g} s or more{} "
+      "(/protocol/deadline)",
       longest, *deadline_s, longest_s, too_long > 1 ? others : "");
 }
 

@@ -12,11 +12,10 @@ void warn_of_paid_silence(const Network& network, const NetworkRun& run, Warning
   for (std::uint32_t validator = 0; validator < run.validator_rewards.size(); ++validator) {
     const protocol::ValidatorGroup& group = network.population.validators.group_of(validator);
     if (run.validator_rewards[validator] == 0 || group.rater->voting() != consensus::VotingBehavior::silent) continue;
-    add_warning(
-        warnings, "paid_silence",
-        fmt::format(
-            "a silent validator of \"{}\" was paid without voting; to punish it, set /incentives/slashing/missed_votes",
-            group.name));
+    add_warning(warnings, "paid_silence",
+                fmt::format("a silent validator of \"{}\" was paid without voting, and "
+                            "/incentives/slashing/missed_votes does not punish that",
+                            group.name));
     return;
   }
 }
@@ -29,7 +28,7 @@ void add_offence_warnings(const Network& network, const NetworkRun& run, Warning
     add_warning(warnings, "lone_quorum",
                 fmt::format("one miner formed a quorum alone in {} of the checks, because checkers are drawn by stake "
                             "with repetition if "
-                            "/protocol/verification/copies exceeds the number of miners; lower the copies",
+                            "/protocol/verification/copies exceeds the number of miners",
                             run.verified.lone_quorums));
   if (run.rounds_in_jail > 0 && network.config.incentives.slashing.jail_rounds > 0)
     add_warning(warnings, "all_in_jail",

@@ -27,7 +27,7 @@ void warn_of_clipped_weights(const protocol::Workload& workload, Warnings& warni
         warnings, "clipped_class_weights",
         fmt::format("/privacy/clip undoes most of /task/class_weights: at the final model, the heaviest class counts "
                     "{:.2g} times "
-                    "as much as the lightest, instead of {:.3g} times; raise the clip, or choose a /task/threshold",
+                    "as much as the lightest, instead of {:.3g} times; /task/threshold also shifts that balance",
                     ratio.clipped, ratio.given));
   } catch (const Interrupted&) {  // A Python model computes nothing after Ctrl-C, but the rounds are kept.
   }
@@ -56,9 +56,9 @@ void warn_of_unclipped_attackers(const Network& network, Warnings& warnings) {
     return group.count > 0 && !group.behavior->is_honest();
   };
   if (std::ranges::any_of(network.population.groups, attacks))
-    add_warning(warnings, "unclipped_attackers",
-                R"(only honest miners clip, so protection gives the others more influence; to clip all updates, add )"
-                R"("norm_clipping" to /aggregation/pre)");
+    add_warning(
+        warnings, "unclipped_attackers",
+        R"(only honest miners clip, so protection gives the others more influence; /aggregation/pre has no "norm_clipping" for all updates)");
 }
 
 void warn_of_readers_without_noise(const ExperimentConfig& config, Warnings& warnings) {

@@ -41,10 +41,9 @@ class ResultWarnings {
     if (summary_.consensus) warn_of("unpaid_miners", unpaid_miners_warning(summary_, result_.miners));
     if (summary_.consensus) warn_of("idle_miners", idle_miners_warning(result_.miners));
     if (summary_.joining && summary_.joining->diverged >= 1.0)
-      warn_of("diverged_alone",
-              fmt::format("training alone diverged for {:.0f} of the miners, which are not compared; try a "
-                          "lower learning rate",
-                          summary_.joining->diverged.value_or(0)));
+      warn_of("diverged_alone", fmt::format("training alone diverged for {:.0f} of the miners, which are not compared; "
+                                            "the learning rate may be too high for them",
+                                            summary_.joining->diverged.value_or(0)));
     return std::move(notes_);
   }
 
@@ -140,10 +139,11 @@ class ResultWarnings {
           one.figures.sensitivity < (worst != nullptr ? worst->figures.sensitivity : 0.5))
         worst = &one;
     if (worst != nullptr)
-      warn_of("rare_class",
-              fmt::format(R"(the model finds only {:.0f} % of the {} test rows of the rare class "{}"; to find )"
-                          R"(more, try more rounds, or set /task/class_weights to "balanced")",
-                          100 * worst->figures.sensitivity, worst->rows, printable(worst->name)));
+      warn_of(
+          "rare_class",
+          fmt::format(
+              R"(the model finds only {:.0f} % of the {} test rows of the rare class "{}"; that depends on /rounds and /task/class_weights)",
+              100 * worst->figures.sensitivity, worst->rows, printable(worst->name)));
   }
 
   void check_idle_attackers() {
@@ -175,8 +175,8 @@ class ResultWarnings {
     if (has_small_buffer && summary_.aggregation.starts_with("mean;") &&
         std::ranges::count(attack.baselines, "trimmed_mean", &Baseline::aggregation) > 0)
       warn_of("untested_attack",
-              "`trimmed_mean` had no majority of updates to compare with; to test it, raise "
-              "/protocol/asynchronous/buffer, for example to 5");
+              "`trimmed_mean` had no majority of updates to compare with, because /protocol/asynchronous/buffer is too "
+              "small");
   }
 
   void check_verification(const VerificationReport& checks) {
@@ -215,8 +215,7 @@ class ResultWarnings {
     // The gradients of a regression grow with its labels, so a clip that suits a classifier can be too small.
     if (judgement_.measure == Measure::rmse && judgement_.outcome == Outcome::not_learned &&
         summary_.rounds_without_update == 0 && summary_.train_loss && summary_.train_loss < summary_.first_train_loss)
-      warn_of("small_clip",
-              "the training loss fell, but clipping may have made the steps too short; try a larger /privacy/clip");
+      warn_of("small_clip", "the training loss fell, but clipping may have made the steps too short (/privacy/clip)");
   }
 
   const RunResult& result_;

@@ -48,7 +48,7 @@ std::string buffers_of_few_miners(const ExperimentConfig& config, const NetworkR
                        config.aggregation.rule.name());
   return fmt::format(
       "in {:.3g} % of the rounds, one or two fast miners filled the whole buffer, so \"{}\" had no majority to compare "
-      "with; raise /protocol/asynchronous/buffer",
+      "with (/protocol/asynchronous/buffer)",
       100 * static_cast<double>(few) / static_cast<double>(run.rounds.size()), config.aggregation.rule.name());
 }
 
@@ -56,8 +56,8 @@ std::string rejected_without_retry(const protocol::ProtocolConfig& rules, const 
   if (rules.reassign == 0 || !rules.verification || rules.is_asynchronous()) return {};
   const auto* const audit = rules.verification.options_as<protocol::AuditVerification::Options>();
   if (audit == nullptr || audit->retries || run.totals["wrong_caught"].count() == 0) return {};
-  return "/protocol/reassign repeats only work that is overdue, so shards that failed an audit are lost; to repeat "
-         "them too, set /protocol/verification/retries";
+  return "/protocol/reassign repeats only work that is overdue, so shards that failed an audit are lost without "
+         "/protocol/verification/retries";
 }
 
 // Whether all miners are down or cut off at the end of the run, and none will ever be back.
@@ -83,12 +83,11 @@ std::string all_miners_overdue(const Network& network, const NetworkRun& run) {
     return {};
   const auto rejected = run.outcomes[protocol::WorkOutcome::rejected];  // Probes would not save these shards.
   if (rules.reassign > 0 && run.totals["lost_shards"].count() > rejected && run.totals["lost_messages"].count() > 0)
-    return "a miner whose message is lost gets no more chunks in that round; to let it work again, set "
-           "/protocol/dispatch/probe to true";
+    return "a miner whose message is lost gets no more chunks in that round, because /protocol/dispatch/probe is off";
   if (run.shortfalls.stalled_shards == 0) return {};
   return fmt::format(
-      "{} shards were lost because all miners that were left had missed a deadline, and got no more chunks; with "
-      "/protocol/dispatch/probe set to true, a miner that is fast enough works again once it answers",
+      "{} shards were lost because all miners that were left had missed a deadline, and got no more chunks; "
+      "/protocol/dispatch/probe is off, so nobody asked them again",
       run.shortfalls.stalled_shards);
 }
 
@@ -124,13 +123,13 @@ std::string settings_for_pieces(const ExperimentConfig& config) {
   const std::uint32_t copies = rule ? rule->maximum_copies() : 1;
   if (copies > config.miner_count()) return {};
   std::vector<std::string_view> settings;
-  if (!rules.pieces) settings.emplace_back("/protocol/pieces to true");
+  if (!rules.pieces) settings.emplace_back("/protocol/pieces");
   if (copies > 1 && rule->checkers() != protocol::Checkers::stake) {
     if (!rules.verification.info().is_built_in) return {};
-    settings.emplace_back(R"(/protocol/verification/checkers to "stake")");
+    settings.emplace_back("/protocol/verification/checkers");
   }
-  if (rules.dispatch && !has_sized_chunks(config)) settings.emplace_back(R"(/protocol/dispatch/queue to "guided")");
-  return fmt::to_string(fmt::join(settings, ", and "));
+  if (rules.dispatch && !has_sized_chunks(config)) settings.emplace_back("/protocol/dispatch/queue");
+  return fmt::to_string(fmt::join(settings, ", "));
 }
 
 std::string oversized_work(const ExperimentConfig& config, const NetworkRun& run) {
@@ -140,15 +139,15 @@ std::string oversized_work(const ExperimentConfig& config, const NetworkRun& run
       late > 0 ? fmt::format("{} of the retries and copies exceeded their miner's share, and missed the deadline", late)
                : fmt::format("a retry or copy of over twice its miner's share held up {} of the requests", awaited);
   if (const std::string settings = settings_for_pieces(config); !settings.empty())
-    return fmt::format("{}; to divide such work, set {}", what, settings);
-  return late > 0 && run.totals["lost_shards"].count() > 0 ? what + "; raise /protocol/deadline" : "";
+    return fmt::format("{}; such work is not divided ({})", what, settings);
+  return late > 0 && run.totals["lost_shards"].count() > 0 ? what + " (/protocol/deadline)" : "";
 }
 
 std::string late_ratings(const NetworkRun& run) {
   if (run.shortfalls.late_ratings == 0) return {};
   return fmt::format(
       "{} ratings counted although shared links made them miss /consensus/rating_deadline, because asynchronous rounds "
-      "do not wait for ratings; raise the deadline or /consensus/rounds_per_epoch, or give the links more bandwidth",
+      "do not wait for ratings; /consensus/rounds_per_epoch sets how often they travel",
       run.shortfalls.late_ratings);
 }
 

@@ -113,7 +113,7 @@ std::string packet_loss(const Network& network, const NetworkRun& run, const Run
   if (excess < (farthest_s >= 2 * nearest_s ? kNotableIfUnequal : kNotableIfEqual)) return {};
   return fmt::format(
       "real rounds may take about {:.0f} % longer: distant miners fill {} with their updates, and TCP's recovery from "
-      "lost packets is not simulated; allow for that, or widen the link",
+      "lost packets is not simulated",
       100 * excess, words_for_link(run.upload_link.name));
 }
 
@@ -125,7 +125,7 @@ std::string uneven_aggregators(const Network& network, const NetworkRun& run, co
       shared_link_wait(result.summary) < kNotableShareOfRun)
     return {};
   return fmt::format(R"(one aggregator serves {:.1f} times its share of the updates, because each has consecutive )"
-                     R"(miners, and not all miners work; set /exchange/assignment to "round_robin")",
+                     R"(miners, and not all miners work (/exchange/assignment))",
                      run.imbalance_of_aggregators);
 }
 

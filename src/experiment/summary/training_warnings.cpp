@@ -79,8 +79,8 @@ std::string weights_against_stakes(const Network& network, const NetworkRun& run
     return {};
   return fmt::format("{} by stake, because `client_sampling` draws by stake, {}", gap.text(),
                      run.weighting == aggregation::WeightSource::equal
-                         ? "but a miner counts at most once a round; lower `clients_per_round`"
-                         : R"(and the drawn updates are weighted again; try "equal" for /aggregation/weighting)");
+                         ? "but a miner counts at most once a round (`clients_per_round`)"
+                         : R"(and the drawn updates are weighted again by /aggregation/weighting)");
 }
 
 // The shares of all miners that have less than was promised. The width is the total variation distance.
@@ -126,7 +126,7 @@ std::vector<double> synchronous_weights(const Network& network, const NetworkRun
 std::string seldom_updates_text(const WeightGap& gap) {
   return fmt::format(
       "the data of {} miner{} have {:.1f} % of the aggregation weight instead of {:.1f} %, because others send updates "
-      R"(more often; to wait for slow miners, use the /protocol/mode "synchronous")",
+      R"(more often in the /protocol/mode "asynchronous")",
       gap.miners, gap.miners == 1 ? "" : "s", 100 * gap.measured, 100 * gap.promised);
 }
 
@@ -159,8 +159,8 @@ std::string shifted_weights(const Network& network, const NetworkRun& run, const
   }
   if (!gap.is_wide(0)) return {};
   return fmt::format("{} by the updates that arrived, because weights count only among those {}", gap.text(),
-                     rules.is_asynchronous() ? "of one buffer; raise /protocol/asynchronous/buffer"
-                                             : "that `client_sampling` draws for one round; raise `clients_per_round`");
+                     rules.is_asynchronous() ? "of one buffer (/protocol/asynchronous/buffer)"
+                                             : "that `client_sampling` draws for one round (`clients_per_round`)");
 }
 
 std::string batches_in_chunks(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {

@@ -44,7 +44,7 @@ std::string why_unpaid(const ConsensusReport& consensus) {
                        groups[sampling].sample, sampling);
   if (first_with([](const Group& group) { return group.evaluation == "loss_improvement"; }) < groups.size())
     return ": their ratings depend on luck. When a model has nearly converged, a single update rarely reduces its "
-           "loss; choose another \"evaluation\" for the validators";
+           "loss, by which the validators' \"evaluation\" rates it";
   return "; the cause is unknown";
 }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Every warning has a kind, which is a row of the table in warning_kinds.cpp. Code that needs a particular warning
 /// asks for its kind, so its words may change.
+///
+/// A warning states a fact, its cause and the keys that are involved. It orders a setting only if that cannot make the
+/// network worse, as when a key is missing or has no effect. All other advice comes from simulations.
 #pragma once
 
 #include "stakemine/experiment/run_notes.hpp"
@@ -19,14 +22,21 @@ enum class NoteUse : std::uint8_t {
   warning,      ///< a warning for each text, where texts that differ only in their numbers count as one
   one_warning,  ///< a single warning, because its words vary with the run
   row,          ///< as `warning`, but as a row with its topic as the label
+  one_row,      ///< as `one_warning`, but as such a row
   listed,       ///< one row that lists all texts
   standing,     ///< a row for each text, which only `--verbose` and the page show
+};
+
+enum class Remedies : std::uint8_t {
+  unknown,
+  by_scale,  ///< the search of `scale` simulates changes against it
 };
 
 struct WarningKind {
   std::string_view name;
   std::string_view topic = "warning";  ///< in findings.json
   NoteUse use = NoteUse::warning;
+  Remedies remedies = Remedies::unknown;
 
   [[nodiscard]] bool is_warning() const { return use <= NoteUse::one_warning; }
 };

@@ -37,7 +37,7 @@ double clear_harm(const ResultFigure& figure, std::span<const double> own, std::
 std::string key_of_note(const experiment::RunNote& note) {
   const experiment::NoteUse use = experiment::warning_kind(note.kind).use;
   std::string key = note.kind + ' ';
-  if (use == experiment::NoteUse::one_warning) return key;
+  if (use == experiment::NoteUse::one_warning || use == experiment::NoteUse::one_row) return key;
   if (use >= experiment::NoteUse::listed) return key + note.text;
   for (const char character : note.text)
     if (key.back() != ' ' || std::string_view{"0123456789., "}.find(character) == std::string_view::npos)
