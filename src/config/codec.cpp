@@ -7,9 +7,11 @@
 #include "stakemine/config/schema.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/key_hints.hpp"
 #include "config/spellings.hpp"
 #include "config/struct_walk.hpp"
 #include "config/unit_hints.hpp"
+#include "core/did_you_mean.hpp"
 #include "core/normal_path.hpp"
 
 #include <algorithm>
@@ -263,9 +265,8 @@ std::optional<std::size_t> read_name(const Value& value, std::span<const std::st
     return std::nullopt;
   }
   std::string message = fmt::format("{} is not legal; expected {}", shown(value), quoted_list(legal));
-  if (value.is_string())
-    if (const auto near = nearest_name(value.string(), legal)) message += fmt::format(" (did you mean \"{}\"?)", *near);
-  reader.error(value, message);
+  if (value.is_string()) message += did_you_mean(nearest_name(value.string(), legal), " (", ")");
+  reader.error(value, message + example_of_place(reader));
   return std::nullopt;
 }
 
@@ -289,7 +290,7 @@ void write_object(const ObjectDescription& description, const void* object, Json
 
 bool expect_array(const Value& value, Reader& reader) {
   if (value.is_array()) return true;
-  reader.error(value, fmt::format("{} is not legal; expected a list", shown(value)));
+  reader.error(value, fmt::format("{} is not legal; expected a list{}", shown(value), example_of_place(reader)));
   return false;
 }
 

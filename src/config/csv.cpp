@@ -6,6 +6,7 @@
 
 #include "config/quoted.hpp"
 #include "config/table/sheet.hpp"
+#include "core/did_you_mean.hpp"
 
 #include <algorithm>
 #include <array>
@@ -108,7 +109,7 @@ std::size_t CsvReader::column_index(std::string_view name) const {
       other != std::string::npos
           ? fmt::format("its only column is \"{}\"; is the separator {}?", shown_text(header_->front()),
                         header_->front()[other] == '\t' ? "a tab" : fmt::format("\"{}\"", header_->front()[other]))
-      : nearest ? fmt::format("did you mean \"{}\"?", shown_text(*nearest))
+      : nearest ? did_you_mean(shown_text(*nearest))
                 : fmt::format("its columns are {}", quoted_list(legal));
   throw UserError(fmt::format("{}:1: there is no column \"{}\"; {}", source_, shown_text(name), hint));
 }

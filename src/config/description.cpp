@@ -7,12 +7,11 @@
 
 #include "config/document_scope.hpp"
 #include "config/interpreter.hpp"
+#include "config/key_hints.hpp"
 #include "config/key_places.hpp"
 #include "config/old_names.hpp"
 #include "config/required_text.hpp"
 #include "config/struct_walk.hpp"
-#include "config/synonyms.hpp"
-#include "config/unit_hints.hpp"
 
 #include <algorithm>
 
@@ -25,67 +24,12 @@ bool is_listed(std::string_view key, const std::vector<std::string_view>& keys) 
   return std::ranges::find(keys, key) != keys.end();
 }
 
-// Adds the places at which `key` is legal, `depth` levels below a section.
-void find_key_below(const ObjectDescription& section, const std::string& pointer, std::string_view key, int depth,
-                    std::vector<std::string>& places) {
-  for (const auto& field : section.fields()) {
-    if (field->options().is_deprecated) continue;
-    const std::string place = pointer + "/" + field->name();
-    if (depth == 0 && field->name() == key && std::ranges::count(places, place) == 0) places.push_back(place);
-    // The keys of small families, such as distributions, would fit in too many places.
-    if (const FamilyBase* family = field->family();
-        depth > 0 && family != nullptr && is_listed(field->name(), {"task", "data", "model", "training", "network"}))
-      for (std::size_t member = 0; member < family->size(); ++member)
-        find_key_below(*family->info(member).options, place, key, depth - 1, places);
-    if (depth > 0 && field->nested() != nullptr)
-      find_key_below(*field->nested(), field->streamable() ? place + "/0" : place, key, depth - 1, places);
-  }
-}
 
-// The nearest places below a section at which a misplaced key belongs; empty if there is none.
-std::string places_of_key(const ObjectDescription& section, const std::string& pointer, std::string_view key) {
-  constexpr int kMostDepth = 3;
-  std::vector<std::string> places;
-  for (int depth = 1; depth <= kMostDepth && places.empty(); ++depth) find_key_below(section, pointer, key, depth, places);
-  return places.empty() ? "" : quoted_list(std::vector<std::string_view>(places.begin(), places.end()));
-}
 
-void refuse_key(const Entry& entry, Reader& reader, const std::vector<std::string_view>& legal,
-                const ObjectDescription* section = nullptr, const MemberInfo* member = nullptr) {
+void refuse_key(const UnknownKey& unknown, Reader& reader) {
   constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
-  if (reader.error_count() >= kMostSuggestions) return reader.error(entry.value, "unknown key");
-  const auto meaning_of = [&](std::string_view key) {
-    const auto places_of = [&](std::string_view name) {
-      return section != nullptr ? places_of_key(*section, reader.pointer(), name) : "";
-    };
-    const std::vector<std::string> synonyms = synonyms_of(key);
-    const auto same = std::ranges::find_if(synonyms, [&](const std::string& name) { return is_listed(name, legal); });
-    const auto near = same != synonyms.end() ? std::optional<std::string_view>{*same} : nearest_name(key, legal);
-    std::string places = places_of(key);
-    if (section != nullptr && same == synonyms.end())
-      if (const auto adjacent = adjacent_places(key, *section, member, reader); !adjacent.empty())
-        places = quoted_list(std::vector<std::string_view>(adjacent.begin(), adjacent.end()));
-    for (const std::string& name : synonyms)
-      if (!near && places.empty()) places = places_of(name);
-    return near ? fmt::format("\"{}\"{}{}", *near, places.empty() ? "" : ", or ", places) : places;
-  };
-  std::string meant;
-  for (const KeyWithUnit& split : units_in_key(entry.key)) {
-    const Field* field = nullptr;
-    if (const auto near = nearest_name(split.key, legal); near && section != nullptr) {
-      field = section->find(*near);
-      if (field == nullptr && member != nullptr) field = member->options->find(*near);
-    }
-    if (field != nullptr && reader.resolve(field->options()).dimension != split.dimension) continue;
-    meant = field != nullptr ? fmt::format("\"{}\"", field->name()) : meaning_of(split.key);
-    if (meant.empty()) continue;
-    meant += value_with_unit(entry.value, split);
-    break;
-  }
-  if (meant.empty()) meant = meaning_of(entry.key);
-  reader.error_at(entry.key, entry.value,
-                  !meant.empty() ? fmt::format("unknown key; did you mean {}?", meant)
-                       : fmt::format("unknown key; legal here: {}", quoted_list(legal)));
+  if (reader.error_count() >= kMostSuggestions) return reader.error(unknown.entry.value, "unknown key");
+  reader.error_at(unknown.entry.key, unknown.entry.value, "unknown key; " + hint_for(unknown, reader));
 }
 
 // A list may have a million elements, so a place with an index of three digits is not noted.
@@ -132,8 +76,8 @@ const Field* ObjectDescription::find(std::string_view key) const {
 void ObjectDescription::read(void* object, const Value& value, Reader& reader) const {
   if (!value.is_object() && !(inline_.family != nullptr && value.is_string())) {
     const std::vector<std::string_view> keys = legal_keys(nullptr);
-    reader.error(value, fmt::format("{} is not legal; expected an object{}{}", value.kind(),
-                                    keys.empty() ? "" : " with keys such as ", quoted_list(keys)));
+    reader.error(value, fmt::format("{} is not legal; expected an object{}{}{}", value.kind(),
+                                    keys.empty() ? "" : " with keys such as ", quoted_list(keys), example_of_place(reader)));
     return;
   }
   Value bare_name;
@@ -206,12 +150,12 @@ void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const
   for (const Entry& entry : value.object())
     if (!is_listed(entry.key, legal) && !is_old_key(*this, entry.key) &&
         (member == nullptr || !is_old_key(*member->options, entry.key)))
-      refuse_key(entry, reader, legal, this, member);
+      refuse_key({entry, value, legal, this, member}, reader);
 }
 
 void ObjectDescription::refuse_unknown(const Value& value, Reader& reader, const std::vector<std::string_view>& legal) {
   for (const Entry& entry : value.object())
-    if (!is_listed(entry.key, legal)) refuse_key(entry, reader, legal);
+    if (!is_listed(entry.key, legal)) refuse_key({entry, value, legal}, reader);
 }
 
 void ObjectDescription::write(const void* object, JsonWriter& writer) const {

@@ -8,11 +8,13 @@
 #include "stakemine/core/platform.hpp"
 
 #include "config/interpreter.hpp"
+#include "config/key_hints.hpp"
 #include "config/quoted.hpp"
 #include "config/required_text.hpp"
 #include "config/spellings.hpp"
 #include "config/synonyms.hpp"
 #include "config/unlisted_choices.hpp"
+#include "core/did_you_mean.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -36,8 +38,8 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
   auto meant = std::find_first_of(names.begin(), names.end(), synonyms.begin(), synonyms.end());
   if (meant == names.end()) meant = std::ranges::find_if(names, has_word);
   if (meant == names.end()) return read_name(value, names, reader);
-  reader.error(value, fmt::format("{} is not legal; expected {} (did you mean \"{}\"?)", config::quoted(value.string()),
-                                  quoted_list(names), *meant));
+  reader.error(value, fmt::format("{} is not legal; expected {} ({}){}", config::quoted(value.string()),
+                                  quoted_list(names), did_you_mean(*meant), example_of_place(reader)));
   return std::nullopt;
 }
 
@@ -92,7 +94,7 @@ std::size_t FamilyBase::required_index(std::string_view name) const {
   const auto legal = names();
   const auto meant = nearest_name(name, legal);
   throw UserError(fmt::format("choose: {} is not in the family {}; expected {}{}", config::quoted(name), name_,
-                              quoted_list(legal), meant ? fmt::format(" (did you mean \"{}\"?)", *meant) : ""));
+                              quoted_list(legal), did_you_mean(meant, " (", ")")));
 }
 
 bool FamilyBase::lists(const MemberInfo& member) const {
@@ -146,7 +148,7 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
   } else if (!fallback.empty()) {
     index = family.index_of(fallback);
   } else {
-    reader.error_at("type", value, "is required: write " + choice_text(family, reader));
+    reader.error_at("type", value, "is required: write " + choice_text(family, reader) + example_of_place(reader));
   }
   if (!index) return std::nullopt;
 

@@ -3,6 +3,8 @@
 
 #include "stakemine/config/quantity.hpp"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include <fmt/core.h>
@@ -29,6 +31,25 @@ bool has_key_within(const Field& field, std::string_view key) {
   for (std::size_t member = 0; member < family->size(); ++member)
     if (has_current_key(*family->info(member).options, key)) return true;
   return false;
+}
+
+// Adds the places at which `key` is legal, `depth` levels below a section.
+// NOLINTNEXTLINE(misc-no-recursion): descriptions are nested.
+void find_key_below(const ObjectDescription& section, const std::string& pointer, std::string_view key, int depth,
+                    std::vector<std::string>& places) {
+  constexpr std::array kLargeFamilies{"task", "data", "model", "training", "network"};
+  for (const auto& field : section.fields()) {
+    if (field->options().is_deprecated) continue;
+    const std::string place = pointer + "/" + field->name();
+    if (depth == 0 && field->name() == key && std::ranges::count(places, place) == 0) places.push_back(place);
+    // The keys of small families, such as distributions, would fit in too many places.
+    if (const FamilyBase* family = field->family();
+        depth > 0 && family != nullptr && std::ranges::count(kLargeFamilies, field->name()) > 0)
+      for (std::size_t member = 0; member < family->size(); ++member)
+        find_key_below(*family->info(member).options, place, key, depth - 1, places);
+    if (depth > 0 && field->nested() != nullptr)
+      find_key_below(*field->nested(), field->streamable() ? place + "/0" : place, key, depth - 1, places);
+  }
 }
 
 }  // namespace
@@ -62,6 +83,32 @@ std::vector<std::string> adjacent_places(std::string_view key, const ObjectDescr
   };
   add_below(section);
   if (member != nullptr) add_below(*member->options);
+  return places;
+}
+
+const ObjectDescription* OpenSection::root(const Reader& reader) {
+  const ObjectDescription* found = nullptr;
+  for (const OpenSection* open = innermost_section(); open != nullptr && &open->reader_ == &reader; open = open->outer_)
+    found = &open->section_;
+  return found;
+}
+
+std::vector<const Field*> OpenSection::open_fields(const Reader& reader) {
+  std::vector<const Field*> fields;
+  for (const OpenSection* open = innermost_section(); open != nullptr && &open->reader_ == &reader;
+       open = open->outer_) {
+    const std::string rest = (reader.pointer() + "/").substr(open->pointer_length_ + 1);
+    if (const Field* const field = open->section_.find(rest.substr(0, rest.find('/')))) fields.push_back(field);
+  }
+  return fields;
+}
+
+std::vector<std::string> places_below(const ObjectDescription& section, const std::string& pointer,
+                                      std::string_view key) {
+  constexpr int kMostDepth = 3;
+  std::vector<std::string> places;
+  for (int depth = 1; depth <= kMostDepth && places.empty(); ++depth)
+    find_key_below(section, pointer, key, depth, places);
   return places;
 }
 

@@ -6,6 +6,7 @@
 
 #include "config/interpreter.hpp"
 #include "config/shipped_hint.hpp"
+#include "core/did_you_mean.hpp"
 #include "core/text_stream.hpp"
 
 #include <algorithm>
@@ -72,7 +73,7 @@ std::string shipped_hint(std::string_view name, const std::string& folder) {
   const auto near = nearest_name(last_part(name), parts);
   for (const ShippedConfig& config : configs)
     if (last_part(config.name) == near && config.name != name) meant.emplace_back(config.name);
-  return meant.empty() ? "" : " (did you mean " + quoted_list(meant) + "?)";
+  return meant.empty() ? "" : " (" + did_you_mean_any(quoted_list(meant)) + ")";
 }
 
 }  // namespace stakemine::config

@@ -6,6 +6,7 @@
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/known_units.hpp"
+#include "core/did_you_mean.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -97,13 +98,14 @@ void doubt_bare_number(const Value& number, Dimension dimension, const Reader& r
                            fmt::format(R"({} has "{}" without a unit, which means {} and is unlikely; add one, such )"
                                        "as {}",
                                        without_last_token(outer), last_token(place), base_unit(dimension), unit));
-  warn_of_input(reader.file(),
-                is_in_list ? fmt::format(R"({} has numbers without a unit, which mean {} and are unlikely; write them )"
-                                         R"(like "5 {}")",
-                                         place, base_unit(dimension), unit)
-                           : fmt::format(R"({0} has no unit, so it is {1} {2}, which is unlikely; did you mean )"
-                                         R"("{1} {3}"? If not, write "{1} {2}")",
-                                         place, number.number(), base_unit(dimension), unit));
+  warn_of_input(
+      reader.file(),
+      is_in_list ? fmt::format(R"({} has numbers without a unit, which mean {} and are unlikely; write them )"
+                               R"(like "5 {}")",
+                               place, base_unit(dimension), unit)
+                 : fmt::format(R"({0} has no unit, so it is {1} {2}, which is unlikely; {3} If not, write "{1} {2}")",
+                               place, number.number(), base_unit(dimension),
+                               did_you_mean(fmt::format("{} {}", number.number(), unit))));
 }
 
 }  // namespace stakemine::config

@@ -3,6 +3,8 @@
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/incentive/fairness.hpp"
 
+#include "core/did_you_mean.hpp"
+
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -57,7 +59,7 @@ const FairnessMetric& fairness_metric(std::string_view name) {
   for (const FairnessMetric& row : kMetrics) names.push_back(row.name);
   const auto nearest = nearest_name(name, names);
   throw UserError(fmt::format("metric: \"{}\" is not known{}; legal are {}", name,
-                              nearest ? fmt::format(", did you mean \"{}\"?", *nearest) : "", quoted_list(names)));
+                              did_you_mean(nearest, ", "), quoted_list(names)));
 }
 
 }  // namespace stakemine::incentive

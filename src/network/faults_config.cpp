@@ -63,7 +63,8 @@ const config::ObjectDescription& RetransmitConfig::description() {
 
 const config::ObjectDescription& LossConfig::description() {
   static const auto described =
-      Description<LossConfig>("loss", "Messages that are lost.")
+      Description<LossConfig>("loss", "Messages that are lost."
+                 R"( Example: "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": "120 s"})")
           .field(
               "rate", &LossConfig::rate, "Probability for each message, in each direction.",
               {.dimension = Dimension::share, .range = config::between(0, 1), .relief = config::becomes("0", "faults")})
@@ -152,7 +153,9 @@ const config::ObjectDescription& FaultsConfig::description() {
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")
           .field("reordering", &FaultsConfig::reordering,
                  "Messages that are delayed, so that later ones may overtake them.")
-          .field("churn", &FaultsConfig::churn, "Miners that are temporarily down; a list of independent processes.",
+          .field("churn", &FaultsConfig::churn, "Miners that are temporarily down; a list of independent processes."
+                 R"( Example: "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "30 s"}]},)"
+                 R"( "protocol": {"deadline": "120 s"})",
                  {.relief = config::loses_element("faults")})
           .field("partitions", &FaultsConfig::partitions, "Parts of the network that are temporarily cut off.",
                  {.relief = config::loses_element("faults")})

@@ -10,6 +10,7 @@
 #include "config/known_units.hpp"
 #include "config/table/commented_rows.hpp"
 #include "config/table/row_filter.hpp"
+#include "core/did_you_mean.hpp"
 #include "network/matrix_layout.hpp"
 
 #include <algorithm>
@@ -241,7 +242,7 @@ std::string PairTable::advice_for_gap(const Region& from, const Region& to) cons
   for (const auto& [name, use] : names_) names.emplace_back(name);
   const auto near = nearest_name(region, names);
   return fmt::format(R"(it does not name "{}"; {})", config::shown_text(region),
-                     near ? fmt::format(R"(did you mean "{}"?)", config::shown_text(*near))
+                     near ? did_you_mean(config::shown_text(*near))
                           : R"(use the table's names for the regions, and "columns" if each row is a pair)");
 }
 

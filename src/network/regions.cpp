@@ -111,7 +111,9 @@ const config::ObjectDescription& Regions::Options::description() {
           .field("hub", &Options::hub, "The coordinator's own link and position.")
           .field("link", &Options::link, "The link of each node; its latency is added to that between regions.")
           .field("regions", &Options::regions,
-                 "The list of places, with their miners: counts, shares (which must add up to 1) or names of groups.",
+                 "The list of places, with their miners: counts, shares (which must add up to 1) or names of groups."
+                 R"( Example: "network": {"type": "regions", "hub": {"region": "eu"}, "regions": [{"name": "eu",)"
+                 R"( "share": 0.5}, {"name": "us", "share": 0.5}], "latency": [["5 ms", "50 ms"], ["50 ms", "5 ms"]]})",
                  {.required = true})
           .field("latency", &Options::latency_s,
                  "Latencies between regions in one direction: one row per region that a message leaves, one column per "

@@ -126,7 +126,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "deadline", &ProtocolConfig::deadline_s,
               "Time limit for the updates of a round, and of each reassignment; later updates are lost. Asynchronous "
-              "mode: time limit for each assignment, which is then sent again with twice the limit. Default: no limit.",
+              "mode: time limit for each assignment, which is then sent again with twice the limit. Default: no limit."
+                 R"( Example: "protocol": {"deadline": "120 s"})",
               {.dimension = Dimension::duration, .range = config::above(0), .relief = config::shortens("time limits")})
           .field(
               "quorum", &ProtocolConfig::quorum,
@@ -144,7 +145,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "verification", &ProtocolConfig::verification,
               "How updates are checked before they count. Default: not at all. Possible for synthetic tasks, and for "
-              "learning tasks if the coordinator holds the data; overlap also if miners hold it.")
+              "learning tasks if the coordinator holds the data; overlap also if miners hold it."
+                 R"( Example: "protocol": {"verification": {"type": "audit", "probability": 0.1}})")
           .field("coordinator_speed", &ProtocolConfig::coordinator_speed_flops,
                  "Speed at which the coordinator recomputes the updates that it audits, one after another, before the "
                  "round continues. Default: audits take no simulated time.",
@@ -167,7 +169,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
                   .range = config::between(0, 1e6),
                   .relief = config::falls("the coordinator's time per message")})
           .field("dispatch", &ProtocolConfig::dispatch,
-                 "Hands out work in chunks, so that miners that are free get more. Default: all at once.")
+                 "Hands out work in chunks, so that miners that are free get more. Default: all at once."
+                 R"( Example: "protocol": {"dispatch": {"queue": "guided"}})")
           .field("notice_leave", &ProtocolConfig::notice_leave,
                  "Whether the assignments of a miner that leaves end one latency later, and not at their deadline. "
                  "Default: only with \"dispatch\".")

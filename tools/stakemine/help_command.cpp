@@ -8,6 +8,8 @@
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/report/catalog.hpp"
 
+#include "core/did_you_mean.hpp"
+
 #include <algorithm>
 #include <string_view>
 
@@ -161,7 +163,7 @@ void check_command(const CLI::App& app, const std::string& word) {
     meant = *near;
   }
   throw UserError(fmt::format("stakemine: no command \"{}\"; {}", word,
-                              meant.empty() ? "expected " + quoted_list(legal) : "did you mean \"" + meant + "\"?"));
+                              meant.empty() ? "expected " + quoted_list(legal) : did_you_mean(meant)));
 }
 
 int completion_command(const std::string& shell) {

@@ -13,6 +13,7 @@
 #include "config/table/table_file.hpp"
 #include "config/table/table_layout.hpp"
 #include "config/table/written_number.hpp"
+#include "core/did_you_mean.hpp"
 
 #include <algorithm>
 #include <array>
@@ -128,7 +129,7 @@ std::size_t TableReader::column_index(std::string_view name) const {
   if (const auto column = find_column(name)) return *column;
   const std::vector<std::string_view> legal(header().begin(), header().end());
   std::string hint = fmt::format("its columns are {}", quoted_list(legal));
-  if (const auto nearest = nearest_name(name, legal)) hint = fmt::format(R"(did you mean "{}"?)", shown_text(*nearest));
+  if (const auto nearest = nearest_name(name, legal)) hint = did_you_mean(shown_text(*nearest));
   if (legal.size() == 1 && legal.front().find_first_of(",;\t|") != std::string_view::npos)
     hint = fmt::format(R"(its only column is "{}"; is the separator right?)", shown_text(legal.front()));
   throw UserError(

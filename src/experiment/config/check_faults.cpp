@@ -4,6 +4,7 @@
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/network/availability.hpp"
 
+#include "core/did_you_mean.hpp"
 #include "experiment/config/check_config.hpp"
 
 #include <algorithm>
@@ -84,7 +85,7 @@ class FaultCheck {
       const std::vector<std::string_view> legal(legal_names.begin(), legal_names.end());
       const auto nearest = nearest_name(named[index], legal);
       reader_.error(kPlace, fmt::format("there is no {} \"{}\"{}", what, named[index],
-                                        nearest ? fmt::format("; did you mean \"{}\"?", *nearest) : ""));
+                                        did_you_mean(nearest, "; ")));
     }
   }
 

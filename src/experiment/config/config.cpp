@@ -42,6 +42,17 @@ using config::Description;
 using config::Dimension;
 using config::ReportError;
 
+constexpr std::uint64_t kSeedOfDocuments = 1;
+
+// A struct that code has made keeps the seed 0, as in earlier releases.
+struct DescriptionOfDocuments : config::ObjectDescription {
+  DescriptionOfDocuments(config::ObjectDescription&& of_struct) : ObjectDescription(std::move(of_struct)) {
+    auto defaults = std::make_shared<ExperimentConfig>();
+    defaults->seed = kSeedOfDocuments;
+    defaults_ = std::move(defaults);
+  }
+};
+
 void check_group(const MinerGroup& group, const ReportError& report_error) {
   const auto* search = group.behavior.options_as<adversary::StrengthSearch>();
   if (search != nullptr && search->against)
@@ -133,6 +144,7 @@ ExperimentConfig read_with(const std::string& name, const std::string& directory
                            const std::shared_ptr<const tasks::ShardCode>& work = tasks::WorkScope::current()) {
   ExperimentConfig config;
   config.file = name;
+  config.seed = kSeedOfDocuments;
   const InputWarnings warnings;
   config::Reader reader{name, directory};
   read_with_work(work, config, reader, read);
@@ -215,7 +227,8 @@ const config::ObjectDescription& MinerGroup::description() {
                  {.range = config::between(1, 1e6), .relief = config::catches_up("slow miners")})
           .field("background", &MinerGroup::background, "Share of each core that other programs use.",
                  {.range = config::between(0, 0.999), .relief = config::becomes("0", "slow miners")})
-          .field("slowdown", &MinerGroup::slowdown, "Random slowdown factor per round (stragglers).",
+          .field("slowdown", &MinerGroup::slowdown, "Random slowdown factor per round (stragglers)."
+                 R"( Example: "miners": [{"slowdown": {"type": "share_of_rounds", "share": 0.1, "factor": 5}}])",
                  {.relief = config::becomes("none", "slow miners")})
           .field("latency", &MinerGroup::latency,
                  "Latency of each miner's link. Default: as the network model defines.",
@@ -230,7 +243,8 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Bandwidth of each miner's link to the miner. Default: bandwidth, or as the network model defines.",
                  kLink)
           .field("behavior", &MinerGroup::behavior,
-                 "How the miners compute and change their updates: honestly, or as an attack.")
+                 "How the miners compute and change their updates: honestly, or as an attack."
+                 R"( Example: "miners": [{"count": 9}, {"count": 1, "behavior": "free_rider"}])")
           .field("work_cost", &MinerGroup::work_cost,
                  "Cost of working on one shard of the mean length, in units of 10^-9 token, such as electricity. It "
                  "reduces the miner's profit, but does not change its balance.",
@@ -305,7 +319,7 @@ const config::ObjectDescription& ReportConfig::description() {
 }
 
 const config::ObjectDescription& ExperimentConfig::description() {
-  static const auto described =
+  static const DescriptionOfDocuments described =
       Description<ExperimentConfig>("experiment", "A network, its task and how long it runs.")
           .field("$schema", &ExperimentConfig::schema, "Location of the JSON Schema, for editors only.")
           .field("description", &ExperimentConfig::description_text, "A short description of the network.")
@@ -313,7 +327,7 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "What this config leaves out of the system that it describes, as short phrases. The summary and the "
                  "page list them under \"not modelled\".")
           .field(WarningsField{})
-          .field("seed", &ExperimentConfig::seed, "Seed of all random numbers.", {.required = true})
+          .field("seed", &ExperimentConfig::seed, "Seed of all random numbers.")
           .field("rounds", &ExperimentConfig::rounds, "Number of rounds.",
                  {.range = config::between(1, 1e12), .required = true})
           .field(
@@ -330,7 +344,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "Groups of validators, which rate the miners' updates and vote on aggregates. They are numbered after "
                  "the miners.")
           .field("consensus", &ExperimentConfig::consensus,
-                 "How validators' ratings determine rewards, and how they vote. Default: no consensus.")
+                 "How validators' ratings determine rewards, and how they vote. Default: no consensus."
+                 R"( Example: "validators": [{"count": 4}], "consensus": "quorum")")
           .field("network", &ExperimentConfig::network, "The network model, which determines how long messages take.")
           .field("faults", &ExperimentConfig::faults, "Faults of the network and the miners. Default: none.")
           .field("protocol", &ExperimentConfig::protocol,
@@ -381,7 +396,7 @@ ExperimentConfig read_config(const std::string& file, const std::vector<config::
   const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
     const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
       config::read_document_file(file, changes, ExperimentConfig::description(), &config, reader);
-      can_repeat = reader.error_count() == 0 && are_regular(reader.files) && std::filesystem::is_regular_file(file);
+      can_repeat = are_regular(reader.files) && std::filesystem::is_regular_file(file);
     };
     return read_with(file, std::filesystem::path{file}.parent_path(), read, check, changes);
   };
@@ -393,7 +408,7 @@ ExperimentConfig read_config_text(std::string_view text, const std::string& name
   const auto read_changed = [&](const std::vector<config::Override>& changes, bool& can_repeat) {
     const auto read = [&](ExperimentConfig& config, config::Reader& reader) {
       config::read_document_text(text, changes, ExperimentConfig::description(), &config, reader);
-      can_repeat = reader.error_count() == 0 && are_regular(reader.files);
+      can_repeat = are_regular(reader.files);
     };
     return read_with(name, directory, read, check, changes);
   };

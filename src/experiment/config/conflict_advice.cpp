@@ -7,6 +7,7 @@
 #include "experiment/config/conflicts.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -49,6 +50,16 @@ std::vector<std::string> changes_against(std::string pointer) {
   return changes;
 }
 
+std::vector<std::string> errors_of_reading(const ReadDocument& read, const std::vector<config::Override>& changes) {
+  try {
+    bool can_repeat = false;
+    read(changes, can_repeat);
+  } catch (const UserError& error) {
+    return error.lines();
+  }
+  return {};
+}
+
 /// A depth-first search, in which each change must end the first error that is left.
 class AdviceSearch {
  public:
@@ -70,14 +81,8 @@ class AdviceSearch {
   std::vector<std::string> errors_with(const std::vector<std::string>& changes) {
     ++readings_;
     std::vector<config::Override> all = given_;
-    try {
-      for (const std::string& change : changes) all.push_back(config::Override::parse(change));
-      bool can_repeat = false;
-      read_(all, can_repeat);
-    } catch (const UserError& error) {
-      return error.lines();
-    }
-    return {};
+    for (const std::string& change : changes) all.push_back(config::Override::parse(change));
+    return errors_of_reading(read_, all);
   }
 
   bool mend(const std::vector<std::string>& errors) {
@@ -99,6 +104,36 @@ class AdviceSearch {
   int readings_ = 0;
 };
 
+// Sections are compared only when all of them are legal. So this reads the document without the places that have
+// errors, and returns the errors on settings that other sections demand.
+std::vector<std::string> missing_settings(const ReadDocument& read, std::vector<config::Override> changes,
+                                          const std::vector<std::string>& known) {
+  constexpr std::size_t kMostReadings = 4, kMostErrors = 20;
+  static const std::map<std::string, std::string> kStandIns{
+      {"/rounds", "1"}, {"/task", "synthetic"}, {"/miners", "[{}]"}};
+  const auto is_missing = [](const std::string& line) { return line.find(": is missing: ") != std::string::npos; };
+  std::vector<std::string> errors = known;
+  for (std::size_t reading = 0; std::ranges::none_of(errors, is_missing); ++reading) {
+    if (errors.empty() || errors.size() > kMostErrors || reading == kMostReadings) return {};
+    for (const std::string& line : errors) {
+      std::string pointer = pointer_in_line(line);
+      if (!pointer.empty() && !kStandIns.contains(pointer) && line.find(": is required") != std::string::npos)
+        pointer.resize(pointer.rfind('/'));
+      if (pointer.size() < 2) return {};
+      changes.push_back(
+          config::Override::parse(pointer + "=" + (kStandIns.contains(pointer) ? kStandIns.at(pointer) : "null")));
+    }
+    errors = errors_of_reading(read, changes);
+  }
+  // A known error that names the key has the remedy already.
+  std::erase_if(errors, [&](const std::string& line) {
+    const std::string pointer = pointer_in_line(line), key = pointer.substr(pointer.rfind('/') + 1);
+    return !is_missing(line) ||
+           std::ranges::any_of(known, [&](const std::string& one) { return one.find(key) != std::string::npos; });
+  });
+  return errors;
+}
+
 }  // namespace
 
 ExperimentConfig read_or_advise(const ReadDocument& read, const std::vector<config::Override>& overrides) {
@@ -108,7 +143,12 @@ ExperimentConfig read_or_advise(const ReadDocument& read, const std::vector<conf
   } catch (const UserError& error) {
     std::vector<std::string> lines = error.lines();
     const auto last = std::find_if(lines.rbegin(), lines.rend(), is_conflict_line);
-    if (!can_repeat || last == lines.rend()) throw;
+    if (!can_repeat) throw;
+    if (last == lines.rend()) {
+      std::ranges::move(missing_settings(read, overrides, error.lines()), std::back_inserter(lines));
+      if (lines == error.lines()) throw;
+      throw UserError(std::move(lines));
+    }
     const std::vector<std::string> changes = AdviceSearch{read, overrides}.find(lines);
     if (changes.empty()) throw;
     *last += ". No conflict is left with";

@@ -15,7 +15,7 @@ namespace stakemine::experiment {
 using ReadDocument = std::function<ExperimentConfig(const std::vector<config::Override>& overrides, bool& can_repeat)>;
 
 /// Returns what `read` returns. \throws its UserError, in which the last conflict ends with the changes, if any were
-/// found.
+/// found. Other errors are followed by the missing settings that they would hide.
 [[nodiscard]] ExperimentConfig read_or_advise(const ReadDocument& read, const std::vector<config::Override>& overrides);
 
 }  // namespace stakemine::experiment

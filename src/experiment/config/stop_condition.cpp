@@ -6,6 +6,7 @@
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/protocol/round_metrics.hpp"
 
+#include "core/did_you_mean.hpp"
 #include "experiment/config/refusals.hpp"
 #include "tasks/own/own_work_task.hpp"
 #include "tasks/own/work_metrics.hpp"
@@ -37,7 +38,7 @@ std::string unknown_column(std::string_view name) {
   auto near = nearest_name(name, legal);
   if (const auto longer = std::ranges::find(legal, fmt::format("test_{}", name)); longer != legal.end()) near = *longer;
   return fmt::format("rounds.csv has no column \"{}\"; {}`stakemine list results` describes all",
-                     config::shown_text(name), near ? fmt::format("did you mean \"{}\"? ", *near) : "");
+                     config::shown_text(name), did_you_mean(near, "", " "));
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include "stakemine/report/plan_report.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "core/did_you_mean.hpp"
+
 #include <algorithm>
 #include <array>
 
@@ -143,7 +145,8 @@ study::Goal read_goal(const study::Sweep& whole, study::RecordLayout::Kind kind,
   if (const std::string_view flop = study::objective_in_flop(whole); !flop.empty())
     goal.objective = goal_figure_of(sweep, flop);
   if (goal.objective.path == "wall_time_s")
-    throw UserError(place_of_objective(sweep) + ": wall_time_s is no result of the simulation; did you mean round_s?");
+    throw UserError(place_of_objective(sweep) + ": wall_time_s is no result of the simulation; " +
+                    did_you_mean_any("round_s"));
   check_summary_number(goal.objective.path, place_of_objective(sweep));
   std::vector<config::Condition> conditions;
   for (const std::string& text : sweep.require.value_or(std::vector<std::string>{})) {

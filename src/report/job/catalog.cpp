@@ -10,6 +10,7 @@
 #include "stakemine/study/sweep.hpp"
 
 #include "config/shipped_hint.hpp"
+#include "core/did_you_mean.hpp"
 #include "core/normal_path.hpp"
 #include "report/store/stored_summary.hpp"
 
@@ -26,7 +27,7 @@ constexpr const char* kResultList = "results";
 
 std::string suggestion_for(std::string_view name, const std::vector<std::string_view>& legal) {
   const auto near = nearest_name(name, legal);
-  return near ? fmt::format(" (did you mean \"{}\"?)", *near) : "";
+  return did_you_mean(near, " (", ")");
 }
 
 void refuse_unknown_family(const std::string& name, const std::vector<std::string_view>& legal) {

@@ -9,6 +9,7 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/metrics.hpp"
 
+#include "core/did_you_mean.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/goal.hpp"
 #include "report/compat/stored_findings.hpp"
@@ -88,7 +89,8 @@ config::Condition read_requirement(const std::string& text, const std::string& p
   std::string figure{config::figure_of_condition(text)};
   if (figure.starts_with('/')) figure.erase(0, 1);
   if (figure == "wall_time_s")
-    throw UserError(fmt::format("{}: wall_time_s is no result of the simulation; did you mean virtual_time_s?", place));
+    throw UserError(
+        fmt::format("{}: wall_time_s is no result of the simulation; {}", place, did_you_mean_any("virtual_time_s")));
   if (!figure.empty()) check_summary_number(figure, place);
   std::optional<config::Condition> condition =
       config::parse_condition(text.substr(0, text.size() - currency_in(text).size()), dimension_of_figure(figure));

@@ -9,6 +9,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "core/did_you_mean.hpp"
 #include "experiment/run/wait_totals.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/wait_words.hpp"
@@ -156,9 +157,9 @@ std::uint64_t miner_with_name(const experiment::MinerTable& miners, const std::s
   legal.insert(legal.end(), miners.group_names.begin(), miners.group_names.end());
   std::erase(legal, "");
   const auto near = nearest_name(name, legal);
-  throw UserError(fmt::format(R"(--miner: the run has no miner "{}"; {})", config::shown_text(name),
-                              near ? fmt::format(R"(did you mean "{}"?)", config::shown_text(*near))
-                                   : "expected a number or a name from miners.csv"));
+  throw UserError(
+      fmt::format(R"(--miner: the run has no miner "{}"; {})", config::shown_text(name),
+                  near ? did_you_mean(config::shown_text(*near)) : "expected a number or a name from miners.csv"));
 }
 
 }  // namespace

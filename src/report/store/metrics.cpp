@@ -9,6 +9,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/tables.hpp"
 
+#include "core/did_you_mean.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
 #include "study/runs/run_view.hpp"
@@ -73,7 +74,7 @@ std::optional<std::string_view> similar_path(const std::string& name, std::span<
   const auto near = similar_path(name, legal);
   throw UserError(
       fmt::format("{}: no {} \"{}\"; {}`stakemine list results` describes all{}", place, kind, name,
-                  near ? fmt::format("did you mean \"{}\"? ", *near) : "",
+                  did_you_mean(near, "", " "),
                   near && near->find('*') != std::string_view::npos ? "; write an index or a name for *" : ""));
 }
 

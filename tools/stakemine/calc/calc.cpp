@@ -4,6 +4,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "core/did_you_mean.hpp"
+
 #include <array>
 #include <limits>
 
@@ -44,7 +46,7 @@ const Topic& topic_named(std::string_view name) {
   }
   const auto near = nearest_name(name, names);
   throw UserError(fmt::format("calc: no topic \"{}\"; expected {}{}", name, quoted_list(names),
-                              near ? fmt::format(" (did you mean \"{}\"?)", *near) : ""));
+                              did_you_mean(near, " (", ")")));
 }
 
 Matrix matrix_of(const std::vector<std::vector<Real>>& rows, std::string_view field) {

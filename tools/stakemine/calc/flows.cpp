@@ -4,6 +4,8 @@
 #include "stakemine/core/nearest_name.hpp"
 #include "stakemine/network/fluid_simulation.hpp"
 
+#include "core/did_you_mean.hpp"
+
 #include <functional>
 #include <limits>
 #include <map>
@@ -35,7 +37,7 @@ class Names {
     for (const auto& entry : numbers_) names.push_back(entry.first);
     const auto near = nearest_name(name, names);
     refuse(pointer,
-           fmt::format("no {} \"{}\"{}", kind_, name, near ? fmt::format("; did you mean \"{}\"?", *near) : ""));
+           fmt::format("no {} \"{}\"{}", kind_, name, did_you_mean(near, "; ")));
   }
 
  private:

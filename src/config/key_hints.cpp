@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/key_hints.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+#include "stakemine/config/csv.hpp"
+#include "stakemine/config/family.hpp"
+#include "stakemine/config/json.hpp"
+
+#include "config/key_places.hpp"
+#include "config/synonyms.hpp"
+#include "config/unit_hints.hpp"
+#include "core/did_you_mean.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::config {
+namespace {
+
+constexpr std::string_view kExampleMark = " Example: ";
+
+std::string example_of_field(const Field& field) {
+  const std::size_t begin = field.text().find(kExampleMark);
+  return begin == std::string::npos
+             ? ""
+             : " At the top level, write for example " + field.text().substr(begin + kExampleMark.size());
+}
+
+// Returns the example of a field with this name, in a section or one level below it.
+std::string example_named(const ObjectDescription& root, std::string_view name) {
+  std::vector sections{&root};
+  for (const auto& field : root.fields()) {
+    if (field->nested() != nullptr) sections.push_back(field->nested());
+    for (std::size_t member = 0; field->family() != nullptr && member < field->family()->size(); ++member)
+      sections.push_back(field->family()->info(member).options);
+  }
+  for (const ObjectDescription* const section : sections)
+    if (const Field* const field = section->find(name); field != nullptr && !example_of_field(*field).empty())
+      return example_of_field(*field);
+  return {};
+}
+
+std::string quoted_texts(const std::vector<std::string>& texts) {
+  return quoted_list(std::vector<std::string_view>(texts.begin(), texts.end()));
+}
+
+// Turns "miners[0].count" into "/miners/0/count".
+std::string pointer_of_dotted_key(std::string key) {
+  std::erase(key, ']');
+  std::ranges::replace(key, '[', '/');
+  std::ranges::replace(key, '.', '/');
+  return "/" + key;
+}
+
+class KeyHint {
+ public:
+  KeyHint(const UnknownKey& unknown, const Reader& reader) : unknown_(unknown), reader_(reader) {}
+
+  [[nodiscard]] std::string text() const {
+    if (is_legal(key_.substr(0, key_.find_first_of(".["))))
+      return did_you_mean(reader_.pointer() + pointer_of_dotted_key(key_));
+    if (const std::string meant = with_unit(); !meant.empty()) return did_you_mean_any(meant);
+    if (const std::string keys = keys_to_lift(); !keys.empty()) return "write its keys directly here, such as " + keys;
+    const std::string meant = meaning_of(key_), types = types_with_key(), example = example_of_meaning();
+    if (!types.empty()) {
+      const std::string needs = R"(it needs the "type" )" + types;
+      if (key_here(key_)) return needs + "; or " + did_you_mean_any(meant);
+      return needs + (example.empty() ? example_of_place(reader_) : "." + example);
+    }
+    if (!meant.empty()) return did_you_mean_any(meant) + example;
+    if (!example.empty()) return "it is set elsewhere." + example;
+    if (reader_.pointer().empty() && std::ranges::count(synonyms_of(key_), "base") > 0)
+      return "a config includes no other; to vary one, run it with --set /POINTER=VALUE";
+    return legal_keys() + example_of_place(reader_);
+  }
+
+ private:
+  [[nodiscard]] bool is_legal(std::string_view key) const { return std::ranges::count(unknown_.legal, key) > 0; }
+
+  [[nodiscard]] std::optional<std::string> synonym_here(std::string_view key) const {
+    for (const std::string& name : synonyms_of(key))
+      if (is_legal(name)) return name;
+    return std::nullopt;
+  }
+
+  // The legal key of this object that may be meant.
+  [[nodiscard]] std::optional<std::string> key_here(std::string_view key) const {
+    const std::optional<std::string> same = synonym_here(key);
+    return same ? same : std::optional<std::string>{nearest_name(key, unknown_.legal)};
+  }
+
+  [[nodiscard]] bool is_in_absent_section(const std::string& place) const {
+    if (!place.starts_with(reader_.pointer() + "/")) return false;
+    const std::string below = place.substr(reader_.pointer().size() + 1);
+    return unknown_.object.find(below.substr(0, below.find('/'))) == nullptr;
+  }
+
+  // The same spelling in an absent section counts less than a synonym that is common enough to have an example.
+  [[nodiscard]] std::vector<std::string> other_places(std::string_view key) const {
+    if (unknown_.section == nullptr) return {};
+    std::vector<std::string> places;
+    if (!synonym_here(key)) places = adjacent_places(key, *unknown_.section, unknown_.member, reader_);
+    if (places.empty()) places = places_below(*unknown_.section, reader_.pointer(), key);
+    if (key_here(key)) return places;
+    const bool are_absent = std::ranges::all_of(places, [this](const auto& one) { return is_in_absent_section(one); });
+    for (const std::string& name : synonyms_of(key)) {
+      std::vector<std::string> others = places_below(*unknown_.section, reader_.pointer(), name);
+      if (!others.empty() && (places.empty() || (are_absent && !example_of(name).empty()))) return others;
+    }
+    return places;
+  }
+
+  [[nodiscard]] std::string meaning_of(std::string_view key) const {
+    const std::optional<std::string> near = key_here(key);
+    const std::string places = quoted_texts(other_places(key));
+    return near ? fmt::format("\"{}\"{}{}", *near, places.empty() ? "" : ", or ", places) : places;
+  }
+
+  // Answers a key such as "latency_ms".
+  [[nodiscard]] std::string with_unit() const {
+    for (const KeyWithUnit& split : units_in_key(key_)) {
+      const Field* field = nullptr;
+      if (const auto near = nearest_name(split.key, unknown_.legal); near && unknown_.section != nullptr) {
+        field = unknown_.section->find(*near);
+        if (field == nullptr && unknown_.member != nullptr) field = unknown_.member->options->find(*near);
+      }
+      if (field != nullptr && reader_.resolve(field->options()).dimension != split.dimension) continue;
+      const std::string meant = field != nullptr ? fmt::format("\"{}\"", field->name()) : meaning_of(split.key);
+      if (!meant.empty()) return meant + value_with_unit(unknown_.entry.value, split);
+    }
+    return {};
+  }
+
+  // Answers an object that only wraps keys of this one, such as a "link" in a group of miners.
+  [[nodiscard]] std::string keys_to_lift() const {
+    if (!unknown_.entry.value.is_object() || key_here(key_) || !other_places(key_).empty()) return {};
+    std::string text;
+    for (const Entry& inner : unknown_.entry.value.object()) {
+      if (inner.key == "type" || !is_legal(inner.key)) return {};
+      text += fmt::format("{}\"{}\": {}", text.empty() ? "" : ", ", inner.key, shown_text(to_json(inner.value)));
+    }
+    return text;
+  }
+
+  [[nodiscard]] std::string types_with_key() const {
+    if (unknown_.section == nullptr || !is_legal("type")) return {};
+    const std::vector<const Field*> open = OpenSection::open_fields(reader_);
+    const FamilyBase* family = unknown_.section->inline_choice().family;
+    if (family == nullptr && !open.empty()) family = open.front()->family();
+    std::vector<std::string> types;
+    for (std::size_t index = 0; family != nullptr && index < family->size(); ++index)
+      if (family->info(index).options->find(key_) != nullptr) types.emplace_back(family->info(index).name);
+    return quoted_texts(types);
+  }
+
+  [[nodiscard]] std::string example_of(std::string_view name) const {
+    const ObjectDescription* const open = OpenSection::root(reader_);
+    const ObjectDescription* const root = open != nullptr ? open : unknown_.section;
+    return root != nullptr ? example_named(*root, name) : "";
+  }
+
+  // A misspelt key needs no example, because its value was written for the right field.
+  [[nodiscard]] std::string example_of_meaning() const {
+    if (const std::optional<std::string> same = synonym_here(key_)) return example_of(*same);
+    if (key_here(key_)) return {};
+    std::vector<std::string> names = synonyms_of(key_);
+    names.insert(names.begin(), key_);
+    for (const std::string& word : words_of_name(key_)) std::ranges::move(synonyms_of(word), std::back_inserter(names));
+    for (const std::string& name : names)
+      if (std::string example = example_of(name); !example.empty()) return example;
+    return {};
+  }
+
+  // Of many keys, it names those that share most pairs of letters with the unknown one.
+  [[nodiscard]] std::string legal_keys() const {
+    constexpr std::size_t kMostListed = 8, kNearest = 4;
+    if (unknown_.legal.size() <= kMostListed) return "legal here: " + quoted_list(unknown_.legal);
+    std::vector<std::string_view> keys = unknown_.legal;
+    std::ranges::stable_sort(keys, std::greater{}, [this](std::string_view legal) {
+      int pairs = 0;
+      for (std::size_t i = 0; i + 1 < legal.size(); ++i)
+        pairs += key_.find(legal.substr(i, 2)) != std::string::npos ? 1 : 0;
+      return pairs;
+    });
+    keys.resize(kNearest);
+    return fmt::format("the nearest of the {} keys here: {} (`stakemine list fields` describes all)",
+                       unknown_.legal.size(), quoted_list(keys));
+  }
+
+  const UnknownKey& unknown_;
+  const Reader& reader_;
+  const std::string& key_ = unknown_.entry.key;
+};
+
+}  // namespace
+
+std::string hint_for(const UnknownKey& unknown, const Reader& reader) {
+  return KeyHint{unknown, reader}.text();
+}
+
+std::string example_of_place(const Reader& reader) {
+  const std::vector<const Field*> open = OpenSection::open_fields(reader);
+  const std::string example = open.empty() ? "" : example_of_field(*open.front());
+  return example.empty() ? example : "." + example;
+}
+
+}  // namespace stakemine::config
