@@ -184,7 +184,7 @@ class KeyHint {
       return pairs;
     });
     keys.resize(kNearest);
-    return fmt::format("the nearest of the {} keys here: {} (`stakemine list fields` describes all)",
+    return fmt::format("the nearest of the {} keys here: {} (`stakemine schema --markdown` describes all)",
                        unknown_.legal.size(), quoted_list(keys));
   }
 

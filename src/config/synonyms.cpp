@@ -26,6 +26,7 @@ constexpr std::array kSynonyms{
     Synonyms{"description", "name title comment notes"},
     Synonyms{"task", "workload job work"},
     Synonyms{"data", "dataset source input"},
+    Synonyms{"n_samples", "rows samples examples"},
     Synonyms{"path", "file filename filepath csv"},
     Synonyms{"label", "target targetcolumn labelcolumn outcome y"},
     Synonyms{"ignore", "drop exclude dropcolumns ignorecolumns skip"},

@@ -16,7 +16,7 @@ CHECKED = CHEATS | {"task": CHEATS["task"] | {"shards": 200}, "miners": [UNEQUAL
                     "protocol": {"deadline": "10 s", "verification": {"type": "audit", "probability": 0.1}}}
 BUFFERED = CHECKED | {"rounds": 20, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
 LEARNING = {"seed": 1, "rounds": 4, "miners": [UNEQUAL | {"count": 6}], "protocol": {"quorum": 0.5},
-            "task": {"type": "learning", "data": {"type": "make_blobs", "rows": 300}}}
+            "task": {"type": "learning", "data": {"type": "make_blobs", "n_samples": 300}}}
 COUNT = "/miners/0/count"
 QUESTIONS = [(CHEATS, COUNT, "2,40"), (CHECKED, COUNT, "10,60"), (CHECKED, "/protocol/deadline", "2,40"),
              (BUFFERED, "/protocol/asynchronous/buffer", "1,16"), (LEARNING, "/protocol/quorum", "0.2,1")]

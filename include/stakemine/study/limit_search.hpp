@@ -127,6 +127,12 @@ inline constexpr std::string_view kMismatchLimit = "mismatch", kRoundingLimit = 
 /// limit gains about as much as a part of load imbalance, it is that one.
 [[nodiscard]] const LimitGain* bottleneck_of(std::span<const LimitGain> limits);
 
+/// The useful work of a network, over its seeds.
+struct UsefulOutput {
+  double rate = 0;   ///< per second: flop, or shards if they take no work
+  double share = 0;  ///< of the assigned shards
+};
+
 struct SizeLimits {
   std::uint64_t nodes = 0;
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
@@ -146,9 +152,10 @@ struct SizeLimits {
   std::optional<BeforeAndAfter> round_s_with_noise{};
   std::vector<std::vector<config::Override>> skipped{};  ///< the changes that would take too long to simulate
   std::shared_ptr<const LongRun> long_run{};             ///< for the report: this size in longer runs; may be null
+  UsefulOutput output{}, advised_output{};               ///< without and with the first remedy of the largest size
 };
 
-/// A size between those of the study, at which the fitted curve peaks, and which has beaten them all.
+/// A size between those of the study, which has beaten them all.
 struct PeakSize {
   std::uint64_t nodes = 0;
   double round_s = 0;                              ///< the mean over its seeds

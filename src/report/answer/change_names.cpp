@@ -33,6 +33,7 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/allocation/weighting=equal", "equal work", nullptr, "/allocation/speed=*"},
     {"/task/shard_size=*", "finer shards", nullptr, "/task/shards=*"},
     {"/task/shard_[wt]*", "finer shards"},
+    {"/task/*shards=1", "1 shard", nullptr, "/task/shard_[wt]*"},
     {"/task/*shards=*", "more shards", "{} shards", "/task/shard_[wt]*"},
     {"/exchange/type=tree", "aggregation tree", nullptr, "/exchange/[af]*"},
     {"/exchange/type=all_reduce", "ring all-reduce"},
@@ -57,6 +58,7 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/protocol/quorum=*", "quorum", "quorum of {} %"},
     {"/protocol/deadline=*", "another deadline", "deadline of {}"},
     {"/protocol/reassign=*", "reassigning lost work"},
+    {"/protocol/accumulate=false", "no accumulation"},
     {"/protocol/accumulate=*", "gradient accumulation"},
     {"/protocol/pieces=*", "pieces"},
     {"/protocol/verification/checkers=*", "checkers by stake", nullptr, "/protocol/pieces=*"},
@@ -133,7 +135,7 @@ std::string name_among(const ChangedField& field, const std::vector<ChangedField
 
 }  // namespace
 
-std::string name_of_change(std::span<const config::Override> set) {
+std::string name_of_change(std::span<const config::Override> set, std::size_t most_width) {
   // A change may have a field for each of many groups. Its first fields tell what it is.
   constexpr std::size_t kMostFields = 200, kMostNames = 3;
   const std::span first = set.first(std::min(set.size(), kMostFields));
@@ -143,11 +145,13 @@ std::string name_of_change(std::span<const config::Override> set) {
     if (std::string name = name_among(field, fields);
         !name.empty() && std::ranges::count(names, name, &Clause::text) == 0)
       names.emplace_back(std::move(name));
-  if (const std::size_t all = names.size(); all > kMostNames) {
-    names.resize(kMostNames - 1);
-    names.emplace_back(plural(all - names.size(), "more change"));
+  const std::size_t all = names.size();
+  if (all > kMostNames) names.resize(kMostNames - 1);
+  for (;; names.pop_back()) {
+    std::string text = join_clauses(names, " + ").text;
+    if (names.size() < all) text += " + " + plural(all - names.size(), "more change");
+    if (text.size() <= most_width || names.size() <= 1) return text;
   }
-  return join_clauses(names, " + ").text;
 }
 
 }  // namespace stakemine::report

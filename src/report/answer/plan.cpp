@@ -183,10 +183,10 @@ class PlanFindings {
     for (const PlanAttempt& one : attempts_)
       if (one.meets && !is_too_close(one))
         meeting.add("with " + value_of_attempt(one.value), design_of(goal_, one).runs);
-    return say("{}{} `{}` with `{}`: {}{}, {}{}.", plan_->goal == study::PlanGoal::least ? "Least" : "Largest",
-               result_->safer && !may_lack_margin() ? " safe" : "", plan_->pointer, require,
-               value_of_attempt(meets->value), fails || result_->advised ? "" : " (the end of the range)",
-               figures_of(*meets), std::move(meeting).harms_of_first(paths_));
+    return say("{} `{}` with `{}`: {}{}, {}{}.", plan_->goal == study::PlanGoal::least ? "Least" : "Largest",
+               plan_->pointer, require, value_of_attempt(meets->value),
+               fails || result_->advised ? "" : " (the end of the range)", figures_of(*meets),
+               std::move(meeting).harms_of_first(paths_));
   }
 
   // The figures that miss their limits.

@@ -10,8 +10,8 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/answer/scale_options.hpp"
 #include "report/text/judgement_words.hpp"
-#include "report/text/plain_number.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -26,87 +26,35 @@ namespace {
 using study::SizedRemedy;
 using study::SizeLimits;
 
-std::string factor_with_interval(const study::SpeedFactor& factor) {
-  const auto& interval = factor.interval;
-  if (!interval || factor_text(interval->low) == factor_text(interval->high)) return factor_text(factor.value);
-  const double digit = factor.value >= 9.95 ? 1 : factor.value >= 2 ? 0.1 : 0.01;  // as in the factor
-  const auto number = [&](double end) { return end < 10 * digit ? plain_number(end, first_digit_of(end) / 10) : plain_number(end, digit); };
-  return fmt::format("{} ({} to {})", factor_text(factor.value), number(interval->low), number(interval->high));
-}
 
-std::string change_text(const std::vector<config::Override>& set, std::string_view whole_list) {
-  constexpr std::size_t kMostFields = 40;
-  return set.size() <= kMostFields ? set_arguments(set) : fmt::format("a change of {} fields; see {}", set.size(), whole_list);
-}
 
-Clause before_and_after(std::string_view path, const std::optional<study::BeforeAndAfter>& figure) {
-  if (!figure) return {};
-  const Clause before = number_cell(path, figure->before), after = number_cell(path, figure->after);
-  return before.text == after.text ? after : say("{} → {}", before, after);
-}
 
-Clause lost_work_of_change(const study::Remedy& remedy) {
-  constexpr double kMuchMore = 0.1;
-  if (!remedy.check) return format_percent(remedy.lost_share);
-  const study::AdviceCheck& check = *remedy.check;
-  const bool varies = check.worst_lost_share > check.lost_share.after + kMuchMore;
-  return before_and_after("lost_share", check.lost_share) += varies ? ", up to " + format_percent(check.worst_lost_share) : "";
-}
 
 std::string new_seeds_of_change(const SizedRemedy& row) {
   const auto& check = row.remedy->check;
   return check ? format_count(check->new_seeds) + (check->is_confirmed ? "" : ", not confirmed") : "";
 }
 
-bool is_confirmed_change(const SizedRemedy& row) {
-  return row.remedy->check && row.remedy->check->is_confirmed;
-}
 
-// Names the size and the sample, unless they differ between the rows and so need columns.
-std::string advice_caption(std::span<const SizedRemedy> rows, bool has_one_size, bool has_one_sample) {
-  std::string text = has_one_size ? "advice for " + plural(rows.front().nodes, "node") : "advice for each size";
-  const bool has_interval = std::ranges::any_of(rows, [](const SizedRemedy& row) { return row.remedy->factor && row.remedy->factor->interval; });
-  text += has_interval ? ": gain in speed (95 % CI)" : ": gain in speed";
-  const auto& check = rows.front().remedy->check;
-  if (!has_one_sample || !check) return text + (std::ranges::all_of(rows, is_confirmed_change) ? ", confirmed on new seeds" : "");
-  if (check->new_seeds == 0) return text + ", not confirmed on new seeds";
-  if (check->long_run_gain && !check->is_confirmed) return text + ", not confirmed";
-  return fmt::format("{}, {}confirmed on {}", text, check->is_confirmed ? "" : "not ", plural(check->new_seeds, "new seed"));
-}
 
-double gain_of_change(const SizedRemedy& row) {
-  return row.remedy->factor ? row.remedy->factor->value : 0;
-}
 
-ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows, FindingRank rank) {
+ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows) {
   using study::AdviceCheck;
-  ResultTable table{.topic = rank == FindingRank::line ? "limit" : "sizes", .words = {"relieves"}};
-  if (rows.empty()) return table;
-  const bool has_one_size = !report.target && rank == FindingRank::line;
-  const bool has_one_sample = std::ranges::adjacent_find(rows, std::not_equal_to{}, new_seeds_of_change) == rows.end();
-  table.caption = advice_caption(rows, has_one_size, has_one_sample);
+  ResultTable table{.topic = "sizes", .caption = "advice for each size: gain in speed (95 % CI)", .words = {"relieves"}};
   const auto add = [&](std::string head, const auto& cell_of) {
     table.add_column(std::move(head), rows, [&](const SizedRemedy& row) { return cell_of(*row.remedy); });
   };
   const auto add_checked = [&](std::string head, const auto& cell_of) {
     add(std::move(head), [&](const study::Remedy& one) { return one.check ? cell_of(*one.check) : ""; });
   };
-  // The first option may ask for less than one with a larger gain.
-  const bool marks_first = has_one_size && !std::ranges::is_sorted(rows, std::greater{}, gain_of_change);
-  table.add_words("option", rows, [&](const SizedRemedy& row) {
-    return name_of_change(row.remedy->set) + (marks_first && &row == rows.data() ? " (try first)" : "");
-  });
-  if (!has_one_size)
-    table.add_column("nodes", rows, [](const SizedRemedy& row) { return format_count(row.nodes); });
+  table.add_words("option", rows, [](const SizedRemedy& row) { return name_of_change(row.remedy->set); });
+  table.add_column("nodes", rows, [](const SizedRemedy& row) { return format_count(row.nodes); });
   add("gain", [](const study::Remedy& one) { return one.factor ? factor_with_interval(*one.factor) : "–"; });
   add_checked("in longer runs", [](const AdviceCheck& check) {
     return check.long_run_gain ? factor_text(*check.long_run_gain) : "";
   });
   if (report.target)
-    add_checked("time to " + target_words(report), [](const AdviceCheck& check) {
-      if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
-      return fmt::format("reached in {} of {}", check.reached, std::max<std::uint64_t>(1, check.new_seeds));
-    });
+    add_checked("time to " + target_words(report), time_to_target_text);
   if (!report.target)
     add_checked("round time", [](const AdviceCheck& check) { return check.round_s ? number_cell("round_s", check.round_s->after) : ""; });
   add_checked("round in longer runs", [](const AdviceCheck& check) {
@@ -138,9 +86,8 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
       const auto harm = std::ranges::find(check.harms, path, &study::Harm::figure);
       return harm == check.harms.end() ? "" : before_and_after(path, harm->mean);
     });
-  if (!has_one_sample && (rank == FindingRank::detail || !std::ranges::all_of(rows, is_confirmed_change)))
-    table.add_column("new seeds", rows, new_seeds_of_change);
-  if (rank == FindingRank::detail) add("relieves", [](const study::Remedy& one) { return listed_words(one.limits); });
+  table.add_column("new seeds", rows, new_seeds_of_change);
+  add("relieves", [](const study::Remedy& one) { return listed_words(one.limits); });
   table.add_commands(rows, [](const SizedRemedy& row) { return change_text(row.remedy->set, kAdviceName); });
   return table;
 }
@@ -161,7 +108,7 @@ void add_peak(const ScaleReport& report, Findings& findings) {
                                  ? number_cell("round_s", peak->round_s, peak->interval).text
                                  : factor_text(peak->gain) + " that throughput";
   findings.add("curve", FindingRank::answer,
-               say("Better still: {}, {} (simulated at the peak of the fitted curve).", plural(peak->nodes, "node"),
+               say("Better still, as written: {}, {} (simulated between these sizes).", plural(peak->nodes, "node"),
                    figure));
 }
 
@@ -175,6 +122,10 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
     findings.add("limit", FindingRank::answer,
                  say("Bottleneck at {}: {} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
                      gain_of(*most, factor_text(most->factor.value))));
+    const bool is_of_network = most->limit == name_of(study::Limit::hub) || most->limit == name_of(study::Limit::links);
+    const ScaleSize largest{report.network, report.network.cells.size() - 1};
+    if (is_of_network && largest.mean("wait_compute_s") > largest.mean("round_time_s").value_or(0) / 2)
+      findings.add("limit", FindingRank::basis, "Computing takes longer, but that is the job itself.");
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed (small gains: first seed only)"};
   table.add_words("without", report.limits,
@@ -185,29 +136,16 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
 }
 
 void add_changes(const ScaleReport& report, Findings& findings) {
-  constexpr std::size_t kMostChanges = 3;
-  const SizeLimits& largest = report.search.sizes.front();
-  const std::vector<SizedRemedy> all = study::ranked_remedies(report.search);
-  std::vector<SizedRemedy> first;
-  for (const SizedRemedy& one : all)
-    if (first.size() < kMostChanges && (report.target || one.nodes == largest.nodes)) first.push_back(one);
-  if (!report.target && !first.empty()) std::ranges::stable_sort(first.begin() + 1, first.end(), std::greater{}, gain_of_change);
-  findings.add(advice_table(report, first, FindingRank::line));
-  for (const SizedRemedy& one : first) {
-    std::vector<std::string> rows;
-    for (const SizedRemedy& other : first)
-      if (other.remedy->caution == one.remedy->caution) rows.push_back(std::to_string(&other - first.data() + 1));
-    if (!one.remedy->caution.empty() && rows.front() == std::to_string(&one - first.data() + 1))
-      findings.add("limit", FindingRank::basis, say("Option{} {}: {}", rows.size() > 1 ? "s" : "", listed_words(rows), one.remedy->caution));
-  }
+  const bool has_options = add_options(report, findings);
   if (!report.search.is_complete()) {
     findings.add_warning("unfinished_study", "the search was interrupted, so there may be a better change");
-  } else if (first.empty()) {
+  } else if (!has_options) {
     findings.add("limit", FindingRank::line, "none was found", "advice");
   }
-  for (const std::vector<config::Override>& set : largest.skipped)
-    findings.add("limit", FindingRank::line, set_arguments(set), "too slow to simulate");
-  findings.add(advice_table(report, all, FindingRank::detail), FindingRank::detail);
+  for (const std::vector<config::Override>& set : report.search.sizes.front().skipped)
+    findings.add({"limit", FindingRank::line, set_arguments(set)}, has_options ? Verbosity::verbose : Verbosity::brief,
+                 "too slow to simulate");
+  findings.add(advice_table(report, study::ranked_remedies(report.search)), FindingRank::detail);
 }
 
 // Names the size that the noise changes most.
@@ -233,7 +171,6 @@ std::string limit_name(const study::LimitGain& gain) {
 
 Findings with_advice(const ScaleReport& report, Findings findings) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
-  add_peak(report, findings);
   add_bottleneck(report, findings);
   if (report.search.sizes.empty()) {
     findings.add("limit", FindingRank::basis, "No advice was simulated.");
@@ -241,6 +178,8 @@ Findings with_advice(const ScaleReport& report, Findings findings) {
   }
   add_changes(report, findings);
   findings.add_warning("noise", noise_warning(report.search.sizes));
+  add_peak(report, findings);
+  add_decision(report, findings);
   return findings;
 }
 

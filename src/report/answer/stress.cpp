@@ -73,6 +73,10 @@ std::string early_end_of_test(const StressReport& report) {
   return is_out_of_time ? "The time ran out before everything was checked." : "";
 }
 
+std::string verdict_on_limit(const StressReport& report) {
+  return fmt::format("The test failed on {}.", report.failed_limits.front());
+}
+
 std::string stress_verdict(const StressReport& report) {
   if (std::string fault = fault_of_users_code(report); !fault.empty()) return fault;
   std::uint64_t messages = 0, checked = 0;
@@ -84,7 +88,7 @@ std::string stress_verdict(const StressReport& report) {
     if (outcome.broken > 0) broken.emplace_back(stress::invariant_name(outcome.invariant));
   }
   if (!broken.empty()) return say("The engine failed. These invariants were violated: {}.", join_clauses(broken, "; ")).text;
-  if (!report.failed_limits.empty()) return fmt::format("The test failed on {}.", report.failed_limits.front());
+  if (!report.failed_limits.empty()) return verdict_on_limit(report);
   const std::string end = early_end_of_test(report);
   if (checked == 0) return join_clauses({end, "Nothing was checked."}, " ").text;
   return fmt::format("{} {} held for {}{}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, counted_event(report)),
@@ -230,7 +234,10 @@ Findings findings_of(const StressReport& report) {
   findings.add("no effect", line, report.without_effect);
   findings.add("length", line, describe_surplus(report));
   for (const std::string& limit : report.kept_limits) findings.add("limits", line, limit, "did not fail on");
-  for (const std::string& limit : report.failed_limits) findings.add("limits", line, limit, "failed on");
+  // If there is nothing worse to say, the verdict quotes the first one.
+  const bool is_quoted = report.failed_limits.size() == 1 && stress_verdict(report) == verdict_on_limit(report);
+  for (const std::string& limit : report.failed_limits)
+    findings.add({"limits", line, limit}, is_quoted ? Verbosity::verbose : Verbosity::brief, "failed on");
   for (const std::string& text : describe_outcomes(report))
     findings.add("invariants", report.clean() ? detail : line, text.substr(text.find_first_not_of(' ')), text.starts_with(' ') ? "example" : "invariant");
   add_stress_warnings(report, findings);

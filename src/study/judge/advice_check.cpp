@@ -209,4 +209,25 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   return true;
 }
 
+BestSizes best_sizes(const LimitSearch& search) {
+  const auto best_by = [&](UsefulOutput SizeLimits::*output) {
+    double most = 0, fastest = 0;
+    for (const SizeLimits& size : search.sizes) most = std::max(most, (size.*output).share);
+    const SizeLimits* best = nullptr;
+    for (const SizeLimits& size : search.sizes) {  // The smallest comes last, and wins a tie.
+      const auto [rate, share] = size.*output;
+      if (shortfall_of(share, most) > kToleratedShortfall || rate < (1 - kLeastDifference) * fastest) continue;
+      best = &size;
+      fastest = std::max(fastest, rate);
+    }
+    return best;
+  };
+  BestSizes found{best_by(&SizeLimits::output), best_by(&SizeLimits::advised_output)};
+  if (found.written == nullptr || found.advised == nullptr) return found;
+  const UsefulOutput before = found.written->output, after = found.advised->advised_output;
+  const double to_beat = before.rate * (search.peak ? search.peak->gain : 1) * (1 + kLeastDifference);
+  found.is_advice_better = after.rate > to_beat || after.share > before.share + kNotableLoss;
+  return found;
+}
+
 }  // namespace stakemine::study

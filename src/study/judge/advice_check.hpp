@@ -52,4 +52,11 @@ struct ComparedFigure {
 /// its factor and interval grow with it.
 [[nodiscard]] bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy);
 
+/// The sizes with the highest throughput, among those that turn nearly as much of their job into useful work as any.
+struct BestSizes {
+  const SizeLimits *written = nullptr, *advised = nullptr;  ///< without and with the first remedy; may be null
+  bool is_advice_better = true;                             ///< than every size without it, also the peak
+};
+[[nodiscard]] BestSizes best_sizes(const LimitSearch& search);
+
 }  // namespace stakemine::study

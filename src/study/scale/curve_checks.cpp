@@ -27,6 +27,30 @@ std::uint64_t best_size(const ScaleStudy& study, Probes& probes) {
                           [&](std::uint64_t nodes) { return throughput_of_size(study, nodes, probes).value; });
 }
 
+// Halves the gaps on both sides of the best size, on a logarithmic scale.
+std::uint64_t best_size_between(const ScaleStudy& study, Probes& probes) {
+  constexpr int kSteps = 2;
+  constexpr double kLeastDistance = 1.2;  // The curve is flat at its peak, so a nearer size is just as good.
+  std::map<std::uint64_t, double> known;
+  const auto measure = [&](std::uint64_t nodes) { known[nodes] = throughput_of_size(study, nodes, probes).value; };
+  const auto best = [&] { return std::ranges::max_element(known, {}, [](const auto& one) { return one.second; }); };
+  std::ranges::for_each(study.sizes(), measure);
+  for (int step = 0; step < kSteps && best()->second > 0; ++step) {
+    std::vector<std::uint64_t> middles;
+    const auto end = std::ranges::next(best(), 2, known.end());
+    for (auto below = std::ranges::prev(best(), 1, known.begin()); std::next(below) != end; ++below) {
+      const auto low = static_cast<double>(below->first), high = static_cast<double>(std::next(below)->first);
+      const double middle = std::round(with_digits(std::sqrt(low * high), 2));
+      // Throughput grows at most in proportion to the nodes, unless the smaller size does no work at all.
+      const bool may_win = below->second == 0 || below->second * middle / low > best()->second;
+      if (may_win && middle >= kLeastDistance * low) middles.push_back(static_cast<std::uint64_t>(middle));
+    }
+    for_each_together(middles, measure);
+    if (best()->first == study.sizes().back()) break;  // The curve still rises at its end.
+  }
+  return best()->first;
+}
+
 }  // namespace
 
 std::map<std::uint64_t, std::shared_ptr<const LongRun>> repeat_sizes(const ScaleStudy& study, Probes& probes) {
@@ -39,20 +63,9 @@ std::map<std::uint64_t, std::shared_ptr<const LongRun>> repeat_sizes(const Scale
   return found;
 }
 
-std::optional<std::uint64_t> fitted_peak(const ScaleFits& fits, std::span<const std::uint64_t> sizes) {
-  constexpr double kLeastDistance = 1.1;  // The curve is flat at its peak, so a nearer size is just as good.
-  if (!fits.universal.law || !fits.universal.law->peak_nodes) return std::nullopt;
-  const double peak = std::round(with_digits(fits.universal.law->peak_nodes->value, 2));
-  const auto encloses_peak = [&](std::uint64_t below, std::uint64_t above) {
-    return kLeastDistance * static_cast<double>(below) < peak && kLeastDistance * peak < static_cast<double>(above);
-  };
-  if (std::ranges::adjacent_find(sizes, encloses_peak) == sizes.end()) return std::nullopt;
-  return static_cast<std::uint64_t>(peak);
-}
-
-std::optional<PeakSize> try_peak(const ScaleStudy& study, std::uint64_t nodes, const LimitSearch& search,
-                                 Probes& probes) {
-  const std::uint64_t rival = best_size(study, probes), seeds = study.repetitions(nodes);
+std::optional<PeakSize> seek_peak(const ScaleStudy& study, const LimitSearch& search, Probes& probes) {
+  const std::uint64_t rival = best_size(study, probes), nodes = best_size_between(study, probes);
+  const std::uint64_t seeds = study.repetitions(nodes);
   const std::vector<Probe> runs = probes.run_seeds(nodes, seeds);
   const FigureEstimate own = throughput_of_size(study, nodes, probes), best = throughput_of_size(study, rival, probes);
   if (runs.empty() || best.value <= 0 || !is_clearly_more(own, best)) return std::nullopt;

@@ -461,6 +461,7 @@ std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, 
     try_variants({guided, checks_by_copies(config) ? with_addition(guided, pieces) : guided});
   }
   if (judge.is_stalled() || !loses) return found;
+  if (config.protocol.accumulate) try_variants({without_accumulation()});
   try_variants({setting({"protocol", "reassign"}, times + 1), retries, with_addition(retries, pieces)});
   if (config.protocol.quorum && misses_target) try_variants({setting({"protocol", "quorum"}, 1)});
   for (Candidate limit : of_limit(candidates_of(config), "time limits")) {

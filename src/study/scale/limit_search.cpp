@@ -25,8 +25,19 @@
 namespace stakemine::study {
 namespace {
 
+UsefulOutput output_of(std::span<const Probe> runs) {
+  double work = 0, time_s = 0, share = 0;
+  for (const Probe& run : runs) {
+    work += run.work;
+    time_s += *run.round_s;
+    share += run.useful_share / static_cast<double>(runs.size());
+  }
+  return {time_s > 0 ? work / time_s : 0, share};
+}
+
 // A size gets no figures if the advice for another one makes it lose work, as a short deadline does.
 void measure_advice(const std::vector<config::Override>& set, std::uint64_t seeds, Probes& probes, SizeLimits& size) {
+  size.output = output_of(probes.run_seeds(size.nodes, seeds));
   const std::vector<Probe> runs = probes.run_seeds(size.nodes, seeds, set);
   if (runs.empty()) return;
   double time_s = 0, work = 0, useful = 0, useful_before = 0;
@@ -41,6 +52,7 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
   }
   if (shortfall_of(useful, useful_before) > kToleratedShortfall) return;
   size.advised_round_s = time_s / static_cast<double>(seeds);
+  size.advised_output = output_of(runs);
   if (work > 0) size.advised_speed_up = work / time_s;
 }
 
@@ -62,7 +74,7 @@ void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const
 class StudySearch {
  public:
   StudySearch(const ScaleStudy& study, std::span<const TrialRecord> records, const Probes::Simulator* simulator)
-      : study_(study), records_(records), probes_(study, records, simulator) {
+      : study_(study), probes_(study, records, simulator) {
     for (auto nodes = study.sizes().rbegin(); nodes != study.sizes().rend(); ++nodes)
       search_.sizes.emplace_back().nodes = *nodes;
   }
@@ -106,9 +118,7 @@ class StudySearch {
   void check_curve(SizeLimits& /*largest*/) {
     auto long_runs = repeat_sizes(study_, probes_);
     for (SizeLimits& size : search_.sizes) size.long_run = long_runs[size.nodes];
-    if (!study_.options().seeks_advice || target_of(study_)) return;
-    if (const auto nodes = fitted_peak(fit_scale(study_, records_), study_.sizes()))
-      search_.peak = try_peak(study_, *nodes, search_, probes_);
+    if (study_.options().seeks_advice && !target_of(study_)) search_.peak = seek_peak(study_, search_, probes_);
   }
 
   void advise(SizeLimits& size) {
@@ -132,7 +142,6 @@ class StudySearch {
   }
 
   const ScaleStudy& study_;
-  std::span<const TrialRecord> records_;
   Probes probes_;
   LimitSearch search_;
   SizeLimits* main_ = nullptr;  // the largest size that reaches the target, or else the largest of all

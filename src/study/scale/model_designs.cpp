@@ -86,6 +86,12 @@ Candidates accumulation(const experiment::ExperimentConfig& config) {
   return {Candidate{.path = {"protocol", "accumulate"}, .field = &kDesign}};
 }
 
+Candidates without_accumulation() {
+  static const config::FieldOptions kDesign{
+      .relief = config::becomes("false", "the wait for sums", "Each chunk then uploads a result of its own.")};
+  return {Candidate{.path = {"protocol", "accumulate"}, .field = &kDesign}};
+}
+
 Candidates with_sums_if_faster(const Candidates& change, const experiment::ExperimentConfig& config,
                                ChangeJudge& judge) {
   if (change.empty() || !has_sharded_batch(config)) return change;
@@ -107,6 +113,7 @@ std::vector<DesignOption> model_designs(const experiment::ExperimentConfig& conf
   std::erase_if(designs, [](const DesignOption& one) { return one.variants.empty(); });
   for (DesignOption& design : designs)
     design.relieves = strongest_of({name_of(Limit::hub), name_of(Limit::links)}, reliefs, judge);
+  if (config.protocol.accumulate) designs.push_back({.variants = {without_accumulation()}});
   return designs;
 }
 

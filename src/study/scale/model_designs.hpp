@@ -15,6 +15,7 @@ namespace stakemine::study {
 
 /// The change that turns on /protocol/accumulate; empty if it is on.
 [[nodiscard]] Candidates accumulation(const experiment::ExperimentConfig& config);
+[[nodiscard]] Candidates without_accumulation();
 /// Adds accumulation() to a change that hands out a sharded batch in chunks, if it is faster then.
 [[nodiscard]] Candidates with_sums_if_faster(const Candidates& change, const experiment::ExperimentConfig& config,
                                              ChangeJudge& judge);

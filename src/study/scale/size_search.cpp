@@ -232,6 +232,7 @@ std::vector<Change> confirmed_advice(const experiment::ExperimentConfig& config,
   // A change comes last if its gain fades in longer runs.
   std::ranges::stable_partition(
       advice, [](const Change& one) { return one.remedy->check->long_run_gain.value_or(INFINITY) >= one.gain; });
+  std::ranges::stable_partition(advice, [](const Change& one) { return one.remedy->check->is_confirmed; });
   return advice;
 }
 

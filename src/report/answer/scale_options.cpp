@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/scale_options.hpp"
+
+#include "stakemine/report/advice.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/change_names.hpp"
+#include "report/answer/choice.hpp"
+#include "report/answer/scale_curve.hpp"
+#include "report/text/judgement_words.hpp"
+#include "report/text/plain_number.hpp"
+#include "study/judge/advice_check.hpp"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using study::SizedRemedy;
+
+study::AdviceCheck check_of_option(const SizedRemedy& option) {
+  return option.remedy->check.value_or(study::AdviceCheck{});
+}
+
+double gain_of_option(const SizedRemedy& option) {
+  return option.remedy->factor ? option.remedy->factor->value : 0;
+}
+
+// The first one may ask for less than one with a larger gain.
+std::vector<SizedRemedy> best_options(const ScaleReport& report) {
+  constexpr std::size_t kMostOptions = 3;
+  const auto is_confirmed = [](const SizedRemedy& one) { return check_of_option(one).is_confirmed; };
+  std::vector<SizedRemedy> options = study::ranked_remedies(report.search);
+  std::erase_if(options, [&](const SizedRemedy& one) {
+    return !report.target && one.nodes != report.search.sizes.front().nodes;
+  });
+  options.resize(std::min(options.size(), kMostOptions));
+  if (!report.target && !options.empty())
+    std::ranges::stable_sort(options.begin() + 1, options.end(), std::greater{}, gain_of_option);
+  std::ranges::stable_partition(options, is_confirmed);
+  return options;
+}
+
+ResultTable table_of_options(const ScaleReport& report, const std::vector<SizedRemedy>& options) {
+  constexpr std::size_t kWidestName = 54, kWidestNameBesideNodes = 40;
+  ResultTable table{.topic = "limit",
+                    .caption = report.target ? "options" : "options for " + plural(options.front().nodes, "node")};
+  if (check_of_option(options.back()).is_confirmed) table.caption += ", confirmed on new seeds";
+  table.add_words("option", options, [&](const SizedRemedy& one) {
+    return name_of_change(one.remedy->set, report.target ? kWidestNameBesideNodes : kWidestName);
+  });
+  if (report.target) table.add_column("nodes", options, [](const SizedRemedy& one) { return format_count(one.nodes); });
+  table.add_column("gain", options,
+                   [](const SizedRemedy& one) { return one.remedy->factor ? factor_text(gain_of_option(one)) : "–"; });
+  table.add_column(report.target ? "time to " + target_words(report) : "round time", options,
+                   [&](const SizedRemedy& one) -> Clause {
+                     const study::AdviceCheck check = check_of_option(one);
+                     if (report.target && one.remedy->check) return time_to_target_text(check);
+                     return check.round_s ? number_cell("round_s", check.round_s->after) : "";
+                   });
+  table.add_commands(options, [](const SizedRemedy& one) { return change_text(one.remedy->set, kAdviceName); });
+  return table;
+}
+
+// Says how far the gain of an option can be trusted.
+std::vector<Clause> doubts_about(const study::Remedy& remedy, const study::AdviceCheck& check) {
+  constexpr double kWideInterval = 2;
+  std::vector<Clause> doubts, later;
+  if (!check.is_confirmed) doubts.emplace_back(check.new_seeds == 0 ? "not tested on new seeds" : "not confirmed");
+  if (const auto interval = remedy.factor.value_or(study::SpeedFactor{}).interval;
+      interval && interval->high > kWideInterval * interval->low)
+    doubts.push_back(say("the gain varies by seed: {}", factor_with_interval(*remedy.factor)));
+  if (check.long_run_gain) later.push_back(say("gain {}", factor_text(*check.long_run_gain)));
+  if (check.long_run_round_s) later.push_back(say("round time {}", format_result("round_s", *check.long_run_round_s)));
+  if (check.long_run_loss) later.push_back(say("lost work {}", format_percent(*check.long_run_loss)));
+  if (!later.empty()) doubts.push_back(say("in longer runs {}", list_clauses(later, "and")));
+  return doubts;
+}
+
+// Lists what an option changes besides the time.
+std::string note_on_option(const ScaleReport& report, const study::Remedy& remedy) {
+  constexpr double kNotableRise = 0.05;
+  if (!remedy.check) return remedy.caution;
+  const study::AdviceCheck& check = *remedy.check;
+  std::vector<Clause> facts = doubts_about(remedy, check);
+  if (check.lost_share.before + check.lost_share.after > 0)
+    facts.push_back(say("lost work {}", lost_work_of_change(remedy)));
+  const auto add_share = [&](const char* label, const std::optional<study::BeforeAndAfter>& share) {
+    if (share && share->after > share->before + kNotableRise)
+      facts.push_back(say("{} {}", label, before_and_after("work/idle_share", share)));
+  };
+  add_share("idle miners", check.idle_share);
+  add_share("pay not by stake", check.pay_moved);
+  if (remedy.mean_cost)
+    facts.emplace_back(
+        with_currency("cost " + before_and_after("cost/total", remedy.mean_cost).text, "cost/total", report.currency));
+  for (const auto& [path, mean] : check.harms)
+    if (path != "cost/total") facts.push_back(say("{} {}", figure_of(path).label, before_and_after(path, mean)));
+  return join_clauses({facts.empty() ? "" : join_clauses(facts, "; ").text + ".", remedy.caution}, " ").text;
+}
+
+std::optional<double> mean_at(const ScaleReport& report, std::uint64_t nodes, const char* column) {
+  for (std::size_t index = 0; index < report.network.cells.size(); ++index)
+    if (const ScaleSize size{report.network, index}; size.nodes() == nodes && size.summary(column).count == size.runs())
+      return size.mean(column);
+  return std::nullopt;
+}
+
+std::string time_or_dash(std::optional<double> time_s) {
+  return time_s ? format_result("round_s", *time_s) : "–";
+}
+
+ResultTable both_curves(const ScaleReport& report) {
+  const std::vector sizes(report.search.sizes.rbegin(), report.search.sizes.rend());
+  const auto cell = [](std::optional<double> time_s) { return time_s ? number_cell("round_s", *time_s) : "–"; };
+  ResultTable table{.topic = "decision", .caption = "round time"};
+  table.add_column("nodes", sizes, [](const auto& size) { return format_count(size.nodes); });
+  table.add_column("as written", sizes,
+                   [&](const auto& size) { return cell(mean_at(report, size.nodes, "round_time_s")); });
+  table.add_column("with option 1", sizes, [&](const auto& size) { return cell(size.advised_round_s); });
+  return table;
+}
+
+Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option, const std::string& with) {
+  const std::optional<double> time_s = check_of_option(option).time_to_target_s;
+  if (!time_s) return {};
+  const auto as_written = [&](const study::SizeLimits& size) {
+    return mean_at(report, size.nodes, "time_to_target_s").value_or(INFINITY);
+  };
+  const study::SizeLimits& best = *std::ranges::min_element(report.search.sizes, {}, as_written);
+  if (as_written(best) <= *time_s)
+    return say("Decision: {} as written, {} to {}; no option is faster.", plural(best.nodes, "node"),
+               time_or_dash(as_written(best)), target_words(report));
+  return say("Decision: {}, {} to {}, {}", plural(option.nodes, "node"), time_or_dash(time_s), target_words(report),
+             with);
+}
+
+}  // namespace
+
+bool add_options(const ScaleReport& report, Findings& findings) {
+  const std::vector<SizedRemedy> options = best_options(report);
+  if (options.empty()) return false;
+  findings.add(table_of_options(report, options));
+  std::vector<std::string> notes(options.size());
+  std::ranges::transform(options, notes.begin(), [&](const auto& one) { return note_on_option(report, *one.remedy); });
+  for (std::size_t i = 0; i < notes.size(); ++i) {
+    std::vector<std::string> rows;
+    for (std::size_t other = 0; other < notes.size(); ++other)
+      if (notes[other] == notes[i]) rows.push_back(std::to_string(other + 1));
+    if (!notes[i].empty() && rows.front() == std::to_string(i + 1))
+      findings.add("limit", FindingRank::basis,
+                   say("Option{} {}: {}", rows.size() > 1 ? "s" : "", listed_words(rows), notes[i]));
+  }
+  return true;
+}
+
+void add_decision(const ScaleReport& report, Findings& findings) {
+  const std::vector<SizedRemedy> options = best_options(report);
+  if (options.empty() || !report.search.is_complete()) return;
+  const std::string with =
+      fmt::format("with option 1{}: `{}`", check_of_option(options.front()).is_confirmed ? "" : " (not confirmed)",
+                  change_text(options.front().remedy->set, kAdviceName));
+  if (report.target)
+    return findings.add("decision", FindingRank::answer, decision_for_target(report, options.front(), with));
+  const auto [written, advised, is_better] = study::best_sizes(report.search);
+  if (advised == nullptr) return;
+  if (advised != written) findings.add(both_curves(report));
+  const std::string best =
+      say("{}, {} a round", plural(advised->nodes, "node"), time_or_dash(advised->advised_round_s)).text;
+  if (is_better) return findings.add("decision", FindingRank::answer, say("Decision: {}, {}", best, with));
+  const std::optional<study::PeakSize>& peak = report.search.peak;
+  findings.add("decision", FindingRank::answer,
+               say("Decision: {} as written, {} a round. Option 1 is no better; its best is {}.",
+                   plural(peak ? peak->nodes : written->nodes, "node"),
+                   time_or_dash(peak ? peak->round_s : mean_at(report, written->nodes, "round_time_s")), best));
+}
+
+std::string factor_with_interval(const study::SpeedFactor& factor) {
+  const auto& interval = factor.interval;
+  if (!interval || factor_text(interval->low) == factor_text(interval->high)) return factor_text(factor.value);
+  const double digit = factor.value >= 9.95 ? 1 : factor.value >= 2 ? 0.1 : 0.01;  // as in the factor
+  const auto number = [&](double end) {
+    return end < 10 * digit ? plain_number(end, first_digit_of(end) / 10) : plain_number(end, digit);
+  };
+  return fmt::format("{} ({} to {})", factor_text(factor.value), number(interval->low), number(interval->high));
+}
+
+std::string change_text(const std::vector<config::Override>& set, std::string_view whole_list) {
+  constexpr std::size_t kMostFields = 40;
+  return set.size() <= kMostFields ? set_arguments(set)
+                                   : fmt::format("a change of {} fields; see {}", set.size(), whole_list);
+}
+
+Clause before_and_after(std::string_view path, const std::optional<study::BeforeAndAfter>& figure) {
+  if (!figure) return {};
+  const Clause before = number_cell(path, figure->before), after = number_cell(path, figure->after);
+  return before.text == after.text ? after : say("{} → {}", before, after);
+}
+
+Clause lost_work_of_change(const study::Remedy& remedy) {
+  constexpr double kMuchMore = 0.1;
+  if (!remedy.check) return format_percent(remedy.lost_share);
+  const study::AdviceCheck& check = *remedy.check;
+  const bool varies = check.worst_lost_share > check.lost_share.after + kMuchMore;
+  return before_and_after("lost_share", check.lost_share) +=
+         varies ? ", up to " + format_percent(check.worst_lost_share) : "";
+}
+
+std::string time_to_target_text(const study::AdviceCheck& check) {
+  if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
+  return fmt::format("reached in {} of {}", check.reached, std::max<std::uint64_t>(1, check.new_seeds));
+}
+
+}  // namespace stakemine::report
