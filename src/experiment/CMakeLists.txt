@@ -28,25 +28,25 @@ stakemine_module(NAME experiment
     run/checkpoints.cpp
     run/divide_rows.cpp
     run/faulty_network.cpp
-    run/feature_memory.cpp
+    resources/feature_memory.cpp
     run/first_event.cpp
-    run/forgery.cpp
-    run/lane_bars.cpp
-    run/lane_recorder.cpp
+    setup/forgery.cpp
+    tally/lane_bars.cpp
+    tally/lane_recorder.cpp
     run/memory.cpp
-    run/memory_watch.cpp
+    resources/memory_watch.cpp
     run/population.cpp
     run/privacy_run.cpp
-    run/region_tally.cpp
+    tally/region_tally.cpp
     run/round_spool.cpp
     run/round_times.cpp
-    run/wait_totals.cpp
+    tally/wait_totals.cpp
     summary/wait_causes.cpp
-    run/row_orders.cpp
+    setup/row_orders.cpp
     run/run_keeper.cpp
     run/run_network.cpp
     run/simulate.cpp
-    run/slow_parts.cpp
+    resources/slow_parts.cpp
     run/splitting.cpp
     run/streaming.cpp
     run/variants.cpp run/wall_run.cpp
@@ -74,29 +74,29 @@ stakemine_module(NAME experiment
     summary/warnings.cpp
     summary/warning_kinds.cpp
     summary/default_notes.cpp
-    run/tcp_pauses.cpp
+    setup/tcp_pauses.cpp
     summary/tcp_effect.cpp
     summary/training_warnings.cpp
     config/stop_condition.cpp
-    run/joining_rows.cpp
-    run/joining_run.cpp
-    run/lone_trainings.cpp
-    run/pooled_training.cpp
-    run/tested_model.cpp
+    joining/joining_rows.cpp
+    joining/joining_run.cpp
+    joining/lone_trainings.cpp
+    joining/pooled_training.cpp
+    joining/tested_model.cpp
     config/check_tree.cpp
     run/tree_run.cpp
-    run/carried_privacy.cpp
-    run/compared_updates.cpp
+    setup/carried_privacy.cpp
+    resources/compared_updates.cpp
     summary/privacy_warnings.cpp
     config/emission_limit.cpp
     summary/offence_warnings.cpp
     config/node_table.cpp
-    run/listed_nodes.cpp
+    setup/listed_nodes.cpp
     summary/design_effect.cpp
     summary/places.cpp summary/shared_links.cpp
     summary/approximation_warnings.cpp summary/round_warnings.cpp
-    config/check_conflicts.cpp config/conflict_advice.cpp config/leaders.cpp run/common_grid.cpp
-    run/coordinator_machine.cpp summary/coordinator_load.cpp
+    config/check_conflicts.cpp config/conflict_advice.cpp config/leaders.cpp setup/common_grid.cpp
+    setup/coordinator_machine.cpp summary/coordinator_load.cpp
     summary/aggregation_warnings.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy protocol statistics
           tasks)

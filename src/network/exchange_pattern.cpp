@@ -9,8 +9,8 @@
 #include "stakemine/network/tree.hpp"
 
 #include "config/member_calls.hpp"
-#include "network/describe_ring.hpp"
-#include "network/ring_paths.hpp"
+#include "network/rings/describe_ring.hpp"
+#include "network/rings/ring_paths.hpp"
 
 #include <algorithm>
 #include <functional>

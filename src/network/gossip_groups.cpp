@@ -3,7 +3,7 @@
 
 #include "stakemine/config/description.hpp"
 
-#include "network/describe_ring.hpp"
+#include "network/rings/describe_ring.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -10,7 +10,7 @@
 #include "network/fluid_units.hpp"
 #include "network/graph_routes.hpp"
 #include "network/tcp_network.hpp"
-#include "network/whole_graph.hpp"
+#include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
 #include <set>

@@ -7,13 +7,13 @@
 #include "stakemine/core/tree_sum.hpp"
 
 #include "core/index_blocks.hpp"
-#include "network/light_load.hpp"
+#include "network/sharing/light_load.hpp"
 #include "network/link_clock.hpp"
-#include "network/load_bound.hpp"
+#include "network/sharing/load_bound.hpp"
 #include "network/message_queue.hpp"
 #include "network/monotone_queue.hpp"
-#include "network/running_rates.hpp"
-#include "network/sharing_line.hpp"
+#include "network/sharing/running_rates.hpp"
+#include "network/sharing/sharing_line.hpp"
 
 #include <algorithm>
 #include <array>

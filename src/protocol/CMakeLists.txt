@@ -26,11 +26,11 @@ stakemine_module(NAME protocol
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/trip_log.cpp
-          waits/wait_tally.cpp work/heartbeats.cpp work/lane_log.cpp
-          work/in_flight_table.cpp work/chunk_queues.cpp work/dispatch_config.cpp
-          work/chunk_sizer.cpp work/dispatcher.cpp work/failure_detector.cpp work/piece_size.cpp work/worker_pool.cpp
-          work/downtime.cpp work/extra_work.cpp work/guided_chunks.cpp work/load_imbalance.cpp work/scheduler.cpp
-          work/held_results.cpp work/miner_speeds.cpp work/model_holders.cpp work/node_faults.cpp work/offence_book.cpp
-          work/open_assignment.cpp work/overlap_verification.cpp work/presence.cpp work/residual_fetch.cpp
-          work/shard_lengths.cpp work/spare_copies.cpp work/sum_requests.cpp work/work_book.cpp
+          waits/wait_tally.cpp dispatch/heartbeats.cpp books/lane_log.cpp
+          dispatch/in_flight_table.cpp dispatch/chunk_queues.cpp dispatch/dispatch_config.cpp
+          dispatch/chunk_sizer.cpp dispatch/dispatcher.cpp dispatch/failure_detector.cpp dispatch/piece_size.cpp dispatch/worker_pool.cpp
+          books/downtime.cpp dispatch/extra_work.cpp dispatch/guided_chunks.cpp books/load_imbalance.cpp dispatch/scheduler.cpp
+          books/held_results.cpp dispatch/miner_speeds.cpp books/model_holders.cpp books/node_faults.cpp books/offence_book.cpp
+          books/open_assignment.cpp checks/overlap_verification.cpp dispatch/presence.cpp checks/residual_fetch.cpp
+          dispatch/shard_lengths.cpp books/spare_copies.cpp dispatch/sum_requests.cpp books/work_book.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)

@@ -36,7 +36,7 @@
 #include "protocol/stages/through_tree.hpp"
 #include "protocol/stages/verify_updates.hpp"
 #include "protocol/stages/witness_updates.hpp"
-#include "protocol/work/lane_log.hpp"
+#include "protocol/books/lane_log.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -9,7 +9,7 @@
 #include "stakemine/core/time.hpp"
 #include "stakemine/engine/message.hpp"
 
-#include "protocol/work/node_faults.hpp"
+#include "protocol/books/node_faults.hpp"
 
 #include <cstdint>
 #include <map>

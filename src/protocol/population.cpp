@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/protocol/population.hpp"
 
-#include "network/slowdown_draw.hpp"
+#include "network/slowdown/slowdown_draw.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -3,7 +3,7 @@
 
 #include "protocol/live/real_time.hpp"
 #include "protocol/stake_lottery.hpp"
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>
 #include <numeric>

@@ -8,10 +8,10 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "network/carried_bytes.hpp"
-#include "protocol/work/lane_log.hpp"
-#include "protocol/work/result_merger.hpp"
-#include "protocol/work/presence.hpp"
-#include "protocol/work/shard_lengths.hpp"
+#include "protocol/books/lane_log.hpp"
+#include "protocol/books/result_merger.hpp"
+#include "protocol/dispatch/presence.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
 #include "protocol/shared_metrics.hpp"
 
 #include <algorithm>

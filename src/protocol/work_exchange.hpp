@@ -12,12 +12,12 @@
 #include "stakemine/protocol/workload.hpp"
 
 #include "protocol/miner_clocks.hpp"
-#include "protocol/work/held_results.hpp"
-#include "protocol/work/model_holders.hpp"
-#include "protocol/work/node_faults.hpp"
+#include "protocol/books/held_results.hpp"
+#include "protocol/books/model_holders.hpp"
+#include "protocol/books/node_faults.hpp"
 #include "protocol/exchange/releases.hpp"
-#include "protocol/work/open_assignment.hpp"
-#include "protocol/work/work_book.hpp"
+#include "protocol/books/open_assignment.hpp"
+#include "protocol/books/work_book.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -5,7 +5,7 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/study/study.hpp"
 
-#include "experiment/run/feature_memory.hpp"
+#include "experiment/resources/feature_memory.hpp"
 #include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 

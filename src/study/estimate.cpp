@@ -3,7 +3,7 @@
 
 #include "stakemine/experiment/memory.hpp"
 
-#include "experiment/run/slow_parts.hpp"
+#include "experiment/resources/slow_parts.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>

@@ -13,7 +13,7 @@
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/config/node_table.hpp"
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/median_miner.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/scale/candidates.hpp"

@@ -6,7 +6,7 @@
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/tasks/task.hpp"
 
-#include "protocol/work/shard_lengths.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
 
 #include <cstdint>
 

@@ -2,7 +2,7 @@
 #include "stakemine/tasks/synthetic_workload.hpp"
 
 #include "core/byte_count.hpp"
-#include "protocol/work/shard_lengths.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
 
 #include <cmath>
 

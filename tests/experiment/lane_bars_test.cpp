@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "experiment/run/lane_bars.hpp"
+#include "experiment/tally/lane_bars.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 #include "stakemine/network/fluid_star.hpp"
 
 #include "network/fluid_testing.hpp"
-#include "network/load_bound.hpp"
+#include "network/sharing/load_bound.hpp"
 #include "network/network_testing.hpp"
 #include "support/block_runners.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "network/ring_paths.hpp"
+#include "network/rings/ring_paths.hpp"
 
 #include "stakemine/core/random.hpp"
 #include "stakemine/network/exchange_pattern.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "protocol/work/worker_timeline.hpp"
+#include "protocol/dispatch/worker_timeline.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The coordinator of asynchronous runs. Each miner gets new work as soon as it has responded. When enough updates have
 /// arrived, they form a round, which passes through the same stages as a synchronous one, from verify_updates on.
-/// Miners that may not work (src/protocol/work/presence.hpp) get no assignments.
+/// Miners that may not work (src/protocol/dispatch/presence.hpp) get no assignments.
 #pragma once
 
 #include "stakemine/engine/actor.hpp"

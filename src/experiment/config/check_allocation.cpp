@@ -3,7 +3,7 @@
 
 #include "stakemine/config/distributions.hpp"
 
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>
 #include <functional>

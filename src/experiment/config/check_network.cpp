@@ -3,7 +3,7 @@
 
 #include "experiment/config/check_config.hpp"
 #include "experiment/config/node_table.hpp"
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 
 #include <algorithm>
 

@@ -24,7 +24,7 @@
 #include "experiment/config/rare_quantity_codec.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/config/validator_codec.hpp"
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/input_notes.hpp"
 
 #include <algorithm>

@@ -9,7 +9,7 @@
 #include "experiment/config/check_tree.hpp"
 #include "experiment/config/config_notes.hpp"
 #include "experiment/config/emission_limit.hpp"
-#include "network/topology.hpp"
+#include "network/readers/topology.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -7,7 +7,7 @@
 #include "stakemine/config/description.hpp"
 #include "stakemine/experiment/config.hpp"
 
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>
 #include <string>

@@ -5,7 +5,7 @@
 #include "stakemine/network/regions.hpp"
 
 #include "experiment/config/leaders.hpp"
-#include "network/whole_graph.hpp"
+#include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
 

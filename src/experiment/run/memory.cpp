@@ -11,8 +11,8 @@
 
 #include "aggregation/pair_distances.hpp"
 #include "experiment/config/check_tree.hpp"
-#include "experiment/run/feature_memory.hpp"
-#include "experiment/run/joining_run.hpp"
+#include "experiment/resources/feature_memory.hpp"
+#include "experiment/joining/joining_run.hpp"
 #include "experiment/run/run_keeper.hpp"
 #include "experiment/run/streaming.hpp"
 

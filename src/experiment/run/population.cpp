@@ -9,9 +9,9 @@
 #include "stakemine/engine/workers.hpp"
 
 #include "experiment/config/usable_cores.hpp"
-#include "experiment/run/forgery.hpp"
-#include "experiment/run/listed_nodes.hpp"
-#include "experiment/run/row_orders.hpp"
+#include "experiment/setup/forgery.hpp"
+#include "experiment/setup/listed_nodes.hpp"
+#include "experiment/setup/row_orders.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -4,8 +4,8 @@
 #include "stakemine/privacy/accounting.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
-#include "experiment/run/carried_privacy.hpp"
-#include "experiment/run/common_grid.hpp"
+#include "experiment/setup/carried_privacy.hpp"
+#include "experiment/setup/common_grid.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>

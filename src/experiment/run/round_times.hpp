@@ -7,8 +7,8 @@
 #include "stakemine/experiment/result.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
-#include "experiment/run/lane_recorder.hpp"
-#include "experiment/run/wait_totals.hpp"
+#include "experiment/tally/lane_recorder.hpp"
+#include "experiment/tally/wait_totals.hpp"
 
 #include <optional>
 #include <vector>

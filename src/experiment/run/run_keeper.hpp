@@ -10,7 +10,7 @@
 #include "stakemine/protocol/network_transport.hpp"
 #include "stakemine/protocol/protocol_run.hpp"
 
-#include "experiment/run/coordinator_machine.hpp"
+#include "experiment/setup/coordinator_machine.hpp"
 #include "experiment/run/faulty_network.hpp"
 #include "experiment/run/run_stop.hpp"
 

@@ -8,7 +8,7 @@
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include "experiment/config/changed_in_code.hpp"
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/run_stop.hpp"
 #include "experiment/summary/input_notes.hpp"

@@ -7,7 +7,7 @@
 #include "stakemine/network/star.hpp"
 
 #include "experiment/config/leaders.hpp"
-#include "network/whole_graph.hpp"
+#include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
 #include <optional>

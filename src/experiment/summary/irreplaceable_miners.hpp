@@ -6,7 +6,7 @@
 #include "stakemine/experiment/result.hpp"
 
 #include "experiment/run/network_run.hpp"
-#include "experiment/run/wait_totals.hpp"
+#include "experiment/tally/wait_totals.hpp"
 
 namespace stakemine::experiment {
 

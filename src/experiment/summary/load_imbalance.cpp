@@ -5,7 +5,7 @@
 
 #include "experiment/config/check_allocation.hpp"
 #include "experiment/summary/warning_kinds.hpp"
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>
 #include <cmath>

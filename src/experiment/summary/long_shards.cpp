@@ -5,7 +5,7 @@
 #include "stakemine/experiment/population.hpp"
 
 #include "experiment/run/network_run.hpp"
-#include "protocol/work/shard_lengths.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>

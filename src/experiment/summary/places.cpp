@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "experiment/summary/places.hpp"
 
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "network/fluid_units.hpp"
-#include "network/whole_graph.hpp"
+#include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -6,7 +6,7 @@
 #include "stakemine/tasks/learning_workload.hpp"
 
 #include "experiment/config/check_tree.hpp"
-#include "experiment/run/carried_privacy.hpp"
+#include "experiment/setup/carried_privacy.hpp"
 #include "privacy/total_loss.hpp"
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 #include "stakemine/network/star.hpp"
 #include "stakemine/network/tree.hpp"
 
-#include "experiment/run/wait_totals.hpp"
 #include "experiment/summary/equal_miners.hpp"
+#include "experiment/tally/wait_totals.hpp"
 
 #include <algorithm>
 #include <map>

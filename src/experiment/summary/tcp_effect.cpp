@@ -4,8 +4,8 @@
 #include "stakemine/network/region_hops.hpp"
 #include "stakemine/network/ring.hpp"
 
-#include "experiment/run/tcp_pauses.hpp"
 #include "experiment/run/tree_run.hpp"
+#include "experiment/setup/tcp_pauses.hpp"
 #include "protocol/exchange/ring_pattern.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/asynchronous/owed_work.hpp"
 
-#include "protocol/work/recomputation.hpp"
+#include "protocol/checks/recomputation.hpp"
 
 #include <algorithm>
 

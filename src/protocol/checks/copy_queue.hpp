@@ -9,8 +9,8 @@
 #include "stakemine/protocol/protocol_config.hpp"
 
 #include "protocol/checks/checker_choice.hpp"
-#include "protocol/work/backup_rules.hpp"
-#include "protocol/work/work_queue.hpp"
+#include "protocol/dispatch/backup_rules.hpp"
+#include "protocol/dispatch/work_queue.hpp"
 
 #include <cstdint>
 #include <list>

@@ -5,8 +5,8 @@
 
 #include "protocol/checks/copy_dealer.hpp"
 #include "protocol/checks/drawn_checkers.hpp"
+#include "protocol/dispatch/dispatcher.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/work/dispatcher.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -5,8 +5,8 @@
 #include "stakemine/protocol/round_stage.hpp"
 
 #include "protocol/checks/copy_queue.hpp"
+#include "protocol/dispatch/update_list.hpp"
 #include "protocol/run_parts.hpp"
-#include "protocol/work/update_list.hpp"
 
 #include <cstdint>
 #include <optional>

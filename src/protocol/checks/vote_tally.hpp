@@ -9,7 +9,7 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/checks/dispatched_copies.hpp"
-#include "protocol/work/recomputation.hpp"
+#include "protocol/checks/recomputation.hpp"
 
 #include <span>
 #include <vector>

@@ -7,7 +7,7 @@
 
 #include "network/carried_bytes.hpp"
 #include "network/fluid_units.hpp"
-#include "network/piece_hop.hpp"
+#include "network/rings/piece_hop.hpp"
 
 #include <algorithm>
 #include <numeric>

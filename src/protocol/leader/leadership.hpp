@@ -9,7 +9,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
-#include "protocol/work/downtime.hpp"
+#include "protocol/books/downtime.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -6,7 +6,7 @@
 
 #include "protocol/intermittent_attackers.hpp"
 #include "protocol/run_parts.hpp"
-#include "protocol/work/load_imbalance.hpp"
+#include "protocol/books/load_imbalance.hpp"
 
 #include <cstdint>
 #include <optional>

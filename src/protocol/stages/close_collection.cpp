@@ -2,11 +2,11 @@
 #include "protocol/stages/close_collection.hpp"
 
 #include "core/tie_rank.hpp"
+#include "protocol/books/spare_copies.hpp"
+#include "protocol/checks/recomputation.hpp"
 #include "protocol/grouped_updates.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stages/take_majority.hpp"
-#include "protocol/work/recomputation.hpp"
-#include "protocol/work/spare_copies.hpp"
 
 #include <algorithm>
 

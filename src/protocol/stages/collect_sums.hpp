@@ -5,8 +5,8 @@
 
 #include "stakemine/protocol/round_stage.hpp"
 
+#include "protocol/dispatch/sum_requests.hpp"
 #include "protocol/run_parts.hpp"
-#include "protocol/work/sum_requests.hpp"
 
 #include <optional>
 #include <vector>

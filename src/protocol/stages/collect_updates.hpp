@@ -5,8 +5,8 @@
 #include "stakemine/protocol/redundancy.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
-#include "protocol/work/every_range.hpp"
-#include "protocol/work/stake_quorum.hpp"
+#include "protocol/dispatch/every_range.hpp"
+#include "protocol/dispatch/stake_quorum.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

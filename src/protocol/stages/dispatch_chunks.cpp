@@ -5,7 +5,7 @@
 #include "stakemine/protocol/round_state.hpp"
 
 #include "core/tie_rank.hpp"
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -6,9 +6,9 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/dispatch/chunk_queues.hpp"
+#include "protocol/dispatch/dispatcher.hpp"
 #include "protocol/run_parts.hpp"
-#include "protocol/work/chunk_queues.hpp"
-#include "protocol/work/dispatcher.hpp"
 
 #include <optional>
 #include <vector>

@@ -5,7 +5,7 @@
 #include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
-#include "protocol/work/recomputation.hpp"
+#include "protocol/checks/recomputation.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -6,9 +6,9 @@
 #include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
+#include "protocol/books/result_merger.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/work/result_merger.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,8 +2,8 @@
 #include "protocol/stages/propose_aggregate.hpp"
 
 #include "core/byte_count.hpp"
+#include "protocol/checks/recomputation.hpp"
 #include "protocol/leader/forge_aggregate.hpp"
-#include "protocol/work/recomputation.hpp"
 
 #include <utility>
 

@@ -6,7 +6,7 @@
 #include "stakemine/protocol/round_record.hpp"
 #include "stakemine/protocol/round_stage.hpp"
 
-#include "protocol/work/offence_book.hpp"
+#include "protocol/books/offence_book.hpp"
 #include "protocol/run_parts.hpp"
 
 #include <cstdint>

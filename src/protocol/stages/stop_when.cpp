@@ -6,9 +6,9 @@
 #include "stakemine/protocol/round_state.hpp"
 #include "stakemine/protocol/run_outcome.hpp"
 
+#include "protocol/books/result_merger.hpp"
 #include "protocol/build_pipeline.hpp"
 #include "protocol/stages/record_round.hpp"
-#include "protocol/work/result_merger.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/stages/take_majority.hpp"
 
+#include "protocol/books/spare_copies.hpp"
+#include "protocol/checks/recomputation.hpp"
 #include "protocol/grouped_updates.hpp"
 #include "protocol/shared_metrics.hpp"
-#include "protocol/work/recomputation.hpp"
-#include "protocol/work/spare_copies.hpp"
 
 #include <algorithm>
 

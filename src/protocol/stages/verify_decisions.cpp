@@ -4,10 +4,10 @@
 #include "stakemine/core/radix_sort.hpp"
 
 #include "core/index_blocks.hpp"
+#include "protocol/checks/recomputation.hpp"
 #include "protocol/checks/vote_tally.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stages/verify_updates.hpp"
-#include "protocol/work/recomputation.hpp"
 
 #include <algorithm>
 #include <utility>

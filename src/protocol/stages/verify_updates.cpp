@@ -10,7 +10,7 @@
 #include "config/member_calls.hpp"
 #include "core/index_blocks.hpp"
 #include "protocol/checks/copy_dealer.hpp"
-#include "protocol/work/recomputation.hpp"
+#include "protocol/checks/recomputation.hpp"
 #include "protocol/grouped_updates.hpp"
 #include "protocol/shared_metrics.hpp"
 #include "protocol/stake_lottery.hpp"

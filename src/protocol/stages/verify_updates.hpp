@@ -8,7 +8,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 #include "stakemine/protocol/verification.hpp"
 
-#include "protocol/work/residual_fetch.hpp"
+#include "protocol/checks/residual_fetch.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/checks/dispatched_copies.hpp"
 

@@ -5,13 +5,13 @@
 #include "stakemine/network/tree_network.hpp"
 #include "stakemine/protocol/messages.hpp"
 
+#include "protocol/books/lane_log.hpp"
 #include "protocol/live/real_time.hpp"
 #include "protocol/run_parts.hpp"
 #include "protocol/transport/queue_times.hpp"
 #include "protocol/transport/virtual_carrier.hpp"
 #include "protocol/waits/full_links.hpp"
 #include "protocol/waits/trip_chain.hpp"
-#include "protocol/work/lane_log.hpp"
 
 #include <tuple>
 #include <utility>

@@ -3,7 +3,7 @@
 
 #include "stakemine/config/cell_text.hpp"
 
-#include "experiment/run/wait_totals.hpp"
+#include "experiment/tally/wait_totals.hpp"
 #include "report/answer/finding.hpp"
 
 #include <algorithm>

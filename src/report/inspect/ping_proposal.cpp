@@ -11,8 +11,8 @@
 #include "config/table/commented_rows.hpp"
 #include "config/table/written_number.hpp"
 #include "core/printable.hpp"
-#include "network/matrix_layout.hpp"
-#include "network/pair_table.hpp"
+#include "network/readers/matrix_layout.hpp"
+#include "network/readers/pair_table.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>

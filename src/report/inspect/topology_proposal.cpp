@@ -6,7 +6,7 @@
 
 #include "config/graph/graph_file.hpp"
 #include "core/printable.hpp"
-#include "network/topology.hpp"
+#include "network/readers/topology.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>

@@ -10,7 +10,7 @@
 #include "stakemine/report/scale_page.hpp"
 #include "stakemine/report/wording.hpp"
 
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"

@@ -10,7 +10,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "core/did_you_mean.hpp"
-#include "experiment/run/wait_totals.hpp"
+#include "experiment/tally/wait_totals.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/wait_words.hpp"
 #include "report/job/stored_history.hpp"

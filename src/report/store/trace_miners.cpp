@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/store/trace_miners.hpp"
 
-#include "protocol/work/assignment_steps.hpp"
+#include "protocol/books/assignment_steps.hpp"
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,7 @@
 /// The work and the sizes of shards, as far as the config states them. Their draws are an input of the checker.
 #pragma once
 
-#include "protocol/work/shard_lengths.hpp"
+#include "protocol/dispatch/shard_lengths.hpp"
 #include "stress/checker/round_checker.hpp"
 
 #include <optional>

@@ -5,7 +5,7 @@
 #include "stakemine/config/value.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 
-#include "protocol/work/result_merger.hpp"
+#include "protocol/books/result_merger.hpp"
 
 #include <map>
 #include <string>

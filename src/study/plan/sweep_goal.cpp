@@ -5,7 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/study/sweep.hpp"
 
-#include "experiment/run/listed_nodes.hpp"
+#include "experiment/setup/listed_nodes.hpp"
 #include "study/judge/useful_work.hpp"
 
 #include <algorithm>

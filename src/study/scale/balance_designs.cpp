@@ -5,7 +5,7 @@
 #include "stakemine/study/limits.hpp"
 #include "stakemine/tasks/task.hpp"
 
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 #include "study/scale/model_designs.hpp"
 #include "study/scale/relief_search.hpp"
 #include "study/scale/scaled_values.hpp"

@@ -3,7 +3,7 @@
 
 #include "stakemine/network/graph.hpp"
 
-#include "protocol/work/queue_properties.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
 #include "study/scale/model_designs.hpp"
 
 #include <algorithm>

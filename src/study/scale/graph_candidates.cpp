@@ -3,7 +3,7 @@
 
 #include "stakemine/config/cell_text.hpp"
 
-#include "network/whole_graph.hpp"
+#include "network/readers/whole_graph.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -7,7 +7,7 @@
 #include "stakemine/tasks/shard_code.hpp"
 #include "stakemine/tasks/task.hpp"
 
-#include "protocol/work/result_merger.hpp"
+#include "protocol/books/result_merger.hpp"
 
 namespace stakemine::tasks {
 

@@ -12,7 +12,7 @@
 #include "stakemine/core/ranks.hpp"
 #include "stakemine/tasks/shard_code.hpp"
 
-#include "protocol/work/result_merger.hpp"
+#include "protocol/books/result_merger.hpp"
 #include "tasks/own/fingerprints.hpp"
 
 #include <map>

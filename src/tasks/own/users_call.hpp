@@ -6,7 +6,7 @@
 #include "stakemine/core/interruption.hpp"
 
 #include "core/printable.hpp"
-#include "protocol/work/result_merger.hpp"
+#include "protocol/books/result_merger.hpp"
 
 #include <new>
 #include <string>

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Chooses the miners that get a lane, and makes their lanes from the records of a round.
+#pragma once
+
+#include "stakemine/experiment/config.hpp"
+#include "stakemine/experiment/timeline.hpp"
+
+#include "protocol/books/lane_log.hpp"
+
+#include <vector>
+
+namespace stakemine::experiment {
+
+class LaneRecorder {
+ public:
+  /// \param population must outlive this.
+  LaneRecorder(const ExperimentConfig& config, const protocol::Population& population);
+
+  [[nodiscard]] protocol::LaneLog& log() { return log_; }
+  [[nodiscard]] bool is_per_core() const { return is_per_core_; }
+  /// The lanes of the round that is in the log. \param outages may be null.
+  [[nodiscard]] std::vector<Lane> lanes(const protocol::RoundRecord& round, network::Availability* outages) const;
+
+ private:
+  [[nodiscard]] std::vector<MinerIndex> awaited_miners(const protocol::RoundRecord& round) const;
+  [[nodiscard]] std::vector<MinerIndex> shown_miners(const protocol::RoundRecord& round) const;
+
+  const protocol::Population& population_;
+  const stake::StakeTable& stakes_;
+  bool is_per_core_;
+  double total_stake_;
+  std::vector<MinerIndex> watched_;  // the largest miners and a spread of the others, by descending stake
+  protocol::LaneLog log_;
+};
+
+}  // namespace stakemine::experiment

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/books/node_faults.hpp"
+
+#include "stakemine/network/tree_network.hpp"
+
+#include "protocol/transport/queue_times.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::protocol {
+namespace {
+
+struct MissingMessage {
+  network::Direction direction;
+  VirtualTime departure;
+  bool waits_in_queue;  // The response has reached the coordinator, which has not handled it yet.
+};
+
+// Returns the request or the response that has left its sender and is still awaited. There is none while the node
+// computes. \param queue may be null.
+std::optional<MissingMessage> missing_message(const Wait& wait, const AssignmentRecord& record,
+                                              const QueueTimes* queue) {
+  const bool is_request = record.began == kNever;
+  const Duration queued = queue != nullptr ? queue->delay(wait.node, wait.tag) : Duration{0};
+  const VirtualTime departure = is_request ? wait.sent + queued : std::max(wait.sent, record.done);
+  const bool travels = is_request ? requests_travel(wait.travelling) : responses_travel(wait.travelling);
+  if (!travels || departure > wait.ended) return std::nullopt;
+  return MissingMessage{.direction = is_request ? network::Direction::to_node : network::Direction::to_hub,
+                        .departure = departure,
+                        .waits_in_queue = queue != nullptr && queue->has_reached(wait.node, wait.tag)};
+}
+
+}  // namespace
+
+WorkTimes NodeFaults::work_with_outages(std::uint32_t node, VirtualTime sent, VirtualTime arrival,
+                                        Duration takes) const {
+  if (is_in_tree(node)) sent = tree_->sent_to(node);
+  nodes_->forget_before(node, sent);
+  const VirtualTime fails = nodes_->fails_at(node, sent), began = nodes_->after_pauses(node, arrival, {});
+  if (fails <= began) return {};
+  const VirtualTime done = nodes_->after_pauses(node, began, takes);
+  if (done > later(arrival, takes)) nodes_->note_strikes(node, network::WhenDown::pause, {arrival, done});
+  return {began, fails < done ? kNever : done};
+}
+
+bool NodeFaults::is_in_tree(std::uint32_t node) const {
+  return tree_ != nullptr && node < tree_->miners();
+}
+
+bool NodeFaults::is_cut_during(std::uint32_t node, const network::Outage& period) const {
+  if (messages_ == nullptr) return false;
+  network::MessageHop hop = messages_->hop_of(node);
+  if (is_in_tree(node)) hop.other = {.place = tree_->shape().region_of(tree_->parent_of_miner(node))};
+  return messages_->first_cut(hop, period.from).time < period.until;
+}
+
+AssignmentRecord NodeFaults::judge(const Wait& wait) const {
+  return wait.arrived == kNever && is_in_tree(wait.node) ? judge_in_tree(wait) : judge_own_hop(wait);
+}
+
+AssignmentRecord NodeFaults::judge_in_tree(Wait wait) const {
+  using Fate = network::TreePassage::Fate;
+  const network::TreePassage passage = tree_->passage_of(wait.node);
+  const VirtualTime sent = wait.sent, passed_on = tree_->sent_to(wait.node);
+  const bool finds_no_leader = passage.fate == Fate::held_up && leader_fails_ <= wait.ended;
+  const bool was_asked = passed_on <= passage.stopped;
+  if (was_asked) {
+    wait.sent = passed_on;
+    if (wait.alone && passage.stopped < wait.ended) wait.alone->from = passed_on;  // Its aggregator's wait has ended.
+    wait.ended = std::min(wait.ended, passage.stopped);
+  } else {
+    wait.times = {};
+  }
+  wait.otherwise = passage.fate == Fate::not_needed ? WorkOutcome::not_needed : WorkOutcome::late;
+  wait.travelling = engine::Travelling::none;  // The tree knows which messages were lost.
+  AssignmentRecord record = judge_own_hop(wait);
+  record.sent = sent;
+  if (record.outcome == WorkOutcome::down && !passage.was_taken) return record;
+  if (leader_fails_ <= wait.ended) return record;
+  if (!was_asked || passage.was_taken || passage.fate == Fate::failed || passage.fate == Fate::held_up) {
+    record.outcome = passage.fate == Fate::failed || finds_no_leader ? WorkOutcome::lost : wait.otherwise;
+    record.is_missed = false;
+  } else if (passage.lost_request || (passage.lost_response && record.done != kNever) ||
+             is_cut_during(wait.node, {record.began == kNever ? passed_on : record.done, wait.ended})) {
+    record.outcome = WorkOutcome::lost;
+    record.is_missed = true;
+  }
+  return record;
+}
+
+// A late node is not to blame if it would have met the deadline alone on its link. Without simulated times, that cannot
+// be computed, and only a delay in the coordinator's queue excuses the node.
+bool NodeFaults::excuses_lateness(const Wait& wait) const {
+  if (!wait.alone || !spends_time_)
+    return queue_ != nullptr && queue_->explains_lateness(wait.node, wait.tag, wait.sent, wait.times.done, wait.ended);
+  const TimesAlone& alone = *wait.alone;
+  const bool has_own_faults = !is_in_tree(wait.node);  // A tree has other draws for its hops.
+  const auto passes = [&](network::Direction direction, VirtualTime departure, Duration takes) {
+    if (departure >= wait.ended) return kNever;
+    return has_own_faults ? carry(wait.node, direction, wait.tag, departure, takes) : later(departure, takes);
+  };
+  const VirtualTime begins = passes(network::Direction::to_node, alone.from, alone.download);
+  if (begins >= wait.ended) return false;
+  const VirtualTime done =
+      nodes_ != nullptr ? nodes_->after_pauses(wait.node, begins, alone.computing) : later(begins, alone.computing);
+  return (alone.upload ? passes(network::Direction::to_hub, done, *alone.upload) : done) < wait.ended;
+}
+
+AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
+  // With overlap, a miner begins before it is asked, and sends before it is done.
+  AssignmentRecord record{.miner = wait.node,
+                          .sent = std::min(wait.sent, wait.times.began),
+                          .began = wait.times.began,
+                          .done = wait.times.done,
+                          .ended = wait.ended};
+  if (wait.arrived != kNever) {
+    record.ended = record.arrived = std::max(wait.arrived, record.done);
+    return record;
+  }
+  if (record.began > wait.ended) record.began = kNever;
+  if (record.done > wait.ended) record.done = kNever;
+  if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
+  const bool is_down = fails_at(wait.node, record.sent) < wait.ended;
+  if (is_down) {
+    nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
+    record.outcome = WorkOutcome::down;
+    record.is_missed = true;
+    return record;
+  }
+  if (leader_fails_ <= wait.ended) {
+    record.outcome = WorkOutcome::lost;
+    record.is_missed = false;
+    return record;
+  }
+  record.outcome = wait.otherwise;
+  record.is_missed = record.outcome != WorkOutcome::not_needed;
+  if (record.outcome == WorkOutcome::late && excuses_lateness(wait)) record.is_missed = false;
+  if (messages_ == nullptr) return record;
+
+  const std::optional<MissingMessage> message = missing_message(wait, record, queue_);
+  if (message && ((!message->waits_in_queue && is_cut_during(wait.node, {message->departure, wait.ended})) ||
+                  messages_->fate(wait.node, message->direction, wait.tag, message->departure).lost)) {
+    record.outcome = WorkOutcome::lost;
+    record.is_missed = true;
+  }
+  const VirtualTime hub_fails = messages_->hub_fails_at(wait.sent);
+  if (hub_fails < wait.ended || hub_fails == wait.sent) record.is_missed = false;
+  if (messages_->leader_hinders(wait.node, {wait.sent, wait.ended})) record.is_missed = false;
+  return record;
+}
+
+double NodeFaults::share_done(const AssignmentRecord& record, double takes_s) const {
+  if (record.done != kNever) return 1;
+  if (record.began == kNever || takes_s == 0) return 0;
+  const VirtualTime stopped = std::min(record.ended, fails_at(record.miner, record.began));
+  Duration worked = stopped - record.began;
+  if (nodes_ != nullptr) worked -= nodes_->time_down(record.miner, network::WhenDown::pause, {record.began, stopped});
+  // A real computation can outlast its simulated time. The share stays below 1, because the work has not finished.
+  return std::min(std::nextafter(1.0, 0.0), seconds(worked) / takes_s);
+}
+
+VirtualTime NodeFaults::carry(std::uint32_t node, network::Direction direction, std::uint64_t tag,
+                              VirtualTime departure, Duration takes) const {
+  if (!spends_time_) takes = {};
+  VirtualTime arrival = later(departure, takes);
+  if (messages_ != nullptr) {
+    network::MessageFate fate = messages_->fate(node, direction, tag, departure);
+    arrival = messages_->arrival_on(messages_->hop_of(node), fate, departure, takes);
+  }
+  return direction == network::Direction::to_hub && fails_at(node, departure) < arrival ? kNever : arrival;
+}
+
+VirtualTime NodeFaults::blocked_until(std::uint32_t node, VirtualTime time) const {
+  return std::max(nodes_ != nullptr ? nodes_->down_until(node, time) : time,
+                  messages_ != nullptr ? messages_->cut_until(node, time) : time);
+}
+
+}  // namespace stakemine::protocol

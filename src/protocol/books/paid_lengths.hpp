@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The accepted work of a round whose shards differ in length. The payroll takes whole numbers, so work is counted in
+/// small units, and not in shards.
+#pragma once
+
+#include "stakemine/core/ids.hpp"
+
+#include "protocol/dispatch/shard_lengths.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+class PaidLengths {
+ public:
+  /// Returns the number of units for all shards of a round. It is small enough that an epoch's sum fits in 64 bits.
+  [[nodiscard]] static std::uint64_t units_of_round(std::uint64_t rounds_per_epoch) {
+    return std::clamp<std::uint64_t>((std::uint64_t{1} << 58) / rounds_per_epoch, 1, 1'000'000'000'000);
+  }
+
+  /// \param work has the unequal work of the shards, and must outlive this object.
+  PaidLengths(const ShardAmounts& work, MinerIndex miners, std::uint64_t rounds_per_epoch)
+      : work_(&work),
+        total_flop_(work.sum({.first = 0, .count = work.shards()})),
+        total_units_(static_cast<double>(units_of_round(rounds_per_epoch))),
+        units_(miners) {}
+
+  void accept(MinerIndex miner, ShardRange shards) { units_[miner] += units_of(shards); }
+  /// Takes back an accept() with the same arguments.
+  void refuse(MinerIndex miner, ShardRange shards) { units_[miner] -= units_of(shards); }
+  void clear() { std::ranges::fill(units_, 0U); }
+  /// Returns the accepted units of each miner.
+  [[nodiscard]] std::span<const std::uint64_t> units() const { return units_; }
+
+ private:
+  // Even the shortest shards get a unit, because some rewards ask whether a miner has worked at all.
+  [[nodiscard]] std::uint64_t units_of(ShardRange shards) const {
+    const auto units = static_cast<std::uint64_t>(std::llround(work_->sum(shards) / total_flop_ * total_units_));
+    return shards.count == 0 ? 0 : std::max<std::uint64_t>(1, units);
+  }
+
+  const ShardAmounts* work_;
+  double total_flop_, total_units_;
+  std::vector<std::uint64_t> units_;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/books/spare_copies.hpp"
+
+#include "protocol/checks/recomputation.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <vector>
+
+namespace stakemine::protocol {
+namespace {
+
+// Records an offence for each miner with an invalid spare copy. A miner gets at most one such offence in a round, so it
+// is skipped if one of its chosen updates is invalid too: the aggregation will find that one.
+void note_invalid_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
+  std::set<MinerIndex> offenders;
+  for (std::size_t update = 0; update < round.plan.size(); ++update)
+    if (!is_valid_update(round.updates.row(update))) offenders.insert(round.plan.miner[update]);
+  if (offenders.empty()) return;
+  for (const std::size_t update : chosen)
+    if (!is_valid_update(round.updates.row(update))) offenders.erase(round.plan.miner[update]);
+  for (const MinerIndex miner : offenders) {
+    round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = miner});
+  }
+  if (parts.setup.protocol.replication.take == Take::majority) return;  // They have been outvoted.
+  for (std::size_t update = 0; update < round.plan.size(); ++update)
+    if (offenders.contains(round.plan.miner[update]) && !is_valid_update(round.updates.row(update)))
+      parts.book.revise(round, update, {.outcome = WorkOutcome::rejected});
+}
+
+std::vector<std::size_t> agreeing_copies(const RunParts& parts, const RoundState& round,
+                                         std::span<const std::size_t> chosen) {
+  std::map<std::uint64_t, std::size_t> winners;  // by first shard
+  for (const std::size_t update : chosen) winners[round.plan.shards[update].first] = update;
+  const UpdateComparison comparison{round, parts.population};
+  std::vector<std::size_t> agreeing;
+  for (std::size_t update = 0; update < round.plan.size(); ++update) {
+    const auto winner = winners.find(round.plan.shards[update].first);
+    if (winner != winners.end() && comparison.agree(update, winner->second)) agreeing.push_back(update);
+  }
+  return agreeing;
+}
+
+DeliveredCopies merge_copies(const RunParts& parts, const RoundState& round, std::span<const std::size_t> chosen) {
+  DeliveredCopies copies{round.plan, round.updates};
+  if (parts.setup.protocol.replication.take == Take::majority)
+    keep_updates(copies.plan, copies.updates, agreeing_copies(parts, round, chosen));
+  parts.aggregator.merge_miners(copies.plan, copies.updates);
+  // A merged range has the length of its parts together, and must not reach beyond the data.
+  for (ShardRange& range : copies.plan.shards) {
+    range.count = std::min(range.count, parts.workload.shards());
+    range.first = std::min(range.first, parts.workload.shards() - range.count);
+  }
+  return copies;
+}
+
+}  // namespace
+
+void remove_spare_copies(RunParts& parts, RoundState& round, std::span<const std::size_t> chosen) {
+  note_invalid_copies(parts, round, chosen);
+  const bool is_rated = parts.setup.consensus != nullptr && parts.setup.consensus->ratings();
+  if (is_rated || parts.setup.payroll.rule->needs_single_updates())
+    round.copies.emplace(merge_copies(parts, round, chosen));
+  keep_updates(round.plan, round.updates, chosen);
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/books/work_book.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/core/tree_sum.hpp"
+
+#include "protocol/books/lane_log.hpp"
+
+#include <algorithm>
+
+namespace stakemine::protocol {
+namespace {
+
+std::vector<AssignmentRecord> with_split_ranges(std::span<const AssignmentRecord> records, std::uint64_t shards) {
+  std::vector<AssignmentRecord> split;
+  for (const AssignmentRecord& record : records) {
+    const std::uint64_t until_end = std::min(record.shards.count, shards - record.shards.first);
+    split.emplace_back(record).shards.count = until_end;
+    if (until_end < record.shards.count) split.emplace_back(record).shards = {0, record.shards.count - until_end};
+  }
+  return split;
+}
+
+}  // namespace
+
+double WorkBook::surviving_s() const {
+  return tree_sum(compute_s_) - destroyed_s_;
+}
+
+void WorkBook::excuse(MinerIndex miner) {
+  excused_.resize(results_.size());
+  if (std::exchange(excused_[miner], 1) == 0) excused_miners_.push_back(miner);
+}
+
+void WorkBook::enter(RoundState& round, const AssignmentRecord& record) {
+  const std::uint64_t shards = record.shards.count;
+  round.accepted_work.resize(results_.size());
+  of_round_[record.outcome] += shards;
+  if (record.outcome == WorkOutcome::counted) {
+    round.accept_work(record.miner, shards);
+    if (paid_lengths_) paid_lengths_->accept(record.miner, record.shards);
+  } else if (!record.is_missed) {
+    excuse(record.miner);
+  }
+  if (keeps_history()) records_.push_back(record);
+  if (lanes_ != nullptr) lanes_->add(round, record);
+  if (downtime_ == nullptr) return;
+  downtime_->count_asked(record.miner, shards);
+  if (record.is_missed) downtime_->count_missed(record.miner, shards);
+}
+
+void WorkBook::enter_sum(const RoundState& round, const AssignmentRecord& record) {
+  draw_sum(round, record);
+  if (history_ != nullptr) requested_sums_.push_back(record);
+}
+
+void WorkBook::draw_sum(const RoundState& round, const AssignmentRecord& record) {
+  if (lanes_ != nullptr) lanes_->add_sum(round, record);
+  if (!observers_.empty()) observed_sums_.push_back(record);
+}
+
+void WorkBook::show_to(const WorkObservers& observers) {
+  for (WorkObserver* observer : observers)
+    if (auto* const of_records = dynamic_cast<RecordObserver*>(observer)) observers_.push_back(of_records);
+  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
+}
+
+void WorkBook::enter_all(RoundState& round) {
+  enter_counted(round, round.assignments.first_update, round.plan.size());
+}
+
+void WorkBook::enter_counted(RoundState& round, std::size_t first, std::size_t end) {
+  if (first < end && round.accepted_work.size() != results_.size()) round.accepted_work.resize(results_.size());
+  std::uint64_t total = 0;
+  for (std::size_t update = first; update < end; ++update) {
+    const MinerIndex miner = round.plan.miner[update];
+    const ShardRange shards = round.plan.shards[update];
+    total += shards.count;
+    round.accept_work(miner, shards.count);
+    if (paid_lengths_) paid_lengths_->accept(miner, shards);
+    if (downtime_ != nullptr) downtime_->count_asked(miner, shards.count);
+  }
+  of_round_[WorkOutcome::counted] += total;
+}
+
+void WorkBook::revise(RoundState& round, std::size_t update, const Revision& revision) {
+  const MinerIndex miner = round.plan.miner[update];
+  const ShardRange shards = round.plan.shards[update];
+  of_round_[WorkOutcome::counted] -= shards.count;
+  of_round_[revision.outcome] += shards.count;
+  if (revision.outcome != WorkOutcome::counted) round.accepted_work[miner] -= shards.count;
+  if (revision.outcome != WorkOutcome::counted && paid_lengths_) paid_lengths_->refuse(miner, shards);
+  const bool is_missed = revision.is_missed;
+  if (is_missed && downtime_ != nullptr) downtime_->count_missed(miner, shards.count);
+  if (!is_missed && revision.outcome != WorkOutcome::counted && revision.outcome != WorkOutcome::rejected)
+    excuse(miner);
+  if (revision.outcome == WorkOutcome::rejected) tell_rejection_(miner);
+  if (lanes_ != nullptr) lanes_->revise(miner, shards, revision);
+  if (!keeps_history()) return;
+  for (; indexed_ < records_.size(); ++indexed_)
+    by_range_.emplace(std::pair{records_[indexed_].miner, records_[indexed_].shards.first}, indexed_);
+  const auto [first, last] = by_range_.equal_range({miner, shards.first});
+  const auto found = std::find_if(first, last, [&](const auto& entry) {
+    return records_[entry.second].outcome == WorkOutcome::counted &&
+           records_[entry.second].shards.count == shards.count;
+  });
+  STAKEMINE_ASSERT(found != last, "only counted work is revised");
+  AssignmentRecord& record = records_[found->second];
+  record.is_missed = is_missed;
+  revision.apply_to(record);
+}
+
+void WorkBook::Revision::apply_to(AssignmentRecord& record) const {
+  record.outcome = outcome;
+  record.arrived = std::max(record.done, arrived.value_or(record.arrived));
+  record.ended = std::max(record.done, ended.value_or(record.ended));
+}
+
+void WorkBook::screen(const RoundState& round) {
+  std::vector<MinerIndex> refused;
+  for (const std::size_t update : round.aggregate.rejected) {
+    const MinerIndex miner = refused.emplace_back(round.plan.miner[update]);
+    of_round_[WorkOutcome::counted] -= round.accepted_work[miner];
+    of_round_[WorkOutcome::rejected] += round.accepted_work[miner];
+    tell_rejection_(miner);
+  }
+  std::sort(refused.begin(), refused.end());
+  useful_.reject(refused);
+  if (lanes_ != nullptr && !refused.empty()) lanes_->screen(refused);
+  for (AssignmentRecord& record : records_)
+    if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
+      record.outcome = WorkOutcome::rejected;
+}
+
+void WorkBook::lose_round(RoundState& round) {
+  screen(round);
+  useful_.discard_round();
+  if (lanes_ != nullptr) lanes_->lose_round();
+  of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
+  std::ranges::fill(round.accepted_work, 0U);
+  if (paid_lengths_) paid_lengths_->clear();
+  for (AssignmentRecord& record : records_)
+    if (record.outcome == WorkOutcome::counted) record.outcome = WorkOutcome::lost;
+}
+
+void WorkBook::close(Round round) {
+  for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
+  useful_.close_round();
+  if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
+  for (RecordObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
+  is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
+  observed_sums_.clear();
+  if (wraps_at_) records_ = with_split_ranges(records_, *wraps_at_);
+  if (history_ != nullptr) history_->assignments_ended(round, records_);
+  if (history_ != nullptr && !requested_sums_.empty())
+    history_->assignments_ended(round, std::exchange(requested_sums_, {}));
+  if (paid_lengths_) paid_lengths_->clear();
+  for (const MinerIndex miner : excused_miners_) excused_[miner] = 0;
+  excused_miners_.clear();
+  records_.clear();
+  by_range_.clear();
+  indexed_ = 0;
+}
+
+void WorkBook::report(RunOutcome& outcome) const {
+  outcome.results = results_;
+  outcome.compute_s = compute_s_;
+  outcome.shards_done = shards_done_;
+  outcome.idle_cores_s = idle_cores_s_;
+  outcome.destroyed_s = destroyed_s_;
+  outcome.outcomes = of_run_;
+  outcome.useful_shards = useful_.total().shards;
+  outcome.useful_flop = useful_.total().flop;
+}
+
+}  // namespace stakemine::protocol

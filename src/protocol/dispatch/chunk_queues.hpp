@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The work queue for a round's shards under /protocol/dispatch, including their replicas, backups and retries.
+#pragma once
+
+#include "stakemine/protocol/protocol_config.hpp"
+
+#include "protocol/dispatch/backup_pieces.hpp"
+#include "protocol/dispatch/backup_rules.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
+#include "protocol/dispatch/returned_chunks.hpp"
+#include "protocol/dispatch/work_queue.hpp"
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <queue>
+#include <set>
+#include <span>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Returns the number of chunks and copies in a round's plan. It is an upper bound if chunks have a fixed size, and an
+/// estimate otherwise.
+[[nodiscard]] std::uint64_t most_chunks(const ProtocolConfig& protocol, std::uint64_t shards, std::uint64_t miners);
+
+/// Returns the number of workers that fetch chunks for one miner. `shards` is the number of shards in the round.
+[[nodiscard]] std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_t shards);
+
+/// The queues of one round. Each call takes amortised O(log n), except on_restart(), which visits all retries.
+class ChunkQueues final : public WorkQueue {
+ public:
+  /// \param own has the allocated shards for each place. Of equally long queues, the first is stolen from first.
+  /// \param backups is Source::backup if a backup repeats a whole chunk, and Source::piece if it repeats a part.
+  ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
+              ReturnedChunks::OthersCanWork others_can_work);
+
+  [[nodiscard]] bool has_work_for(const Requester& requester) override;
+  [[nodiscard]] bool has_spare_work(Reach reach) override;
+  [[nodiscard]] Lease take(const Requester& requester, std::uint64_t most) override;
+  [[nodiscard]] WorkOutcome deliver(const Lease& lease, std::uint32_t place) override;
+  void give_up(const Lease& lease, std::uint32_t place, Retry retry) override;
+  [[nodiscard]] bool is_open(const Lease& lease) const override { return chunks_[lease.chunk].is_open(); }
+  void prefetch(const Lease& lease, std::uint32_t place) const override {
+    __builtin_prefetch(&queues_[place]);
+    if (lease.chunk < chunks_.size()) __builtin_prefetch(&chunks_[lease.chunk].awaited);
+  }
+  void on_unavailable(std::uint32_t place) override;
+  void on_restart(std::uint32_t place) override;
+  [[nodiscard]] bool is_settled() const override {
+    return (waiting_shards_ == 0 && open_chunks_ == 0) || delivered_shards_ >= needed_shards_;
+  }
+  [[nodiscard]] std::uint64_t waiting_shards() const override { return waiting_shards_; }
+  [[nodiscard]] std::uint64_t shards_to_cut(std::uint32_t place) override;
+
+ private:
+  struct Queue {
+    ShardRange shards{};
+    std::uint32_t returns = 0;  // how often these shards have used a retry
+  };
+  struct Chunk : Queue {
+    std::uint8_t backups = 0;   // that were sent; of a piece, its depth
+    std::uint8_t replicas = 0;  // that wait to be sent
+    std::uint8_t awaited = 1;   // copies under way; this and `replicas` are 0 once one has arrived
+    std::uint8_t counted = 0;   // copies that were paid
+
+    [[nodiscard]] bool is_open() const { return awaited > 0 || replicas > 0; }
+  };
+  struct Length {
+    std::uint64_t shards = 0;  // The queue may have become shorter since.
+    std::size_t queue = 0;
+
+    bool operator<(const Length& other) const {
+      return shards != other.shards ? shards < other.shards : queue > other.queue;
+    }
+  };
+
+  [[nodiscard]] bool is_shared() const { return properties_of(rules_.queue).is_shared; }
+  [[nodiscard]] bool has_own_work(std::uint32_t place) const {
+    if (queues_[place].shards.count == 0) return false;
+    return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(place) != nullptr;
+  }
+  /// Whether the miner computes the chunk, or one from which it was cut.
+  [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const;
+  [[nodiscard]] std::uint64_t uncut_shards(std::size_t chunk) const;
+  void let_others_take(std::size_t queue);
+  /// Returns the queue from which a miner takes work when it has none of its own.
+  [[nodiscard]] std::optional<std::size_t> open_queue();
+  /// These two return the next chunk that needs a further copy. With `place`, they skip the chunks that this miner has.
+  [[nodiscard]] std::optional<std::size_t> chunk_to_replicate(std::optional<std::uint32_t> place);
+  [[nodiscard]] std::optional<std::size_t> chunk_to_back_up(std::optional<std::uint32_t> place);
+  [[nodiscard]] Lease open_chunk(const Queue& taken, Source source);
+  [[nodiscard]] Lease take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most);
+  [[nodiscard]] std::optional<Lease> take_waiting(std::uint32_t place, std::uint64_t most);
+  [[nodiscard]] Lease cut(std::size_t index, std::uint64_t most, Source source);
+  [[nodiscard]] Lease back_up(std::size_t chunk, std::uint64_t most);
+  [[nodiscard]] Lease choose(const Requester& requester, std::uint64_t most);
+  void close_with_pieces(std::size_t chunk);
+  void retry_backup(std::size_t index);
+  void return_shards(std::size_t chunk, std::uint32_t returns, const ReturnedChunks::Places& failed);
+
+  DispatchConfig rules_;
+  BackupRules backup_rules_;
+  Source backups_;
+  std::uint32_t most_returns_;
+  std::uint8_t replicas_;  // of each chunk, besides its first copy
+  std::size_t places_;
+  // Each miner has a queue, and the shared queue comes last if there is one. In that case, a miner's own queue only
+  // counts how much of its allocation is left.
+  std::vector<Queue> queues_;
+  std::priority_queue<Length> lengths_;  // of the queues that others may take from, unless there is a shared one
+  std::vector<Chunk> chunks_;            // the oldest first
+  // The candidates for a backup, as pairs of Chunk::backups and the chunk's index. Stale entries are removed lazily.
+  // Only the first `listed_` chunks have been considered so far.
+  std::set<std::pair<std::uint8_t, std::size_t>> to_back_up_;
+  std::size_t listed_ = 0;
+  BackupPieces pieces_;
+  ReturnedChunks returned_;
+  std::uint64_t times_returned_ = 0;
+  std::map<std::size_t, ReturnedChunks::Places> failed_;  // by open chunk, if a miner has failed its shards
+  std::set<std::uint32_t> with_failures_;                 // the places that have failed any chunk
+  std::deque<std::size_t> to_replicate_;
+  // The chunk and the place of each copy in flight. It is kept only if a miner could be offered the same chunk twice.
+  std::set<std::pair<std::size_t, std::uint32_t>> holders_;
+  std::uint64_t all_shards_ = 0, waiting_shards_ = 0, open_chunks_ = 0, delivered_shards_ = 0, needed_shards_ = 0;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/dispatch/chunk_sizer.hpp"
+
+#include "protocol/dispatch/piece_size.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::protocol {
+
+ChunkSizer::ChunkSizer(RunParts& parts, const WorkerPool& workers)
+    : parts_(parts), workers_(workers), rules_(*parts.setup.protocol.dispatch), largest_chunk_(largest_chunk()) {}
+
+void ChunkSizer::begin_request(Scheduler* scheduler, VirtualTime now) {
+  scheduler_ = scheduler;
+  parked_.clear();
+  has_joined_.assign(workers_.size(), false);
+  last_result_ = now;
+  if (scheduler == nullptr) return;
+  is_counted_.assign(workers_.size(), false);
+  scheduler->begin_chunks(workers_.miners());
+}
+
+std::uint64_t ChunkSizer::cores_of(WorkerIndex index) const {
+  return cores_of_worker(parts_, workers_[index]);
+}
+
+// The limit is rounded up to a multiple of the smallest number of cores, which only fills cores that would be idle.
+std::uint64_t ChunkSizer::largest_chunk() const {
+  std::uint64_t cores = UINT32_MAX;
+  for (WorkerIndex index = 0; index < workers_.size(); ++index) cores = std::min(cores, cores_of(index));
+  return (largest_dispatched_piece(parts_, workers_) + cores - 1) / cores * cores;
+}
+
+std::uint64_t ChunkSizer::size_for(WorkerIndex index, WorkQueue& queue, std::uint64_t under_way, VirtualTime now) {
+  const Worker& worker = workers_[index];
+  const std::uint64_t cores = cores_of(index), fixed = rules_.chunk * cores;
+  const std::uint64_t waiting = scheduler_ != nullptr ? queue.shards_to_cut(worker.place) : 0;
+  if (waiting == 0) return fixed;
+  note_responsive(index, now);  // An idle worker may have left and returned unnoticed.
+  const std::uint64_t shards = scheduler_->chunk(
+      {.miner = worker.miner, .cores = cores, .waiting = waiting, .under_way = under_way, .usual = fixed},
+      has_joined_[index] ? std::min(cores, waiting) : 0, parts_.book.records(), now);
+  if (shards == 0) parked_.push_back(index);
+  return std::min(shards, limits_.empty() ? largest_chunk_ : static_cast<std::uint64_t>(limits_[worker.place]));
+}
+
+// A small miner is parked because larger ones should finish first. If they are slow, no deadline ends that wait. So it
+// joins in when they have delivered nothing for as long as one shard takes it.
+VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
+  const Worker& worker = workers_[index];
+  if (!parts_.setup.protocol.has_heartbeats() || worker.open > 0 || has_joined_[index]) return kNever;
+  const Population& population = parts_.population;
+  const ShardRange shards{0, std::min(cores_of(index), parts_.workload.shards())};
+  const Population::LinkBytes bytes{static_cast<double>(parts_.workload.assignment_bytes(shards)),
+                                    static_cast<double>(parts_.workload.update_message_bytes())};
+  const double trip_s = parts_.usual_compute_s(worker.miner, shards) + 2 * population.latency_s[worker.miner] +
+                        population.transmission_s(worker.miner, bytes);
+  return later(last_result_, duration_from_seconds(trip_s));
+}
+
+void ChunkSizer::note_responsive(WorkerIndex index, VirtualTime now) {
+  if (scheduler_ == nullptr) return;
+  if (parts_.presence.has_left(workers_[index].miner, now)) return note_unresponsive(index);
+  if (is_counted_[index]) return;
+  is_counted_[index] = true;
+  scheduler_->count_worker(workers_[index].miner, 1);
+}
+
+void ChunkSizer::note_unresponsive(WorkerIndex index) {
+  if (scheduler_ == nullptr || !is_counted_[index]) return;
+  is_counted_[index] = false;
+  scheduler_->count_worker(workers_[index].miner, -1);
+}
+
+bool ChunkSizer::halve(WorkerIndex index, std::uint64_t shards) {
+  if (scheduler_ == nullptr || shards <= cores_of(index)) return false;
+  limits_.resize(workers_.miners().size(), static_cast<double>(largest_chunk_));
+  const std::uint64_t half = std::max(cores_of(index), shards / 2);
+  double& limit = limits_[workers_[index].place];
+  limit = std::min(limit, static_cast<double>(half));
+  return true;
+}
+
+// Six results undo one halving, so a miner that keeps failing loses about one chunk in seven. Without heartbeats,
+// chunks stop growing well before they would miss the deadline again.
+void ChunkSizer::grow(WorkerIndex index, std::uint64_t shards, Duration took) {
+  constexpr double kGrowth = 0.125;
+  if (limits_.empty()) return;
+  if (const auto deadline = parts_.setup.protocol.deadline(); deadline && !rules_.heartbeat && took >= *deadline / 2)
+    return;
+  double& limit = limits_[workers_[index].place];
+  limit = std::min(limit + kGrowth * static_cast<double>(shards), static_cast<double>(largest_chunk_));
+}
+
+std::vector<WorkerIndex> ChunkSizer::unpark(std::uint64_t under_way) {
+  if (under_way > 0 && !scheduler_->has_lost_much_weight()) return {};
+  std::ranges::sort(parked_);
+  return std::exchange(parked_, {});
+}
+
+void ChunkSizer::refuse_unsent(std::uint64_t shards) const {
+  scheduler_->fail(fmt::format(
+      "gave each free miner a chunk of 0, although {} shards wait and no chunk is under way; expected at least 1",
+      shards));
+}
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Hands out all chunks of a round (/protocol/dispatch): first work, retries, backups, replicas and the copies of
+/// verification. It reacts to the events of a request, and leaves each decision to one of its parts:
+///
+///     WorkQueue        which shards come next
+///     WorkerPool       which idle worker gets them
+///     ChunkSizer       how many of them
+///     FailureDetector  which workers have failed
+///     InFlightTable    what has become of each chunk
+#pragma once
+
+#include "stakemine/protocol/round_stage.hpp"
+#include "stakemine/protocol/run_outcome.hpp"
+
+#include "protocol/dispatch/chunk_sizer.hpp"
+#include "protocol/dispatch/failure_detector.hpp"
+#include "protocol/dispatch/in_flight_table.hpp"
+#include "protocol/dispatch/work_queue.hpp"
+#include "protocol/dispatch/worker_pool.hpp"
+#include "protocol/run_parts.hpp"
+#include "protocol/transport/post.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Each round has its own Dispatcher.
+class Dispatcher final : private Conversation {
+ public:
+  /// \param miners lists those that may get work, in a drawn order that decides all ties.
+  /// The other arguments must outlive this object.
+  Dispatcher(RunParts& parts, RoundState& round, DispatchTotals& totals, std::vector<MinerIndex> miners);
+
+  [[nodiscard]] const WorkerPool& workers() const { return workers_; }
+  [[nodiscard]] const FailureDetector& detector() const { return detector_; }
+
+  /// Returns the request that hands out the queue's chunks, and appends them to the round's plan.
+  /// \param queue must outlive the request. \param most_chunks is passed to InFlightTable::begin().
+  /// \param sizes chooses the sizes of the chunks. If it is null, the config's `chunk` applies.
+  [[nodiscard]] Request hand_out(WorkQueue& queue, std::uint64_t most_chunks, VirtualTime now,
+                                 Scheduler* sizes = nullptr);
+  /// Call it when that request has ended. Only the chunks that count stay in the plan.
+  void collect(engine::Context& context) { in_flight_.collect(context); }
+
+ private:
+  void begin(Post& post, VirtualTime now) override;
+  void on_response(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_overdue(const Errand& errand, Post& post, VirtualTime now) override;
+  void on_reminder(std::uint64_t key, Post& post, VirtualTime now) override;
+  [[nodiscard]] bool is_complete() const override { return is_complete_; }
+  void end(Post& post, VirtualTime now) override;
+  [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival) override;
+  [[nodiscard]] std::uint64_t response_bytes(const Errand& errand) const override;
+  [[nodiscard]] std::optional<network::TcpConnections> connection(const Errand& errand) const override;
+  [[nodiscard]] bool keeps_order() const override { return workers_.depth() > 1; }
+  [[nodiscard]] bool needs_message_ends() const override { return false; }
+  [[nodiscard]] std::size_t slots() const override { return leases_.size(); }
+  void prefetch(std::uint32_t slot) const override;
+  void prefetch_rest(std::uint32_t slot, MessageKind kind) const override;
+  [[nodiscard]] Computation computation(const Errand& errand) override;
+  void take_values(const Errand& errand, std::vector<double>& values) override;
+
+  /// Whether the round's leader is still alive. After it has failed, it reacts to no event.
+  [[nodiscard]] bool has_leader() const { return now_ < parts_.faults.leader_fails(); }
+  /// The number of chunks and probes for which the round waits.
+  [[nodiscard]] std::uint64_t under_way() const { return workers_.open_chunks() + detector_.awaited_probes(); }
+  /// Decides whether the request is complete. It is called after each event.
+  void check_end();
+  [[nodiscard]] bool expects_a_return() const;
+
+  // These functions hand out work.
+  [[nodiscard]] WorkQueue::Requester requester(const Worker& worker) const;
+  /// Whether shards wait in the worker's own queue.
+  [[nodiscard]] bool has_own_shards(const Worker& worker) const;
+  void send_first_chunks();
+  /// Returns false if there is no work for the worker yet.
+  bool offer_work(WorkerIndex index);
+  void park(WorkerIndex index);
+  void check_parked(WorkerIndex index);
+  void send_chunk(WorkerIndex index, std::uint64_t most);
+  void take_result(std::uint32_t slot);
+  /// The worker has responded or returned, and gets work for all its free slots.
+  void resume(WorkerIndex index);
+  void wake_idle_workers();
+  void wake_miner(std::uint32_t place);
+  /// Passes the worker's state from the detector to the pool and the sizer. This also ends its parking.
+  void update_usable(WorkerIndex index);
+
+  // These functions take work back.
+  void on_timer(WorkerIndex index);
+  void check_silence(WorkerIndex index);
+  /// Gives up all chunks of the worker, and marks it as overdue.
+  void on_deadline(WorkerIndex index);
+  void on_absence(WorkerIndex index);
+  /// Stops the chunk in this slot. Returns whether its failure has halved its miner's further chunks.
+  [[nodiscard]] bool cancel_and_halve(std::uint32_t slot);
+  /// Gives up these chunks of one worker, the oldest first. \param retry says whether the oldest uses a retry.
+  void lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry);
+  void await_return(WorkerIndex index);
+  void await_absent_checker(WorkerIndex index);
+  void send_probe(WorkerIndex index);
+  void cancel_probe(WorkerIndex index);
+
+  RunParts& parts_;
+  RoundState& round_;
+  DispatchTotals& totals_;
+  WorkerPool workers_;
+  ChunkSizer sizer_;
+  FailureDetector detector_;
+  InFlightTable in_flight_;
+  std::vector<WorkQueue::Lease> leases_;  // [slots]
+
+  // These members describe the current request.
+  WorkQueue* queue_ = nullptr;
+  Post* post_ = nullptr;
+  VirtualTime now_{};
+  bool is_complete_ = false;
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tracks the health of each worker as the coordinator sees it, and sets the timers that detect failures.
+///
+///     state         meaning                                        event             next state
+///     ------------  ---------------------------------------------  ----------------  ------------
+///     responsive    It may get chunks.                             miss_deadline()   overdue
+///                                                                  await_return()    away
+///     overdue       It has missed a deadline.                      begin_probe()     probed
+///                                                                  await_return()    overdue_away
+///     probed        It is overdue, and was sent an empty message.  end_probe()       overdue
+///     away          It has left. A timer is set for its return.    miss_deadline()   overdue_away
+///                                                                  begin_request()   responsive
+///     overdue_away  It has left, and has missed a deadline.        begin_request()   overdue
+///
+/// A result, the answer to a probe, or the notice of a return makes any worker responsive: see hear_from().
+#pragma once
+
+#include "protocol/dispatch/presence.hpp"
+#include "protocol/dispatch/worker_pool.hpp"
+#include "protocol/transport/post.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// A timer of the Dispatcher's request.
+struct DispatchTimer {
+  enum class Event : std::uint8_t { returned, absence_known, deadline, leader_given_up };
+  static constexpr unsigned kWorkerBits = 32;
+
+  Event event{};
+  WorkerIndex worker = 0;
+
+  [[nodiscard]] std::uint64_t key() const { return static_cast<std::uint64_t>(event) << kWorkerBits | worker; }
+  [[nodiscard]] static DispatchTimer of_key(std::uint64_t key) {
+    return {static_cast<Event>(key >> kWorkerBits), static_cast<WorkerIndex>(key)};
+  }
+};
+
+/// Each round has its own FailureDetector.
+class FailureDetector {
+ public:
+  /// The arguments must outlive this.
+  FailureDetector(const ProtocolConfig& protocol, Presence& presence, const WorkerPool& workers);
+
+  /// Starts a request. The timers of the previous request have ended with it, and new ones are set through `post`.
+  void begin_request(Post& post, VirtualTime now);
+
+  [[nodiscard]] bool is_responsive(WorkerIndex index) const { return health_[index].state == State::responsive; }
+  [[nodiscard]] bool is_probed(WorkerIndex index) const { return health_[index].state == State::probed; }
+  [[nodiscard]] bool is_away(WorkerIndex index) const {
+    return health_[index].state == State::away || health_[index].state == State::overdue_away;
+  }
+  [[nodiscard]] bool is_overdue(WorkerIndex index) const {
+    return !is_responsive(index) && health_[index].state != State::away;
+  }
+  /// Whether the miner is present, is not silent on all its cores, and has a worker that is not overdue.
+  [[nodiscard]] bool is_available(std::uint32_t place, VirtualTime now) const;
+  void hear_from(WorkerIndex index, VirtualTime now);
+  void prefetch(WorkerIndex index) const { __builtin_prefetch(&health_[index]); }
+
+  // Deadlines
+
+  /// Whether each worker has a timer for its deadline, as prefetching and heartbeats need. Otherwise each message has a
+  /// timeout, which is faster.
+  [[nodiscard]] bool has_deadline_timers() const { return has_deadline_timers_; }
+  /// With such timers, begins a new deadline for the worker's oldest open chunk. With heartbeats, the open
+  /// chunks keep their timer.
+  void restart_deadline(WorkerIndex index, VirtualTime now);
+  /// Replaces the worker's timer. That of a worker without chunks ends its parking.
+  void set_timer(WorkerIndex index, VirtualTime due);
+  /// Call it after a chunk was sent. With heartbeats, a prefetched chunk can time out before the older ones.
+  void time_new_chunk(WorkerIndex index, VirtualTime now);
+  /// Returns false for a timer that has been replaced.
+  [[nodiscard]] bool is_due(WorkerIndex index, VirtualTime now) const { return timings_[index].due == now; }
+  /// Marks the worker as overdue. \param sent is the time at which the overdue chunk was sent.
+  void miss_deadline(WorkerIndex index, VirtualTime sent, VirtualTime now);
+  /// The longest time for which this request has waited for a miner whose goodbye had arrived.
+  [[nodiscard]] Duration longest_wait_for_leaver() const { return longest_wait_for_leaver_; }
+
+  // Probes
+
+  /// These two count the chunks that the worker has missed in a row.
+  void count_miss(WorkerIndex index) { ++health_[index].missed_chunks; }
+  void count_result(WorkerIndex index) { health_[index].missed_chunks = 0; }
+  /// Heartbeats imply probes, since they tell the coordinator that a silent miner is back.
+  [[nodiscard]] bool deserves_probe(WorkerIndex index) const {
+    return (protocol_.dispatch->probe || protocol_.has_heartbeats()) && health_[index].missed_chunks < patience();
+  }
+  /// Returns the timeout of the worker's next probe, or nothing if it gets none.
+  [[nodiscard]] std::optional<Duration> begin_probe(WorkerIndex index);
+  void end_probe(WorkerIndex index);
+  void miss_probe(WorkerIndex index);
+  /// The number of open probes for which the round waits.
+  [[nodiscard]] std::uint64_t awaited_probes() const { return awaited_probes_; }
+
+  // Crashes and leaves
+
+  /// Unless it is set already, sets a timer for the notice of the worker's first absence at or after `from`.
+  void watch(WorkerIndex index, VirtualTime from, VirtualTime now);
+  /// Returns the absence whose timer has fired.
+  [[nodiscard]] Absence take_absence(WorkerIndex index);
+  void await_return(WorkerIndex index, VirtualTime now);
+  /// Whether the worker is absent, and will announce its return.
+  [[nodiscard]] bool will_return(WorkerIndex index, VirtualTime now) const;
+
+ private:
+  enum class State : std::uint8_t { responsive, overdue, probed, away, overdue_away };
+  struct Health {
+    State state = State::responsive;
+    std::uint8_t missed_chunks = 0, missed_probes = 0;  // in a row
+  };
+  struct Machine {
+    VirtualTime last_heard{};
+    bool is_silent = false;  // None of its workers has responded since an overdue chunk was sent.
+  };
+  struct Timing {
+    Absence absence{};          // its next absence, for which a timer is set
+    VirtualTime due = kNever;   // the time of its timer
+    VirtualTime back = kNever;  // when it returns, if it is away
+  };
+
+  /// Returns how many chunks or probes in a row a worker may miss.
+  [[nodiscard]] std::uint32_t patience() const { return protocol_.reassign + 2; }
+  /// Sets a timer that stands for a notice from the worker's miner.
+  void expect_notice(DispatchTimer timer, VirtualTime due);
+
+  const ProtocolConfig& protocol_;
+  Presence& presence_;
+  const WorkerPool& workers_;
+  std::optional<Duration> deadline_;
+  bool has_deadline_timers_;
+  std::vector<Health> health_;     // [workers]
+  std::vector<Timing> timings_;    // [workers]; empty if no timers are needed
+  std::vector<Machine> machines_;  // [places]; empty without `per_core`
+
+  // These members describe the current request.
+  Post* post_ = nullptr;
+  std::uint64_t awaited_probes_ = 0;
+  Duration longest_wait_for_leaver_{};
+};
+
+}  // namespace stakemine::protocol

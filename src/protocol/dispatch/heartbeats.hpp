@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The timeout of /protocol/dispatch/heartbeat. A miner reports each chunk or sum that it works on, and the coordinator
+/// gives one up after a whole deadline of *silence*. A miner is silent while it is down, paused or cut off. It never
+/// again reports work that a crash or a lost message has destroyed.
+///
+/// Single heartbeats are not simulated. The silences follow from the faults, so a healthy miner needs no timers.
+#pragma once
+
+#include "protocol/books/node_faults.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace stakemine::protocol {
+
+struct RunParts;
+
+/// A chunk or a request for a sum, whose response the coordinator has not handled yet.
+struct AwaitedWork {
+  MinerIndex miner = 0;
+  std::uint64_t tag = 0;
+  VirtualTime sent{};
+  bool has_reached_miner = false;
+  VirtualTime done = kNever;                 ///< as in WorkTimes
+  std::optional<VirtualTime> really_done{};  ///< as from Post::really_done()
+};
+
+/// Returns the earliest time at which the work can have been silent for a whole deadline. If that is after `now`, ask
+/// again at that time. A silence of the miner itself also counts before the work was sent.
+[[nodiscard]] VirtualTime heartbeat_timeout(const RunParts& parts, const AwaitedWork& work, VirtualTime now);
+
+/// Whether the miner itself has been silent for the whole deadline that ends now.
+[[nodiscard]] bool has_been_silent(const RunParts& parts, MinerIndex miner, VirtualTime now);
+/// Whether the run has heartbeats, and the miner was never silent during the deadline that ends now.
+[[nodiscard]] bool has_been_heard(const RunParts& parts, MinerIndex miner, VirtualTime now);
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tracks each chunk of a round from its sending to its entry in the WorkBook, and records the round's metrics.
+#pragma once
+
+#include "stakemine/protocol/round_state.hpp"
+
+#include "protocol/books/open_assignment.hpp"
+#include "protocol/dispatch/heartbeats.hpp"
+#include "protocol/dispatch/worker_timeline.hpp"
+#include "protocol/run_parts.hpp"
+#include "protocol/transport/post.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// Each worker has `depth` neighbouring slots, and a slot has one chunk at a time.
+/// Only the coordinator's thread may use this class. The exception is serve(), which the miners' threads may call if
+/// each miner has only one slot and there are no heartbeats.
+class InFlightTable {
+ public:
+  struct Shape {
+    std::uint32_t places = 0, workers = 0, depth = 1;  ///< the first workers are those of the places, in their order
+  };
+  struct Recipient {
+    MinerIndex miner = 0;
+    std::uint32_t place = 0;
+  };
+
+  /// \param parts, round must outlive this.
+  InFlightTable(RunParts& parts, RoundState& round, const Shape& shape);
+
+  /// Starts a request, whose chunks are appended to the plan. \param most_chunks is the number to reserve memory for.
+  void begin(std::uint64_t most_chunks, VirtualTime now);
+  /// Adds a chunk to the round's plan, and returns its message, which has no timeout yet.
+  [[nodiscard]] Errand open(std::uint32_t slot, Recipient recipient, ShardRange shards, VirtualTime now);
+  /// Returns a message that asks whether the miner is there.
+  [[nodiscard]] Errand probe(std::uint32_t slot, Recipient recipient, Duration timeout, VirtualTime now);
+
+  [[nodiscard]] bool is_open(std::uint32_t slot) const { return slots_[slot].is_open; }
+  [[nodiscard]] VirtualTime sent(std::uint32_t slot) const { return slots_[slot].sent; }
+  /// Returns the slot of the worker's oldest open chunk, or its first slot if none is open.
+  [[nodiscard]] std::uint32_t oldest_slot(std::uint32_t worker) const;
+  /// Returns the slots of the worker's open chunks that were sent before this time, the oldest first.
+  [[nodiscard]] std::vector<std::uint32_t> open_slots(std::uint32_t worker, VirtualTime sent_before) const;
+  [[nodiscard]] std::uint64_t response_bytes(std::uint32_t slot) const { return slots_[slot].response_bytes; }
+  [[nodiscard]] IndexRange updates(std::uint32_t slot) const { return {slots_[slot].update, slots_[slot].update + 1}; }
+  [[nodiscard]] network::TcpConnections connection(std::uint32_t slot) const { return connection_of(slots_[slot]); }
+  /// Whether the chunks since begin() are copies for verification.
+  [[nodiscard]] bool has_checks() const { return first_update_ > 0; }
+
+  // These functions describe the slot's latest chunk.
+
+  /// Whether the miner's own machine and link are too slow for every such chunk. Never with heartbeats.
+  [[nodiscard]] bool is_too_slow(std::uint32_t slot) const;
+  [[nodiscard]] AwaitedWork awaited(std::uint32_t slot) const;
+  /// Whether the chunk's result travels for longer than its shards travel and compute. Half of such a chunk is hardly
+  /// more likely to escape a crash, but needs twice as many results.
+  [[nodiscard]] bool is_mostly_result(std::uint32_t slot) const;
+  /// Whether the chunk has failed in a phase that fewer shards would shorten.
+  [[nodiscard]] bool size_mattered(std::uint32_t slot, VirtualTime now) const;
+  /// Whether any result has counted since the chunk was sent.
+  [[nodiscard]] bool was_overtaken(std::uint32_t slot) const { return last_counted_ > slots_[slot].sent; }
+
+  void prefetch(std::uint32_t slot) const;
+  /// Loads the miner's data for a coming call of arrive() into the CPU's cache.
+  void prefetch_entries(std::uint32_t slot) const;
+  /// Implements Conversation::serve() for chunks and probes.
+  [[nodiscard]] std::optional<Duration> serve(const Errand& errand, VirtualTime arrival);
+  /// Records when a real thread has finished the chunk (Errand::really_done). It does nothing in virtual time.
+  void note_end(std::uint32_t slot, std::optional<VirtualTime> really_done) {
+    if (really_done) note_real_end(slot, *really_done);
+  }
+
+  /// Records that the chunk's result has arrived. \param outcome is `counted` or `not_needed`.
+  void arrive(std::uint32_t slot, WorkOutcome outcome, VirtualTime now);
+  /// The chunk that has just counted is a piece. A later result that covers its shards replaces it.
+  void note_piece(std::uint32_t slot) { pieces_.emplace(slots_[slot].shards.first, slots_[slot].update); }
+  /// Records that the chunk's result will not arrive. \param otherwise is the outcome if no fault explains that.
+  void stop_waiting(std::uint32_t slot, WorkOutcome otherwise, VirtualTime now);
+  /// Tells the critical path that the round has waited for this chunk in vain.
+  void note_missing(std::uint32_t slot, VirtualTime now) const { add_to_path(slots_[slot], kNever, now); }
+
+  /// Computes the updates of this request, and removes those that do not count from the round. No chunk may be open.
+  void collect(engine::Context& context);
+
+ private:
+  enum class Model : std::uint8_t { none, of_last_round, under_way, present };
+  struct Slot {
+    OpenAssignment work{};                  // serve() writes this and the next two
+    VirtualTime reached = kNever, ready{};  // as in RoundTrip
+    ShardRange shards{};
+    std::uint64_t tag = 0, bytes = 0, response_bytes = 0;
+    VirtualTime sent{};
+    std::size_t update = 0;
+    MinerIndex miner = 0;
+    std::uint32_t place = 0;
+    Model found = Model::none;  // when it was sent
+    bool is_open = false;
+    bool awaits_model = false;        // which another chunk carries
+    bool follows_unfinished = false;  // A real thread has not finished a chunk that was sent before it.
+
+    [[nodiscard]] bool carries_model() const { return found == Model::none || found == Model::of_last_round; }
+    [[nodiscard]] bool is_computed_at(VirtualTime time) const {
+      return work.times.began <= time && time < work.times.done;
+    }
+  };
+  struct Miner {
+    VirtualTime last_sent{};
+    std::uint64_t chunks = 0, errands = 0;  // These and the next two are sums over the round.
+    double compute_s = 0, transfer_s = 0;
+    Model model = Model::of_last_round;
+  };
+
+  [[nodiscard]] bool has_one_slot_each() const { return !per_core_ && depth_ == 1; }
+  [[nodiscard]] std::uint64_t model_bytes(const Slot& chunk) const;
+  [[nodiscard]] std::uint64_t shard_bytes(ShardRange shards) const;
+  [[nodiscard]] AssignedWork work_of(const Slot& chunk) const;
+  [[nodiscard]] network::TcpConnections connection_of(const Slot& chunk) const;
+  [[nodiscard]] double transfers_s(const Slot& chunk) const;
+  /// Whether a miner with the median speed per weight would have missed the deadline with this chunk too.
+  [[nodiscard]] bool is_too_large(const Slot& chunk) const;
+  void count_late(std::uint32_t slot, VirtualTime now) const;
+  void replace_pieces(ShardRange shards);
+  [[nodiscard]] VirtualTime can_begin(std::uint32_t slot, VirtualTime arrival);
+  void note_real_end(std::uint32_t slot, VirtualTime done);
+  [[nodiscard]] std::uint64_t next_tag(Miner& own);
+  [[nodiscard]] std::size_t add_to_plan(MinerIndex miner, ShardRange shards);
+  [[nodiscard]] EndedAssignment judge(Slot& chunk, Wait wait) const;
+  void enter(const Slot& chunk, const EndedAssignment& ended);
+  void add_to_path(const Slot& chunk, VirtualTime arrived, VirtualTime now) const;
+  void show(const Slot& chunk, EndedWork work, WorkOutcome otherwise) const;
+  void compute(std::vector<std::size_t> updates, engine::Context& context) const;
+
+  RunParts& parts_;
+  RoundState& round_;
+  std::optional<Duration> deadline_;
+  bool has_heartbeats_, per_core_, reuses_places_;
+  std::uint32_t depth_;
+  std::vector<Slot> slots_;
+  std::vector<Miner> miners_;               // [places]
+  std::vector<WorkerTimeline> timelines_;   // [workers] with prefetching
+  std::vector<VirtualTime> model_arrives_;  // [places] kNever: not known yet; empty with one slot each
+
+  // These members describe the chunks since begin().
+  std::size_t first_update_ = 0, end_of_updates_ = 0;
+  std::vector<VirtualTime> counted_at_;          // [updates]; kNever if it does not count
+  std::vector<std::size_t> in_vain_;             // updates that miners have finished, and that do not count
+  std::vector<std::size_t> vacant_;              // places in the plan
+  std::map<std::uint64_t, std::size_t> pieces_;  // the updates of those that count, by their first shards
+  std::uint64_t errands_ = 0;
+  VirtualTime last_counted_{};
+};
+
+}  // namespace stakemine::protocol

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/dispatch/scheduler.hpp"
+
+#include "stakemine/core/error.hpp"
+#include "stakemine/core/tree_sum.hpp"
+#include "stakemine/protocol/reputations.hpp"
+#include "stakemine/stake/weighting.hpp"
+
+#include "config/member_calls.hpp"
+#include "protocol/dispatch/queue_properties.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::protocol {
+namespace {
+
+constexpr std::uint64_t kStreamOfPolicy = 1;  // Stream 0 of this purpose is the apportionment's.
+
+// The coordinator learns how long a miner has computed only from its update.
+stake::PastAssignment as_coordinator_sees(const AssignmentRecord& record) {
+  const bool has_arrived = record.arrived != kNever;
+  return {.miner = record.miner,
+          .shards = record.shards.count,
+          .sent_s = seconds(record.sent - VirtualTime{}),
+          .time_s = seconds((has_arrived ? record.arrived : record.ended) - record.sent),
+          .compute_s = has_arrived ? seconds(record.done - record.began) : 0,
+          .outcome = record.outcome};
+}
+
+}  // namespace
+
+Scheduler::Scheduler(const Setup& setup)
+    : setup_(setup),
+      policy_(setup.policy ? setup.policy.make() : nullptr),
+      chunk_policy_(dynamic_cast<stake::ChunkPolicy*>(policy_.get())),
+      random_(setup.seed, Purpose::allocation_order),
+      tokens_(setup.population->size()),
+      present_(tokens_.size()),
+      weights_(tokens_.size()) {
+  if (setup.dispatch && properties_of(setup.dispatch->queue).sizes_chunks) guided_.emplace(setup.dispatch->factor);
+  const Population& population = *setup.population;
+  for (MinerIndex miner = 0; miner < population.size(); ++miner)
+    cores_.push_back(population.groups[population.group[miner]].host.cores);
+}
+
+void Scheduler::assignments_ended(Round /*round*/, std::span<const AssignmentRecord> records) {
+  std::ranges::transform(records, std::back_inserter(ended_), as_coordinator_sees);
+}
+
+void Scheduler::serialize(Archive& archive) {
+  if (policy_ == nullptr) return;
+  archive.section("policy");
+  archive(ended_);
+  config::call_member(*policy_, [&] { archive(*policy_); });
+}
+
+void Scheduler::fail(std::string_view what) const {
+  STAKEMINE_ASSERT(policy_ != nullptr, "the built-in rules make no mistake");
+  throw MemberError(fmt::format(R"(your policy "{}" {})", setup_.policy.name(), what));
+}
+
+stake::AllocationRound Scheduler::known(std::span<const stake::PastAssignment> ended, VirtualTime now) {
+  return {round_, seconds(now - VirtualTime{}), setup_.shards, tokens_, cores_, reputation_, present_, ended, random_};
+}
+
+void Scheduler::weigh(const Occasion& occasion, std::span<std::uint64_t> weights) {
+  round_ = occasion.round;
+  random_ = {setup_.seed, Purpose::allocation_order, kStreamOfPolicy, occasion.draw};
+  reputation_ = occasion.reputation;
+  std::ranges::copy(weights, weights_.begin());
+  const double units_of_token = std::pow(10.0, setup_.population->stake.decimals);
+  for (std::size_t miner = 0; miner < weights.size(); ++miner) {
+    tokens_[miner] = static_cast<double>(occasion.stakes[miner]) / units_of_token;
+    present_[miner] = weights[miner] > 0 && (occasion.absent.empty() || occasion.absent[miner] == 0) ? 1 : 0;
+  }
+  if (policy_ != nullptr && std::ranges::count(present_, 1) > 0) ask_for_weights(occasion.now);
+  plain_weights_.clear();
+  // If a user's policy has changed the weights, the factor of reputation can no longer be divided out.
+  if (sizes_chunks() && occasion.weighed_by != nullptr && std::ranges::equal(weights, weights_))
+    remove_reputation(*occasion.weighed_by);
+  std::ranges::copy(weights_, weights.begin());
+}
+
+void Scheduler::remove_reputation(const Reputations& reputations) {
+  if (std::ranges::max(weights_) == 0) return;
+  std::vector<double> plain(weights_.begin(), weights_.end());
+  for (MinerIndex miner = 0; miner < plain.size(); ++miner) plain[miner] /= reputations.factor(miner);
+  plain_weights_.resize(plain.size());
+  stake::round_weights(plain, plain_weights_);
+}
+
+void Scheduler::ask_for_weights(VirtualTime now) {
+  std::vector<double> usual(weights_.begin(), weights_.end());
+  const double total = tree_sum(usual);
+  for (double& share : usual) share /= total;
+  std::vector<double> chosen = usual;
+  config::call_member(*policy_, [&] { policy_->weigh(known(ended_, now), chosen); });
+  ended_.clear();
+  if (chosen == usual) return;  // The integers are more exact.
+  bool somebody_works = false;
+  for (std::size_t miner = 0; miner < chosen.size(); ++miner) {
+    if (!std::isfinite(chosen[miner]) || chosen[miner] < 0)
+      fail(fmt::format("gave miner {} the weight {}; expected a finite number of at least 0", miner, chosen[miner]));
+    if (weights_[miner] == 0) chosen[miner] = 0;
+    somebody_works = somebody_works || (chosen[miner] > 0 && present_[miner] != 0);
+  }
+  if (!somebody_works)
+    fail(fmt::format("gave the weight 0 to all {} miners that are present; expected a positive weight for one",
+                     std::ranges::count(present_, 1)));
+  stake::round_weights(chosen, weights_);
+}
+
+void Scheduler::begin_chunks(std::span<const MinerIndex> miners) {
+  plain_guided_ = plain_weights_.empty() ? std::nullopt : guided_;
+  if (guided_) guided_->begin_round(weights_, miners);
+  if (plain_guided_) plain_guided_->begin_round(plain_weights_, miners);
+  median_speed_.reset();
+  std::ranges::fill(present_, 0);
+  workers_.assign(present_.size(), 0);
+  present_weight_ = most_weight_ = shown_ = 0;
+}
+
+void Scheduler::count_worker(MinerIndex miner, int change) {
+  workers_[miner] += change;
+  const std::uint8_t is_present = workers_[miner] > 0 ? 1 : 0;
+  if (std::exchange(present_[miner], is_present) == is_present) return;
+  present_weight_ = is_present != 0 ? present_weight_ + weights_[miner] : present_weight_ - weights_[miner];
+  if (guided_) guided_->count_present(miner, change);
+  if (plain_guided_) plain_guided_->count_present(miner, change);
+  most_weight_ = std::max(most_weight_, present_weight_);
+}
+
+bool Scheduler::has_lost_much_weight() {
+  if (4 * present_weight_ >= 3 * most_weight_) return false;
+  most_weight_ = present_weight_;
+  return true;
+}
+
+double Scheduler::expected_speed_flops(MinerIndex miner) {
+  if (!median_speed_) {
+    std::vector<std::pair<double, double>> miners;
+    for (MinerIndex other = 0; other < weights_.size(); ++other)
+      if (const auto weight = static_cast<double>(weights_[other]); weight > 0)
+        miners.emplace_back(setup_.population->nominal_speed_flops(other) / weight, weight);
+    median_speed_ = median_by_weight(std::move(miners));
+  }
+  return *median_speed_ * static_cast<double>(weights_[miner]);
+}
+
+std::uint64_t Scheduler::chunk(stake::FreeMiner free, std::uint64_t least_usual,
+                               std::span<const AssignmentRecord> of_round, VirtualTime now) {
+  free.share = static_cast<double>(weights_[free.miner]) / static_cast<double>(present_weight_);
+  if (guided_) free.usual = guided_->chunk(known({}, now), free);
+  // A low reputation alone must not leave a miner idle. An idle miner is never checked, so its score could not recover.
+  if (plain_guided_ && free.usual == 0) free.usual = std::min(free.cores, plain_guided_->chunk(known({}, now), free));
+  free.usual = std::max(free.usual, least_usual);
+  if (chunk_policy_ == nullptr) return free.usual;
+  std::vector<stake::PastAssignment> ended;
+  std::ranges::transform(of_round.subspan(std::exchange(shown_, of_round.size())), std::back_inserter(ended),
+                         as_coordinator_sees);
+  const std::int64_t shards =
+      config::call_member(*policy_, [&] { return chunk_policy_->chunk(known(ended, now), free); });
+  if (shards < 0) fail(fmt::format("gave miner {} a chunk of {} shards; expected at least 0", free.miner, shards));
+  return static_cast<std::uint64_t>(shards);
+}
+
+}  // namespace stakemine::protocol

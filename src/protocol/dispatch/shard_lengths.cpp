@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/dispatch/shard_lengths.hpp"
+
+#include "stakemine/core/assert.hpp"
+#include "stakemine/protocol/workload.hpp"
+
+#include "core/byte_count.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <queue>
+#include <utility>
+
+namespace stakemine::protocol {
+namespace {
+
+constexpr std::uint64_t kAmountsInBlock = 16;
+
+std::vector<double> sums_of_whole_blocks(const std::vector<double>& amounts) {
+  std::vector<double> sums(amounts.size() / kAmountsInBlock);
+  for (std::size_t index = 0; index < sums.size() * kAmountsInBlock; ++index)
+    sums[index / kAmountsInBlock] += amounts[index];
+  return sums;
+}
+
+}  // namespace
+
+ShardAmounts::ShardAmounts(std::vector<double> amounts) : shards_(amounts.size()) {
+  STAKEMINE_ASSERT(!amounts.empty(), "a workload has a shard");
+  const auto largest = std::ranges::max_element(amounts);
+  largest_shard_ = static_cast<std::uint64_t>(largest - amounts.begin());
+  mean_ = largest_ = *largest;
+  if (std::ranges::min(amounts) == largest_) return;
+  levels_.push_back(std::move(amounts));
+  while (levels_.back().size() >= kAmountsInBlock) levels_.push_back(sums_of_whole_blocks(levels_.back()));
+  mean_ = sum({.first = 0, .count = shards_}) / static_cast<double>(shards_);
+}
+
+double ShardAmounts::sum(ShardRange range) const {
+  if (are_equal()) return static_cast<double>(range.count) * mean_;
+  std::uint64_t first = range.first, end = range.first + range.count;
+  STAKEMINE_ASSERT(std::max(first, range.count) <= shards_, "the shards exist");
+  if (end > shards_) return sum({first, shards_ - first}) + sum({0, end - shards_});
+  double total = 0;
+  for (auto level = levels_.begin(); first < end; ++level, first /= kAmountsInBlock, end /= kAmountsInBlock) {
+    while (first < end && first % kAmountsInBlock != 0) total += (*level)[first++];
+    while (first < end && end % kAmountsInBlock != 0) total += (*level)[--end];
+  }
+  return total;
+}
+
+const ShardAmounts* unequal_work(const Workload& workload) {
+  const ShardLengths* const lengths = workload.lengths();
+  return lengths == nullptr || lengths->work_flop.are_equal() ? nullptr : &lengths->work_flop;
+}
+
+double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange> ranges, std::uint64_t cores) {
+  double busiest = 0;
+  if (cores == 1) {
+    for (const ShardRange range : ranges) busiest += work.sum(range);
+    return busiest;
+  }
+  std::priority_queue<double, std::vector<double>, std::greater<>> ends;  // of the cores that have work
+  for (const ShardRange range : ranges) {
+    for (std::uint64_t shard = range.first; shard < range.first + range.count; ++shard) {
+      double end = work.of(shard % work.shards());
+      if (ends.size() == cores) {
+        end += ends.top();
+        ends.pop();
+      }
+      ends.push(end);
+      busiest = std::max(busiest, end);
+    }
+  }
+  return busiest;
+}
+
+double flops_at_mean_length(const Workload& workload, std::uint32_t miner, ShardRange shards) {
+  const ShardAmounts* const work = unequal_work(workload);
+  return work == nullptr ? workload.flops(miner, shards) : static_cast<double>(shards.count) * work->mean();
+}
+
+std::uint64_t bytes_at_mean_length(const Workload& workload, ShardRange shards) {
+  const ShardLengths* const lengths = workload.lengths();
+  if (lengths == nullptr || lengths->size_bytes.are_equal()) return workload.assignment_bytes(shards);
+  return byte_count(static_cast<double>(workload.assignment_bytes({})) +
+                    static_cast<double>(shards.count) * lengths->size_bytes.mean());
+}
+
+}  // namespace stakemine::protocol
