@@ -152,7 +152,11 @@ class EpsilonList {
 std::vector<double> epsilons_of_many(std::span<const Exposure> exposures, double delta) {
   constexpr std::size_t kMostComputed = 1000;
   EpsilonList list{delta};
-  exposures.size() <= kMostComputed ? list.add_each(exposures) : list.add_lines(exposures);
+  if (exposures.size() <= kMostComputed) {
+    list.add_each(exposures);
+  } else {
+    list.add_lines(exposures);
+  }
   return list.take();
 }
 

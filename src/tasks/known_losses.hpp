@@ -47,11 +47,11 @@ class KnownLosses {
     std::atomic<std::uint64_t> bits{0}, check{0};
   };
   /// Slot and tag come from two independent hashes, so a wrong match has a probability of 2^-64.
-  struct Place {
+  struct LossPlace {
     Slot* slot;
     std::uint64_t tag;
   };
-  [[nodiscard]] Place place_of(std::uint64_t key, std::span<const double> parameters);
+  [[nodiscard]] LossPlace place_of(std::uint64_t key, std::span<const double> parameters);
 
   std::vector<Slot> slots_;  // their number is a power of two
 };

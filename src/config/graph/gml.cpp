@@ -79,7 +79,11 @@ class GmlParser {
       if (key.find_first_of("[]\"") == 0 || value.empty() || value == "]")
         graph_.refuse(line_, fmt::format("is not GML near {}; expected a key and its value, with texts in quotes",
                                          shown_text(key)));
-      value == "[" ? open_list(name_key(key)) : take_value(key, value);
+      if (value == "[") {
+        open_list(name_key(key));
+      } else {
+        take_value(key, value);
+      }
     }
     if (!open_.empty()) graph_.refuse(line_, R"(ends before its last "]"; copy or download the file again)");
   }

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cmath>
 #include <utility>
 
@@ -86,11 +87,10 @@ std::optional<double> seconds_of_full_date(std::string_view text) {
     if ((text[zone] != '+' && text[zone] != '-') || hours < 0 || minutes < 0) return {};
     ahead_s = (text[zone] == '+' ? 60 : -60) * (60 * hours + minutes);
   }
-  // Years that begin in March have their leap day at the end, and months of 30.6 days on average.
-  const double years = month <= 2 ? year - 1 : year, months = month <= 2 ? month + 9 : month - 3;
-  constexpr double kDaysUntil1970 = 719'469;
-  const double days = 365 * years + std::floor(years / 4) - std::floor(years / 100) + std::floor(years / 400) +
-                      std::floor((153 * months + 2) / 5) + day - kDaysUntil1970;
+  // Sums of months and days are defined for any number, also for the 0 that some databases write.
+  const auto first =
+      std::chrono::year{static_cast<int>(year)} / 1 / 1 + std::chrono::months{static_cast<int>(month) - 1};
+  const double days = static_cast<double>(std::chrono::sys_days{first}.time_since_epoch().count()) + day - 1;
   return ((days * 24 + hour) * 60 + minute) * 60 + second - ahead_s;
 }
 

@@ -106,7 +106,7 @@ bool looks_like_row(std::span<const HeadRecord> records, std::size_t row) {
 }
 
 // The first record that is neither a title nor a row of names for groups of columns.
-std::size_t first_full_record(const Probe& probe) {
+std::size_t first_full_record(const TableSample& probe) {
   const std::vector<HeadRecord>& records = probe.records;
   std::size_t most_filled = 0, reach = 0;
   for (const HeadRecord& record : records) {
@@ -139,7 +139,7 @@ bool is_comment(const HeadRecord& record) {
 }
 
 // Comments may be as wide as the table, as cBioPortal writes them. They are no header if a record of names follows.
-std::size_t header_after_comments(const Probe& probe, std::size_t first) {
+std::size_t header_after_comments(const TableSample& probe, std::size_t first) {
   const std::vector<HeadRecord>& records = probe.records;
   std::size_t next = first;
   while (next < records.size() && is_comment(records[next])) ++next;
@@ -152,7 +152,7 @@ std::size_t header_after_comments(const Probe& probe, std::size_t first) {
 }
 
 // A table without a header begins after the comments that have another number of fields.
-std::size_t first_row_after_comments(const Probe& probe) {
+std::size_t first_row_after_comments(const TableSample& probe) {
   const auto row = std::ranges::find_if(probe.records, [&](const HeadRecord& record) {
     return !is_comment(record) || record.cells.size() == probe.width;
   });
@@ -204,7 +204,7 @@ bool are_two_headers(std::span<const HeadRecord> records, std::size_t upper) {
   return false;
 }
 
-void warn_of_two_headers(const std::string& path, const Probe& probe, std::size_t upper) {
+void warn_of_two_headers(const std::string& path, const TableSample& probe, std::size_t upper) {
   if (!are_two_headers(probe.records, upper)) return;
   warn_of_input(
       path, fmt::format("lines {} and {} look like two rows of headers, but only line {} names the columns; "
@@ -246,7 +246,7 @@ bool first_column_ascends(std::span<const HeadRecord> rows) {
 }
 
 // R's write.table gives the row names no field in the header. Between commas, a decimal comma could look the same.
-bool has_row_names(const std::string& path, const Probe& probe) {
+bool has_row_names(const std::string& path, const TableSample& probe) {
   const std::vector<std::string>& names = probe.records[probe.header].cells;
   const std::span<const HeadRecord> rows = std::span{probe.records}.subspan(probe.header + 1);
   if (names.size() + 1 != probe.width ||
@@ -268,7 +268,7 @@ bool has_row_names(const std::string& path, const Probe& probe) {
 
 }  // namespace
 
-void find_header(const TextRequest& request, Probe& probe) {
+void find_header(const TextRequest& request, TableSample& probe) {
   if (probe.records.empty()) return;
   const bool is_given = request.format.header_line.has_value();
   probe.header = is_given ? 0 : header_after_comments(probe, first_full_record(probe));
@@ -286,7 +286,8 @@ void find_header(const TextRequest& request, Probe& probe) {
   }
 }
 
-std::size_t take_header(const std::string& path, const TableRequest& request, const Probe& probe, TableLayout& layout) {
+std::size_t take_header(const std::string& path, const TableRequest& request, const TableSample& probe,
+                        TableLayout& layout) {
   const std::optional<std::uint64_t> given = request.text.format.header_line;
   const HeadRecord& first = probe.records[probe.header];
   const bool is_like_row = !given && looks_like_row(probe.records, probe.header);

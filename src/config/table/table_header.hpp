@@ -22,7 +22,7 @@ struct HeadRecord {
 };
 
 /// The first records of a sheet, or of a text that is read with one separator.
-struct Probe {
+struct TableSample {
   TableSeparator separator = TableSeparator::comma;
   std::size_t least_gap = 1;  ///< as in TableLayout
   std::vector<HeadRecord> records{};
@@ -33,10 +33,10 @@ struct Probe {
 };
 
 /// Sets `header` and `has_wanted`.
-void find_header(const TextRequest& request, Probe& probe);
+void find_header(const TextRequest& request, TableSample& probe);
 
 /// Sets the layout's `names`, `header_line` and `records_above`. \return the place of the first row among the records.
-[[nodiscard]] std::size_t take_header(const std::string& path, const TableRequest& request, const Probe& probe,
+[[nodiscard]] std::size_t take_header(const std::string& path, const TableRequest& request, const TableSample& probe,
                                       TableLayout& layout);
 
 /// Gives names to the columns that have none, except the first, makes equal names different, and indexes all of them.

@@ -38,9 +38,10 @@ std::string head_of(const ByteSource& text) {
   }
 }
 
-Probe read_records(CsvReader reader, TableSeparator separator, std::size_t most_records, std::uint64_t first_line) {
+TableSample read_records(CsvReader reader, TableSeparator separator, std::size_t most_records,
+                         std::uint64_t first_line) {
   constexpr std::size_t kMostBytes = ByteSource::kHeadBytes, kLeastRecords = 2;  // for a sheet, which has no head
-  Probe probe{.separator = separator};
+  TableSample probe{.separator = separator};
   std::map<std::size_t, std::size_t> widths;
   std::size_t bytes = 0;
   try {
@@ -67,17 +68,17 @@ Probe read_records(CsvReader reader, TableSeparator separator, std::size_t most_
   return probe;
 }
 
-Probe read_head(const std::shared_ptr<const ByteSource>& head, TableSeparator separator, std::size_t most_records,
-                std::uint64_t first_line, std::size_t least_gap = 1) {
+TableSample read_head(const std::shared_ptr<const ByteSource>& head, TableSeparator separator, std::size_t most_records,
+                      std::uint64_t first_line, std::size_t least_gap = 1) {
   if (separator != TableSeparator::spaces)
     return read_records({head, static_cast<char>(separator)}, separator, most_records, first_line);
   const auto with_tabs = std::make_shared<const ByteSource>(head->path(), with_tabs_for_spaces(*head, {}, least_gap));
-  Probe probe = read_records({with_tabs, '\t'}, separator, most_records, first_line);
+  TableSample probe = read_records({with_tabs, '\t'}, separator, most_records, first_line);
   probe.least_gap = least_gap;
   return probe;
 }
 
-bool has_cell(const Probe& probe, bool (*fits)(const std::string& cell)) {
+bool has_cell(const TableSample& probe, bool (*fits)(const std::string& cell)) {
   return std::ranges::any_of(probe.records,
                              [&](const HeadRecord& record) { return std::ranges::any_of(record.cells, fits); });
 }
@@ -94,31 +95,32 @@ bool begins_with_two_numbers(const std::string& cell) {
 }
 
 // In aligned columns, single spaces stand within texts such as "New York", and wider gaps between the fields.
-void prefer_aligned_columns(const std::shared_ptr<const ByteSource>& head, std::uint64_t first_line, Probe& probe) {
+void prefer_aligned_columns(const std::shared_ptr<const ByteSource>& head, std::uint64_t first_line,
+                            TableSample& probe) {
   if (probe.separator != TableSeparator::spaces || probe.agreeing == probe.records.size()) return;
-  Probe aligned = read_head(head, TableSeparator::spaces, kProbedRecords, first_line, 2);
+  TableSample aligned = read_head(head, TableSeparator::spaces, kProbedRecords, first_line, 2);
   if (aligned.width > 1 && aligned.agreeing > probe.agreeing && !has_cell(aligned, begins_with_two_numbers))
     probe = std::move(aligned);
 }
 
 // The words of comments may be as many as the fields of a row.
-std::size_t agreeing_rows(const Probe& probe) {
+std::size_t agreeing_rows(const TableSample& probe) {
   return static_cast<std::size_t>(std::ranges::count_if(probe.records, [&](const HeadRecord& record) {
     return record.cells.size() == probe.width && !begins_comment(record.cells.front());
   }));
 }
 
-bool has_fitting_header(const Probe& probe) {
+bool has_fitting_header(const TableSample& probe) {
   return probe.has_wanted && probe.records[probe.header].cells.size() == probe.width;
 }
 
 // A separator with a greater rank is better.
-std::array<std::size_t, 3> rank_of_separator(const Probe& probe) {
+std::array<std::size_t, 3> rank_of_separator(const TableSample& probe) {
   const bool is_divided = probe.has_wanted ? has_fitting_header(probe) : probe.width > 1;
   return {probe.has_wanted ? 1U : 0U, is_divided ? 1U : 0U, is_divided ? probe.agreeing : 0};
 }
 
-bool spaces_divide_better(const Probe& spaced, const Probe& best) {
+bool spaces_divide_better(const TableSample& spaced, const TableSample& best) {
   // Spaces also stand within texts, so they must divide nearly all records alike, or all but the comments.
   const auto fits = [&](const HeadRecord& record) {
     return record.cells.size() == spaced.width || begins_comment(record.cells.front());
@@ -137,26 +139,26 @@ bool spaces_divide_better(const Probe& spaced, const Probe& best) {
 }
 
 // The best separator gives a header with the wanted column, and then the most records of one width.
-Probe find_separator(const std::shared_ptr<const ByteSource>& head, const TableRequest& request,
-                     std::optional<TableSeparator> given, std::uint64_t first_line) {
+TableSample find_separator(const std::shared_ptr<const ByteSource>& head, const TableRequest& request,
+                           std::optional<TableSeparator> given, std::uint64_t first_line) {
   const auto probe_with = [&](TableSeparator separator) {
-    Probe probe = read_head(head, separator, kProbedRecords, first_line);
+    TableSample probe = read_head(head, separator, kProbedRecords, first_line);
     prefer_aligned_columns(head, first_line, probe);
     find_header(request.text, probe);
     return probe;
   };
-  Probe best = probe_with(given.value_or(request.usual_separator));
+  TableSample best = probe_with(given.value_or(request.usual_separator));
   if (given || (has_fitting_header(best) && (best.width > 1 || best.agreeing == best.records.size()))) return best;
   for (const TableSeparator separator :
        {TableSeparator::comma, TableSeparator::bar, TableSeparator::semicolon, TableSeparator::tab}) {
-    Probe probe = probe_with(separator);
+    TableSample probe = probe_with(separator);
     // In a tie, the commas are decimal commas.
     const bool wins_tie = best.separator == TableSeparator::comma && probe.width > 1;
     const auto rank = rank_of_separator(probe), best_rank = rank_of_separator(best);
     if (rank > best_rank || (wins_tie && rank == best_rank)) best = std::move(probe);
   }
   if (best.has_wanted) return best;
-  Probe spaced = probe_with(TableSeparator::spaces);
+  TableSample spaced = probe_with(TableSeparator::spaces);
   if (spaces_divide_better(spaced, best)) return spaced;
   return best;
 }
@@ -177,7 +179,7 @@ std::string separator_in_words(TableSeparator separator, std::size_t least_gap) 
   return separator == TableSeparator::tab ? "tabs" : fmt::format(R"("{}")", static_cast<char>(separator));
 }
 
-void refuse_empty_table(const std::string& path, const Probe& probe, std::uint64_t first_line) {
+void refuse_empty_table(const std::string& path, const TableSample& probe, std::uint64_t first_line) {
   if (!probe.records.empty()) return;
   if (!probe.error.empty()) throw UserError(probe.error);
   throw UserError(first_line > 1 ? fmt::format("{}: has no table from line {} on", path, first_line)
@@ -186,7 +188,7 @@ void refuse_empty_table(const std::string& path, const Probe& probe, std::uint64
 
 // \param probe has its header. \param read_sample reads the same records, and more.
 template <class ReadSample>
-TableLayout layout_of(const std::string& path, const TableRequest& request, Probe probe,
+TableLayout layout_of(const std::string& path, const TableRequest& request, TableSample probe,
                       std::shared_ptr<const Sheet> sheet, const ReadSample& read_sample) {
   TableLayout layout;
   layout.sheet = std::move(sheet);
@@ -260,7 +262,7 @@ TableLayout layout_of_head(const std::string& path, std::string head_text, const
   const std::optional<TableSeparator> stated = separator_in_first_line(head_text);
   const std::uint64_t first_line = std::max<std::uint64_t>(format.header_line.value_or(0), stated ? 2 : 1);
   const auto head = std::make_shared<const ByteSource>(path, std::move(head_text));
-  Probe probe = find_separator(head, request, format.separator ? format.separator : stated, first_line);
+  TableSample probe = find_separator(head, request, format.separator ? format.separator : stated, first_line);
   refuse_empty_table(path, probe, first_line);
   if (!format.separator && probe.separator != request.usual_separator && probe.width > 1)
     note_input(path,
@@ -284,7 +286,7 @@ TableLayout find_layout(const std::shared_ptr<const Sheet>& sheet, const TableRe
   const auto read = [&](std::size_t records) {
     return read_records(CsvReader{sheet}, TableSeparator::comma, records, first_line);
   };
-  Probe probe = read(kProbedRecords);
+  TableSample probe = read(kProbedRecords);
   refuse_empty_table(sheet->path(), probe, first_line);
   find_header(request.text, probe);
   TableLayout layout = layout_of(sheet->path(), request, std::move(probe), sheet, [&] {

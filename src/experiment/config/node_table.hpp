@@ -58,7 +58,11 @@ struct Codec<std::shared_ptr<const experiment::NodeTable>> : Codec<experiment::N
   /// The group's codec has read the table before all other fields.
   static void read(Pointer& /*out*/, const Value& /*value*/, const FieldOptions& /*options*/, Reader& /*reader*/) {}
   static void write(const Pointer& table, const FieldOptions& options, JsonWriter& writer) {
-    table != nullptr ? Codec<experiment::NodeTable>::write(*table, options, writer) : writer.null();
+    if (table != nullptr) {
+      Codec<experiment::NodeTable>::write(*table, options, writer);
+    } else {
+      writer.null();
+    }
   }
   static bool present(const Pointer& table) { return table != nullptr; }
 };

@@ -90,7 +90,11 @@ learning::Dataset copy_rows(const learning::Dataset& data, std::span<const std::
   part.features.rows = train.size() + test.size();
   part.features.columns = data.features.columns;
   const std::size_t numbers = data.is_sparse() ? 0 : part.features.rows * part.features.columns;
-  data.is_narrow() ? part.narrow.reserve(numbers) : part.features.data.reserve(numbers);
+  if (data.is_narrow()) {
+    part.narrow.reserve(numbers);
+  } else {
+    part.features.data.reserve(numbers);
+  }
   const learning::LabelledRows all = data.all();
   const std::size_t targets = all.targets.size() / all.size();
   const auto append_row = [&](std::size_t row) {

@@ -44,7 +44,11 @@ struct Codec<std::optional<network::TopologyConfig>> : Codec<network::TopologyCo
   using Optional = std::optional<network::TopologyConfig>;
   static void read(Optional& out, const Value& value, const FieldOptions& options, Reader& reader);
   static void write(const Optional& value, const FieldOptions& options, JsonWriter& writer) {
-    value ? Codec<network::TopologyConfig>::write(*value, options, writer) : writer.null();
+    if (value) {
+      Codec<network::TopologyConfig>::write(*value, options, writer);
+    } else {
+      writer.null();
+    }
   }
   static bool present(const Optional& value) { return value.has_value(); }
 };

@@ -132,7 +132,11 @@ bool finish_on_shared_links(const FlowBatch& batch, std::span<const VirtualTime>
 void finish_flows(const FlowBatch& batch, std::vector<FlowEnd>& ended) {
   constexpr std::size_t kMostResourcesPerFlow = 64;
   const bool uses_few = batch.capacities.size() > kMostResourcesPerFlow * batch.flows.size();
-  uses_few ? finish_with_used_resources(batch, ended) : finish_with_all_resources(batch, ended);
+  if (uses_few) {
+    finish_with_used_resources(batch, ended);
+  } else {
+    finish_with_all_resources(batch, ended);
+  }
 }
 
 }  // namespace stakemine::network

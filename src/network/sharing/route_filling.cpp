@@ -25,7 +25,11 @@ class KeyedItems {
   void set(std::uint32_t item, double key) {
     const bool is_present = positions_[item] != kNowhere;
     if (key < kAbsent) {
-      is_present ? heap_.replace({key, item, item}, positions_) : heap_.push({key, item, item}, positions_);
+      if (is_present) {
+        heap_.replace({key, item, item}, positions_);
+      } else {
+        heap_.push({key, item, item}, positions_);
+      }
     } else if (is_present) {
       heap_.erase(item, positions_);
       positions_[item] = kNowhere;
@@ -304,7 +308,11 @@ class RouteFilling final : public SharedLinks {
     for (double level = update_full_levels(); level < kUnlimited; level = update_full_levels()) {
       interruption_point();
       const std::uint32_t link = full_levels_.first();
-      open_routes_of(links_[link]) ? let_open_routes_rise() : fill(link, level);
+      if (open_routes_of(links_[link])) {
+        let_open_routes_rise();
+      } else {
+        fill(link, level);
+      }
     }
     for (const std::uint32_t index : open_) {
       Route& route = routes_[index];

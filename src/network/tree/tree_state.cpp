@@ -147,7 +147,11 @@ bool TreeNetwork::State::carry_up(const TransferBatch& batch, std::span<VirtualT
 bool TreeNetwork::State::carry_level(const Pass& pass) {
   const Direction direction = pass.batch.direction;
   const auto settle = [&](HopTransfers& transfers) {
-    direction == Direction::to_node ? deliver_messages(pass, transfers) : take_updates(pass, transfers);
+    if (direction == Direction::to_node) {
+      deliver_messages(pass, transfers);
+    } else {
+      take_updates(pass, transfers);
+    }
   };
   std::vector<HopTransfers> together;
   std::vector<std::vector<std::uint32_t>> blocks;

@@ -81,7 +81,11 @@ void AsynchronousStages::send_vote() {
   parts_.post->begin(*round_.single_messages, parts_.post->context().now(), [this] {
     ContextAhead ahead{parts_.post->context()};
     advance(continue_stages(stages_, round_, round_.single_messages->responses(), ahead), ahead);
-    is_voting_ && !ahead.is_ahead() ? send_vote() : wake_at(ahead.now());
+    if (is_voting_ && !ahead.is_ahead()) {
+      send_vote();
+    } else {
+      wake_at(ahead.now());
+    }
   });
 }
 

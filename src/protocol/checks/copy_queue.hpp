@@ -67,7 +67,7 @@ class CopyQueue final : public WorkQueue {
     std::size_t copy = 0;
     Source source = Source::own;
   };
-  struct Place : CheckerCandidate {
+  struct CheckerSlot : CheckerCandidate {
     std::vector<Entry> queue{};  // the last one is next
     std::uint32_t open = 0;
   };
@@ -93,7 +93,7 @@ class CopyQueue final : public WorkQueue {
   std::unique_ptr<CheckerChoice> choice_;
   std::vector<Wanted> wanted_;
   std::vector<Copy> copies_;
-  std::vector<Place> places_;
+  std::vector<CheckerSlot> places_;
   std::vector<Entry> undrawn_;  // They wait for the first miner to come that may take them.
   std::vector<std::uint32_t> called_;
   std::map<std::uint32_t, std::vector<std::size_t>> failed_by_;  // the indices in `wanted_` that a place has failed

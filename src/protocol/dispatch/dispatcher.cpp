@@ -56,7 +56,11 @@ void Dispatcher::on_response(const Errand& errand, Post& /*post*/, VirtualTime n
   const bool is_probe = errand.kind == MessageKind::probe;
   if (!is_probe) in_flight_.note_end(errand.slot, errand.really_done);
   if (!has_leader()) return;
-  is_probe ? detector_.end_probe(index) : take_result(errand.slot);
+  if (is_probe) {
+    detector_.end_probe(index);
+  } else {
+    take_result(errand.slot);
+  }
   // With heartbeats, the miner was silent and not too slow. So it may get the same shards again.
   if (is_probe && parts_.setup.protocol.has_heartbeats()) queue_->on_restart(workers_[index].place);
   resume(index);
@@ -334,7 +338,11 @@ void Dispatcher::on_absence(WorkerIndex index) {
   cancel_probe(index);
   const bool has_failed = !lost.empty() || detector_.is_overdue(index);
   await_absent_checker(index);
-  has_failed && !detector_.is_away(index) ? resume(index) : wake_idle_workers();
+  if (has_failed && !detector_.is_away(index)) {
+    resume(index);
+  } else {
+    wake_idle_workers();
+  }
 }
 
 // Other work is offered to idle miners, which reveals that they are back. Copies are dealt only to those that are known

@@ -31,7 +31,11 @@ class SweepTopics {
     if (std::ranges::none_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
       return findings_.keep("outcome", answer, "no run was finished");
     const std::optional<Ranking> ranking = rank_choices(report_, judged_);
-    ranking ? keep_choice(*ranking) : keep_tie_of_cells();
+    if (ranking) {
+      keep_choice(*ranking);
+    } else {
+      keep_tie_of_cells();
+    }
     for (const study::TrialRecord& record : records) keep_untimed_messages(record.notes, findings_);
     findings_.keep("basis", basis, plural(judged_.repetitions(), "seed"));
     keep_failures();

@@ -38,7 +38,11 @@ void write_plan_csv(std::ostream& out, const PlanReport& report) {
     csv.cell(report.plan.first_seed + repetition);
     csv.cell(run.figure);
     csv.cell(attempt != nullptr ? attempt->mean : std::nullopt);
-    attempt != nullptr ? csv.cell(attempt->meets ? 1 : 0) : csv.cell("");
+    if (attempt != nullptr) {
+      csv.cell(attempt->meets ? 1 : 0);
+    } else {
+      csv.cell("");
+    }
     csv.cell(run.failure);
     csv.cell(run.lost_share);
     for (std::size_t i = 0; i < further; ++i)
@@ -58,7 +62,11 @@ void write_end_of_bracket(config::JsonWriter& json, const char* key, const std::
   members.object(key, [&] {
     members.number("value", attempt->number);
     json.key("mean");
-    attempt->mean ? json.number(*attempt->mean) : json.null();
+    if (attempt->mean) {
+      json.number(*attempt->mean);
+    } else {
+      json.null();
+    }
     if (!attempt->further_means.empty()) members.column("further_means", attempt->further_means, std::identity{});
   });
 }

@@ -18,8 +18,16 @@ void write_limit_rows(std::ostream& out, const std::vector<study::LimitGain>& ro
   for (const auto& [limit, factor, set] : rows) {
     csv.cell(limit);
     csv.cell(factor.value);
-    factor.interval ? csv.cell(factor.interval->low) : csv.cell("");
-    factor.interval ? csv.cell(factor.interval->high) : csv.cell("");
+    if (factor.interval) {
+      csv.cell(factor.interval->low);
+    } else {
+      csv.cell("");
+    }
+    if (factor.interval) {
+      csv.cell(factor.interval->high);
+    } else {
+      csv.cell("");
+    }
     csv.end_row();
   }
 }

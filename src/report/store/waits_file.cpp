@@ -25,7 +25,11 @@ void write_waits_csv(std::ostream& out, const experiment::RunResult& result) {
   const auto write_row = [&](const protocol::RoundRecord& round) {
     const protocol::RoundWaits& waits = round.waits;
     csv.cell(round.round);
-    waits.miner ? csv.cell(*waits.miner) : csv.cell("");
+    if (waits.miner) {
+      csv.cell(*waits.miner);
+    } else {
+      csv.cell("");
+    }
     csv.cell(waits.shards);
     csv.cell(waits.work_flop);
     for (std::size_t kind = 0; kind < waits.parts.size(); ++kind) {

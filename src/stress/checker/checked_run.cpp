@@ -269,7 +269,7 @@ void LawCheck::expect(bool holds, std::string_view rule, const HistoryRow& row, 
 }
 
 void LawCheck::expect_between(double found, double least, double most, std::string_view rule,
-                              const Place& place) const {
+                              const RowPlace& place) const {
   ++report_.exercised[law_];
   if ((not_after(least, found) && not_after(found, most)) || !has_room(place.round)) return;
   report_.violations.push_back({law_, rule, place.round, place.miner,

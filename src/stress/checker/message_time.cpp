@@ -21,7 +21,7 @@ struct Handling {
 };
 
 void check_load(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
-  const LawCheck::Place place{.round = round.number};
+  const LawCheck::RowPlace place{.round = round.number};
   const bool has_head_starts = run.config.protocol.asynchronous && run.config.protocol.asynchronous->grace_s > 0;
   std::vector<Handling> messages;
   double last_s = -kNoTime;

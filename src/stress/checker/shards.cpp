@@ -58,7 +58,7 @@ void check_repeated_work(const CheckedRun& run, const LawCheck& law) {
 void check_shards(const CheckedRun& run, const LawCheck& law) {
   if (passes_work_on(run)) check_repeated_work(run, law);
   for (const CheckedRound& round : run.rounds) {
-    const LawCheck::Place place{.round = round.number};
+    const LawCheck::RowPlace place{.round = round.number};
     const auto shards = static_cast<double>(round.shards), lost = static_cast<double>(round.lost_shards);
     const ShardCount counted =
         count_shards(run, round, [](const HistoryRow& row) { return row.outcome == Outcome::counted; });

@@ -186,7 +186,11 @@ class FirstRank {
       for (std::size_t rank = 0; rank < rank_count_; ++rank) {
         std::optional<RunGrant> grant = queue_.take(rank);
         if (!grant) continue;
-        rank == 0 ? own_.push_back(*grant) : ranks_->send(rank, packed(*grant));
+        if (rank == 0) {
+          own_.push_back(*grant);
+        } else {
+          ranks_->send(rank, packed(*grant));
+        }
         changed_.notify_all();
         goes_on = true;
       }

@@ -153,8 +153,11 @@ std::vector<DesignOption> dispatch_designs(const experiment::ExperimentConfig& c
   if (judge.is_stalled() || config.task.make()->miners_hold_data()) return designs;
 
   if (DesignOption guided = guided_design(config, judge); !guided.variants.empty()) {
-    affords_guided(config, judge.base(), most_chunks) ? designs.push_back(with_sums(std::move(guided), config, judge))
-                                                      : size.skipped.push_back(overrides_of(guided.relieves));
+    if (affords_guided(config, judge.base(), most_chunks)) {
+      designs.push_back(with_sums(std::move(guided), config, judge));
+    } else {
+      size.skipped.push_back(overrides_of(guided.relieves));
+    }
   }
   const Candidates imbalance = strongest_of({name_of(Limit::stake), kSlowMiners}, reliefs, judge);
   std::vector<double> smaller;

@@ -54,7 +54,11 @@ class JsonOfArchive final : public ArchiveObserver {
     levels_.pop_back();
     if (level.shape == Shape::nothing) return json_.null();
     if (level.parts == 0) begin(level);
-    level.is_object ? json_.end_object() : json_.end_array();
+    if (level.is_object) {
+      json_.end_object();
+    } else {
+      json_.end_array();
+    }
   }
   void name(std::string_view text) override { name_ = text; }
   void value(Kind kind, std::string_view content) override {
@@ -72,7 +76,13 @@ class JsonOfArchive final : public ArchiveObserver {
     std::size_t parts = 0;
   };
 
-  void begin(const Level& level) { level.is_object ? json_.begin_object() : json_.begin_array(); }
+  void begin(const Level& level) {
+    if (level.is_object) {
+      json_.begin_object();
+    } else {
+      json_.begin_array();
+    }
+  }
   // A record is an object if its first part has a name. Parts without one then get their number.
   void begin_part() {
     if (levels_.empty()) return;
