@@ -30,7 +30,8 @@ void add_offence_warnings(const Network& network, const NetworkRun& run, Warning
                             "with repetition if "
                             "/protocol/verification/copies exceeds the number of miners",
                             run.verified.lone_quorums));
-  if (run.rounds_in_jail > 0 && network.config.incentives.slashing.jail_rounds > 0)
+  const auto& slashing = network.config.incentives.slashing;
+  if (run.rounds_in_jail > 0 && slashing && slashing->jail_rounds > 0)
     add_warning(warnings, "all_in_jail",
                 fmt::format("all miners were in jail for {} of {} rounds, which passed without work; see "
                             "/incentives/slashing/jail_rounds",
