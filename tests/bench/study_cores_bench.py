@@ -20,7 +20,9 @@ from pathlib import Path
 
 STUDIES = {
     "scale": "scale star-scaling --nodes 100,1000,10000,20000",
-    "scale-learning": "scale quickstart --nodes 12,48,192,768",
+    "scale-learning": "scale quickstart --nodes 12,48,192",
+    "scale-untrusted": "scale stake-mine-untrusted --nodes 10,100,1000",
+    "scale-untrusted-large": "scale stake-mine-untrusted --nodes 10,100,1000,10000",
     "sweep": "sweep sweeps/sybil-share --set /repetitions=25",
     "plan": "plan sizing/homes --set /miners/0/count=60000 --least '/network/hub/bandwidth=1 Gbit/s,10 Tbit/s' "
     "--require 'round_s <= 10 min'",

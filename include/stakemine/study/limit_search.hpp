@@ -182,8 +182,8 @@ struct SizedRemedy {
 using SearchObserver = std::function<void(double share, std::uint64_t nodes)>;
 
 /// Simulates what the search needs and the journal lacks, and appends the records. Call it after run_study(), with the
-/// same options. Independent runs go together, unless these ask for one at a time. After a stop, the result is
-/// incomplete.
+/// same options. All sizes share one queue of runs, unless the options ask for one at a time. After a stop, the result
+/// is incomplete.
 LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                           const SearchObserver& observer = {});
 /// The result of the search as far as the records tell it. Simulates nothing.
