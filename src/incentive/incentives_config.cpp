@@ -146,7 +146,8 @@ const config::ObjectDescription& IncentivesConfig::description() {
                  {.range = config::between(0, 1e12)})
           .field("fee", &IncentivesConfig::fee, "A fee that the network keeps of every payment. Default: no fee.")
           .field("slashing", &IncentivesConfig::slashing, "Penalties of offences. Default: none."
-                 R"( Example: "incentives": {"slashing": {"wrong_result": 0.1}})")
+                 R"( Example: "incentives": {"slashing": {"wrong_result": 0.1}},)"
+                 R"( "protocol": {"verification": {"type": "audit", "probability": 0.1}})")
           .field("unbonding_rounds", &IncentivesConfig::unbonding_rounds,
                  "Number of rounds until withdrawn stake is free; until then it can be slashed for offences "
                  "that began before the withdrawal.")

@@ -6,6 +6,7 @@ add_library(stakemine_calc STATIC
   calc/flows_request.cpp calc/game.cpp calc/preaggregate.cpp calc/value.cpp calc/weighted_median.cpp calc/yuma.cpp
   calc/compress.cpp calc/optimizer.cpp calc/privacy.cpp calc/exchange.cpp calc/rating.cpp)
 target_include_directories(stakemine_calc PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/tools>)
+target_include_directories(stakemine_calc PRIVATE ${PROJECT_SOURCE_DIR}/src)
 target_link_libraries(stakemine_calc
   PUBLIC stakemine::stake stakemine::learning stakemine::network stakemine::aggregation stakemine::adversary
          stakemine::consensus stakemine::incentive stakemine::privacy stakemine::protocol stakemine::statistics

@@ -108,7 +108,7 @@ void add_peak(const ScaleReport& report, Findings& findings) {
                                  ? number_cell("round_s", peak->round_s, peak->interval).text
                                  : factor_text(peak->gain) + " that throughput";
   findings.add("curve", FindingRank::answer,
-               say("Better still, as written: {}, {} (simulated between these sizes).", plural(peak->nodes, "node"),
+               say("Better still: {}, {} (simulated between these sizes).", plural(peak->nodes, "node"),
                    figure));
 }
 
@@ -171,6 +171,7 @@ std::string limit_name(const study::LimitGain& gain) {
 
 Findings with_advice(const ScaleReport& report, Findings findings) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
+  add_peak(report, findings);
   add_bottleneck(report, findings);
   if (report.search.sizes.empty()) {
     findings.add("limit", FindingRank::basis, "No advice was simulated.");
@@ -178,7 +179,6 @@ Findings with_advice(const ScaleReport& report, Findings findings) {
   }
   add_changes(report, findings);
   findings.add_warning("noise", noise_warning(report.search.sizes));
-  add_peak(report, findings);
   add_decision(report, findings);
   return findings;
 }

@@ -72,7 +72,11 @@ std::vector<Clause> doubts_about(const study::Remedy& remedy, const study::Advic
   if (const auto interval = remedy.factor.value_or(study::SpeedFactor{}).interval;
       interval && interval->high > kWideInterval * interval->low)
     doubts.push_back(say("the gain varies by seed: {}", factor_with_interval(*remedy.factor)));
-  if (check.long_run_gain) later.push_back(say("gain {}", factor_text(*check.long_run_gain)));
+  if (remedy.factor && check.long_run_gain == remedy.factor->value) {
+    doubts.emplace_back("the gain is that of longer runs");
+  } else if (check.long_run_gain) {
+    later.push_back(say("gain {}", factor_text(*check.long_run_gain)));
+  }
   if (check.long_run_round_s) later.push_back(say("round time {}", format_result("round_s", *check.long_run_round_s)));
   if (check.long_run_loss) later.push_back(say("lost work {}", format_percent(*check.long_run_loss)));
   if (!later.empty()) doubts.push_back(say("in longer runs {}", list_clauses(later, "and")));

@@ -49,6 +49,15 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
          (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
 }
 
+// The arguments at the end of a long answer get lines of their own, so that they can be pasted.
+std::string answer_text(const std::string& text, std::size_t width) {
+  const std::size_t colon = text.find(": `--set ");
+  if (colon == std::string::npos || text.find('`', colon + 3) + 1 != text.size() || width_of_text(text) <= width)
+    return wrapped_lines("", text, 0, width);
+  return wrapped_lines("", text.substr(0, colon + 1), 0, width) +
+         wrapped_lines("  ", text.substr(colon + 3, text.size() - colon - 4), 2, width);
+}
+
 std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::size_t width) {
   constexpr std::size_t kShortestLabel = 11;
   std::size_t labels = kShortestLabel;
@@ -61,7 +70,7 @@ std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::s
       const std::string gap(labels + 2 - width_of_text(part->label), ' ');
       text += wrapped_lines("  " + printable(part->label) + gap, part->text, labels + 4, width);
     } else if (part->rank == FindingRank::answer) {
-      text += wrapped_lines("", part->text, 0, width);
+      text += answer_text(part->text, width);
     } else {
       text += wrapped_lines(part->rank == FindingRank::warning ? "warning: " : "  ", part->text, 2, width);
     }

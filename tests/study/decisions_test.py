@@ -1,0 +1,123 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Follows what `run` and `scale` tell a new user to do, and checks that it is right."""
+
+import json
+import re
+import shutil
+import unittest
+
+from study_case import StudyCase
+
+# A round of n miners takes 1,600 s / n for computing, and 0.16 s · n on the coordinator's link.
+STAR = {
+    "rounds": 2,
+    "task": {"type": "synthetic", "shards": 1600, "shard_time": "1 s", "shard_size": 0, "result_size": "20 MB"},
+    "miners": [{"count": 10}],
+    "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}},
+}
+BY_STAKE = {"stake": {"type": "pareto", "minimum": 1, "alpha": 2}, "speed": {"type": "by_stake", "value": "1 Gflop/s"}}
+CRASHES = {
+    "rounds": 3,
+    "task": {"type": "synthetic", "shards": 1000, "shard_work": "1 Gflop", "shard_size": 0, "result_size": "10 MB"},
+    "miners": [{"count": 30, **BY_STAKE}],
+    "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}},
+    "faults": {"churn": [{"type": "exponential", "up": "3 min", "down": "3 min"}]},
+    "protocol": {"deadline": "120 s", "reassign": 3, "dispatch": {"queue": "guided", "heartbeat": True, "backups": 8}},
+}
+
+
+class Case(StudyCase):
+    def on(self, config, command, *options, status=0):
+        self.write("a.json", config)
+        shutil.rmtree(self.folder / "out", ignore_errors=True)
+        return self.call(command, "a.json", *options, "--out", "out", status=status)
+
+
+class Decisions(Case):
+    def test_the_decision_names_the_best_size_of_the_advised_design(self):
+        said = self.on(STAR, "scale", "--nodes", "25,100,400")
+        self.assertIn("Fastest of these sizes: 100 nodes, 32 s", said)
+        self.assertEqual([row["as written"] for row in self.table("decision")], ["68 s", "32 s", "68 s"])
+        promised, rest = re.search(r"Decision: 400 nodes, ([\d.]+) s a round, with option 1: (.*)", said).groups()
+        self.on(STAR, "run", "--set", "/miners/0/count=400", *re.findall(r"--set|/\S+=\S+", rest))
+        self.assertAlmostEqual(self.read("out/summary.json")["round_s"] / float(promised), 1, delta=0.01)
+
+    def test_the_peak_between_two_sizes_is_simulated(self):
+        self.assertIn("Better still: 100 nodes, 32 s", self.on(STAR, "scale", "--nodes", "25,400"))
+
+    def test_only_the_first_seed_of_a_size_runs_alone(self):
+        self.on(STAR, "scale", "--nodes", "25,100", "--no-advice", "--repetitions", "3", "--threads", "2")
+        self.assertEqual([row["shared_machine"] for row in self.rows("out/times.csv")], ["0", "1", "1"] * 2)
+
+    def test_the_search_turns_sums_off(self):
+        sums = ["--set", "/protocol/accumulate=true", "--set", "/task/result_size=1kB"]
+        self.assertIn("/protocol/accumulate=false", self.on(CRASHES, "scale", "--nodes", "30", *sums))
+
+    def test_a_gain_that_grows_in_longer_runs_is_confirmed(self):
+        config = {
+            "rounds": 3,
+            "task": {"type": "timing", "parameters": "650M", "step_work": "32 Pflop", "shards": 2048},
+            "miners": [{"count": 4, **BY_STAKE, "speed": {"type": "by_stake", "value": "60 Tflop/s"}}],
+            "network": {"tcp": {}, "hub": {"bandwidth": "10 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": 0.01}},
+        }
+        self.on(config, "scale", "--nodes", "256")
+        first = self.read("out/advice.json")[0]
+        self.assertTrue(first["confirmed"])
+        self.assertEqual(first["times_as_fast"], first["long_run_gain"])
+        self.assertLessEqual(first["low"], first["times_as_fast"])
+        self.assertLessEqual(first["times_as_fast"], first["high"])
+
+
+class Warnings(Case):
+    def test_a_warning_leaves_the_advice_to_one_command(self):
+        said = self.on(CRASHES, "run")
+        self.assertIn("results fill", said)
+        self.assertNotIn("set /protocol/accumulate", said)
+        self.assertEqual(said.count("stakemine scale out/config.json --nodes 30"), 1)
+
+    def test_speeds_by_stake_are_stated(self):
+        config = {**STAR, "miners": [{**BY_STAKE, "stake": {"type": "explicit", "values": [2, 3000]}}]}
+        self.assertIn("2 Gflop/s to 3 Tflop/s", self.on(config, "run"))
+
+
+class Guesses(Case):
+    def fragment_for(self, **guess):
+        said = self.on({**STAR, **guess}, "run", status=2)
+        return json.loads("{" + said.partition("write for example ")[2] + "}")
+
+    def test_the_seed_is_one_by_default(self):
+        self.assertIn("seed 1", self.on(STAR, "run"))
+        self.assertEqual(self.read("out/config.json")["seed"], 1)
+
+    def test_every_example_of_a_field_runs(self):
+        texts = set(re.findall(r'Example: ((?:[^"\\]|\\.)*)"', self.call("schema")))
+        self.assertGreaterEqual(len(texts), 10)
+        for text in texts:
+            with self.subTest(text):
+                self.on({**STAR, **json.loads(json.loads('"{' + text + '}"'))}, "run")
+
+    def test_a_known_meaning_gets_its_fragment(self):
+        self.assertIn("deadline", self.fragment_for(timeout="2 min")["protocol"])
+        self.assertEqual(set(self.fragment_for(miners=[{"count": 9, "crash": 0.1}])), {"faults", "protocol"})
+        self.assertEqual(self.fragment_for(miners=[{"count": 9, "region": "eu"}])["network"]["type"], "regions")
+
+    def test_other_guesses_get_a_hint(self):
+        for guess, hint in [
+            ({"miners": [{"count": 9, "link": {"latency": "5 ms"}}]}, 'directly here, such as "latency": "5 ms"'),
+            ({"faults": {"churn": [{"up": "1 h", "down": "1 min"}]}}, 'it needs the "type" "exponential"'),
+            ({"faults": {"loss": {"rate": 0.1}}, "round": 3}, "/protocol/deadline"),
+        ]:
+            with self.subTest(hint):
+                self.assertIn(hint, self.on({**STAR, **guess}, "run", status=2))
+
+    def test_an_unknown_meaning_gets_few_keys(self):
+        said = self.on({**STAR, "miners": [{"count": 9, "colour": 1}]}, "run", status=2)
+        self.assertIn(len(re.findall(r'"\w+"', said)), range(1, 6))
+
+    def test_a_dotted_path_gets_its_pointer(self):
+        said = self.on(STAR, "run", "--set", "network.hub.bandwidth=1Gbit/s", status=2)
+        self.assertIn('did you mean "/network/hub/bandwidth"', said)
+
+
+if __name__ == "__main__":
+    unittest.main()
