@@ -12,6 +12,7 @@
 #include "core/did_you_mean.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -19,12 +20,11 @@ namespace stakemine::config {
 namespace {
 
 constexpr std::string_view kExampleMark = " Example: ";
+constexpr const char* kExampleIntro = " At the top level, write for example ";
 
 std::string example_of_field(const Field& field) {
   const std::size_t begin = field.text().find(kExampleMark);
-  return begin == std::string::npos
-             ? ""
-             : " At the top level, write for example " + field.text().substr(begin + kExampleMark.size());
+  return begin == std::string::npos ? "" : kExampleIntro + field.text().substr(begin + kExampleMark.size());
 }
 
 // Returns the example of a field with this name, in a section or one level below it.
@@ -164,11 +164,17 @@ class KeyHint {
   [[nodiscard]] std::string example_of_meaning() const {
     if (const std::optional<std::string> same = synonym_here(key_)) return example_of(*same);
     if (key_here(key_)) return {};
-    std::vector<std::string> names = synonyms_of(key_);
-    names.insert(names.begin(), key_);
-    for (const std::string& word : words_of_name(key_)) std::ranges::move(synonyms_of(word), std::back_inserter(names));
-    for (const std::string& name : names)
-      if (std::string example = example_of(name); !example.empty()) return example;
+    std::vector<std::string> words = words_of_name(key_);
+    words.insert(words.begin(), key_);
+    if (unknown_.entry.value.is_object())
+      for (const Entry& inner : unknown_.entry.value.object())
+        if (inner.key != "type") words.push_back(inner.key);
+    for (const std::string& word : words) {
+      std::vector<std::string> names = synonyms_of(word);
+      names.insert(names.begin(), word);
+      for (const std::string& name : names)
+        if (std::string example = example_of(name); !example.empty()) return example;
+    }
     return {};
   }
 
@@ -203,6 +209,14 @@ std::string example_of_place(const Reader& reader) {
   const std::vector<const Field*> open = OpenSection::open_fields(reader);
   const std::string example = open.empty() ? "" : example_of_field(*open.front());
   return example.empty() ? example : "." + example;
+}
+
+void shorten_repeated_examples(std::vector<std::string>& errors) {
+  std::set<std::string> shown;
+  for (std::string& error : errors)
+    if (const std::size_t begin = error.find(kExampleIntro);
+        begin != std::string::npos && !shown.insert(error.substr(begin)).second)
+      error.replace(begin, std::string::npos, " See the example above.");
 }
 
 }  // namespace stakemine::config

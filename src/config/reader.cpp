@@ -3,6 +3,7 @@
 
 #include "stakemine/core/error.hpp"
 
+#include "config/key_hints.hpp"
 #include "config/pointer_token.hpp"
 
 #include <algorithm>
@@ -68,6 +69,7 @@ void Reader::throw_if_errors() const {
   std::ranges::stable_sort(sorted, {}, &Problem::line);
   std::vector<std::string> lines;
   for (const Problem& problem : sorted) lines.push_back(problem.text);
+  shorten_repeated_examples(lines);
   if (error_count_ > kMaximumShown)
     lines.push_back(fmt::format("{}: … and {} more", file_, error_count_ - kMaximumShown));
   throw UserError(std::move(lines));

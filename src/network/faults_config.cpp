@@ -63,8 +63,7 @@ const config::ObjectDescription& RetransmitConfig::description() {
 
 const config::ObjectDescription& LossConfig::description() {
   static const auto described =
-      Description<LossConfig>("loss", "Messages that are lost."
-                 R"( Example: "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": "120 s"})")
+      Description<LossConfig>("loss", "Messages that are lost.")
           .field(
               "rate", &LossConfig::rate, "Probability for each message, in each direction.",
               {.dimension = Dimension::share, .range = config::between(0, 1), .relief = config::becomes("0", "faults")})
@@ -149,7 +148,8 @@ const config::ObjectDescription& HubOutageConfig::description() {
 const config::ObjectDescription& FaultsConfig::description() {
   static const auto described =
       Description<FaultsConfig>("faults", "Faults of the network and of miners.")
-          .field("loss", &FaultsConfig::loss, "Messages that are lost.")
+          .field("loss", &FaultsConfig::loss, "Messages that are lost."
+                 R"( Example: "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": "120 s"})")
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")
           .field("reordering", &FaultsConfig::reordering,
                  "Messages that are delayed, so that later ones may overtake them.")

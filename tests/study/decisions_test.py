@@ -53,6 +53,18 @@ class Decisions(Case):
         sums = ["--set", "/protocol/accumulate=true", "--set", "/task/result_size=1kB"]
         self.assertIn("/protocol/accumulate=false", self.on(CRASHES, "scale", "--nodes", "30", *sums))
 
+    def test_crashes_under_the_first_seed_hide_no_option(self):
+        config = {
+            **STAR,
+            "rounds": 10,
+            "task": {**STAR["task"], "result_size": "150 MB"},
+            "faults": {"churn": [{"type": "exponential", "up": "90 min", "down": "1 min"}]},
+            "protocol": {"deadline": "150 s"},
+        }
+        for seed in ("9", "11"):
+            self.on(config, "scale", "--nodes", "20", "--seed", seed)
+            self.assertIn("/network/hub/servers", self.text("out/advice.json"))
+
     def test_a_gain_that_grows_in_longer_runs_is_confirmed(self):
         config = {
             "rounds": 3,
@@ -68,12 +80,23 @@ class Decisions(Case):
         self.assertLessEqual(first["times_as_fast"], first["high"])
 
 
-class Warnings(Case):
+class Facts(Case):
     def test_a_warning_leaves_the_advice_to_one_command(self):
         said = self.on(CRASHES, "run")
         self.assertIn("results fill", said)
         self.assertNotIn("set /protocol/accumulate", said)
         self.assertEqual(said.count("stakemine scale out/config.json --nodes 30"), 1)
+
+    def test_the_group_that_holds_up_a_round_is_seen(self):
+        self.on({**STAR, "miners": [{"count": 8, "speed": "4 Gflop/s"}, {"count": 8}]}, "run")
+        self.assertEqual([row["mean computing time"] for row in self.table("pay")], ["25 s", "100 s"])
+
+    def test_a_curve_never_hides_wrong_results(self):
+        miners = [{"count": 9, **BY_STAKE}, {"count": 1, "behavior": "free_rider", **BY_STAKE}]
+        config = {**STAR, "miners": miners, "protocol": {"verification": {"type": "audit", "probability": 0.3}}}
+        said = self.on(config, "scale", "--nodes", "20,40", "--no-advice")
+        self.assertIn("error rate", self.table("curve")[0])
+        self.assertNotIn("error rate", said.split("more with --verbose")[1])
 
     def test_speeds_by_stake_are_stated(self):
         config = {**STAR, "miners": [{**BY_STAKE, "stake": {"type": "explicit", "values": [2, 3000]}}]}
@@ -100,6 +123,20 @@ class Guesses(Case):
         self.assertIn("deadline", self.fragment_for(timeout="2 min")["protocol"])
         self.assertEqual(set(self.fragment_for(miners=[{"count": 9, "crash": 0.1}])), {"faults", "protocol"})
         self.assertEqual(self.fragment_for(miners=[{"count": 9, "region": "eu"}])["network"]["type"], "regions")
+
+    def test_the_parts_of_a_guess_tell_its_meaning(self):
+        for guess, section in [
+            ({"round_deadline": 60}, "protocol"),
+            ({"coordinator": {"timeout": 60}}, "protocol"),
+            ({"network": {"link": {"packet_loss": 0.1}}}, "faults"),
+            ({"miners": [{"cost_per_hour": 2}]}, "prices"),
+        ]:
+            with self.subTest(guess):
+                self.assertIn(section, self.fragment_for(**guess))
+
+    def test_an_example_is_printed_once(self):
+        said = self.on({**STAR, "miners": [{"crash": 0.1}] * 3}, "run", status=2)
+        self.assertEqual((said.count("unknown key"), said.count('"churn"')), (3, 1))
 
     def test_other_guesses_get_a_hint(self):
         for guess, hint in [

@@ -85,7 +85,8 @@ void add_scale(CLI::App& app, ScaleArguments& arguments) {
   CLI::App& scale = *app.add_subcommand(
       "scale", "Simulate a network with several numbers of nodes and show how speed and cost scale.");
   add_config(scale, "config", arguments.config, "The config of the network (JSON file)");
-  scale.add_option("--nodes", arguments.nodes, "Numbers of miners; all groups change in proportion")
+  scale.add_option("--nodes", arguments.nodes,
+                   "Numbers of miners; all groups change in proportion. For weak scaling, give the task shards_per_miner")
       ->required()
       ->type_name("N,N,...");
   scale.add_option("--threads", arguments.threads, "Numbers of threads (0: one per core)")->type_name("N,N,...");

@@ -362,7 +362,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "is protected.")
           .field("incentives", &ExperimentConfig::incentives, "Rewards, fees and slashing.")
           .field("prices", &ExperimentConfig::prices,
-                 "Prices of machines and links, from which the summary gets the cost of the run. Default: no cost.")
+                 "Prices of machines and links, from which the summary gets the cost of the run. Default: no cost."
+                 R"( Example: "prices": {"miner_hour": 1.5})")
           .field("game", &ExperimentConfig::game,
                  "How `stakemine incentives` searches for strategies that earn more than honest work.")
           .field("runtime", &ExperimentConfig::runtime, "How the simulator itself runs.")

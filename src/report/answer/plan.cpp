@@ -173,7 +173,8 @@ class PlanFindings {
           "The search has not ended; it has tried {}{}.", plural(attempts_.size(), "value"),
           result_->early_runs.empty() ? "" : ", and has " + plural(result_->early_runs.size(), "run") + " of others");
     if (!meets)
-      return say("No value that was tried meets `{}`.{}{}", require,
+      return say("No value that was tried meets `{}`{}.{}{}", require,
+                 std::ranges::any_of(attempts_, &PlanAttempt::loses_too_much) ? " with enough useful work" : "",
                  fails && fails->failure().empty()
                      ? say(" Closest: {}, {}.", value_of_attempt(fails->value), figures_of(*fails))
                      : "",

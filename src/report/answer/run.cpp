@@ -41,6 +41,7 @@ Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
   if (path == "attack/reward_share") return say("for {} of the stake", run.at("attack/stake_share"));
   if (path == "verification/error_rate") return "of the accepted work is wrong";
+  if (path == "destroyed_work" && run.number("lost_share") == 0.0) return "but no shard was lost";
   if (path == "cost/total") return say("{} a round", run.at("cost/per_round"));
   if (path == "privacy/group_epsilon") return say("for up to {} rows", run.at("privacy/group_rows"));
   if (path == "privacy/epsilon") return note_of_epsilon(run);

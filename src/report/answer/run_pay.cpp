@@ -20,7 +20,7 @@ struct ShareHolder {
   std::size_t index = 0;
   std::uint64_t miners = 0;
   std::array<double, 3> amounts{};  // stake, work and pay
-  double slashed = 0;
+  double slashed = 0, compute_s = 0;
 
   void add(const experiment::MinerTable& table, std::size_t miner) {
     const auto cell = [&](const auto& column) {
@@ -28,6 +28,7 @@ struct ShareHolder {
     };
     ++miners;
     slashed += cell(table.slashed);
+    compute_s += cell(table.compute_s);
     amounts = {amounts[0] + cell(table.stake), amounts[1] + cell(table.shards_done), amounts[2] + cell(table.reward)};
   }
 };
@@ -133,6 +134,10 @@ ResultTable shares_table(const JudgedRun& run) {
     table.add_column(
         column == 0 && run.summary.money.stakes_moved ? "initial stake" : kShareHeads.at(column), rows,
         [&](const ShareHolder& row) { return share_of_holder(run, shares, row, column, columns.at(column)); });
+  if (shares.by_group && rows.size() > 1 && has_notable_imbalance(run))
+    table.add_column("mean computing time", rows, [&](const ShareHolder& row) {
+      return number_cell("round_s", row.compute_s / static_cast<double>(row.miners * run.summary.rounds));
+    });
   if (shares.all.slashed > 0) table.add_column("stake slashed", rows, slashed_share);
   return table;
 }

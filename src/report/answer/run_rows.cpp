@@ -64,12 +64,11 @@ void add_wait_rows(const JudgedRun& run, const experiment::WaitReport& waits, Fi
 void add_time_rows(const JudgedRun& run, Findings& findings) {
   using enum FindingRank;
   const experiment::Summary& summary = run.summary;
-  constexpr double kNotableImbalance = 0.1;
   const FindingRank of_time = line_if(!run.has_model() && !run.is_about_pay());
   if (summary.waits) add_wait_rows(run, *summary.waits, findings);
   findings.add("time", of_time, run.at("parallel_efficiency"), "parallel efficiency");
   if (const auto& lost = summary.imbalance; lost && lost->mismatch + lost->rounding > 0)
-    findings.add("imbalance", lost->mismatch + lost->rounding >= kNotableImbalance ? of_time : detail,
+    findings.add("imbalance", line_if(has_notable_imbalance(run)),
                  say("mismatch of work and speed {}, {} {} of the time", run.at("imbalance/mismatch"),
                      experiment::cause_of_inexact_shares(summary), run.at("imbalance/rounding")),
                  "load imbalance");
@@ -226,6 +225,12 @@ void add_feature_rows(const JudgedRun& run, Findings& findings) {
                FindingRank::detail);
   findings.add(run.list("leaders", "quorum/leaders/censored",
                         {{"censored group", "group"}, {"by validator", "leader"}, {"shards", "shards"}}));
+}
+
+bool has_notable_imbalance(const JudgedRun& run) {
+  constexpr double kNotableImbalance = 0.1;
+  const auto& lost = run.summary.imbalance;
+  return lost && lost->mismatch + lost->rounding >= kNotableImbalance && !run.has_model() && !run.is_about_pay();
 }
 
 }  // namespace stakemine::report

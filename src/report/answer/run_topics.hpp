@@ -56,4 +56,7 @@ void add_pay_tables(const JudgedRun& run, Findings& findings);
 /// Adds the tables that compare the model with others: under other rules, without privacy, and trained alone.
 void add_model_tables(const JudgedRun& run, Findings& findings);
 
+/// Whether the run is about its time, and loses a notable part of it to load imbalance.
+[[nodiscard]] bool has_notable_imbalance(const JudgedRun& run);
+
 }  // namespace stakemine::report

@@ -114,6 +114,7 @@ ScaleSizes rows_of_curve(const ScaleReport& report, std::size_t threads) {
 }
 
 ResultTable curve_table(const ScaleReport& report) {
+  constexpr const char* kSpeedUpHead = "speed-up over median miner";
   const std::size_t threads = std::max<std::size_t>(1, report.network_by_threads.size());
   const ScaleSizes rows = rows_of_curve(report, threads);
   ResultTable table{.topic = "curve"};
@@ -138,7 +139,7 @@ ResultTable curve_table(const ScaleReport& report) {
   if (report.fits.has_unlike_medians)
     table.add_column("throughput", rows, [&](const ScaleSize& size) { return throughput_text(size, rows); });
   else
-    add("speed_up", "speed-up over median miner");
+    add("speed_up", kSpeedUpHead);
   add("parallel_efficiency");
   if (!report.quality.empty()) add(report.quality, quality_label(report));
   if (std::ranges::any_of(rows, [](const ScaleSize& size) { return size.mean("lost_share") > 0.0; })) add("lost_share");
@@ -154,6 +155,9 @@ ResultTable curve_table(const ScaleReport& report) {
   add_key_columns(table, runs, shown, report.currency);  // It adds those that summary.csv lacks, such as infinite ones.
   table.add_words("longest wait", rows, longest_wait);
   add_spare_columns(table, asked, report.currency);
+  // Wrong results matter more than the speed-up, which follows from the round time.
+  if (std::erase(table.spare, figure_of("verification/error_rate").label) > 0)
+    table.spare.insert(table.spare.begin(), kSpeedUpHead);
   return table;
 }
 
@@ -455,7 +459,7 @@ Findings long_run_findings(const ScaleReport& report) {
   add_warm_up(report, sizes, findings);
   const Clause verdict = CurveVerdict{report, sizes, CurveStage::tested}.text();
   if (verdict.text != CurveVerdict{report, sizes, CurveStage::measured}.text().text)
-    findings.add("curve", FindingRank::answer, verdict);
+    findings.add("curve", FindingRank::answer, say("Longer runs change the verdict. {}", verdict));
   return findings;
 }
 

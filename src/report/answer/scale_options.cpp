@@ -117,13 +117,22 @@ std::string time_or_dash(std::optional<double> time_s) {
 }
 
 ResultTable both_curves(const ScaleReport& report) {
-  const std::vector sizes(report.search.sizes.rbegin(), report.search.sizes.rend());
+  struct CurveRow {
+    std::uint64_t nodes = 0;
+    Clause written, advised;
+  };
   const auto cell = [](std::optional<double> time_s) { return time_s ? number_cell("round_s", *time_s) : "–"; };
-  ResultTable table{.topic = "decision", .caption = "round time"};
-  table.add_column("nodes", sizes, [](const auto& size) { return format_count(size.nodes); });
-  table.add_column("as written", sizes,
-                   [&](const auto& size) { return cell(mean_at(report, size.nodes, "round_time_s")); });
-  table.add_column("with option 1", sizes, [&](const auto& size) { return cell(size.advised_round_s); });
+  std::vector<CurveRow> rows;
+  for (auto size = report.search.sizes.rbegin(); size != report.search.sizes.rend(); ++size)
+    rows.push_back({size->nodes, cell(mean_at(report, size->nodes, "round_time_s")), cell(size->advised_round_s)});
+  std::vector<Clause*> times;
+  for (CurveRow& row : rows) times.insert(times.end(), {&row.written, &row.advised});
+  give_one_notation(times);
+
+  ResultTable table{.topic = "decision", .caption = "round time, under the seeds of the curve"};
+  table.add_column("nodes", rows, [](const CurveRow& row) { return format_count(row.nodes); });
+  table.add_column("as written", rows, [](const CurveRow& row) { return row.written.text; });
+  table.add_column("with option 1", rows, [](const CurveRow& row) { return row.advised.text; });
   return table;
 }
 
@@ -171,8 +180,11 @@ void add_decision(const ScaleReport& report, Findings& findings) {
   const auto [written, advised, is_better] = study::best_sizes(report.search);
   if (advised == nullptr) return;
   if (advised != written) findings.add(both_curves(report));
-  const std::string best =
-      say("{}, {} a round", plural(advised->nodes, "node"), time_or_dash(advised->advised_round_s)).text;
+  // The search has chosen the option under the study's own seeds, so its time under new ones is the fairer promise.
+  const std::optional<study::BeforeAndAfter> tested = check_of_option(options.front()).round_s;
+  const std::optional<double> round_s =
+      tested && advised->nodes == options.front().nodes ? tested->after : advised->advised_round_s;
+  const std::string best = say("{}, {} a round", plural(advised->nodes, "node"), time_or_dash(round_s)).text;
   if (is_better) return findings.add("decision", FindingRank::answer, say("Decision: {}, {}", best, with));
   const std::optional<study::PeakSize>& peak = report.search.peak;
   findings.add("decision", FindingRank::answer,

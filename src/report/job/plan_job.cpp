@@ -56,7 +56,8 @@ study::PlanConfig checked_plan(const PlanQuestion& question) {
   const char* const option = option_of_goal(range.goal);
   const std::vector<std::string> path = config::pointer_tokens(range.pointer);
   if (path.empty() || path == std::vector<std::string>{"seed"})
-    throw UserError(fmt::format(R"({}: "{}" cannot be searched; expected a pointer such as /network/hub/bandwidth)",
+    throw UserError(fmt::format(R"({}: "{}" cannot be searched; expected a pointer such as /network/hub/bandwidth)"
+                                " or /miners/0/count (`scale` resizes several groups together)",
                                 option, range.pointer));
   if (question.seeds < 1 || question.seeds > study::kMostPlanSeeds)
     throw UserError(fmt::format("--seeds: {} is not legal; expected 1 to {}", question.seeds, study::kMostPlanSeeds));

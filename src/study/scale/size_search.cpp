@@ -251,6 +251,8 @@ Remedy remedy_of(const experiment::ExperimentConfig& config, ChangeJudge& judge,
   for (const Candidate& field : change.moderate) {
     if (std::ranges::count(remedy.limits, field.limit()) == 0) remedy.limits.emplace_back(field.limit());
     add_caution(remedy, field.field->relief.caution);
+    if (config.prices && field.path.front() == "miners")
+      add_caution(remedy, "The cost assumes that the price of a miner stays.");
     if (field.is_drawn && !field.keeps_shape) add_caution(remedy, "One value replaces a whole table.");
   }
   if (!change.limit.empty()) remedy.limits = {std::string{change.limit}};
