@@ -40,7 +40,8 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
   if (meant == names.end()) return read_name(value, names, reader);
   reader.error(value, fmt::format("{} is not legal; expected {} ({}){}", config::quoted(value.string()),
                                   quoted_list(names), did_you_mean(*meant), example_of_place(reader)));
-  return std::nullopt;
+  // A synonym leaves little doubt, so the mistakes among its options are reported at once.
+  return std::ranges::count(synonyms, *meant) > 0 ? family.index_of(*meant) : std::nullopt;
 }
 
 // A user's class is a part of the program. That is then an input, so that nothing is resumed with other code.
@@ -127,6 +128,7 @@ std::shared_ptr<const void> members_detail::also_owning(std::shared_ptr<const vo
 
 std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view fallback, const Value& value,
                                       Reader& reader, ChoiceLayout layout) {
+  const std::size_t errors_before = reader.error_count();
   std::optional<std::size_t> index;
   Value nothing = Value::make_object();
   nothing.line = value.line;
@@ -154,7 +156,6 @@ std::optional<ReadChoice> read_choice(const FamilyBase& family, std::string_view
 
   const MemberInfo& member = unlisted != nullptr ? *unlisted->member : family.info(*index);
   const Value& source = bare ? nothing : value;
-  const std::size_t errors_before = reader.error_count();
   std::shared_ptr<const void> options;
   if (earlier != nullptr) {
     options = read_changed_options(*earlier, source, reader);

@@ -160,22 +160,32 @@ class KeyHint {
     return root != nullptr ? example_named(*root, name) : "";
   }
 
-  // A misspelt key needs no example, because its value was written for the right field.
-  [[nodiscard]] std::string example_of_meaning() const {
-    if (const std::optional<std::string> same = synonym_here(key_)) return example_of(*same);
-    if (key_here(key_)) return {};
-    std::vector<std::string> words = words_of_name(key_);
-    words.insert(words.begin(), key_);
+  [[nodiscard]] std::string example_of_word(const std::string& word) const {
+    std::vector<std::string> names = synonyms_of(word);
+    names.insert(names.begin(), word);
+    for (const std::string& name : names)
+      if (std::string example = example_of(name); !example.empty()) return example;
+    return {};
+  }
+
+  // Of several, the longest one is the most likely to cover the other keys too.
+  [[nodiscard]] std::string example_of_inner_keys() const {
+    std::string longest;
     if (unknown_.entry.value.is_object())
       for (const Entry& inner : unknown_.entry.value.object())
-        if (inner.key != "type") words.push_back(inner.key);
-    for (const std::string& word : words) {
-      std::vector<std::string> names = synonyms_of(word);
-      names.insert(names.begin(), word);
-      for (const std::string& name : names)
-        if (std::string example = example_of(name); !example.empty()) return example;
-    }
-    return {};
+        if (std::string example = example_of_word(inner.key); inner.key != "type" && example.size() > longest.size())
+          longest = std::move(example);
+    return longest;
+  }
+
+  // A misspelt key needs no example, because its value was written for the right field.
+  [[nodiscard]] std::string example_of_meaning() const {
+    const std::optional<std::string> same = synonym_here(key_);
+    if (!same && key_here(key_)) return {};
+    std::string example = same ? example_of(*same) : example_of_word(key_);
+    for (const std::string& word : words_of_name(key_))
+      if (!same && example.empty()) example = example_of_word(word);
+    return example.empty() ? example_of_inner_keys() : example;
   }
 
   // Of many keys, it names those that share most pairs of letters with the unknown one.

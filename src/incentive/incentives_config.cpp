@@ -129,7 +129,8 @@ const config::ObjectDescription& IncentivesConfig::description() {
   static const auto described =
       Description<IncentivesConfig>("incentives", "Rewards, fees, slashing, withdrawals and delegation of stake.")
           .field("emission_per_epoch", &IncentivesConfig::emission_per_epoch,
-                 "Money that is created in each epoch, in units of 10^-9 token.")
+                 "Money that is created in each epoch, in units of 10^-9 token."
+                 R"( Example: "incentives": {"emission_per_epoch": 100000000000 /* 100 tokens */})")
           .field("emission_schedule", &IncentivesConfig::emission_schedule,
                  "Factor of the emission in each epoch. Its options count epochs instead of rounds.")
           .field("rounds_per_epoch", &IncentivesConfig::rounds_per_epoch,

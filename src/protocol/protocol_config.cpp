@@ -160,7 +160,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "reassign", &ProtocolConfig::reassign,
               "Maximum number of times that a round reassigns shards that are missing at the deadline. They go to the "
-              "next miners by stake among those that have responded, or to idle ones, with a new deadline each time.",
+              "next miners by stake among those that have responded, or to idle ones, with a new deadline each time."
+              R"( Example: "protocol": {"deadline": "120 s", "reassign": 3})",
               {.range = config::between(0, 16)})
           .field("message_time", &ProtocolConfig::message_time_s,
                  "Time that the coordinator needs for each message that it sends or receives. It handles one at a "

@@ -42,7 +42,7 @@ const config::ObjectDescription& StressRuntimeConfig::description() {
       Description<StressRuntimeConfig>("stress_runtime", "The threads and mailboxes that the load uses.")
           .field("threads", &StressRuntimeConfig::threads, "Number of threads that run the actors. 0: one per core.",
                  {.range = config::between(0, 1024)})
-          .field("mailbox", &StressRuntimeConfig::mailbox, "Capacity of the mailboxes.");
+          .field("mailbox", &StressRuntimeConfig::mailbox, R"(Capacity of the mailboxes. Example: "runtime": {"mailbox": {"capacity": 64}})");
   return described;
 }
 

@@ -65,7 +65,8 @@ ScaleFits fit_scale(const ScaleStudy& study, std::span<const TrialRecord> record
     if (!record.failure.empty() || record.trial >= study.grid_trials()) continue;
     const std::uint64_t cell = study.trial(record.trial).cell;
     const auto nodes = static_cast<double>(study.cell(cell).nodes);
-    if (nodes >= kLeastNodes && nodes * kCostSpan >= largest && record.cost.wall_s > 0 && record.cost.cpu_s)
+    const bool is_timed = record.cost.cpu_s || study.trial(record.trial).repetition == 0;
+    if (nodes >= kLeastNodes && nodes * kCostSpan >= largest && record.cost.wall_s > 0 && is_timed)
       times[cell % times.size()][nodes].push_back(record.cost.wall_s);
     // Simulated times do not depend on the number of threads, so only runs with the first number are used.
     if (cell % times.size() != 0) continue;

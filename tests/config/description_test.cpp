@@ -202,7 +202,7 @@ TEST(Description, ChecksTypesAndRanges) {
   EXPECT_EQ(error(R"("wheels": 3)"), "car.json:1: /wheels: 3 is not legal; expected a list");
   EXPECT_EQ(error(R"("drive": 3)"), R"(car.json:1: /drive: a number is not legal; expected an object with keys such as "type" or "turbo")");
   EXPECT_EQ(error(R"("spare": {"type": "steam", "cylinders": 2})"),
-            "car.json:1: /spare/cylinders: unknown key; legal here: \"type\"");
+            "car.json:1: /spare/cylinders: unknown key; it needs the \"type\" \"diesel\"");
   EXPECT_THAT(error(R"("speed": "nan")"), HasSubstr("/speed: \"nan\" is not legal; expected a speed in flop/s"));
   EXPECT_THAT(error(R"("speed": {"type": "csv", "path": "no.csv", "column": "x"})"),
               HasSubstr("/speed/path: no file \"no.csv\""));

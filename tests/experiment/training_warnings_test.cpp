@@ -51,7 +51,7 @@ TEST(ShiftedWeights, ClientsThatAreDrawnByStakeAreComparedWithStake) {
 
 TEST(ShiftedWeights, AUniformDrawOfFewClientsWeakensALargeOne) {
   EXPECT_THAT(warnings_with({R"(/miners=[{"count": 9}, {"stake": 50}])", "/task/training/clients_per_round=3"}),
-              HasSubstr("raise `clients_per_round`"));
+              HasSubstr("(`clients_per_round`)"));
 }
 
 TEST(ShiftedWeights, TheLuckOfFewDrawsIsNoShift) {

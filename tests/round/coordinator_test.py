@@ -240,7 +240,7 @@ class Studies(unittest.TestCase):
     def test_scale_finds_the_fastest_size_and_advises_a_tree(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 1000, "shard_work": 1e7}}
         text = said("scale", "--nodes", "25,100,500", "--repetitions", "1", protocol={"message_time": 0.001}, **fields)
-        for words in ("nodes: the coordinator's time per message", "/exchange/type=tree", "Fastest: 100 nodes"):
+        for words in ("nodes: the coordinator's time per message", "/exchange/type=tree", "Fastest of these sizes: 100 nodes"):
             self.assertIn(words, text)
 
     def test_scale_advises_larger_chunks(self) -> None:
@@ -251,7 +251,7 @@ class Studies(unittest.TestCase):
     def test_scale_advises_stealing_with_its_price(self) -> None:
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
         text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
-        self.assertRegex(text, "Bottleneck.*by stake.* chunks of .*--set /protocol/dispatch/chunk=")
+        self.assertRegex(text, "Bottleneck.* chunks of .*--set /protocol/dispatch/chunk=.*pay not by stake")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}

@@ -185,11 +185,11 @@ class SizesOfChunks(unittest.TestCase):
     def test_without_reassign_nothing_is_repeated(self):
         self.assertAlmostEqual(run([{}], guided(reassign=0), 300).summary["lost_share"], 1 / 3)
 
-    def test_a_full_link_makes_no_more_chunks_and_gets_a_remedy(self):
+    def test_a_full_link_makes_no_more_chunks_and_is_named(self):
         full = {"network": {"hub": {"bandwidth": 1e8}}, "result_size": 1e7}
         patient, strict, renewed = (run([{"count": 100}], rules, 3000, **full) for rules in (guided(1e6, backups=1), guided(), guided(heartbeat=True)))
         self.assertEqual(renewed.summary["round_s"], patient.summary["round_s"])
-        self.assertRegex(warnings(strict), "transfers missed the deadline.*/protocol/deadline.*heartbeat.*accumulate")
+        self.assertRegex(warnings(strict), "transfers missed /protocol/deadline.*heartbeat")
         self.assertNotIn("missed the deadline", warnings(renewed))
 
 

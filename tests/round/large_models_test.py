@@ -134,7 +134,7 @@ class Sums(unittest.TestCase):
         for result, lost, stakes in ((shared, 60, [3, 2, 1]), (thin, 10, [3, 2, 0.5])):
             self.assertEqual(figures(result)[2], lost)
             self.assertEqual([float(row.get("stake_at_end", row["stake"])) for row in result.tables["miners"]], stakes)
-            self.assertIn("sums missed the deadline", warnings(result))
+            self.assertIn("sums missed /protocol/deadline", warnings(result))
 
     def test_a_ring_adds_the_sums_and_its_members_keep_the_model(self):
         self.assertEqual(figures(run(SUMS, exchange="all_reduce", rounds=2)), (11.33, 4, 0))
@@ -142,11 +142,11 @@ class Sums(unittest.TestCase):
         self.assertEqual(result.column("rounds", "lost_shards"), [10, 0])
         self.assertEqual(figures(result), (12.33, 5, 0))
 
-    def test_a_ring_is_not_advised_to_remove_the_sums_that_it_needs(self):
+    def test_lost_sums_are_named_without_an_order(self):
         for exchange in ("hub", "all_reduce"):
             said = warnings(run(SUMS | {"deadline": 20}, exchange=exchange, faults=outage("leave", 7, 8)))
-            self.assertIn("shorten the rounds", said)
-            self.assertEqual("remove /protocol/accumulate" in said, exchange == "hub")
+            self.assertIn("before sending their sums (/protocol/accumulate)", said)
+            self.assertNotIn("remove", said)
 
     def test_a_tree_combines_checked_sums_only_under_a_mean(self):
         tree = {"exchange": {"type": "tree", "aggregators": 2}, "miners": [{"count": 6}]}
@@ -168,10 +168,10 @@ class Sums(unittest.TestCase):
         with self.assertRaisesRegex(RuntimeError, "status 2.*receipts have no numbers"):
             run(SUMS | {"verification": "overlap"})
 
-    def test_warnings_name_the_key_only_where_it_helps(self):
+    def test_warnings_name_full_links_and_needless_sums(self):
         narrow = {"network": {"hub": {"bandwidth": 1e9}, "link": LINK}}
         self.assertRegex(warnings(run(CHUNKS, **narrow)), "results fill a link.*/protocol/accumulate")
-        self.assertRegex(warnings(run(CHUNKS | {"replication": {"copies": 2}}, **narrow)), "results fill a link.*widen")
+        self.assertRegex(warnings(run(CHUNKS | {"replication": {"copies": 2}}, **narrow)), "results fill a link")
         self.assertNotIn("results fill", warnings(run(SUMS, **narrow)) + warnings(run({}, **narrow)))
         self.assertIn("only delays the uploads", warnings(run({"accumulate": True})))
 

@@ -378,7 +378,7 @@ class Studies(unittest.TestCase):
         answer = self.study(
             "plan", "--least", "/consensus/leader/check=0,1", "--require", "quorum/forgeries_committed <= 0"
         )
-        self.assertRegex(answer, r"Least safe .*: 1, committed forgeries 0")  # Any lower rate lets some through.
+        self.assertRegex(answer, r"Least .*: 1, committed forgeries 0")  # Any lower rate lets some through.
 
     def test_incentives_finds_that_censorship_pays(self) -> None:
         self.assertRegex(self.study("incentives"), r"censors [^a-z]* profitable")

@@ -239,7 +239,7 @@ class Answers(unittest.TestCase):
             said = Command("run", job(1, 1, 30, 1), protocol=protocol | {"deadline": 10}).said
             self.assertIn("no miner can finish shard 2 within the deadline of 10 s: the fastest needs 30 s or", said)
         said = Command("run", job(20, 1, 30, 1), protocol={"deadline": 10}).said
-        self.assertIn("needs 30 s or more, and 1 other shard is too long as well; raise /protocol/deadline", said)
+        self.assertIn("needs 30 s or more, and 1 other shard is too long as well (/protocol/deadline)", said)
 
     def test_a_shard_that_a_fast_miner_could_finish_is_not_named(self):
         ended = Command("run", job(1, 1, 30, 1), miners=[{}, {"speed": 4e9}], protocol={"deadline": 10})
@@ -266,11 +266,11 @@ class Answers(unittest.TestCase):
         task = job(10, *[1] * 30)
         said = self.scale(task, "1,2,3,4,8,64")
         self.assertIn("longest shard 10 s on the fastest core", said)
-        self.assertRegex(said, "Fastest: (4|8|64) nodes, 10 s; tied with [48] and (8|64) nodes")
+        self.assertRegex(said, "Fastest of these sizes: (4|8|64) nodes, 10 s; tied with [48] and (8|64) nodes")
         self.assertNotIn("Bottleneck", said)
 
     def test_scale_bounds_the_gain_of_sizes_that_it_has_not_tried(self):
-        self.assertRegex(self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest: 2 nodes, 10 s")
+        self.assertRegex(self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest of these sizes: 2 nodes, 10 s")
 
 
 class EndOfTime(unittest.TestCase):

@@ -73,7 +73,7 @@ class Approximations(InFolder):
         for weighting in ("stake", "equal"):  # A miner counts once in a buffer, and each buffer has all miners.
             self.assertNotIn("aggregation weight", said(50, weighting))
         self.assertNotIn("aggregation weight", said(5, speed=6))
-        self.assertIn("raise /protocol/asynchronous/buffer", said(1, speed=6))
+        self.assertIn("(/protocol/asynchronous/buffer)", said(1, speed=6))
 
     def test_many_retransmissions(self):
         for rate, is_notable in ((0.3, True), (0.01, False)):

@@ -325,11 +325,10 @@ TEST_F(BadInput, AllErrorsOfAFileAtOnce) {
   const Outcome outcome = run_program({"validate", config, config});
   EXPECT_EQ(outcome.status, 2);
   const auto lines = outcome.error_lines();
-  ASSERT_EQ(lines.size(), 8U) << outcome.err;
-  EXPECT_THAT(lines[0], HasSubstr(":1: /seed: is required"));
-  EXPECT_THAT(lines[1], HasSubstr(":1: /sede: unknown key; did you mean \"seed\"?"));
-  EXPECT_THAT(lines[2], HasSubstr(":2: /rounds:"));
-  EXPECT_THAT(lines[3], HasSubstr(":4: /miners/0/count:"));
+  ASSERT_EQ(lines.size(), 6U) << outcome.err;
+  EXPECT_THAT(lines[0], HasSubstr(":1: /sede: unknown key; did you mean \"seed\"?"));
+  EXPECT_THAT(lines[1], HasSubstr(":2: /rounds:"));
+  EXPECT_THAT(lines[2], HasSubstr(":4: /miners/0/count:"));
 }
 
 }  // namespace

@@ -244,7 +244,7 @@ class Losses(Commands):
         config = HOMES | {"miners": miners, "exchange": tree, "protocol": {"deadline": "3 s"}}
         for aggregators in (1, 3):  # With three, only the slow miner's aggregator is late.
             self.command("run", config, "--set", f"/exchange/aggregators={aggregators}")
-            self.assertIn("set /exchange/wait", self.answer)
+            self.assertIn("without /exchange/wait", self.answer)
         self.command("run", config, "--set", "/exchange/wait=2 s")
         self.assertNotIn("/exchange/wait", self.answer)
         self.assertAlmostEqual(self.stored()["lost_share"], 1 / 36)
@@ -260,7 +260,7 @@ class Losses(Commands):
         config = {"seed": 101, "rounds": 5, "task": task, "miners": miners, "exchange": tree, "network": network}
         self.command("run", config | {"protocol": {"deadline": "1000 s"}, "faults": {"loss": {"rate": 0.01}}})
         self.assertGreater(self.stored()["lost_share"], 0.1)
-        self.assertIn("lengthen /exchange/wait", self.answer)
+        self.assertIn("missed their aggregator's wait (/exchange/wait)", self.answer)
 
 
 class Choices(Commands):

@@ -407,7 +407,7 @@ class Results(unittest.TestCase):
     def test_the_page_of_a_study_begins_with_name_verdict_and_chart(self):
         self.write(PLAIN)
         page = self.drawn_page("scale net.json --nodes 2,6 --repetitions 1 --no-advice")
-        places = [page.index(text) for text in ("scaling: net</h1>", "Fastest:", "<figure", "<table")]
+        places = [page.index(text) for text in ("scaling: net</h1>", "Fastest of these sizes:", "<figure", "<table")]
         self.assertEqual(places, sorted(places))
         headings = re.findall(r"<(?:h\d|caption).*?</(?:h\d|caption)>", page)
         self.assertEqual([text for text in headings if "median miner" in text], [])

@@ -60,7 +60,7 @@ class UsefulWork(Case):
         text = self.study("sweep", UNEQUAL, "/protocol/quorum", [0.4, 0.5, 0.6, 0.7, 1], metrics=["round_s"])
         self.assertEqual((text.count("less useful work in"), text.count("fail least")), (4, 0))
 
-    def test_a_goal_with_a_quality_implies_nothing(self):
+    def test_rejected_cheats_are_no_missing_work(self):
         audits = {
             "task": {"type": "synthetic", "shards": 40},
             "miners": [{"count": 16}, {"count": 4, "behavior": "free_rider"}],
@@ -69,7 +69,7 @@ class UsefulWork(Case):
         goal = {"least": "verification/error_rate", "require": ["round_s <= 60 s"]}
         text = self.study("sweep", audits, "/protocol/verification/probability", [0.1, 1], **goal)
         self.assertIn(": `probability = 1`", text)
-        self.assertNotIn("implied", text)
+        self.assertIn("implied", text)
 
     def test_a_region_is_not_fast_because_its_miners_are_dropped(self):
         groups = [("near", 46, 1e9), ("far", 1, 1e9), ("slow", 3, 1e7)]
@@ -219,7 +219,7 @@ class Harms(Case):
         self.on_network("plan", UNEQUAL | {"seed": 6}, *question)
         summary = self.read("out/summary.json")
         self.assertLess(summary["safer"]["value"], summary["meets"]["value"])
-        self.assertIn(f"safe `/task/step_time` with `round_s <= 60 s`: {summary['safer']['value']:g} s", summary["answer"])
+        self.assertIn(f"Largest `/task/step_time` with `round_s <= 60 s`: {summary['safer']['value']:g} s", summary["answer"])
 
 
 class Tables(Case):

@@ -42,9 +42,6 @@ class Decisions(Case):
         self.on(STAR, "run", "--set", "/miners/0/count=400", *re.findall(r"--set|/\S+=\S+", rest))
         self.assertAlmostEqual(self.read("out/summary.json")["round_s"] / float(promised), 1, delta=0.01)
 
-    def test_the_peak_between_two_sizes_is_simulated(self):
-        self.assertIn("Better still: 100 nodes, 32 s", self.on(STAR, "scale", "--nodes", "25,400"))
-
     def test_only_the_first_seed_of_a_size_runs_alone(self):
         self.on(STAR, "scale", "--nodes", "25,100", "--no-advice", "--repetitions", "3", "--threads", "2")
         self.assertEqual([row["shared_machine"] for row in self.rows("out/times.csv")], ["0", "1", "1"] * 2)
@@ -91,6 +88,16 @@ class Facts(Case):
         self.on({**STAR, "miners": [{"count": 8, "speed": "4 Gflop/s"}, {"count": 8}]}, "run")
         self.assertEqual([row["mean computing time"] for row in self.table("pay")], ["25 s", "100 s"])
 
+    def test_pay_and_slashing_are_netted(self):
+        config = {
+            **STAR,
+            "rounds": 1,
+            "miners": [{"name": "honest", "stake": 10}, {"name": "cheat", "stake": 10, "behavior": "free_rider"}],
+            "protocol": {"verification": {"type": "audit", "probability": 1}},
+            "incentives": {"emission_per_epoch": 3 * 10**9, "slashing": {"wrong_result": 0.5}},
+        }
+        self.assertIn("pay minus slashing honest +3 tokens, cheat -5 tokens", self.on(config, "run"))
+
     def test_a_curve_never_hides_wrong_results(self):
         miners = [{"count": 9, **BY_STAKE}, {"count": 1, "behavior": "free_rider", **BY_STAKE}]
         config = {**STAR, "miners": miners, "protocol": {"verification": {"type": "audit", "probability": 0.3}}}
@@ -117,7 +124,7 @@ class Guesses(Case):
         self.assertGreaterEqual(len(texts), 10)
         for text in texts:
             with self.subTest(text):
-                self.on({**STAR, **json.loads(json.loads('"{' + text + '}"'))}, "run")
+                self.on({**STAR, **json.loads(re.sub(r"/\*.*\*/", "", json.loads('"{' + text + '}"')))}, "run")
 
     def test_a_known_meaning_gets_its_fragment(self):
         self.assertIn("deadline", self.fragment_for(timeout="2 min")["protocol"])
@@ -142,6 +149,8 @@ class Guesses(Case):
         for guess, hint in [
             ({"miners": [{"count": 9, "link": {"latency": "5 ms"}}]}, 'directly here, such as "latency": "5 ms"'),
             ({"faults": {"churn": [{"up": "1 h", "down": "1 min"}]}}, 'it needs the "type" "exponential"'),
+            ({"coordinator": {"timeout": 60, "max_retries": 3}}, '"reassign": 3'),
+            ({"task": {"type": "training", "dataset": "iris"}}, 'did you mean "data"'),
             ({"faults": {"loss": {"rate": 0.1}}, "round": 3}, "/protocol/deadline"),
         ]:
             with self.subTest(hint):

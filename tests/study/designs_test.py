@@ -24,7 +24,7 @@ class Designs(StudyCase):
         self.assertTrue(found, [one["set"] for one in advice])
         return min(found, key=lambda one: len(one["set"]))
 
-    def test_the_peak_of_the_fit_is_simulated(self) -> None:
+    def test_the_peak_between_the_sizes_is_simulated(self) -> None:
         # A round takes 1,000 s / n + n · 0.4 s, which is least for 50 nodes: 40 s.
         task = {"type": "synthetic", "shards": 10000, "shard_time": 0.1, "shard_size": 0, "result_size": "50 MB"}
         text = self.scale("1,4,16,200", task=task, miners=[{"count": 1}])

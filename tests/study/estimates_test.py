@@ -150,7 +150,7 @@ class Verdicts(Case):
 
     def test_a_tie_names_the_smallest_size(self):
         network = JOB | {"task": TASK | {"shard_work": 1e5}, "network": {"link": {"latency": "1 s"}}}
-        self.assertRegex(self.scale(network, "10,40", 1), "Fastest: 10 nodes.*tied with 40 nodes")
+        self.assertRegex(self.scale(network, "10,40", 1), "Fastest of these sizes: 10 nodes.*tied with 40 nodes")
 
     def test_a_range_of_times_leaves_out_a_cell_without_work(self):
         network = JOB | {"protocol": {"deadline": "15 s"}}

@@ -57,7 +57,7 @@ class Runs(Case):
         self.assertAlmostEqual(summary["imbalance"]["rounding"], (2 - 1.2) / 2, places=4)
         self.assertIn("rounding to whole shards costs 40 %", said)
         whole_quotas = config | {"miners": [{"count": 9, "stake": listed(2, *[1] * 8), "speed": BY_STAKE}]}
-        self.assertIn("exact share; divide", self.run_of(whole_quotas, "/miners/0/speed/value=1 flop/s")[0])
+        self.assertIn("depends on the number of shards", self.run_of(whole_quotas, "/miners/0/speed/value=1 flop/s")[0])
         # Each miner computes a whole batch, which is no loss by rounding.
         batches = ("/task/data/n_samples=100", "/task/placement/shards=100")
         training = '/task/training={"type": "distributed_gradient", "batch_size": 4}'
@@ -67,7 +67,7 @@ class Runs(Case):
         config = network(10000, {"count": 200, "stake": SKEWED, "speed": BY_STAKE}, rounds=10)
         said, summary = self.run_of(config)
         self.assertLess(summary["parallel_efficiency"], 0.3)
-        self.assertRegex(said, r'rounding to whole shards costs \d+ % of the time.*"dhondt"')
+        self.assertRegex(said, r'rounding to whole shards costs \d+ % of the time.*/allocation/type')
         said, summary = self.run_of(config, "/allocation/type=dhondt")
         self.assertGreater(summary["parallel_efficiency"], 0.95)
         self.assertNotIn("rounding to whole shards", said)
@@ -78,7 +78,7 @@ class Runs(Case):
         stealing = ("/allocation/type=dhondt", "/protocol/dispatch={}")
         said, summary = self.run_of(config, *stealing)
         self.assertEqual((summary["waits"]["causes"][0]["name"], round(summary["round_s"])), ("slow_miner", 1000))
-        self.assertIn("set /protocol/dispatch/backups to 1", said)
+        self.assertIn("/protocol/dispatch/backups is 0", said)
         said, summary = self.run_of(config, *stealing, "/protocol/dispatch/backups=1")
         self.assertAlmostEqual(summary["round_s"], 30, delta=1)
         self.assertNotIn("warning", said)
@@ -200,14 +200,14 @@ class RealStakes(Case):
         rates = {row["nodes"]: float(row["useful_rate"]) for row in self.rows("scale/scale.csv")}
         speed_ups = {row["nodes"]: float(row["speed_up"]) for row in self.rows("scale/scale.csv")}
         self.assertEqual((max(rates, key=rates.get), max(speed_ups, key=speed_ups.get)), ("8", "96"))
-        self.assertRegex(said, r"Highest throughput: 8 nodes, [\d.]+ \([\d.]+ to [\d.]+\) Gflop/s")
+        self.assertRegex(said, r"Highest throughput of these sizes: 8 nodes, [\d.]+ \([\d.]+ to [\d.]+\) Gflop/s")
         self.assertIn("speed-up not shown", said)
 
     def test_aggregators_can_share_the_working_miners_evenly(self):
         config = network(100, self.group, result_size="100 MB") | {"allocation": "dhondt"}
         config["exchange"] = {"type": "tree", "aggregators": 4, "bandwidth": "100 Mbit/s"}
         said, blocks = self.run_of(config)
-        self.assertIn('set /exchange/assignment to "round_robin"', said)
+        self.assertIn("(/exchange/assignment)", said)
         said, dealt = self.run_of(config, "/exchange/assignment=round_robin")
         self.assertNotIn("round_robin", said)
         self.assertLess(dealt["round_s"], blocks["round_s"] / 2)

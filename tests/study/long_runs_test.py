@@ -144,8 +144,9 @@ class Scaling(LongRunCase):
             "protocol": {"deadline": "4 min", "reassign": 2},
         }
         text = self.study("scale", network, "--nodes=20,200", "--no-advice")
-        self.assertIn("Fastest: 200 nodes", text)
+        self.assertIn("Fastest of these sizes: 200 nodes", text)
         self.assertIn("in longer runs, the best size is 20 nodes", text)
+        self.assertRegex(text, r"Tested for \d+ rounds with 200 nodes; without `--no-advice`")
 
     def test_an_option_whose_gain_fades_is_not_the_first(self) -> None:
         network = CALM | {
@@ -172,7 +173,7 @@ class Scaling(LongRunCase):
             "faults": {"churn": [{"type": "exponential", "up": 20000, "down": 10000}]},
             "protocol": {"deadline": "6 s"},
         }
-        self.assertIn("round in", self.study("scale", network, "--nodes=20"))
+        self.assertIn("in longer runs round time", self.study("scale", network, "--nodes=20"))
         servers = next(one for one in self.read("out/advice.json") if list(one["set"]) == ["/network/hub/servers"])
         self.assertFalse(servers["confirmed"])
         self.assertEqual(servers["mean_lost_share_before"], 1)

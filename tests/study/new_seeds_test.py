@@ -236,7 +236,7 @@ class Plans(Case):
             plan = self.plan(config, "network.json", "--least=/protocol/deadline=1,100", "--require=lost_share <= 1%")
             self.assertEqual([plan[key]["value"] for key in ("meets", "safer")], [10.1, 12])
             self.assertEqual((plan["confirmed"], plan["slower"]["mean"]), (False, 1))
-            self.assertIn("Least safe `/protocol/deadline` with `lost_share <= 1%`: 12,", plan["answer"])
+            self.assertIn("Least `/protocol/deadline` with `lost_share <= 1%`: 12,", plan["answer"])
             page = self.text("out/report.html")
             self.call("report", "out")
             self.assertEqual(self.text("out/report.html"), page)

@@ -94,22 +94,22 @@ class Curve(Case):
 
     def test_a_fixed_job_names_its_fastest_size(self):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
-        self.assertIn("Fastest: 100 nodes, 0.203 s.", text)
+        self.assertIn("Fastest of these sizes: 100 nodes, 0.203 s.", text)
         self.assertEqual(self.curve("round time"), ["1.01 s", "0.203 s", "2 s"])
         self.assertEqual(len(self.journal()), 3 + 2)  # The best and the largest size also run for longer.
         self.assertEqual(self.read("out/advice.json"), [])
 
     def test_sizes_within_one_percent_tie(self):
         text = self.scale(JOB | {"miners": [{}]}, "10,100,200", "--no-advice")
-        self.assertIn("Fastest: 100 nodes, 1.07 s; tied with 200 nodes.", text)
+        self.assertIn("Fastest of these sizes: 100 nodes, 1.07 s; tied with 200 nodes.", text)
 
     def test_sizes_that_are_far_apart_do_not_tie(self):
         miners = [{"stake": {"type": "pareto", "minimum": 10, "alpha": 1.5}}]
         network = JOB | {"rounds": 1, "task": JOB["task"] | {"shards": 2048}, "miners": miners}
         text = self.scale(network, "16,256", "--no-advice", "--repetitions", "5")
-        self.assertRegex(text, "Fastest: 256 nodes.*undecided against 16 nodes .*`--repetitions`")
+        self.assertRegex(text, "Fastest of these sizes: 256 nodes.*undecided against 16 nodes .*`--repetitions`")
         text = self.scale(network, "16,256", "--no-advice", "--repetitions", "40", "--force")
-        self.assertRegex(text, "Fastest: 256 nodes[^;]*$")
+        self.assertRegex(text, "Fastest of these sizes: 256 nodes[^;]*$")
 
     def test_the_start_of_a_run_does_not_make_more_nodes_slower(self):
         # Both sizes fill the hub's link, so they are equally fast in the long run.
@@ -140,7 +140,7 @@ class Curve(Case):
 
     def test_the_answer_fits_a_terminal(self):
         words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2"]
-        for columns, most_lines in ((100, 30), (80, 35)):
+        for columns, most_lines in ((100, 33), (80, 38)):
             env = os.environ | {"COLUMNS": str(columns)}
             done = subprocess.run(words, cwd=self.folder, env=env, capture_output=True, text=True, check=True)
             lines = done.stdout.splitlines()
@@ -172,7 +172,7 @@ class Curve(Case):
 class Learning(Case):
     def test_the_quality_stands_beside_the_shortest_round(self):
         text = self.scale(LEARNING, "2,50", "--no-advice")
-        self.assertRegex(text, r"Shortest round: 50 nodes, [^,]*, but accuracy [\d.]+ % \(2 nodes: ")
+        self.assertRegex(text, r"Shortest round of these sizes: 50 nodes, [^,]*, but accuracy [\d.]+ % \(2 nodes: ")
         self.assertEqual(float(self.rows("out/scale.csv")[0]["test_accuracy"]), self.plain(LEARNING)["test_accuracy"])
 
     def test_a_target_ranks_the_sizes(self):

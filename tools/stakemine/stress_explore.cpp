@@ -43,7 +43,7 @@ std::uint64_t one_count(const std::string& text, const char* option, std::uint64
 stress::Exploration exploration_of(const StressArguments& arguments) {
   if (!stress::is_stress_file(arguments.config))
     throw UserError(
-        fmt::format("{}: --explore needs a stress file, such as configs/stress/burst.json", arguments.config));
+        fmt::format("{}: --explore needs a stress file, such as configs/stress/burst.json; for a network, use --chaos", arguments.config));
   stress::Exploration exploration;
   exploration.config = stress::read_stress_config(arguments.config, parse_overrides(arguments.sets));
   exploration.config.seed = arguments.seed.value_or(exploration.config.seed);

@@ -135,6 +135,12 @@ class PlanFindings {
     return {};
   }
 
+  [[nodiscard]] std::ptrdiff_t runs_that_miss(const PlanAttempt& attempt) const {
+    return std::ranges::count_if(design_of(goal_, attempt).runs, [&](const study::RunView& run) {
+      return !standing_of(goal_, study::Design{.runs = {run}}).meets();
+    });
+  }
+
   [[nodiscard]] ResultTable table(const std::vector<PlanAttempt>& attempts) const {
     const SearchRows rows = rows_of(attempts);
     ResultTable table{.topic = "values"};
@@ -148,9 +154,7 @@ class PlanFindings {
     table.add_words("result", attempts, [&](const PlanAttempt& one) -> std::string {
       if (!one.meets) return one.failure().empty() ? other_miss_of(one) : "failed";
       if (is_too_close(one)) return "too close";
-      const auto misses = std::ranges::count_if(design_of(goal_, one).runs, [&](const study::RunView& run) {
-        return !standing_of(goal_, study::Design{.runs = {run}}).meets();
-      });
+      const std::ptrdiff_t misses = runs_that_miss(one);
       return misses == 0 ? "meets" : fmt::format("meets, but not in {} of {} runs", misses, one.runs.size());
     });
     return table;
@@ -222,6 +226,9 @@ class PlanFindings {
     else if (may_lack_margin())
       findings_.add("check", FindingRank::answer,
                     "That margin may be too small, because lost packets make real rounds longer.");
+    if (const std::ptrdiff_t misses = used_ ? runs_that_miss(*used_) : 0; misses > 0)
+      findings_.add("check", FindingRank::basis,
+                    fmt::format("The limits apply to the mean: {} of {} single runs miss one.", misses, used_->runs.size()));
     if (advised)
       findings_.add("check", FindingRank::detail, say("{}. {}", value_of_attempt(result_->meets->value), on_boundary),
                     "rejected");

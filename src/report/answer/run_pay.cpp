@@ -3,6 +3,7 @@
 #include "stakemine/config/cell_text.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "incentive/token.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/run_topics.hpp"
 #include "report/answer/wait_words.hpp"
@@ -142,10 +143,24 @@ ResultTable shares_table(const JudgedRun& run) {
   return table;
 }
 
+// Shares of the pay and of the stake have different bases, so they do not tell whether a slashed group has gained.
+void add_net_pay(const JudgedRun& run, Findings& findings) {
+  if (run.result.miners.slashed.empty() || run.result.miners.group_names.size() < 2) return;
+  const ShareRows shares = share_rows(run);
+  std::vector<Clause> groups;
+  for (const ShareHolder& row : shares.rows) {
+    const double net = row.amounts[2] / incentive::kUnitsPerToken - row.slashed;
+    groups.push_back(say("{} {}{} tokens", name_of_holder(run.result.miners, shares, row), net < 0 ? "-" : "+",
+                         format_result("ledger/paid", std::abs(net))));
+  }
+  findings.add("pay", FindingRank::line, join_clauses(groups, ", "), "pay minus slashing");
+}
+
 }  // namespace
 
 void add_pay_tables(const JudgedRun& run, Findings& findings) {
   findings.add(shares_table(run));
+  add_net_pay(run, findings);
   ResultTable validators = run.list("pay", "consensus/groups",
                                     {{"validators", "name"},
                                      {"count", "count"},

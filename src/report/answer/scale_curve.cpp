@@ -459,7 +459,7 @@ Findings long_run_findings(const ScaleReport& report) {
   add_warm_up(report, sizes, findings);
   const Clause verdict = CurveVerdict{report, sizes, CurveStage::tested}.text();
   if (verdict.text != CurveVerdict{report, sizes, CurveStage::measured}.text().text)
-    findings.add("curve", FindingRank::answer, say("Longer runs change the verdict. {}", verdict));
+    findings.add("curve", FindingRank::answer, say("After longer runs: {}", verdict));
   return findings;
 }
 

@@ -136,6 +136,16 @@ ResultTable both_curves(const ScaleReport& report) {
   return table;
 }
 
+// The search has chosen the option under the study's own seeds, so its time under new ones is the fairer promise.
+std::string size_with_option(const study::SizeLimits& size, const SizedRemedy& option) {
+  constexpr double kManyIdle = 0.25;
+  const study::AdviceCheck check = size.nodes == option.nodes ? check_of_option(option) : study::AdviceCheck{};
+  const double idle = check.idle_share ? check.idle_share->after : 0;
+  return fmt::format("{}{}, {} a round", plural(size.nodes, "node"),
+                     idle >= kManyIdle ? fmt::format(" ({} of them idle)", format_percent(idle)) : "",
+                     time_or_dash(check.round_s ? check.round_s->after : size.advised_round_s));
+}
+
 Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option, const std::string& with) {
   const std::optional<double> time_s = check_of_option(option).time_to_target_s;
   if (!time_s) return {};
@@ -180,11 +190,7 @@ void add_decision(const ScaleReport& report, Findings& findings) {
   const auto [written, advised, is_better] = study::best_sizes(report.search);
   if (advised == nullptr) return;
   if (advised != written) findings.add(both_curves(report));
-  // The search has chosen the option under the study's own seeds, so its time under new ones is the fairer promise.
-  const std::optional<study::BeforeAndAfter> tested = check_of_option(options.front()).round_s;
-  const std::optional<double> round_s =
-      tested && advised->nodes == options.front().nodes ? tested->after : advised->advised_round_s;
-  const std::string best = say("{}, {} a round", plural(advised->nodes, "node"), time_or_dash(round_s)).text;
+  const std::string best = size_with_option(*advised, options.front());
   if (is_better) return findings.add("decision", FindingRank::answer, say("Decision: {}, {}", best, with));
   const std::optional<study::PeakSize>& peak = report.search.peak;
   findings.add("decision", FindingRank::answer,

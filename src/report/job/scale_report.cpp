@@ -43,9 +43,11 @@ enum Cost : std::size_t { kWall, kCpu, kMemory, kMessageRate, kPerMinerRound, kT
 const std::vector<std::string> kCostNames{"wall_s", "cpu_s", "peak_memory_bytes", "messages_a_second",
                                           "ns_a_miner_and_round", "thread_speed_up"};
 
-std::vector<std::optional<double>> costs_of(const TrialRecord& record, double nodes, double configured_rounds) {
+std::vector<std::optional<double>> costs_of(const TrialRecord& record, std::uint64_t repetition, double nodes,
+                                            double configured_rounds) {
   std::vector<std::optional<double>> costs(kCosts);
-  if (!record.failure.empty() || !record.cost.cpu_s) return costs;  // Other runs have slowed it down.
+  // A later seed without a CPU time has shared the machine with other runs.
+  if (!record.failure.empty() || (repetition > 0 && !record.cost.cpu_s)) return costs;
   const double rounds = study::probe_of(record).value_or(study::Probe{}).rounds.value_or(configured_rounds);
   const double wall_s = record.cost.wall_s;
   costs[kWall] = wall_s;
@@ -177,7 +179,8 @@ StudyResult simulator_result(const ScaleStudy& study, std::vector<TrialRecord> r
   for (std::uint64_t index = 0; index < study.grid_trials(); ++index) result.trials.push_back(study.trial(index));
   const auto rounds = static_cast<double>(study.base().rounds);
   for (TrialRecord& record : records)
-    record.values = costs_of(record, static_cast<double>(study.cell(study.trial(record.trial).cell).nodes), rounds);
+    record.values = costs_of(record, study.trial(record.trial).repetition,
+                             static_cast<double>(study.cell(study.trial(record.trial).cell).nodes), rounds);
   add_thread_speed_ups(study, records);
   result.records = std::move(records);
   result.summaries = study::summarise_cells(result.trials, result.records, result.cells.size(), result.measures.size(),

@@ -42,10 +42,14 @@ bool differs_in_pairs(std::span<const Observation> before, std::span<const Obser
 }
 
 // Whether the runs agree that the figure lies on one side of a value. One or two runs with a rare fault do not suffice.
+// Of several runs, one may have met no fault and still have that very value.
 bool lie_beside(std::span<const Observation> runs, double value) {
-  const auto [least, most] = std::ranges::minmax(runs, {}, &Observation::value);
+  const double rounding = 1e-9 * std::abs(value);
+  const auto above = std::ranges::count_if(runs, [&](const Observation& one) { return one.value > value + rounding; });
+  const auto below = std::ranges::count_if(runs, [&](const Observation& one) { return one.value < value - rounding; });
   const std::optional<statistics::Interval> interval = estimate_figure({}, runs).interval;
-  return value < least.value || value > most.value || (interval && !interval->contains(value));
+  return ((above == 0) != (below == 0) && above + below + 1 >= std::ssize(runs)) ||
+         (interval && !interval->contains(value));
 }
 
 // \param before begins with the seeds of `after`. \param times_as_long each run of `after` is.
@@ -84,6 +88,8 @@ class LongRunTest {
     if (length_.rounds > 0 && !compare()) return std::move(result_);
     if (result_.long_length.time_s < length_.horizon_s) result_.missed_horizon_s = length_.horizon_s;
     result_.is_whole = !length_.is_capped && !result_.missed_horizon_s;
+    for (const RunView& one : long_runs_)
+      if (result_.is_shortened && stored_length(one.figures).time_s < length_.horizon_s) result_.is_whole = false;
     return std::move(result_);
   }
 

@@ -27,28 +27,56 @@ std::uint64_t best_size(const ScaleStudy& study, Probes& probes) {
                           [&](std::uint64_t nodes) { return throughput_of_size(study, nodes, probes).value; });
 }
 
+using Throughputs = std::map<std::uint64_t, double>;  // by the number of nodes
+
+Throughputs::const_iterator highest_throughput(const Throughputs& known) {
+  return std::ranges::max_element(known, {}, &Throughputs::value_type::second);
+}
+
 // Halves the gaps on both sides of the best size, on a logarithmic scale.
-std::uint64_t best_size_between(const ScaleStudy& study, Probes& probes) {
-  constexpr int kSteps = 2;
+std::vector<std::uint64_t> middles_around_best(const Throughputs& known) {
   constexpr double kLeastDistance = 1.2;  // The curve is flat at its peak, so a nearer size is just as good.
-  std::map<std::uint64_t, double> known;
-  const auto measure = [&](std::uint64_t nodes) { known[nodes] = throughput_of_size(study, nodes, probes).value; };
-  const auto best = [&] { return std::ranges::max_element(known, {}, [](const auto& one) { return one.second; }); };
-  std::ranges::for_each(study.sizes(), measure);
-  for (int step = 0; step < kSteps && best()->second > 0; ++step) {
-    std::vector<std::uint64_t> middles;
-    const auto end = std::ranges::next(best(), 2, known.end());
-    for (auto below = std::ranges::prev(best(), 1, known.begin()); std::next(below) != end; ++below) {
-      const auto low = static_cast<double>(below->first), high = static_cast<double>(std::next(below)->first);
-      const double middle = std::round(with_digits(std::sqrt(low * high), 2));
-      // Throughput grows at most in proportion to the nodes, unless the smaller size does no work at all.
-      const bool may_win = below->second == 0 || below->second * middle / low > best()->second;
-      if (may_win && middle >= kLeastDistance * low) middles.push_back(static_cast<std::uint64_t>(middle));
-    }
-    for_each_together(middles, measure);
-    if (best()->first == study.sizes().back()) break;  // The curve still rises at its end.
+  std::vector<std::uint64_t> middles;
+  const auto best = highest_throughput(known), end = std::ranges::next(best, 2, known.end());
+  for (auto below = std::ranges::prev(best, 1, known.begin()); std::next(below) != end; ++below) {
+    const auto low = static_cast<double>(below->first), high = static_cast<double>(std::next(below)->first);
+    const double middle = std::round(with_digits(std::sqrt(low * high), 2));
+    // Throughput grows at most in proportion to the nodes, unless the smaller size does no work at all.
+    const bool may_win = below->second == 0 ? best->second > 0 : below->second * middle / low > best->second;
+    if (may_win && middle >= kLeastDistance * low) middles.push_back(static_cast<std::uint64_t>(middle));
   }
-  return best()->first;
+  return middles;
+}
+
+// Parabolic interpolation through the best size and its neighbours, on logarithmic scales (Brent 1973). Absent at an
+// end of the curve, and beside a cliff, which is no parabola.
+std::optional<std::uint64_t> vertex_around_best(const Throughputs& known) {
+  constexpr double kCliff = 1.2;  // If one link limits all nodes, the slope is -1.
+  const auto best = highest_throughput(known);
+  if (best == known.begin() || std::next(best) == known.end()) return std::nullopt;
+  const auto nodes = static_cast<double>(best->first);
+  const auto distance_and_slope = [&](Throughputs::const_iterator other) {
+    const double distance = std::log(static_cast<double>(other->first) / nodes);
+    return std::pair{distance, std::log(other->second / best->second) / distance};
+  };
+  const auto [left, rise] = distance_and_slope(std::prev(best));
+  const auto [right, fall] = distance_and_slope(std::next(best));
+  if (rise <= fall || std::max(rise, -fall) > kCliff) return std::nullopt;
+  const double vertex = (rise * right - fall * left) / (2 * (rise - fall));
+  return static_cast<std::uint64_t>(std::round(with_digits(nodes * std::exp(vertex), 2)));
+}
+
+std::uint64_t best_size_between(const ScaleStudy& study, Probes& probes) {
+  Throughputs known;
+  const auto measure = [&](std::uint64_t nodes) { known[nodes] = throughput_of_size(study, nodes, probes).value; };
+  std::ranges::for_each(study.sizes(), measure);
+  for_each_together(middles_around_best(known), measure);
+  if (const std::optional<std::uint64_t> vertex = vertex_around_best(known)) {
+    measure(*vertex);
+  } else if (highest_throughput(known)->first != study.sizes().back()) {
+    for_each_together(middles_around_best(known), measure);
+  }
+  return highest_throughput(known)->first;
 }
 
 }  // namespace
