@@ -226,7 +226,7 @@ void shorten_repeated_examples(std::vector<std::string>& errors) {
   for (std::string& error : errors)
     if (const std::size_t begin = error.find(kExampleIntro);
         begin != std::string::npos && !shown.insert(error.substr(begin)).second)
-      error.replace(begin, std::string::npos, " See the example above.");
+      error.erase(begin).append(" See the example above.");
 }
 
 }  // namespace stakemine::config

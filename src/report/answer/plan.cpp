@@ -227,8 +227,9 @@ class PlanFindings {
       findings_.add("check", FindingRank::answer,
                     "That margin may be too small, because lost packets make real rounds longer.");
     if (const std::ptrdiff_t misses = used_ ? runs_that_miss(*used_) : 0; misses > 0)
-      findings_.add("check", FindingRank::basis,
-                    fmt::format("The limits apply to the mean: {} of {} single runs miss one.", misses, used_->runs.size()));
+      findings_.add(
+          "check", FindingRank::basis,
+          fmt::format("The limits apply to the mean: {} of {} single runs miss one.", misses, used_->runs.size()));
     if (advised)
       findings_.add("check", FindingRank::detail, say("{}. {}", value_of_attempt(result_->meets->value), on_boundary),
                     "rejected");

@@ -69,7 +69,8 @@ class SharedQueue {
   void serve(const BatchLimits& limits, const std::function<void()>& search, const BatchRunner& runner) {
     start(search, std::nullopt);
     for (wake_parts(); !parts_.empty(); wake_parts()) {
-      STAKEMINE_ASSERT(!is_stopped_ && (failure_ || !runs_.empty()), "parts wait only for runs and for each other");
+      const bool can_go_on = !is_stopped_ && (failure_ || !runs_.empty());
+      STAKEMINE_ASSERT(can_go_on, "parts wait only for runs and for each other");
       if (!failure_) noting_failure([&] { is_stopped_ = !runner(as_batch(), limits); });
       // Only now may a part give up its batch, because no run uses it any longer.
       if (failure_) is_stopped_ = true;

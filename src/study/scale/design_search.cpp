@@ -421,6 +421,19 @@ void add_best_remedy(ChangeJudge& judge, const std::vector<Candidates>& variants
   if (!best.empty()) found.push_back({best, best, judge.gain(best), AdviceKind::design});
 }
 
+void add_longer_time_limits(const experiment::ExperimentConfig& config, ChangeJudge& judge,
+                            std::vector<Change>& found) {
+  for (Candidate limit : of_limit(candidates_of(config), "time limits")) {
+    if (limit.current <= 0) continue;
+    std::vector<Candidates> longer;
+    for (const int steps : {1, 2, 3, 5, 7, 10}) {
+      limit.target = round_number(step_at_most(limit.current) + steps);
+      longer.push_back({limit});
+    }
+    if (judge.useful_share(longer.back()) > judge.base().useful_share) add_best_remedy(judge, longer, found);
+  }
+}
+
 }  // namespace
 
 std::vector<Change> search_designs(const experiment::ExperimentConfig& config, ChangeJudge& judge,
@@ -464,15 +477,7 @@ std::vector<Change> search_remedies(const experiment::ExperimentConfig& config, 
   if (config.protocol.accumulate) try_variants({without_accumulation()});
   try_variants({setting({"protocol", "reassign"}, times + 1), retries, with_addition(retries, pieces)});
   if (config.protocol.quorum && misses_target) try_variants({setting({"protocol", "quorum"}, 1)});
-  for (Candidate limit : of_limit(candidates_of(config), "time limits")) {
-    if (limit.current <= 0) continue;
-    std::vector<Candidates> longer;
-    for (const int steps : {1, 2, 3, 5, 7, 10}) {
-      limit.target = round_number(step_at_most(limit.current) + steps);
-      longer.push_back({limit});
-    }
-    if (judge.useful_share(longer.back()) > judge.base().useful_share) try_variants(longer);
-  }
+  add_longer_time_limits(config, judge, found);
   return found;
 }
 

@@ -75,8 +75,7 @@ class StudySearch {
  public:
   StudySearch(const ScaleStudy& study, std::span<const TrialRecord> records, const Probes::Simulator* simulator)
       : study_(study), probes_(study, records, simulator) {
-    for (auto nodes = study.sizes().rbegin(); nodes != study.sizes().rend(); ++nodes)
-      search_.sizes.emplace_back().nodes = *nodes;
+    for (const std::uint64_t nodes : study.sizes()) search_.sizes.emplace(search_.sizes.begin())->nodes = nodes;
   }
 
   LimitSearch run() && {
