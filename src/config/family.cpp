@@ -41,7 +41,7 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
   reader.error(value, fmt::format("{} is not legal; expected {} ({}){}", config::quoted(value.string()),
                                   quoted_list(names), did_you_mean(*meant), example_of_place(reader)));
   // A synonym leaves little doubt, so the mistakes among its options are reported at once.
-  return std::ranges::count(synonyms, *meant) > 0 ? family.index_of(*meant) : std::nullopt;
+  return std::ranges::count(synonyms, *meant) > 0 ? std::optional{family.index_of(*meant)} : std::nullopt;
 }
 
 // A user's class is a part of the program. That is then an input, so that nothing is resumed with other code.
