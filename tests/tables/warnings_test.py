@@ -54,7 +54,7 @@ class Results(InFolder):
         Path("trace.txt").write_text(TRACE)
         of_log = self.inspect("trace.txt")[0]
         of_data = learning(write_patients_with_total("rows.csv"))
-        of_data["task"]["training"] = {"learning_rate": 0.001}  # A plan accepts no training that diverges.
+        of_data["seed"] = 2  # If the total is a test row, the training diverges, which no plan accepts.
         for config, phrases in ((of_log, OF_TRACE), (of_data, ["looks like a total"])):
             Path("base.json").write_text(json.dumps(config))
             sweep = {"base": "base.json", "axes": [{"pointer": "/rounds", "values": [1, 2]}], "repetitions": 2} | METRICS
