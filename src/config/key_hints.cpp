@@ -168,7 +168,7 @@ class KeyHint {
     return {};
   }
 
-  // Of several, the longest one is the most likely to cover the other keys too.
+  // Returns the longest example for the keys inside the unknown object, since it is likely to cover most of them.
   [[nodiscard]] std::string example_of_inner_keys() const {
     std::string longest;
     if (unknown_.entry.value.is_object())
@@ -188,7 +188,7 @@ class KeyHint {
     return example.empty() ? example_of_inner_keys() : example;
   }
 
-  // Of many keys, it names those that share most pairs of letters with the unknown one.
+  // Lists the legal keys. A long list is cut to the keys that share the most pairs of letters with the unknown key.
   [[nodiscard]] std::string legal_keys() const {
     constexpr std::size_t kMostListed = 8, kNearest = 4;
     if (unknown_.legal.size() <= kMostListed) return "legal here: " + quoted_list(unknown_.legal);

@@ -90,7 +90,7 @@ class Laws(GoalCase):
             for first in range(0, len(further), 30):
                 with self.subTest(conditions=further[first:first + 30]):
                     verdicts = self.verdicts_of_plan(pointer, ends, *further[first:first + 30], "round_s <= 1000")
-                    self.assertFalse({value for value in rejected if verdicts.get(value)})
+                    self.assertEqual({verdicts[value] for value in rejected & verdicts.keys()}, {False})
 
 
 class Answers(GoalCase):

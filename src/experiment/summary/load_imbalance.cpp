@@ -61,7 +61,7 @@ bool waits_for_slow_chunk(const ExperimentConfig& config, const Summary& summary
   const auto& rules = config.protocol.dispatch;
   if (!rules || !rules->steal || rules->backups > 0 || protocol::queue_of(config.protocol).sizes_chunks) return false;
   if (config.protocol.has_heartbeats() && has_sized_chunks(config)) return false;  // One backup is implied.
-  // Nobody else may take over a check.
+  // Backups would not help if checks take most of the time, because only the drawn miner may do a check.
   if (summary.verification && summary.verification->checking_s > kMost * summary.virtual_time_s) return false;
   return summary.waits && summary.parallel_efficiency.value_or(1) < kMost &&
          std::ranges::any_of(summary.waits->causes,

@@ -140,7 +140,7 @@ void add_stress_tables(const StressReport& report, Findings& findings) {
 
   if (!std::ranges::all_of(report.cells, [](const StressCell& cell) { return cell.queues && cell.queues->bounds; })) return;
   mailboxes.topic = "mailboxes";
-  mailboxes.caption = "threads send in batches, so a queue may exceed its capacity, up to its bound";
+  mailboxes.caption = "a queue may exceed its capacity, up to its bound";
   const auto add_mailbox = [&](const char* head, const std::string& key, const auto& value_of) {
     mailboxes.add_column(head, report.cells, [&](const StressCell& cell) {
       const std::optional<std::uint64_t> value = value_of(*cell.queues);

@@ -20,12 +20,9 @@ void write_limit_rows(std::ostream& out, const std::vector<study::LimitGain>& ro
     csv.cell(factor.value);
     if (factor.interval) {
       csv.cell(factor.interval->low);
-    } else {
-      csv.cell("");
-    }
-    if (factor.interval) {
       csv.cell(factor.interval->high);
     } else {
+      csv.cell("");
       csv.cell("");
     }
     csv.end_row();

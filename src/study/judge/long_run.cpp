@@ -42,7 +42,7 @@ bool differs_in_pairs(std::span<const Observation> before, std::span<const Obser
 }
 
 // Whether the runs agree that the figure lies on one side of a value. One or two runs with a rare fault do not suffice.
-// Of several runs, one may have met no fault and still have that very value.
+// A single run that equals the value does not contradict the others, because it may have met no fault.
 bool lie_beside(std::span<const Observation> runs, double value) {
   const double rounding = 1e-9 * std::abs(value);
   const auto above = std::ranges::count_if(runs, [&](const Observation& one) { return one.value > value + rounding; });

@@ -8,7 +8,7 @@
 
 namespace stakemine::study {
 
-/// What an estimate must know of a run, apart from the figure.
+/// Holds the properties of a run that decide its weight in an estimate, and the width of the interval.
 struct RunFacts {
   double time_s = 1;               ///< all runs weigh the same if their journal lacks the time
   double assignments_at_risk = 0;  ///< those that a random fault could have struck

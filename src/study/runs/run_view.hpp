@@ -23,7 +23,7 @@ struct StoredMetric {
   experiment::FigureTraits traits;
 };
 
-/// What a journal keeps of experiment::Judgement. Plans have only the outcome and the lost share.
+/// Holds the parts of experiment::Judgement that a journal stores. A plan stores only the outcome and the lost share.
 struct StoredJudgement {
   experiment::Outcome outcome = experiment::Outcome::completed;
   experiment::Measure measure = experiment::Measure::time;

@@ -11,7 +11,7 @@ namespace stakemine::study {
 /// cost.
 inline constexpr double kNotableLinkWait = 0.05, kTurnsOnSharedLink = 100;
 
-/// What a run has done. A journal keeps it behind the other values of the run.
+/// Counts the assigned and the useful work of a run. A journal stores these numbers after the run's other values.
 struct RunWork {
   double useful = 0, assigned = 0, rounds = 0, lost_share = 0;
   bool is_decided_by_start = false;
