@@ -150,7 +150,10 @@ class KeyHint {
     if (family == nullptr && !open.empty()) family = open.front()->family();
     std::vector<std::string> types;
     for (std::size_t index = 0; family != nullptr && index < family->size(); ++index)
-      if (family->info(index).options->find(key_) != nullptr) types.emplace_back(family->info(index).name);
+      if (const MemberInfo& member = family->info(index);
+          member.options->find(key_) != nullptr ||
+          (!key_here(key_) && member.options->find(in_style_of_keys(key_)) != nullptr))
+        types.emplace_back(member.name);
     return quoted_texts(types);
   }
 

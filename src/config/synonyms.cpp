@@ -114,7 +114,8 @@ constexpr std::array kSynonyms{
     Synonyms{"all_reduce", "ring ringallreduce"},
 };
 
-// "numRounds" gives "rounds", and "min_stake" gives "minimum_stake".
+}  // namespace
+
 std::string in_style_of_keys(std::string_view name) {
   std::string key;
   for (const std::string& written : words_of_name(name)) {
@@ -125,8 +126,6 @@ std::string in_style_of_keys(std::string_view name) {
   }
   return key.empty() ? std::string{name} : key;
 }
-
-}  // namespace
 
 std::vector<std::string> synonyms_of(std::string_view name) {
   const std::string styled = in_style_of_keys(name);

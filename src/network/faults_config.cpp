@@ -149,7 +149,8 @@ const config::ObjectDescription& FaultsConfig::description() {
   static const auto described =
       Description<FaultsConfig>("faults", "Faults of the network and of miners.")
           .field("loss", &FaultsConfig::loss, "Messages that are lost."
-                 R"( Example: "faults": {"loss": {"rate": 0.01}}, "protocol": {"deadline": "120 s"})")
+                 R"( Example: "faults": {"loss": {"rate": 0.01 /* of whole messages, not of packets */}},)"
+                 R"( "protocol": {"deadline": "120 s"})")
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")
           .field("reordering", &FaultsConfig::reordering,
                  "Messages that are delayed, so that later ones may overtake them.")

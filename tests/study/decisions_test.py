@@ -26,6 +26,10 @@ CRASHES = {
 }
 
 
+def members_of(fragment):
+    return json.loads("{" + re.sub(r"/\*.*\*/", "", fragment) + "}")
+
+
 class Case(StudyCase):
     def on(self, config, command, *options, status=0):
         self.write("a.json", config)
@@ -113,7 +117,7 @@ class Facts(Case):
 class Guesses(Case):
     def fragment_for(self, **guess):
         said = self.on({**STAR, **guess}, "run", status=2)
-        return json.loads("{" + said.partition("write for example ")[2] + "}")
+        return members_of(said.partition("write for example ")[2])
 
     def test_the_seed_is_one_by_default(self):
         self.assertIn("seed 1", self.on(STAR, "run"))
@@ -124,7 +128,7 @@ class Guesses(Case):
         self.assertGreaterEqual(len(texts), 10)
         for text in texts:
             with self.subTest(text):
-                self.on({**STAR, **json.loads(re.sub(r"/\*.*\*/", "", json.loads('"{' + text + '}"')))}, "run")
+                self.on({**STAR, **members_of(json.loads(f'"{text}"'))}, "run")
 
     def test_a_known_meaning_gets_its_fragment(self):
         self.assertIn("deadline", self.fragment_for(timeout="2 min")["protocol"])
@@ -151,6 +155,7 @@ class Guesses(Case):
             ({"faults": {"churn": [{"up": "1 h", "down": "1 min"}]}}, 'it needs the "type" "exponential"'),
             ({"coordinator": {"timeout": 60, "max_retries": 3}}, '"reassign": 3'),
             ({"task": {"type": "training", "dataset": "iris"}}, 'did you mean "data"'),
+            ({"allocation": {"weighting": {"type": "stake", "max_share": 0.1}}}, 'it needs the "type" "capped"'),
             ({"faults": {"loss": {"rate": 0.1}}, "round": 3}, "/protocol/deadline"),
         ]:
             with self.subTest(hint):

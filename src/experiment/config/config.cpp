@@ -355,7 +355,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "How updates travel, and how they are compressed. Default: uncompressed, to the coordinator.")
           .field("allocation", &ExperimentConfig::allocation,
                  "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "
-                 "miners hold the data.")
+                 "miners hold the data."
+                 R"( Example: "allocation": {"weighting": {"type": "capped", "maximum_share": 0.1}})")
           .field("aggregation", &ExperimentConfig::aggregation, "How updates are combined.")
           .field("privacy", &ExperimentConfig::privacy,
                  "Limits what the coordinator or a reader of the model learns about the miners' data. Default: nothing "
