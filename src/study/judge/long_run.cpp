@@ -121,7 +121,7 @@ class LongRunTest {
     const auto differs = [&](double factor) {
       return differs_notably(figure, factor * before[0].value, after[0].value);
     };
-    return (differs(1) && differs(figure.harmless_factor)) || fails_condition(figure, after[0].value);
+    return (differs(1) && differs(figure.harmless_factor())) || fails_condition(figure, after[0].value);
   }
 
   // Appends runs of this config until `records` has so many seeds.

@@ -22,7 +22,9 @@ inline constexpr double kNotableDrift = 0.05;
 struct WatchedFigure {
   std::string path;
   std::optional<config::Condition> condition{};
-  double harmless_factor = 1;  ///< a change of the first seed by about this factor needs no further seeds
+  /// A change of the first seed by about this factor needs no further seeds. It is called only after the first seed's
+  /// longer run, so it may wait for other runs.
+  std::function<double()> harmless_factor = [] { return 1.0; };
 };
 
 /// A config that a study has run, and wants to repeat.

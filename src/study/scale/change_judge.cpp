@@ -228,10 +228,11 @@ class ChangeJudge::ChangeSource final : public CandidateSource {
 };
 
 bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
-  const auto before = probes_.long_run(nodes_, seeds_);
   // A time limit was confirmed on later seeds, so only the first of the study's own has run with it.
   const std::uint64_t seeds = std::ranges::any_of(change, is_time_limit) ? 1 : seeds_;
-  const auto after = before == nullptr ? nullptr : probes_.long_run(nodes_, seeds, overrides_of(change), before.get());
+  std::shared_ptr<const LongRun> before, after;
+  together({[&] { before = probes_.long_run(nodes_, seeds_); },
+            [&] { after = probes_.long_run(nodes_, seeds, overrides_of(change)); }});
   if (after != nullptr && !lasts_in_longer_runs(*before, *after, remedy)) return false;
   if (has_tested_warm_up(before) && has_tested_warm_up(after)) return true;
   return base_.target_figure || (!base_.is_decided_by_start && !run(change, 0).value_or(base_).is_decided_by_start);

@@ -123,26 +123,34 @@ std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
 }
 
 std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64_t seeds,
-                                                const std::vector<config::Override>& set, const LongRun* unchanged) {
-  if (target_of(study_) || run_seeds(nodes, seeds, set).empty()) return nullptr;
+                                                const std::vector<config::Override>& set) {
+  if (target_of(study_) || run_seeds(nodes, study_.repetitions(nodes)).empty()) return nullptr;
+  const RecordLayout layout{RecordLayout::Kind::scale, {"round_s", "lost_share"}};
+  const RunView unchanged = layout.view(*runs_.find(probe_number({.nodes = nodes})));
+  if (!stored_longer_length(unchanged.figures) || run_seeds(nodes, seeds, set).empty()) return nullptr;
   LongRunSubject subject{.name = std::to_string(nodes) + text_of_changes(set),
                          .config =
                              [&] {
                                return config_of({nodes, 0, set});
                              },
                          .first_trial = {nodes, 0, study_.base().seed},
-                         .layout = {RecordLayout::Kind::scale, {"round_s", "lost_share"}},
+                         .layout = layout,
                          .figures = {{"round_s"}, {"lost_share"}}};
   for (std::uint64_t seed = 0; seed < seeds; ++seed)
-    subject.short_runs.push_back(subject.layout.view(*runs_.find(probe_number({nodes, seed, set}))));
-  // If five seeds have found the unchanged network steady, the change of its first seed was chance. A changed network
-  // meets the same faults under that seed, and keeps its gain if it changes by the same factor.
-  if (unchanged != nullptr && std::abs(unchanged->throughput_factor() - 1) < kNotableDrift)
-    subject.figures.front().harmless_factor = unchanged->drift_of("round_s").first_seed_factor;
+    subject.short_runs.push_back(layout.view(*runs_.find(probe_number({nodes, seed, set}))));
+  if (!set.empty()) subject.figures.front().harmless_factor = std::bind_front(&Probes::drift_by_chance, this, nodes);
   if (!study_.options().seeks_advice) subject.most_assignments = kQuickAssignments;
   std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
   if (found != nullptr && found->lacks_runs) ++missing_;
   return found;
+}
+
+// If five seeds have found the unchanged network steady, the change of its first seed was chance. A changed network
+// meets the same faults under that seed, and keeps its gain if it changes by the same factor.
+double Probes::drift_by_chance(std::uint64_t nodes) {
+  const std::shared_ptr<const LongRun> unchanged = long_run(nodes, study_.repetitions(nodes));
+  const bool is_steady = std::abs(unchanged->throughput_factor() - 1) < kNotableDrift;
+  return is_steady ? unchanged->drift_of("round_s").first_seed_factor : 1;
 }
 
 std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {

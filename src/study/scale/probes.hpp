@@ -45,10 +45,10 @@ class Probes {
   [[nodiscard]] std::optional<Probe> run(const ProbeRequest& request);
   /// The study's own trial of this size, under the first seed. Absent if it has failed or is missing.
   [[nodiscard]] std::optional<Probe> of_curve(std::uint64_t nodes);
-  /// Repeats a network for longer, beside its runs under so many of the first seeds. May return null.
+  /// Repeats a network for longer, beside its runs under so many of the first seeds. Returns null if this network, or
+  /// the unchanged one, has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> long_run(std::uint64_t nodes, std::uint64_t seeds,
-                                                        const std::vector<config::Override>& set = {},
-                                                        const LongRun* unchanged = nullptr);
+                                                        const std::vector<config::Override>& set = {});
   /// Returns the runs of a network under so many of the first seeds; none if one of them fails or is missing.
   [[nodiscard]] std::vector<Probe> run_seeds(std::uint64_t nodes, std::uint64_t seeds,
                                              const std::vector<config::Override>& set = {});
@@ -56,6 +56,7 @@ class Probes {
   [[nodiscard]] std::uint64_t missing() const { return missing_; }
 
  private:
+  [[nodiscard]] double drift_by_chance(std::uint64_t nodes);
   [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request) const;
   void reuse_trials(std::span<const TrialRecord> records);
   void observe(const TrialRecord& record, const Trial& trial);
