@@ -122,6 +122,7 @@ experiment::FigureTraits traits_by_name(std::string_view path) {
   if (traits.lost_work == until_target || name.starts_with("test_") || name == "train_loss" || name == "error_rate" ||
       path.starts_with("scores/"))
     traits.lost_work = counted;  // These lifted the rule of useful work, on either side of a limit.
+  traits.sizes_job = path == "speed_up" || path == "efficiency" || path == "parallel_efficiency";
   return traits;
 }
 

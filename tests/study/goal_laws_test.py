@@ -37,6 +37,13 @@ def may_lift_the_rule(figure, sign):
     return figure.startswith("useful_") or name in {"lost_share", "train_loss", "test_loss", "test_rmse"}
 
 
+def conditions_that_always_hold(figures):
+    """Returns them in groups of the size that one goal can take."""
+    further = [f"{figure} {sign} {limit}" for figure in sorted(figures) for sign, limit in (("<=", 1e30), (">=", -1e30))
+               if not may_lift_the_rule(figure, sign)]
+    return [further[first:first + 30] for first in range(0, len(further), 30)]
+
+
 class GoalCase(StudyCase):
     def figures_of(self, network):
         self.write("net.json", network)
@@ -54,9 +61,9 @@ class GoalCase(StudyCase):
         self.plan(*question)
         return {float(row["value"]): row["meets"] == "1" for row in self.rows("out/plan.csv")}
 
-    def verdicts_of_sweep(self, pointer, values, *conditions):
+    def verdicts_of_sweep(self, pointer, values, *conditions, least="miners"):
         axis = {"name": "value", "pointer": pointer, "values": [int(one) if one % 1 == 0 else one for one in values]}
-        self.write("goal.json", {"base": "net.json", "axes": [axis], "repetitions": 2, "least": "miners",
+        self.write("goal.json", {"base": "net.json", "axes": [axis], "repetitions": 2, "least": least,
                                  "require": conditions, "new_seeds": False})
         self.call("sweep", "goal.json", "--out", "swept", "--force", status=None)
         table = [part for part in self.page_data("swept")["result"]["parts"] if part["topic"] == "designs"][-1]
@@ -80,17 +87,25 @@ class Laws(GoalCase):
 
     def test_a_further_condition_makes_no_value_acceptable(self):
         for network, pointer, ends in (QUESTIONS[1], QUESTIONS[4]):
-            figures = sorted(self.figures_of(network))
+            figures = self.figures_of(network)
             alone = self.verdicts_of_plan(pointer, ends, "round_s <= 1000")
             rejected = {value for value, meets in alone.items() if not meets}
             self.assertTrue(rejected, "some values do too little work")
-            # These always hold, so a plan can take many of them at once.
-            further = [f"{figure} {sign} {limit}" for figure in figures for sign, limit in (("<=", 1e30), (">=", -1e30))
-                       if not may_lift_the_rule(figure, sign)]
-            for first in range(0, len(further), 30):
-                with self.subTest(conditions=further[first:first + 30]):
-                    verdicts = self.verdicts_of_plan(pointer, ends, *further[first:first + 30], "round_s <= 1000")
+            for conditions in conditions_that_always_hold(figures):
+                with self.subTest(conditions=conditions):
+                    verdicts = self.verdicts_of_plan(pointer, ends, *conditions, "round_s <= 1000")
                     self.assertEqual({verdicts[value] for value in rejected & verdicts.keys()}, {False})
+
+    def test_a_further_condition_makes_no_cell_of_a_sweep_acceptable(self):
+        for network, pointer, values in [(BUFFERED, "/protocol/asynchronous/buffer", [1, 16]),
+                                         (CHECKED, "/protocol/deadline", [8, 40])]:
+            further = conditions_that_always_hold(self.figures_of(network))
+            for least in ("round_s", "bytes"):
+                alone = self.verdicts_of_sweep(pointer, values, least=least)
+                self.assertEqual([alone[value] for value in values], [False, True])
+                for conditions in further:
+                    with self.subTest(least=least, conditions=conditions):
+                        self.assertFalse(self.verdicts_of_sweep(pointer, values, *conditions, least=least)[values[0]])
 
 
 class Answers(GoalCase):

@@ -128,9 +128,9 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
 
   const experiment::LostWork effect = first->traits.lost_work;
   if (effect == flatters_run && has("stop_when/reached")) return {};  // It is then a total until a target.
+  const auto sizes_job = [](const JudgedFigure& one) { return one.traits.sizes_job && one.wanted == higher; };
   const bool is_share = size == ProblemSize::varies || effect == flatters_share || effect == unknown ||
-                        wants("speed_up", higher) || wants("efficiency", higher) ||
-                        wants("parallel_efficiency", higher);
+                        std::ranges::any_of(figures, sizes_job);
   const WorkMeasure::Basis of_amount = effect == flatters_round || has("rounds") ? round : run;
   std::vector<WorkMeasure> measures{{.basis = is_share ? assigned : of_amount,
                                      .allows_loss = wants("lost_share", lower),
