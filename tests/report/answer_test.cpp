@@ -338,6 +338,21 @@ TEST(ComparisonAnswer, SeesABackdoor) {
               ElementsAre(HasSubstr("success of the attack 95.0 %"), HasSubstr("success of the attack 100 %")));
 }
 
+TEST(StressAnswer, NamesTheFastestNumberOfThreads) {
+  StressReport report;
+  for (const auto& [threads, rate] : {std::pair{1U, 100.0}, {2U, 300.0}, {4U, 200.0}}) {
+    stress::StressCell& cell = report.cells.emplace_back();
+    cell.nodes = 10;
+    cell.threads = threads;
+    cell.messages_a_second = rate;
+  }
+  const auto lines = [&] { return findings_of(report).texts({FindingRank::line}); };
+  EXPECT_THAT(lines(), testing::Contains(HasSubstr("2 threads for 10 nodes, 1.50× the rate of 4 threads; that may be")));
+  for (stress::StressCell& cell : report.cells)
+    for (const double noise : {-1, 0, 1}) cell.repetitions.emplace_back().messages_a_second = cell.messages_a_second + noise;
+  EXPECT_THAT(lines(), Not(testing::Contains(HasSubstr("chance"))));
+}
+
 TEST(StressAnswer, StatesWhetherTheInvariantsHeld) {
   StressReport report;
   EXPECT_EQ(answer_of(report).text, "Nothing was checked.");

@@ -224,6 +224,30 @@ void add_stress_warnings(const StressReport& report, Findings& findings) {
     findings.add({"warning", FindingRank::warning, note.text, note.kind}, Verbosity::brief);
 }
 
+// Compares the numbers of threads with which the last size was tested. The test paces a network or a steady load
+// itself, so their rates say nothing about threads.
+std::string fastest_threads(const StressReport& report) {
+  std::vector<const stress::StressCell*> cells;
+  for (const stress::StressCell& cell : report.cells)
+    if (cell.nodes == report.cells.back().nodes && !cell.interrupted && !cell.offered_a_second && cell.messages_a_second > 0)
+      cells.push_back(&cell);
+  if (cells.size() < 2 || report.load == "network") return {};
+  std::ranges::sort(cells, std::greater{}, &stress::StressCell::messages_a_second);
+  const std::optional<bool> is_clear = differ_beyond_spread(repeated_rates(*cells[0]), repeated_rates(*cells[1]));
+  return fmt::format("{} for {}, {:.2f}× the rate of {}{}", plural(cells[0]->threads, "thread"), plural(cells[0]->nodes, "node"),
+                     cells[0]->messages_a_second / cells[1]->messages_a_second, plural(cells[1]->threads, "thread"),
+                     is_clear.value_or(false) ? "" : "; that may be chance (use more `--repetitions`)");
+}
+
+// A user's own network has few invariants, and their names say what the test has shown.
+std::string invariants_of_network(const StressReport& report) {
+  if (report.load != "network" || !report.clean()) return {};
+  std::vector<Clause> names;
+  for (const stress::Outcome& outcome : sum_of_outcomes(report.cells))
+    if (outcome.checks > 0) names.emplace_back(stress::invariant_name(outcome.invariant));
+  return join_clauses(names, ", ").text;
+}
+
 }  // namespace
 
 Findings findings_of(const StressReport& report) {
@@ -231,6 +255,8 @@ Findings findings_of(const StressReport& report) {
   Findings findings{fmt::format("stress test of {}: seed {}{}, {}", report.load == "network" ? "a network" : report.load, report.seed,
                                 report.chaos_seed ? fmt::format(", chaos {}", *report.chaos_seed) : "", plural(report.cores, "core"))};
   add_stress_tables(report, findings);
+  findings.add("throughput", line, fastest_threads(report), "fastest");
+  findings.add("coverage", line, invariants_of_network(report), "held");
   add_coverage_rows(report, findings);
   findings.add("no effect", line, report.without_effect);
   findings.add("length", line, describe_surplus(report));
