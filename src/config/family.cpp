@@ -39,7 +39,8 @@ std::optional<std::size_t> read_member(const FamilyBase& family, const Value& va
   if (meant == names.end()) meant = std::ranges::find_if(names, has_word);
   if (meant == names.end()) return read_name(value, names, reader);
   reader.error(value, fmt::format("{} is not legal; expected {} ({}){}", config::quoted(value.string()),
-                                  quoted_list(names), did_you_mean(*meant), example_of_place(reader)));
+                                  quoted_list(names), did_you_mean(*meant),
+                                  example_of_member(family.info(family.index_of(*meant)), reader)));
   // A synonym leaves little doubt, so the mistakes among its options are reported at once.
   return std::ranges::count(synonyms, *meant) > 0 ? std::optional{family.index_of(*meant)} : std::nullopt;
 }

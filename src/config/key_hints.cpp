@@ -62,10 +62,13 @@ class KeyHint {
       return did_you_mean(reader_.pointer() + pointer_of_dotted_key(key_));
     if (const std::string meant = with_unit(); !meant.empty()) return did_you_mean_any(meant);
     if (const std::string keys = keys_to_lift(); !keys.empty()) return "write its keys directly here, such as " + keys;
-    const std::string meant = meaning_of(key_), types = types_with_key(), example = example_of_meaning();
+    const std::string meant = meaning_of(key_), example = example_of_meaning();
+    std::string types = types_with(key_);
+    if (types.empty() && !key_here(key_)) types = types_with(in_style_of_keys(key_));
     if (!types.empty()) {
-      const std::string needs = R"(it needs the "type" )" + types;
+      std::string needs = R"(it needs the "type" )" + types;
       if (key_here(key_)) return needs + "; or " + did_you_mean_any(meant);
+      if (types_with(key_).empty()) needs += fmt::format(R"(, and the spelling "{}")", in_style_of_keys(key_));
       return needs + (example.empty() ? example_of_place(reader_) : "." + example);
     }
     if (!meant.empty()) return did_you_mean_any(meant) + example;
@@ -80,7 +83,7 @@ class KeyHint {
 
   [[nodiscard]] std::optional<std::string> synonym_here(std::string_view key) const {
     for (const std::string& name : synonyms_of(key))
-      if (is_legal(name)) return name;
+      if (is_legal(name) && (name != "type" || unknown_.object.find(name) == nullptr)) return name;
     return std::nullopt;
   }
 
@@ -143,16 +146,14 @@ class KeyHint {
     return text;
   }
 
-  [[nodiscard]] std::string types_with_key() const {
+  [[nodiscard]] std::string types_with(std::string_view key) const {
     if (unknown_.section == nullptr || !is_legal("type")) return {};
     const std::vector<const Field*> open = OpenSection::open_fields(reader_);
     const FamilyBase* family = unknown_.section->inline_choice().family;
     if (family == nullptr && !open.empty()) family = open.front()->family();
     std::vector<std::string> types;
     for (std::size_t index = 0; family != nullptr && index < family->size(); ++index)
-      if (const MemberInfo& member = family->info(index);
-          member.options->find(key_) != nullptr ||
-          (!key_here(key_) && member.options->find(in_style_of_keys(key_)) != nullptr))
+      if (const MemberInfo& member = family->info(index); member.options->find(key) != nullptr)
         types.emplace_back(member.name);
     return quoted_texts(types);
   }
@@ -186,6 +187,9 @@ class KeyHint {
     const std::optional<std::string> same = synonym_here(key_);
     if (!same && key_here(key_)) return {};
     std::string example = same ? example_of(*same) : example_of_word(key_);
+    // The parts of a key that is only misplaced, such as "secure_aggregation", would lead to another field.
+    if (std::ranges::any_of(other_places(key_), [this](const auto& place) { return place.ends_with("/" + key_); }))
+      return example;
     for (const std::string& word : words_of_name(key_))
       if (!same && example.empty()) example = example_of_word(word);
     return example.empty() ? example_of_inner_keys() : example;
@@ -216,6 +220,12 @@ class KeyHint {
 
 std::string hint_for(const UnknownKey& unknown, const Reader& reader) {
   return KeyHint{unknown, reader}.text();
+}
+
+std::string example_of_member(const MemberInfo& member, const Reader& reader) {
+  for (const auto& field : member.options->fields())
+    if (const std::string example = example_of_field(*field); !example.empty()) return "." + example;
+  return example_of_place(reader);
 }
 
 std::string example_of_place(const Reader& reader) {

@@ -19,6 +19,8 @@ struct UnknownKey {
 
 /// Continues an error with the example of the field that is being read; empty if it has none.
 [[nodiscard]] std::string example_of_place(const Reader& reader);
+/// The same, but prefers the example of one of this member's options.
+[[nodiscard]] std::string example_of_member(const MemberInfo& member, const Reader& reader);
 
 /// Keeps each example only in the first error that has it.
 void shorten_repeated_examples(std::vector<std::string>& errors);

@@ -84,7 +84,10 @@ const config::ObjectDescription& LearningTaskConfig::description() {
   using Self = LearningTaskConfig;
   static const auto described =
       config::Description<Self>("learning_task", "Miners train a model together.")
-          .field("data", &Self::data, "The source of the training and test rows.", {.required = true})
+          .field("data", &Self::data, "The source of the training and test rows."
+                 R"( Example: "task": {"type": "learning", "data": {"type": "csv", "path": "table.csv", "label":)"
+                 R"( "outcome"} /* or "make_blobs" */, "placement": {"type": "column", "column": "site"} /* or )"
+                 R"("iid" */, "training": {"type": "federated_averaging", "learning_rate": 0.1}})", {.required = true})
           .field("placement", &Self::placement, "Which miners hold the training rows.")
           .field("model", &Self::model, "The model that is trained.")
           .field("training", &Self::training,

@@ -158,7 +158,9 @@ const config::ObjectDescription& FaultsConfig::description() {
                  R"( Example: "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "30 s"}]},)"
                  R"( "protocol": {"deadline": "120 s"})",
                  {.relief = config::loses_element("faults")})
-          .field("partitions", &FaultsConfig::partitions, "Parts of the network that are temporarily cut off.",
+          .field("partitions", &FaultsConfig::partitions, "Parts of the network that are temporarily cut off."
+                 R"( Example: "faults": {"partitions": [{"from": "5 s", "until": "8 s", "groups": ["far"]}]}, )"
+                 R"("protocol": {"deadline": "120 s"}, "miners": [{"name": "near"}, {"name": "far"}])",
                  {.relief = config::loses_element("faults")})
           .field("hub_outage", &FaultsConfig::hub_outage,
                  "Periods in which the hub neither receives nor sends anything.",

@@ -114,7 +114,8 @@ const config::ObjectDescription& Regions::Options::description() {
                  "The list of places, with their miners: counts, shares (which must add up to 1) or names of groups."
                  R"( Example: "network": {"type": "regions", "hub": {"region": "eu"}, "regions": [{"name": "eu",)"
                  R"( "groups": ["near"]}, {"name": "us", "groups": ["far"]}],)"
-                 R"( "latency": [["5 ms", "50 ms"], ["50 ms", "5 ms"]]}, "miners": [{"name": "near"}, {"name": "far"}])",
+                 R"( "latency": [["5 ms", "50 ms"], ["50 ms", "5 ms"]]}, "miners": [{"name": "near"},)"
+                 R"( {"name": "far", "bandwidth": "20 Mbit/s"}])",
                  {.required = true})
           .field("latency", &Options::latency_s,
                  "Latencies between regions in one direction: one row per region that a message leaves, one column per "

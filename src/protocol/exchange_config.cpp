@@ -28,7 +28,9 @@ const config::ObjectDescription& ExchangeConfig::description() {
   static const auto described =
       config::Description<Self>("exchange", "How updates travel.")
           .choice(&Self::pattern)
-          .field("compression", &Self::compression, "What is done to an update before it is sent, in this order.")
+          .field("compression", &Self::compression, "What is done to an update before it is sent, in this order."
+                 R"( Example: "exchange": {"compression": [{"type": "top_k", "share": 0.1}, {"type": "quantize",)"
+                 R"( "bits": 8}]} /* for a synthetic task, lower result_size instead */)")
           .field("download_compression", &Self::download_compression,
                  "What is done to the change of the model before it is sent to the miners, in this order. Default: "
                  "they get the whole model.")

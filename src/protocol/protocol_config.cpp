@@ -121,7 +121,8 @@ const config::ObjectDescription& ProtocolConfig::description() {
           .field(
               "mode", &ProtocolConfig::mode,
               "synchronous: a round sends assignments to all participants and waits for their updates. asynchronous: "
-              "each miner gets new work as soon as it has responded, and a round is a change of the model.")
+              "each miner gets new work as soon as it has responded, and a round is a change of the model."
+              R"( Example: "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 4}})")
           .field("asynchronous", &ProtocolConfig::asynchronous, "How updates change the model in asynchronous mode.")
           .field(
               "deadline", &ProtocolConfig::deadline_s,

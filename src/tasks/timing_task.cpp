@@ -85,7 +85,9 @@ const config::ObjectDescription& TimingTask::Options::description() {
               "step_time", &Options::step_time_s,
               "Time of a step for a miner of 1 Gflop/s, the default speed; one of twice the speed takes half the time.",
               {.dimension = Dimension::duration, .range = config::between(0, 1e9), .relief = config::kNoRelief})
-          .field("step_work", &Options::step_work_flop, "Work of a step. Replaces step_time.",
+          .field("step_work", &Options::step_work_flop, "Work of a step. Replaces step_time."
+                 R"( Example: "task": {"type": "timing", "parameters": "350M", "number_size": "fp16", )"
+                 R"("step_work": "140 Pflop", "local_steps": 10})",
                  {.dimension = Dimension::work, .range = config::between(0, 1e30)})
           .field("local_steps", &Options::local_steps, "Number of steps that a miner makes in a round.",
                  {.range = config::between(1, 1e9)})

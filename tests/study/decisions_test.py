@@ -15,6 +15,7 @@ STAR = {
     "miners": [{"count": 10}],
     "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}},
 }
+LEARNING = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
 BY_STAKE = {"stake": {"type": "pareto", "minimum": 1, "alpha": 2}, "speed": {"type": "by_stake", "value": "1 Gflop/s"}}
 CRASHES = {
     "rounds": 3,
@@ -27,7 +28,7 @@ CRASHES = {
 
 
 def members_of(fragment):
-    return json.loads("{" + re.sub(r"/\*.*\*/", "", fragment) + "}")
+    return json.loads("{" + re.sub(r"/\*.*?\*/", "", fragment) + "}")
 
 
 class Case(StudyCase):
@@ -126,9 +127,13 @@ class Guesses(Case):
     def test_every_example_of_a_field_runs(self):
         texts = set(re.findall(r'Example: ((?:[^"\\]|\\.)*)"', self.call("schema")))
         self.assertGreaterEqual(len(texts), 10)
+        rows = "".join(f"site{row % 10},{row},{row // 100}\n" for row in range(200))
+        (self.folder / "table.csv").write_text("site,x,outcome\n" + rows)
         for text in texts:
+            members = members_of(json.loads(f'"{text}"'))
+            task = LEARNING if members.keys() & {"privacy", "aggregation", "exchange"} else STAR["task"]
             with self.subTest(text):
-                self.on({**STAR, **members_of(json.loads(f'"{text}"'))}, "run")
+                self.on({**STAR, "task": task, **members}, "run")
 
     def test_a_known_meaning_gets_its_fragment(self):
         self.assertIn("deadline", self.fragment_for(timeout="2 min")["protocol"])
@@ -141,9 +146,16 @@ class Guesses(Case):
             ({"coordinator": {"timeout": 60}}, "protocol"),
             ({"network": {"link": {"packet_loss": 0.1}}}, "faults"),
             ({"miners": [{"cost_per_hour": 2}]}, "prices"),
+            ({"miners": [{"gpu": "H100"}]}, "miners"),
+            ({"compression": "topk"}, "exchange"),
+            ({"mode": "async"}, "protocol"),
         ]:
             with self.subTest(guess):
                 self.assertIn(section, self.fragment_for(**guess))
+
+    def test_a_misplaced_key_gets_no_example_of_another_field(self):
+        said = self.on({**STAR, "secure_aggregation": True}, "run", status=2)
+        self.assertTrue(said.endswith('did you mean "/privacy/secure_aggregation"?'), said)
 
     def test_an_example_is_printed_once(self):
         said = self.on({**STAR, "miners": [{"crash": 0.1}] * 3}, "run", status=2)
@@ -156,6 +168,8 @@ class Guesses(Case):
             ({"coordinator": {"timeout": 60, "max_retries": 3}}, '"reassign": 3'),
             ({"task": {"type": "training", "dataset": "iris"}}, 'did you mean "data"'),
             ({"allocation": {"weighting": {"type": "stake", "max_share": 0.1}}}, 'it needs the "type" "capped"'),
+            ({"allocation": {"weighting": {"max_share": 0.1}}}, 'the spelling "maximum_share"'),
+            ({"task": {"type": "llm"}}, '"step_work": "140 Pflop"'),
             ({"faults": {"loss": {"rate": 0.1}}, "round": 3}, "/protocol/deadline"),
         ]:
             with self.subTest(hint):

@@ -10,7 +10,7 @@ void check_exchange(const ExperimentConfig& config, config::Reader& reader) {
   if (!config.exchange.compression.empty() && !config.task.make()->sends_model_updates())
     refuse(reader, "/exchange/compression",
            "has no effect, because the updates of this task have a fixed size; choose the task \"learning\", or "
-           "remove it");
+           "remove it (a synthetic task has /task/result_size instead)");
   if (config.exchange.compresses_downloads() && !config.task.make()->sends_model_updates())
     refuse(reader, "/exchange/download_compression",
            R"(has no effect, because this task sends no model; choose the task "learning" or "timing", or remove it)");

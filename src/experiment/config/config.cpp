@@ -203,7 +203,8 @@ const config::ObjectDescription& MinerGroup::description() {
           .field(
               "identities", &MinerGroup::identities,
               "Number of identities of each owner (Sybils). Each identity is a miner with an equal part of the owner's "
-              "stake and capacity.",
+              "stake and capacity."
+                 R"( Example: "miners": [{"count": 9}, {"count": 1, "identities": 5}])",
               {.range = config::between(1, 1e6)})
           .field("machines", &MinerGroup::machines,
                  "separate: each identity has a machine and a link of its own. shared: the identities of an owner get "
@@ -220,7 +221,8 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",
                  {.range = config::at_least(0)})
-          .field("speed", &MinerGroup::speed, "Computing speed of each core.",
+          .field("speed", &MinerGroup::speed, "Computing speed of each core."
+                 R"( Example: "miners": [{"speed": "300 Tflop/s" /* no GPU is known by name */}])",
                  hardware(Dimension::speed, config::catches_up("slow miners")))
           .field("cores", &MinerGroup::cores,
                  "Cores of each miner. Each core computes one shard at a time. No effect with the task \"timing\".",
@@ -347,7 +349,9 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "How validators' ratings determine rewards, and how they vote. Default: no consensus."
                  R"( Example: "validators": [{"count": 4}], "consensus": "quorum")")
           .field("network", &ExperimentConfig::network, "The network model, which determines how long messages take.")
-          .field("faults", &ExperimentConfig::faults, "Faults of the network and the miners. Default: none.")
+          .field("faults", &ExperimentConfig::faults, "Faults of the network and the miners. Default: none."
+                 R"( Example: "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "30 s"}]}, )"
+                 R"("protocol": {"deadline": "120 s"})")
           .field("protocol", &ExperimentConfig::protocol,
                  "How long the coordinator waits for updates, and how it handles missing and wrong ones. Default: it "
                  "waits for all of them.")
@@ -356,11 +360,13 @@ const config::ObjectDescription& ExperimentConfig::description() {
           .field("allocation", &ExperimentConfig::allocation,
                  "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "
                  "miners hold the data."
-                 R"( Example: "allocation": {"weighting": {"type": "capped", "maximum_share": 0.1}})")
-          .field("aggregation", &ExperimentConfig::aggregation, "How updates are combined.")
+                 R"( Example: "allocation": {/* by stake, but */ "weighting": {"type": "capped", "maximum_share": 0.1}})")
+          .field("aggregation", &ExperimentConfig::aggregation, "How updates are combined."
+                 R"( Example: "aggregation": {"type": "trimmed_mean", "byzantine_share": 0.2})")
           .field("privacy", &ExperimentConfig::privacy,
                  "Limits what the coordinator or a reader of the model learns about the miners' data. Default: nothing "
-                 "is protected.")
+                 "is protected."
+                 R"( Example: "privacy": {"unit": "record", "clip": 1, "budget": 3 /* epsilon */})")
           .field("incentives", &ExperimentConfig::incentives, "Rewards, fees and slashing.")
           .field("prices", &ExperimentConfig::prices,
                  "Prices of machines and links, from which the summary gets the cost of the run. Default: no cost."
