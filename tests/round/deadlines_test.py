@@ -68,6 +68,23 @@ class Heartbeats(unittest.TestCase):
         busy_coordinator = guided(10, heartbeat=True, queue="shared", chunk=100, probe=True) | {"message_time": 2}
         self.assertEqual(run([{"count": 4}], busy_coordinator, 400, faults=outage).summary["lost_share"], 0)
 
+    def test_a_round_outlasts_an_outage_of_many_deadlines(self):
+        rules = guided(10, heartbeat=True, queue="shared", chunk=100)
+        summary = run([{"count": 4}], rules, 400, faults={"hub_outage": [{"from": 20, "until": 5000}]}).summary
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 5100))
+
+    def test_no_number_of_silences_retires_a_miner(self):
+        pauses = [{"effect": "pause", "from": begin, "until": begin + 15} for begin in (20, 60, 100)]
+        rules = guided(10, reassign=0, heartbeat=True, queue="shared", chunk=100)
+        self.assertEqual(run([{}], rules, 1000, faults={"churn": pauses}).summary["lost_share"], 0.3)
+
+    def test_a_miner_that_keeps_restarting_loses_no_work(self):
+        restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["bad"]}]}
+        for deadline_s, heartbeat in ((10, True), (110, False)):
+            rules = guided(deadline_s, reassign=2, heartbeat=heartbeat, queue="shared", chunk=100)
+            summary = run([{"count": 4}, {"name": "bad"}], rules, 2000, faults=restarts).summary
+            self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 500))
+
     def test_one_shard_or_result_may_outlast_the_deadline(self):
         for result_size, round_s in ((0, 1), (1e8, 9)):
             summary = run([{}], guided(0.1, heartbeat=True), 1, result_size).summary

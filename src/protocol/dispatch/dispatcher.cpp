@@ -62,7 +62,7 @@ void Dispatcher::on_response(const Errand& errand, Post& /*post*/, VirtualTime n
     take_result(errand.slot);
   }
   // With heartbeats, the miner was silent and not too slow. So it may get the same shards again.
-  if (is_probe && parts_.setup.protocol.has_heartbeats()) queue_->on_restart(workers_[index].place);
+  if (is_probe && parts_.setup.protocol.has_heartbeats()) excuse_failures(index);
   resume(index);
   check_end();
 }
@@ -296,7 +296,7 @@ void Dispatcher::check_silence(WorkerIndex index) {
   // The worker still reports another chunk, so it keeps that one, and needs no probe.
   lose_chunks(silent, cancel_and_halve(silent.front()) ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
   wake_idle_workers();
-  queue_->on_restart(workers_[index].place);
+  excuse_failures(index);
   if (detector_.is_responsive(index)) resume(index);
 }
 
@@ -333,7 +333,7 @@ void Dispatcher::on_absence(WorkerIndex index) {
     const bool is_spared = has_halved || (parts_.chunk_sizes() != nullptr && in_flight_.was_overtaken(lost.front()));
     lose_chunks(lost, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
   }
-  queue_->on_restart(worker.place);
+  excuse_failures(index);
   if (worker.open > 0) detector_.watch(index, reachable, now_);
   cancel_probe(index);
   const bool has_failed = !lost.empty() || detector_.is_overdue(index);
@@ -359,6 +359,7 @@ bool Dispatcher::cancel_and_halve(std::uint32_t slot) {
 void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry) {
   const WorkerIndex index = workers_.owner_of(slots.front());
   if (parts_.setup.protocol.reassign == 0) retry = WorkQueue::Retry::used;
+  if (retry == WorkQueue::Retry::used) detector_.count_used_retry(index);
   for (const std::uint32_t slot : slots) {
     in_flight_.note_end(slot, post_->cancel(*this, slot));
     in_flight_.note_missing(slot, now_);
@@ -368,6 +369,12 @@ void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Re
     retry = WorkQueue::Retry::spared;  // The other chunks have only waited behind the oldest.
   }
   detector_.restart_deadline(index, now_);
+}
+
+// A worker that keeps failing is the first to be idle again, so it would use up all retries of chunk after chunk.
+// Checks are dealt by stake instead.
+void Dispatcher::excuse_failures(WorkerIndex index) {
+  if (!detector_.keeps_failing(index) || in_flight_.has_checks()) queue_->on_restart(workers_[index].place);
 }
 
 void Dispatcher::await_return(WorkerIndex index) {
@@ -382,7 +389,9 @@ void Dispatcher::send_probe(WorkerIndex index) {
   if (detector_.is_away(index) || parts_.presence.has_left(worker.miner, now_)) return await_return(index);
   const std::optional<Duration> timeout = detector_.begin_probe(index);
   if (!timeout) return;
-  Errand errand = in_flight_.probe(workers_.first_slot(index), {worker.miner, worker.place}, *timeout, now_);
+  // The coordinator's own outage says nothing about a miner, so it uses only one probe, however long it lasts.
+  const Duration wait = std::max(*timeout, rest_of_hub_outage(parts_, worker.miner, now_));
+  Errand errand = in_flight_.probe(workers_.first_slot(index), {worker.miner, worker.place}, wait, now_);
   errand.rank = worker.place + 2 * workers_.miners().size();
   post_->send(*this, {&errand, 1});
 }

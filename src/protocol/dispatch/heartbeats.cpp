@@ -91,4 +91,11 @@ bool has_been_heard(const RunParts& parts, MinerIndex miner, VirtualTime now) {
   return parts.setup.protocol.has_heartbeats() && MinerSilence{parts, miner, now}.first_begin() > now;
 }
 
+Duration rest_of_hub_outage(const RunParts& parts, MinerIndex miner, VirtualTime now) {
+  network::MessageFaults* const messages = parts.setup.messages;
+  if (!parts.setup.protocol.has_heartbeats() || messages == nullptr || messages->hub_fails_at(now) > now) return {};
+  const VirtualTime ends = messages->end_of_cuts(messages->hop_of(miner), now);
+  return ends == kNever ? Duration{} : ends - now;
+}
+
 }  // namespace stakemine::protocol

@@ -33,5 +33,8 @@ struct AwaitedWork {
 [[nodiscard]] bool has_been_silent(const RunParts& parts, MinerIndex miner, VirtualTime now);
 /// Whether the run has heartbeats, and the miner was never silent during the deadline that ends now.
 [[nodiscard]] bool has_been_heard(const RunParts& parts, MinerIndex miner, VirtualTime now);
+/// If the hub is down, returns the time until it hears this miner's heartbeats again. Returns 0 otherwise, if that
+/// never happens, and without heartbeats.
+[[nodiscard]] Duration rest_of_hub_outage(const RunParts& parts, MinerIndex miner, VirtualTime now);
 
 }  // namespace stakemine::protocol

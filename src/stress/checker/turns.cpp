@@ -162,7 +162,8 @@ MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& o
     // A miner that comes back announces itself.
     if (missed > 0 && may_have_failed(run, work->miner, overdue->sent_s, work->sent_s)) missed = 0;
     halvings = std::min(halvings, missed);
-    law.expect(missed - halvings < patience_of(run), "a miner that misses too many chunks gets no more", *work);
+    law.expect(run.has_heartbeats || missed - halvings < patience_of(run),
+               "a miner that misses too many chunks gets no more", *work);
     if (missed > 0) check_probe_before(run, *work, *overdue, law);
     missed = makes_miner_overdue(chunks, own, *work) ? missed + 1 : 0;
     if (missed > 0) overdue = work;
@@ -179,8 +180,8 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
   const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, own, law);
   if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
   const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, own);
-  if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
-      !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
+  if (missed > 0 && (run.has_heartbeats || std::max(missed, missed_in_a_row) < patience_of(run)) &&
+      overdue->shards <= largest_delivered && !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
     law.expect(not_after(overdue->ended_s + patience_of(run) * run.deadline_s, chunks.round.virtual_time_s),
                "an overdue miner is probed while shards wait", *overdue, chunks.round.virtual_time_s);
 }
@@ -189,6 +190,8 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
 
 double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
   const bool probes = run.is_dispatched && may_probe(run);
+  // Probes outlast an outage of the hub, and the miners may be gone by its end.
+  if (run.has_heartbeats && round.lost_shards > 0 && !run.config.faults.hub_outage.empty()) return kNoTime;
   return probes && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s : 0;
 }
 
