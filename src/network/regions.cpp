@@ -122,7 +122,9 @@ const config::ObjectDescription& Regions::Options::description() {
                  "region that it enters, in the order of the list. Or a table, or one latency between all regions.",
                  {.dimension = config::Dimension::duration,
                   .range = config::at_least(0),
-                  .relief = config::falls("latency")})
+                  .relief = {.kind = config::Relief::Kind::falls,
+                             .limit = "latency",
+                             .caution = "Distance sets the latency between regions, so the machines must move closer together."}})
           .field("bandwidth", &Options::bandwidth_bps,
                  "The highest rate of each single transfer between two regions, in the same forms as the latencies; "
                  "null in a row means no limit. Default: no limits.",

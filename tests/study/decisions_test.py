@@ -47,6 +47,28 @@ class Decisions(Case):
         self.on(STAR, "run", "--set", "/miners/0/count=400", *re.findall(r"--set|/\S+=\S+", rest))
         self.assertAlmostEqual(self.read("out/summary.json")["round_s"] / float(promised), 1, delta=0.01)
 
+    def test_a_larger_job_is_no_reason_for_more_nodes(self):
+        config = {**STAR, "task": {**STAR["task"], "shards": 30, "shard_time": "100 s", "result_size": 0},
+                  "protocol": {"dispatch": {}}}
+        self.assertIn("Decision: 30 nodes as written", self.on(config, "scale", "--nodes", "10,30,100"))
+
+    def test_a_smaller_size_wins_with_its_own_option(self):
+        config = {
+            "rounds": 4,
+            "task": {"type": "synthetic", "shards": 2000, "shard_work": 5e9, "shard_size": 1e5, "result_size": 2e6},
+            "miners": [{"speed": {"type": "lognormal", "median": 2e9, "sigma": 0.5}}],
+            "network": {"hub": {"bandwidth": 2e8}, "link": {"bandwidth": 2e7, "latency": 0.04}},
+            "faults": {"loss": {"rate": 0.005}, "churn": [{"type": "exponential", "up": "2 h", "down": "10 min"}]},
+            "protocol": {"deadline": 300, "reassign": 1},
+        }
+        self.assertRegex(self.on(config, "scale", "--nodes", "100,1000"), r"Decision: 100 nodes, 10\d s a round, with guided")
+
+    def test_a_lower_latency_between_regions_has_its_price(self):
+        regions = [{"name": "eu", "share": 0.5}, {"name": "us", "share": 0.5}]
+        network = {"type": "regions", "hub": {"region": "eu"}, "regions": regions, "latency": [[0, 0.5], [0.5, 0]]}
+        task = {**STAR["task"], "shards": 8, "shard_time": "10 ms", "result_size": 0}
+        self.assertIn("must move closer", self.on({**STAR, "task": task, "network": network}, "scale", "--nodes", "8"))
+
     def test_only_the_first_seed_of_a_size_runs_alone(self):
         self.on(STAR, "scale", "--nodes", "25,100", "--no-advice", "--repetitions", "3", "--threads", "2")
         self.assertEqual([row["shared_machine"] for row in self.rows("out/times.csv")], ["0", "1", "1"] * 2)

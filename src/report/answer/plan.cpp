@@ -230,9 +230,11 @@ class PlanFindings {
       findings_.add(
           "check", FindingRank::basis,
           fmt::format("The limits apply to the mean: {} of {} single runs miss one.", misses, used_->runs.size()));
-    if (advised)
-      findings_.add("check", FindingRank::detail, say("{}. {}", value_of_attempt(result_->meets->value), on_boundary),
-                    "rejected");
+    if (!advised) return;
+    findings_.add("check", FindingRank::basis,
+                  say("It includes a margin: the search ended at {}.", value_of_attempt(result_->meets->value)));
+    findings_.add("check", FindingRank::detail, say("{}. {}", value_of_attempt(result_->meets->value), on_boundary),
+                  "rejected");
   }
 
   void add_warm_up() {

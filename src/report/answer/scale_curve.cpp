@@ -178,7 +178,8 @@ class CurveVerdict {
     if (report_.target) {
       const ScaleSizes always = sizes_where(working_, &ScaleSize::always_reaches_target);
       if (!always.empty()) return best_of(always, kTargetColumn, "Shortest time to " + target_words(report_));
-      return say("No size reaches {} in {} under every seed.", target_words(report_), plural(report_.rounds, "round"));
+      return say("No size reaches {} in {} under every seed. More `--rounds` may reach it.", target_words(report_),
+                 plural(report_.rounds, "round"));
     }
     if (working_.empty()) return "No size has a usable result.";
     const ScaleSize& last = working_.back();
@@ -289,6 +290,7 @@ class CurveVerdict {
     Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time || is_rate ? "" : "speed-up ",
                          is_rate ? throughput_text(best, sizes) : mean_of_size(best, column),
                          harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
+    if (report_.target) verdict += " (the best of these sizes)";
     if (report_.network_by_threads.size() > 1) verdict += say(" (threads: {})", report_.simulator.cells.front()[1]);
     if (!tied.empty()) verdict += "; tied with " + nodes_of(tied);
     if (!few_seeds.empty()) verdict += undecided_by_seeds(leader, few_seeds);

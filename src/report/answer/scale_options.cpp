@@ -160,6 +160,16 @@ Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option,
              with);
 }
 
+void add_decision_with_own_option(const ScaleReport& report, const study::SizeLimits& size, Findings& findings) {
+  const study::Remedy& remedy = size.remedies.front();
+  const std::string name = name_of_change(remedy.set);
+  if (const std::string note = note_on_option(report, remedy); !note.empty())
+    findings.add("decision", FindingRank::basis, say("{} with {}: {}", plural(size.nodes, "node"), name, note));
+  findings.add("decision", FindingRank::answer,
+               say("Decision: {}, with {}: `{}`", size_with_option(size, {size.nodes, &remedy}), name,
+                   change_text(remedy.set, kAdviceName)));
+}
+
 }  // namespace
 
 bool add_options(const ScaleReport& report, Findings& findings) {
@@ -187,9 +197,11 @@ void add_decision(const ScaleReport& report, Findings& findings) {
                   change_text(options.front().remedy->set, kAdviceName));
   if (report.target)
     return findings.add("decision", FindingRank::answer, decision_for_target(report, options.front(), with));
-  const auto [written, advised, is_better] = study::best_sizes(report.search);
+  const auto [written, advised, is_better, smaller] = study::best_sizes(report.search);
   if (advised == nullptr) return;
   if (advised != written) findings.add(both_curves(report));
+  if (smaller != nullptr && set_arguments(smaller->remedies.front().set) != set_arguments(options.front().remedy->set))
+    return add_decision_with_own_option(report, *smaller, findings);
   const std::string best = size_with_option(*advised, options.front());
   if (is_better) return findings.add("decision", FindingRank::answer, say("Decision: {}, {}", best, with));
   const std::optional<study::PeakSize>& peak = report.search.peak;

@@ -50,6 +50,14 @@ std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
   return harms;
 }
 
+// Returns by how much the size's first remedy shortens its job, or 0 unless it is confirmed and loses little work.
+double safe_gain_of(const SizeLimits& size) {
+  if (size.remedies.empty() || !size.remedies.front().factor) return 0;
+  const AdviceCheck check = size.remedies.front().check.value_or(AdviceCheck{});
+  if (!check.is_confirmed || !check.round_s || check.lost_share.after > kNotableLoss) return 0;
+  return std::min(size.remedies.front().factor->value, check.round_s->before / check.round_s->after);
+}
+
 }  // namespace
 
 // If both runs do the same work, the gain is the ratio of their times. Otherwise it is the ratio of their speed-ups,
@@ -227,6 +235,12 @@ BestSizes best_sizes(const LimitSearch& search) {
   const UsefulOutput before = found.written->output, after = found.advised->advised_output;
   const double to_beat = before.rate * (search.peak ? search.peak->gain : 1) * (1 + kLeastDifference);
   found.is_advice_better = after.rate > to_beat || after.share > before.share + kNotableLoss;
+  double best_rate = kLeastGain * (found.is_advice_better ? after.rate : to_beat);
+  for (const SizeLimits& size : std::span{search.sizes}.subspan(1))
+    if (const double rate = size.output.rate * safe_gain_of(size); rate > best_rate) {
+      found.with_own_remedy = &size;
+      best_rate = rate;
+    }
   return found;
 }
 

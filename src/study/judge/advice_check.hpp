@@ -56,6 +56,7 @@ struct ComparedFigure {
 struct BestSizes {
   const SizeLimits *written = nullptr, *advised = nullptr;  ///< without and with the first remedy; may be null
   bool is_advice_better = true;                             ///< than every size without it, also the peak
+  const SizeLimits* with_own_remedy = nullptr;  ///< a smaller size whose own first remedy clearly beats all of these
 };
 [[nodiscard]] BestSizes best_sizes(const LimitSearch& search);
 
