@@ -37,7 +37,7 @@ constexpr std::array kSynonyms{
     Synonyms{"training", "algorithm optimizer strategy trainer"},
     Synonyms{"learning_rate", "lr stepsize eta"},
     Synonyms{"batch_size", "batch minibatch"},
-    Synonyms{"clients_per_round", "fractionfit clientfraction participation selection"},
+    Synonyms{"clients_per_round", "fractionfit clientfraction participation"},
     Synonyms{"hidden", "layers hiddenlayers hiddenunits hiddenlayersizes"},
     Synonyms{"l2", "regularization weightdecay lambda"},
     Synonyms{"parameters", "params modelsize weights"},

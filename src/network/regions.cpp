@@ -113,7 +113,7 @@ const config::ObjectDescription& Regions::Options::description() {
           .field("regions", &Options::regions,
                  "The list of places, with their miners: counts, shares (which must add up to 1) or names of groups."
                  R"( Example: "network": {"type": "regions", "hub": {"region": "eu"}, "regions": [{"name": "eu",)"
-                 R"( "groups": ["near"]}, {"name": "us", "groups": ["far"]}],)"
+                 R"( "groups": ["near"]}, {"name": "us", "groups": ["far"], "uplink": "1 Gbit/s" /* shared */}],)"
                  R"( "latency": [["5 ms", "50 ms"], ["50 ms", "5 ms"]]}, "miners": [{"name": "near"},)"
                  R"( {"name": "far", "bandwidth": "20 Mbit/s"}])",
                  {.required = true})

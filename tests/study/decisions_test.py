@@ -201,6 +201,10 @@ class Guesses(Case):
         said = self.on({**STAR, "miners": [{"count": 9, "colour": 1}]}, "run", status=2)
         self.assertIn(len(re.findall(r'"\w+"', said)), range(1, 6))
 
+    def test_a_label_gets_its_figure(self):
+        said = self.on(STAR, "plan", "--least", "/rounds=1,2", "--require", "lost_work <= 1 %", status=2)
+        self.assertIn('did you mean "lost_share"', said)
+
     def test_a_dotted_path_gets_its_pointer(self):
         said = self.on(STAR, "run", "--set", "network.hub.bandwidth=1Gbit/s", status=2)
         self.assertIn('did you mean "/network/hub/bandwidth"', said)

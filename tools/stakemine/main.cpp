@@ -222,7 +222,7 @@ void add_stress(CLI::App& app, StressArguments& arguments) {
   stress.add_option("--replay", arguments.replay, "Instead, replay the recording.csv of a failed test of a network")
       ->type_name("FILE");
   add_number(stress, "--explore", arguments.explore,
-             "Instead, run this many repeatable schedules on one thread, and reduce a failure to a small example")
+             "Instead, run this many repeatable schedules of a stress file on one thread, and reduce a failure to a small example")
       ->type_name("SCHEDULES");
   add_number(stress, "--schedule", arguments.schedule, "With --explore: number of the first schedule (default: 0)");
   add_number(

@@ -105,6 +105,16 @@ std::string note_on_option(const ScaleReport& report, const study::Remedy& remed
   return join_clauses({facts.empty() ? "" : join_clauses(facts, "; ").text + ".", remedy.caution}, " ").text;
 }
 
+// The search prefers the kinds of change that ask for less.
+std::string reason_for_first_option(std::span<const SizedRemedy> options) {
+  if (options.size() < 2 || options[0].remedy->kind >= options[1].remedy->kind ||
+      gain_of_option(options[1]) < study::kLeastGain * gain_of_option(options[0]))
+    return {};
+  return options[0].remedy->kind == study::AdviceKind::level
+             ? "Option 1 gains less than option 2, but upgrades only the weakest part."
+             : "Option 1 gains less than option 2, but needs no faster hardware.";
+}
+
 std::optional<double> mean_at(const ScaleReport& report, std::uint64_t nodes, const char* column) {
   for (std::size_t index = 0; index < report.network.cells.size(); ++index)
     if (const ScaleSize size{report.network, index}; size.nodes() == nodes && size.summary(column).count == size.runs())
@@ -186,6 +196,7 @@ bool add_options(const ScaleReport& report, Findings& findings) {
       findings.add("limit", FindingRank::basis,
                    say("Option{} {}: {}", rows.size() > 1 ? "s" : "", listed_words(rows), notes[i]));
   }
+  if (!report.target) findings.add("limit", FindingRank::basis, reason_for_first_option(options));
   return true;
 }
 

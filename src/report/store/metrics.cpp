@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/report/metrics.hpp"
 
+#include "stakemine/config/cell_text.hpp"
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/error.hpp"
@@ -10,6 +11,7 @@
 #include "stakemine/report/tables.hpp"
 
 #include "core/did_you_mean.hpp"
+#include "experiment/figures/figures.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
 #include "study/runs/run_view.hpp"
@@ -61,6 +63,9 @@ std::string column_of_metric(const MetricConfig& metric) {
 // Suggests a name with few other letters or, for "test_auc", the shortest path that ends with its last word.
 std::optional<std::string_view> similar_path(const std::string& name, std::span<const std::string_view> legal) {
   if (const auto near = nearest_name(pattern_of(name), legal)) return near;
+  for (const experiment::DescribedFigure& figure : experiment::described_figures())  // A user may write its label.
+    if (config::name_key(figure.label) == config::name_key(name) && std::ranges::count(legal, figure.path) > 0)
+      return figure.path;
   std::optional<std::string_view> shortest;
   for (const std::string& end : {"/" + name, "/" + name.substr(name.find_last_of("_/") + 1), "_" + name})
     for (const std::string_view path : legal)
