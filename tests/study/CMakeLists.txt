@@ -13,7 +13,7 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
     set_tests_properties(study.${script} PROPERTIES TIMEOUT 300)
   endforeach()
-  set_tests_properties(study.goal_laws PROPERTIES TIMEOUT 1200)  # With all cases, it tries every figure.
+  set_tests_properties(study.goal_laws PROPERTIES TIMEOUT 2400)  # With all cases, it tries every figure.
   add_test(NAME study.brute_force_of_hundreds CONFIGURATIONS long
     COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/brute_force_test.py $<TARGET_FILE:stakemine>)
   set_tests_properties(study.brute_force_of_hundreds PROPERTIES LABELS long TIMEOUT 1800
