@@ -50,6 +50,15 @@ TEST_F(HeartbeatChecker, CatchesALostResultThatIsNoticedAtTheWrongTime) {
   expect_caught("law 4", kOutlastsSilence);
 }
 
+TEST_F(HeartbeatChecker, CatchesARoundThatOutlastsItsProbesAndTheOutageOfTheHub) {
+  changes_.emplace_back(R"(/faults={"loss": {"rate": 0.1}, "hub_outage": [{"from": 11, "until": 111}]})");
+  tables_ = {
+      .history = {{1, 0, 0, 7, 0, 0.5, 7.5, kNoTime, 10.5, lost}}, .rounds = {{114, 7, 7}}, .miners = {{7, 0}, {0, 0}}};
+  expect_sound();
+  tables_.rounds[0].virtual_time_s = 117;
+  expect_caught("law 4", "a round ends with its last wait");
+}
+
 TEST_F(HeartbeatChecker, CatchesALongChunkWithoutTheKey) {
   changes_.emplace_back("/protocol/dispatch/heartbeat=false");
   expect_caught("law 4", "ends by its deadline");

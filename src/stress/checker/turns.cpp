@@ -188,11 +188,14 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
 
 }  // namespace
 
-double longest_probing_s(const CheckedRun& run, const CheckedRound& round) {
-  const bool probes = run.is_dispatched && may_probe(run);
-  // Probes outlast an outage of the hub, and the miners may be gone by its end.
-  if (run.has_heartbeats && round.lost_shards > 0 && !run.config.faults.hub_outage.empty()) return kNoTime;
-  return probes && round.lost_shards > 0 && run.deadline_s != kNoTime ? patience_of(run) * run.deadline_s : 0;
+double longest_probing_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s) {
+  if (!run.is_dispatched || !may_probe(run) || round.lost_shards == 0 || run.deadline_s == kNoTime) return 0;
+  double longest_s = patience_of(run) * run.deadline_s;
+  if (!run.has_heartbeats || run.config.faults.hub_outage.empty()) return longest_s;
+  // One probe outlasts an outage of the hub, and the partitions that follow it without a gap.
+  for (const Cut& cut : run.cuts)
+    if (cut.kind != Cut::Kind::window) longest_s += cut.periods.length_s(last_chunk_s, round.virtual_time_s);
+  return longest_s;
 }
 
 void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawCheck& law) {
