@@ -85,6 +85,13 @@ class Heartbeats(unittest.TestCase):
             summary = run([{"count": 4}, {"name": "bad"}], rules, 2000, faults=restarts).summary
             self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 500))
 
+    def test_guided_chunks_shrink_until_many_restarting_miners_finish_them(self):
+        restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["bad"]}]}
+        miners = [{"count": 4}, {"name": "bad", "count": 4}]
+        summary = run(miners, guided(10, reassign=3, heartbeat=True), 2000, faults=restarts).summary
+        self.assertEqual(summary["lost_share"], 0)
+        self.assertLess(summary["round_s"], 400)
+
     def test_one_shard_or_result_may_outlast_the_deadline(self):
         for result_size, round_s in ((0, 1), (1e8, 9)):
             summary = run([{}], guided(0.1, heartbeat=True), 1, result_size).summary
