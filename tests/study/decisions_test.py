@@ -15,6 +15,7 @@ STAR = {
     "miners": [{"count": 10}],
     "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s"}},
 }
+FAST_LINKS = {"rounds": 4, "network": {"hub": {"bandwidth": 1e10}, "link": {"bandwidth": 1e8, "latency": 0.02}}}
 LEARNING = {"type": "learning", "data": "make_blobs", "placement": "iid", "training": "federated_averaging"}
 BY_STAKE = {"stake": {"type": "pareto", "minimum": 1, "alpha": 2}, "speed": {"type": "by_stake", "value": "1 Gflop/s"}}
 CRASHES = {
@@ -62,6 +63,29 @@ class Decisions(Case):
             "protocol": {"deadline": 300, "reassign": 1},
         }
         self.assertRegex(self.on(config, "scale", "--nodes", "100,1000"), r"Decision: 100 nodes, 10\d s a round, with guided")
+
+    def test_a_first_option_with_a_smaller_gain_is_explained(self):
+        said = self.on({**STAR, "miners": [{"count": 9}, {"count": 1, "bandwidth": "1 Mbit/s"}]}, "scale", "--nodes", "400")
+        self.assertIn("Option 1 gains less than option 2, but upgrades only the weakest part.", said)
+
+    def test_the_best_confirmed_option_leads_if_a_faster_one_is_not_confirmed(self):
+        config = {
+            **FAST_LINKS,
+            "task": {"type": "synthetic", "shards": 800, "shard_time": "1 s"},
+            "miners": [{"speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.8}}],
+            "faults": {"churn": [{"type": "exponential", "up": "300 s", "down": "30 s"}]},
+            "protocol": {"deadline": "30 s"},
+        }
+        self.assertRegex(self.on(config, "scale", "--nodes", "80,240"), r"Decision: 240 nodes, [34]\.\d+ s a round")
+        self.assertFalse(max(self.read("out/advice.json"), key=lambda one: one["times_as_fast"])["confirmed"])
+
+    def test_a_promise_that_depends_on_the_seeds_says_so(self):
+        config = {
+            **FAST_LINKS,
+            "task": {"type": "synthetic", "shards": 500, "shard_time": {"type": "lognormal", "median": "1 s", "sigma": 1}},
+            "miners": [{"slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 10}}],
+        }
+        self.assertIn("20.2 s under new seeds, 37.5 s under those of the curve", self.on(config, "scale", "--nodes", "400"))
 
     def test_a_lower_latency_between_regions_has_its_price(self):
         regions = [{"name": "eu", "share": 0.5}, {"name": "us", "share": 0.5}]
@@ -131,6 +155,11 @@ class Facts(Case):
         said = self.on(config, "scale", "--nodes", "20,40", "--no-advice")
         self.assertIn("error rate", self.table("curve")[0])
         self.assertNotIn("error rate", said.split("more with --verbose")[1])
+
+    def test_a_stress_test_names_the_invariants_that_it_counts(self):
+        said = self.on({**STAR, "task": {**STAR["task"], "shards": 20}}, "stress", "--threads", "2")
+        names = re.search(r"held (no message lost.*?) exercised", said)[1].split(", ")
+        self.assertIn(f"passed: {len(names)} invariants held", said)
 
     def test_speeds_by_stake_are_stated(self):
         config = {**STAR, "miners": [{**BY_STAKE, "stake": {"type": "explicit", "values": [2, 3000]}}]}

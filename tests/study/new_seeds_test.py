@@ -237,6 +237,7 @@ class Plans(Case):
             self.assertEqual([plan[key]["value"] for key in ("meets", "safer")], [10.1, 12])
             self.assertEqual((plan["confirmed"], plan["slower"]["mean"]), (False, 1))
             self.assertIn("Least `/protocol/deadline` with `lost_share <= 1%`: 12,", plan["answer"])
+            self.assertIn("It includes a margin: the search ended at 10.1", self.text("out/findings.json"))
             page = self.text("out/report.html")
             self.call("report", "out")
             self.assertEqual(self.text("out/report.html"), page)

@@ -179,6 +179,7 @@ class Learning(Case):
         network = LEARNING | {"network": {"link": {"latency": 0.2}}}
         text = self.scale(network, "2,50", "--target", "0.9")
         self.assertIn("Shortest time to 90 %: 2 nodes", text)
+        self.assertIn("(the best of these sizes)", text)
         self.assertEqual(self.curve("time to 90 %")[1], "not reached")
         few, many = self.rows("out/scale.csv")
         summary = self.plain(network, "--target", "0.9")

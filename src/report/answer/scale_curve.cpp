@@ -178,8 +178,7 @@ class CurveVerdict {
     if (report_.target) {
       const ScaleSizes always = sizes_where(working_, &ScaleSize::always_reaches_target);
       if (!always.empty()) return best_of(always, kTargetColumn, "Shortest time to " + target_words(report_));
-      return say("No size reaches {} in {} under every seed. More `--rounds` may reach it.", target_words(report_),
-                 plural(report_.rounds, "round"));
+      return say("No size reaches {} in {} under every seed.", target_words(report_), plural(report_.rounds, "round"));
     }
     if (working_.empty()) return "No size has a usable result.";
     const ScaleSize& last = working_.back();

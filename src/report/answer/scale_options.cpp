@@ -112,7 +112,7 @@ std::string reason_for_first_option(std::span<const SizedRemedy> options) {
     return {};
   return options[0].remedy->kind == study::AdviceKind::level
              ? "Option 1 gains less than option 2, but upgrades only the weakest part."
-             : "Option 1 gains less than option 2, but needs no faster hardware.";
+             : "Option 1 gains less than option 2, but changes of design are listed before faster hardware.";
 }
 
 std::optional<double> mean_at(const ScaleReport& report, std::uint64_t nodes, const char* column) {
@@ -154,6 +154,18 @@ std::string size_with_option(const study::SizeLimits& size, const SizedRemedy& o
   return fmt::format("{}{}, {} a round", plural(size.nodes, "node"),
                      idle >= kManyIdle ? fmt::format(" ({} of them idle)", format_percent(idle)) : "",
                      time_or_dash(check.round_s ? check.round_s->after : size.advised_round_s));
+}
+
+// Empty unless the option's two measurements at this size differ much.
+std::string spread_between_seeds(const study::SizeLimits& size, const SizedRemedy& option) {
+  constexpr double kMuchLonger = 1.25;
+  const study::AdviceCheck check = check_of_option(option);
+  const std::optional<study::BeforeAndAfter>& fresh = check.round_s;
+  if (size.nodes != option.nodes || check.new_seeds == 0 || !fresh || !size.advised_round_s) return {};
+  const auto [shorter_s, longer_s] = std::minmax(fresh->after, *size.advised_round_s);
+  if (longer_s <= kMuchLonger * shorter_s) return {};
+  return fmt::format("The round time with option 1 varies by seed: {} under new seeds, {} under those of the curve.",
+                     time_or_dash(fresh->after), time_or_dash(size.advised_round_s));
 }
 
 Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option, const std::string& with) {
@@ -211,8 +223,8 @@ void add_decision(const ScaleReport& report, Findings& findings) {
   const auto [written, advised, is_better, smaller] = study::best_sizes(report.search);
   if (advised == nullptr) return;
   if (advised != written) findings.add(both_curves(report));
-  if (smaller != nullptr && set_arguments(smaller->remedies.front().set) != set_arguments(options.front().remedy->set))
-    return add_decision_with_own_option(report, *smaller, findings);
+  if (smaller != nullptr) return add_decision_with_own_option(report, *smaller, findings);
+  findings.add("decision", FindingRank::basis, spread_between_seeds(*advised, options.front()));
   const std::string best = size_with_option(*advised, options.front());
   if (is_better) return findings.add("decision", FindingRank::answer, say("Decision: {}, {}", best, with));
   const std::optional<study::PeakSize>& peak = report.search.peak;

@@ -2,6 +2,7 @@
 #include "study/judge/advice_check.hpp"
 
 #include "study/judge/useful_work.hpp"
+#include "study/runs/changes.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -56,6 +57,19 @@ double safe_gain_of(const SizeLimits& size) {
   const AdviceCheck check = size.remedies.front().check.value_or(AdviceCheck{});
   if (!check.is_confirmed || !check.round_s || check.lost_share.after > kNotableLoss) return 0;
   return std::min(size.remedies.front().factor->value, check.round_s->before / check.round_s->after);
+}
+
+// Returns the smaller size whose own first remedy beats this rate most clearly, or null. The remedy of the largest size
+// does not count, because it has been measured on every size.
+const SizeLimits* size_with_better_remedy(const LimitSearch& search, double rate_to_beat) {
+  const auto remedy_of = [](const SizeLimits& size) {
+    return size.remedies.empty() ? "" : text_of_changes(size.remedies.front().set);
+  };
+  const auto rate_of = [&](const SizeLimits& size) {
+    return remedy_of(size) == remedy_of(search.sizes.front()) ? 0 : size.output.rate * safe_gain_of(size);
+  };
+  const SizeLimits& best = *std::ranges::max_element(search.sizes, {}, rate_of);
+  return rate_of(best) > kLeastGain * rate_to_beat ? &best : nullptr;
 }
 
 }  // namespace
@@ -235,12 +249,7 @@ BestSizes best_sizes(const LimitSearch& search) {
   const UsefulOutput before = found.written->output, after = found.advised->advised_output;
   const double to_beat = before.rate * (search.peak ? search.peak->gain : 1) * (1 + kLeastDifference);
   found.is_advice_better = after.rate > to_beat || after.share > before.share + kNotableLoss;
-  double best_rate = kLeastGain * (found.is_advice_better ? after.rate : to_beat);
-  for (const SizeLimits& size : std::span{search.sizes}.subspan(1))
-    if (const double rate = size.output.rate * safe_gain_of(size); rate > best_rate) {
-      found.with_own_remedy = &size;
-      best_rate = rate;
-    }
+  found.with_own_remedy = size_with_better_remedy(search, found.is_advice_better ? after.rate : to_beat);
   return found;
 }
 

@@ -54,8 +54,7 @@ void measure_advice(const std::vector<config::Override>& set, std::uint64_t seed
   size.advised_round_s = time_s / static_cast<double>(seeds);
   size.advised_output = output_of(runs);
   // Further shards are not the user's job, so their work cannot make a size the best.
-  if (std::ranges::count(set, std::vector<std::string>{"task", "shards"}, &config::Override::path) > 0 &&
-      useful_before > 0)
+  if (std::ranges::any_of(set, is_size_of_job, &config::Override::path) && useful_before > 0)
     size.advised_output.rate = std::min(useful, useful_before * size.advised_output.share / size.output.share) / time_s;
   if (work > 0) size.advised_speed_up = work / time_s;
 }

@@ -12,6 +12,7 @@
 #include <limits>
 #include <map>
 #include <set>
+#include <span>
 
 namespace stakemine::study {
 namespace {
@@ -24,9 +25,8 @@ bool repeats_lost_work(const Change& change) {
   return std::ranges::any_of(change.moderate, [](const Candidate& one) { return one.path.back() == "reassign"; });
 }
 
-// More shards of the same length keep more miners busy, but the user's own job ends no sooner.
 bool grows_job(const Change& change) {
-  return std::ranges::count(change.moderate, std::vector<std::string>{"task", "shards"}, &Candidate::path) > 0;
+  return std::ranges::any_of(change.moderate, is_size_of_job, &Candidate::path);
 }
 
 // Whether a change asks for all fields of an earlier one, and gains little more.
@@ -75,7 +75,7 @@ bool gains_clearly(ChangeJudge& judge, const Change& change, double most_useful)
          shortfall_of(judge.useful_share(change.moderate), most_useful) <= kToleratedShortfall;
 }
 
-void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
+void rank_advice(ChangeJudge& judge, std::span<Change> advice) {
   if (advice.empty()) return;
   std::ranges::stable_sort(
       advice, [](const Change& a, const Change& b) { return a.kind != b.kind ? a.kind < b.kind : a.gain > b.gain; });
@@ -103,6 +103,21 @@ void rank_advice(ChangeJudge& judge, std::vector<Change>& advice) {
   };
   move_up(AdviceAim::target, advice.begin());
   move_up(AdviceAim::lost_work, advice.begin() + 1);
+}
+
+// Confirmed changes come first, and among them those whose gain lasts in longer runs. Each of these classes is ranked
+// on its own, so that the best change of the best class leads.
+void rank_by_evidence(ChangeJudge& judge, std::span<Change> advice) {
+  const auto doubts = [](const Change& one) {
+    const AdviceCheck& check = *one.remedy->check;
+    return std::pair{!check.is_confirmed, check.long_run_gain.value_or(INFINITY) < one.gain};
+  };
+  std::ranges::stable_sort(advice, {}, doubts);
+  for (auto begin = advice.begin(); begin != advice.end();) {
+    const auto end = std::ranges::upper_bound(advice, doubts(*begin), {}, doubts);
+    rank_advice(judge, {begin, end});
+    begin = end;
+  }
 }
 
 // The search for one size of the network.
@@ -228,11 +243,7 @@ std::vector<Change> confirmed_advice(const experiment::ExperimentConfig& config,
     advice.push_back(std::move(change));
     if (role == SizeRole::other) break;
   }
-  rank_advice(judge, advice);
-  // A change comes last if its gain fades in longer runs.
-  std::ranges::stable_partition(
-      advice, [](const Change& one) { return one.remedy->check->long_run_gain.value_or(INFINITY) >= one.gain; });
-  std::ranges::stable_partition(advice, [](const Change& one) { return one.remedy->check->is_confirmed; });
+  rank_by_evidence(judge, advice);
   return advice;
 }
 
@@ -322,6 +333,10 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
   const std::optional<Probe> noisy = probes.run({found.nodes, 0, experiment::speed_noise(config)});
   if (noisy && noisy->round_s && std::abs(*noisy->round_s / *base->round_s - 1) > experiment::kToleratedNoiseEffect)
     found.round_s_with_noise = BeforeAndAfter{*base->round_s, *noisy->round_s};
+}
+
+bool is_size_of_job(const std::vector<std::string>& path) {
+  return path == std::vector<std::string>{"task", "shards"};
 }
 
 void add_caution(Remedy& remedy, std::string_view sentence) {

@@ -15,6 +15,10 @@ enum class SizeRole : std::uint8_t {
 /// Completes `found`, which names the size.
 void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLimits& found);
 
+/// Whether a change of this field makes the job larger. More shards of the same length keep more miners busy, but the
+/// user's own job ends no sooner.
+[[nodiscard]] bool is_size_of_job(const std::vector<std::string>& path);
+
 /// Appends the sentence, unless the remedy has it.
 void add_caution(Remedy& remedy, std::string_view sentence);
 
