@@ -87,6 +87,18 @@ class Decisions(Case):
         }
         self.assertIn("20.2 s under new seeds, 37.5 s under those of the curve", self.on(config, "scale", "--nodes", "400"))
 
+    def test_the_decision_counts_and_states_lost_work(self):
+        config = {
+            "rounds": 4,
+            "task": {"type": "synthetic", "shards": 480, "shard_work": 1e9, "shard_size": 1e5, "result_size": 2e6},
+            "miners": [{"stake": {"type": "lognormal", "median": 5, "sigma": 1}}],
+            "network": {"hub": {"bandwidth": "100 Mbit/s"}},
+            "faults": {"churn": [{"type": "exponential", "up": "400 s", "down": "60 s"}]},
+            "protocol": {"deadline": "15 s", "reassign": 1},
+        }
+        self.assertRegex(self.on(config, "scale", "--nodes", "60,160"), r"Decision: 60 nodes, 2\d\.\d s a round, with")
+        self.assertIn("30 s a round (15.4 % of the work is lost)", self.on(config, "scale", "--nodes", "160"))
+
     def test_a_lower_latency_between_regions_has_its_price(self):
         regions = [{"name": "eu", "share": 0.5}, {"name": "us", "share": 0.5}]
         network = {"type": "regions", "hub": {"region": "eu"}, "regions": regions, "latency": [[0, 0.5], [0.5, 0]]}

@@ -151,9 +151,11 @@ std::string size_with_option(const study::SizeLimits& size, const SizedRemedy& o
   constexpr double kManyIdle = 0.25;
   const study::AdviceCheck check = size.nodes == option.nodes ? check_of_option(option) : study::AdviceCheck{};
   const double idle = check.idle_share ? check.idle_share->after : 0;
-  return fmt::format("{}{}, {} a round", plural(size.nodes, "node"),
+  const double lost = check.lost_share.after;
+  return fmt::format("{}{}, {} a round{}", plural(size.nodes, "node"),
                      idle >= kManyIdle ? fmt::format(" ({} of them idle)", format_percent(idle)) : "",
-                     time_or_dash(check.round_s ? check.round_s->after : size.advised_round_s));
+                     time_or_dash(check.round_s ? check.round_s->after : size.advised_round_s),
+                     lost >= study::kNotableLoss ? fmt::format(" ({} of the work is lost)", format_percent(lost)) : "");
 }
 
 // Empty unless the option's two measurements at this size differ much.

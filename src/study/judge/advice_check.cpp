@@ -51,12 +51,14 @@ std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
   return harms;
 }
 
-// Returns by how much the size's first remedy shortens its job, or 0 unless it is confirmed and loses little work.
+// Returns how many times as fast the user's own job advances with the size's first remedy, even if that adds shards.
+// Returns 0 unless the remedy is confirmed and loses little work.
 double safe_gain_of(const SizeLimits& size) {
   if (size.remedies.empty() || !size.remedies.front().factor) return 0;
   const AdviceCheck check = size.remedies.front().check.value_or(AdviceCheck{});
   if (!check.is_confirmed || !check.round_s || check.lost_share.after > kNotableLoss) return 0;
-  return std::min(size.remedies.front().factor->value, check.round_s->before / check.round_s->after);
+  const double more_delivered = (1 - check.lost_share.after) / (1 - check.lost_share.before);
+  return std::min(size.remedies.front().factor->value, more_delivered * check.round_s->before / check.round_s->after);
 }
 
 // Returns the smaller size whose own first remedy beats this rate most clearly, or null. The remedy of the largest size
