@@ -85,6 +85,36 @@ class Heartbeats(unittest.TestCase):
             summary = run([{"count": 4}, {"name": "bad"}], rules, 2000, faults=restarts).summary
             self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 500))
 
+    def test_restarting_miners_do_not_use_up_the_retries_of_a_chunk_in_turn(self):
+        restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["bad"]}]}
+        for good, bad, options in ((4, 4, {}), (4, 12, {}), (400, 40, {}), (20, 20, {"prefetch": 1}), (4, 4, {"per_core": True})):
+            with self.subTest(good=good, bad=bad, **options):
+                rules = guided(10, reassign=3, heartbeat=True, queue="shared", chunk=100, **options)
+                miners = [{"count": good, "cores": 2}, {"name": "bad", "count": bad, "cores": 2}]
+                summary = run(miners, rules, 1000 * good, faults=restarts).summary
+                alone = run(miners[:1], rules, 1000 * good).summary
+                self.assertEqual(summary["lost_share"], 0)
+                self.assertLess(summary["round_s"], 1.1 * alone["round_s"])
+
+    def test_one_reliable_miner_does_not_repeat_the_work_of_all_others(self):
+        outages = {"churn": [{"from": start_s, "until": start_s + 1, "groups": ["hit"]} for start_s in (5, 10)]}
+        rules = guided(10, reassign=3, heartbeat=True, queue="shared", chunk=100)
+        summary = run([{}, {"name": "hit", "count": 19}], rules, 2000, faults=outages).summary
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 111))
+
+    def test_slow_reliable_miners_do_not_keep_retries_from_fast_ones(self):
+        restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["fast"]}]}
+        rules = guided(10, reassign=16, heartbeat=True, queue="shared", chunk=20, backups=2)
+        miners = [{"count": 4, "speed": 1e8}, {"name": "fast", "count": 8, "speed": 1e10}]
+        summary = run(miners, rules, 2000, faults=restarts, rounds=5).summary
+        self.assertEqual(summary["lost_share"], 0)
+        self.assertLess(summary["round_s"], 80)  # A slow miner needs 200 s for one chunk.
+
+    def test_a_fast_miner_that_finishes_no_chunk_soon_gets_no_retries(self):
+        restarts = {"churn": [{"type": "exponential", "up": 0.5, "down": 1, "groups": ["bad"]}]}
+        rules = guided(10, reassign=4, heartbeat=True, queue="shared", chunk=100)
+        self.assertEqual(run([{"count": 2}, WHALE | {"name": "bad"}], rules, 2000, faults=restarts).summary["lost_share"], 0)
+
     def test_guided_chunks_shrink_until_many_restarting_miners_finish_them(self):
         restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["bad"]}]}
         miners = [{"count": 4}, {"name": "bad", "count": 4}]

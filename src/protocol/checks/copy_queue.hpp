@@ -40,7 +40,7 @@ class CopyQueue final : public WorkQueue {
   [[nodiscard]] std::uint64_t most_chunks() const { return copies_.size() * (1 + rules_.backups); }
 
   [[nodiscard]] bool has_work_for(const Requester& requester) override;
-  [[nodiscard]] bool has_spare_work(Reach /*reach*/) override { return !undrawn_.empty(); }
+  [[nodiscard]] bool has_spare_work(const Requester& /*like*/) override { return !undrawn_.empty(); }
   [[nodiscard]] Lease take(const Requester& requester, std::uint64_t most) override;
   [[nodiscard]] WorkOutcome deliver(const Lease& lease, std::uint32_t place) override;
   void give_up(const Lease& lease, std::uint32_t place, Retry retry) override;

@@ -28,15 +28,14 @@ std::uint64_t workers_of(const DispatchConfig& rules, double cores, std::uint64_
 }
 
 ChunkQueues::ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
-                         ReturnedChunks::OthersCanWork others_can_work)
+                         const WorkerPool& workers)
     : rules_(*protocol.dispatch),
       backup_rules_(protocol, backups == Source::piece ? BackupRules::Chunks::sized : BackupRules::Chunks::fixed),
       backups_(backups),
       most_returns_(protocol.reassign),
       replicas_(static_cast<std::uint8_t>(std::clamp<std::size_t>(own.size(), 1, protocol.replication.copies) - 1)),
       places_(own.size()),
-      returned_(is_shared() ? ReturnedChunks::Order::oldest_first : ReturnedChunks::Order::longest_first,
-                std::move(others_can_work)) {
+      returned_(is_shared() ? ReturnedChunks::Order::oldest_first : ReturnedChunks::Order::longest_first, workers) {
   queues_.reserve(own.size() + 1);
   for (const ShardRange& shards : own) {
     queues_.push_back({shards});
@@ -117,15 +116,15 @@ std::uint64_t ChunkQueues::shards_to_cut(std::uint32_t place) {
 }
 
 bool ChunkQueues::has_work_for(const Requester& requester) {
-  if (has_own_work(requester.place)) return true;
+  if (has_own_work(requester)) return true;
   if (requester.reach == Reach::own) return false;
-  return open_queue() || returned_.next_for(requester.place) != nullptr || chunk_to_replicate(requester.place) ||
+  return open_queue() || returned_.next_for(requester) != nullptr || chunk_to_replicate(requester.place) ||
          (requester.reach == Reach::everything && chunk_to_back_up(requester.place));
 }
 
-bool ChunkQueues::has_spare_work(Reach reach) {
-  return open_queue() || !returned_.empty() || chunk_to_replicate({}) ||
-         (reach == Reach::everything && chunk_to_back_up({}));
+bool ChunkQueues::has_spare_work(const Requester& like) {
+  return open_queue() || returned_.has_chunk_for(like.failures) || chunk_to_replicate({}) ||
+         (like.reach == Reach::everything && chunk_to_back_up({}));
 }
 
 // The owner takes shards from the front of its queue, and other miners steal from the back. A queue may wrap around
@@ -160,9 +159,9 @@ WorkQueue::Lease ChunkQueues::take_returned(const ReturnedChunks::Chunk& returne
 }
 
 // A retry has priority over the shared queue, and over any miner's queue that has fewer shards than the retry.
-std::optional<WorkQueue::Lease> ChunkQueues::take_waiting(std::uint32_t place, std::uint64_t most) {
+std::optional<WorkQueue::Lease> ChunkQueues::take_waiting(const Requester& requester, std::uint64_t most) {
   const std::optional<std::size_t> queue = open_queue();
-  const ReturnedChunks::Chunk* const returned = returned_.next_for(place);
+  const ReturnedChunks::Chunk* const returned = returned_.next_for(requester);
   if (returned != nullptr && (!queue || is_shared() || returned->shards.count > queues_[*queue].shards.count))
     return take_returned(*returned, most);
   if (!queue) return std::nullopt;
@@ -190,8 +189,8 @@ WorkQueue::Lease ChunkQueues::choose(const Requester& requester, std::uint64_t m
     ++chunks_[*chunk].awaited;
     return {*chunk, chunks_[*chunk].shards, Source::replica};
   }
-  if (!is_shared() && has_own_work(requester.place)) return cut(requester.place, most, Source::own);
-  if (std::optional<Lease> lease = take_waiting(requester.place, most)) {
+  if (!is_shared() && has_own_work(requester)) return cut(requester.place, most, Source::own);
+  if (std::optional<Lease> lease = take_waiting(requester, most)) {
     std::uint64_t& allowed = queues_[requester.place].shards.count;
     if (lease->source == Source::own && allowed == 0) lease->source = Source::stolen;
     allowed -= std::min(allowed, lease->shards.count);

@@ -34,11 +34,12 @@ class ChunkQueues final : public WorkQueue {
  public:
   /// \param own has the allocated shards for each place. Of equally long queues, the first is stolen from first.
   /// \param backups is Source::backup if a backup repeats a whole chunk, and Source::piece if it repeats a part.
+  /// \param workers must outlive this.
   ChunkQueues(const ProtocolConfig& protocol, std::span<const ShardRange> own, Source backups,
-              ReturnedChunks::OthersCanWork others_can_work);
+              const WorkerPool& workers);
 
   [[nodiscard]] bool has_work_for(const Requester& requester) override;
-  [[nodiscard]] bool has_spare_work(Reach reach) override;
+  [[nodiscard]] bool has_spare_work(const Requester& like) override;
   [[nodiscard]] Lease take(const Requester& requester, std::uint64_t most) override;
   [[nodiscard]] WorkOutcome deliver(const Lease& lease, std::uint32_t place) override;
   void give_up(const Lease& lease, std::uint32_t place, Retry retry) override;
@@ -78,9 +79,9 @@ class ChunkQueues final : public WorkQueue {
   };
 
   [[nodiscard]] bool is_shared() const { return properties_of(rules_.queue).is_shared; }
-  [[nodiscard]] bool has_own_work(std::uint32_t place) const {
-    if (queues_[place].shards.count == 0) return false;
-    return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(place) != nullptr;
+  [[nodiscard]] bool has_own_work(const Requester& requester) const {
+    if (queues_[requester.place].shards.count == 0) return false;
+    return !is_shared() || queues_.back().shards.count > 0 || returned_.next_for(requester) != nullptr;
   }
   /// Whether the miner computes the chunk, or one from which it was cut.
   [[nodiscard]] bool holds(std::uint32_t place, std::size_t chunk) const;
@@ -93,7 +94,7 @@ class ChunkQueues final : public WorkQueue {
   [[nodiscard]] std::optional<std::size_t> chunk_to_back_up(std::optional<std::uint32_t> place);
   [[nodiscard]] Lease open_chunk(const Queue& taken, Source source);
   [[nodiscard]] Lease take_returned(const ReturnedChunks::Chunk& returned, std::uint64_t most);
-  [[nodiscard]] std::optional<Lease> take_waiting(std::uint32_t place, std::uint64_t most);
+  [[nodiscard]] std::optional<Lease> take_waiting(const Requester& requester, std::uint64_t most);
   [[nodiscard]] Lease cut(std::size_t index, std::uint64_t most, Source source);
   [[nodiscard]] Lease back_up(std::size_t chunk, std::uint64_t most);
   [[nodiscard]] Lease choose(const Requester& requester, std::uint64_t most);

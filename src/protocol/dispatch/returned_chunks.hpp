@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The chunks that wait for a retry. A miner that has failed a chunk gets it again only if no other miner can work.
+/// The more retries a chunk has used, the more reliable its next worker must be: see WorkerPool::tolerated_failures().
 #pragma once
 
 #include "stakemine/protocol/shard_range.hpp"
 
+#include "protocol/dispatch/work_queue.hpp"
+#include "protocol/dispatch/worker_pool.hpp"
+
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <map>
-#include <span>
 #include <utility>
 #include <vector>
 
 namespace stakemine::protocol {
 
-/// Chunks that the same miners have failed form a group, so that a search skips all of them in one step.
+/// Chunks that the same workers may take form a group, so that a search skips all of them in one step.
 class ReturnedChunks {
  public:
   using Places = std::vector<std::uint32_t>;
-  /// Tells whether a miner outside these places can take a chunk, now or after its present work.
-  using OthersCanWork = std::function<bool(std::span<const std::uint32_t>)>;
   enum class Order : std::uint8_t { oldest_first, longest_first };
   struct Chunk {
     ShardRange shards{};
@@ -28,39 +28,47 @@ class ReturnedChunks {
     std::uint64_t number = 0;   ///< a sequence number, in the order in which chunks were returned
   };
 
-  ReturnedChunks(Order order, OthersCanWork others_can_work)
-      : order_(order), others_can_work_(std::move(others_can_work)) {}
-
-  [[nodiscard]] bool empty() const { return firsts_.empty(); }
+  /// \param workers must outlive this.
+  ReturnedChunks(Order order, const WorkerPool& workers) : order_(order), workers_(workers) {}
 
   void add(const Chunk& chunk) {
-    change_group(chunk.failed, [&](Group& group) { group.emplace(rank_of(chunk), chunk); });
+    change_group(key_of(chunk), [&](Group& group) { group.emplace(rank_of(chunk), chunk); });
   }
 
   /// Forgets that this miner has failed any chunk.
   void on_restart(std::uint32_t place) {
-    std::vector<Places> with_miner;
-    for (const auto& [failed, group] : groups_)
-      if (std::ranges::count(failed, place) > 0) with_miner.push_back(failed);
+    std::vector<GroupKey> with_miner;
+    for (const auto& [key, group] : groups_)
+      if (std::ranges::count(key.failed, place) > 0) with_miner.push_back(key);
     Group chunks;
-    for (const Places& failed : with_miner) change_group(failed, [&](Group& group) { chunks.merge(group); });
+    for (const GroupKey& key : with_miner) change_group(key, [&](Group& group) { chunks.merge(group); });
     for (auto& [rank, chunk] : chunks) {
       std::erase(chunk.failed, place);
       add(chunk);
     }
   }
 
-  /// Returns the first chunk that this miner may take, or null.
-  [[nodiscard]] const Chunk* next_for(std::uint32_t place) const {
-    for (const auto& [rank, failed] : firsts_)
-      if (std::ranges::count(failed, place) == 0 || !others_can_work_(failed)) return &groups_.at(failed).at(rank);
-    return nullptr;
+  /// Whether a chunk waits that accepts a worker with so many failures.
+  [[nodiscard]] bool has_chunk_for(std::uint8_t failures) const {
+    for (std::uint8_t used = 0; used <= kRepeatedFailures; ++used)
+      if (!firsts_[used].empty() && failures <= workers_.tolerated_failures(used)) return true;
+    return false;
+  }
+
+  /// Returns the first chunk that this worker may take, or null.
+  [[nodiscard]] const Chunk* next_for(const WorkQueue::Requester& requester) const {
+    const Chunk* first = nullptr;
+    for (std::uint8_t used = 0; used <= kRepeatedFailures && !groups_.empty(); ++used) {
+      const Chunk* const chunk = next_with_retries(used, requester);
+      if (chunk != nullptr && (first == nullptr || rank_of(*chunk) < rank_of(*first))) first = chunk;
+    }
+    return first;
   }
 
   /// Removes up to `most` shards from the end of a chunk that waits here, and returns them.
   [[nodiscard]] Chunk take(const Chunk& chunk, std::uint64_t most) {
     Chunk rest = chunk, taken = chunk;
-    change_group(rest.failed, [&](Group& group) { group.erase(rank_of(rest)); });
+    change_group(key_of(rest), [&](Group& group) { group.erase(rank_of(rest)); });
     taken.shards.count = std::min(most, rest.shards.count);
     rest.shards.count -= taken.shards.count;
     taken.shards.first += rest.shards.count;
@@ -71,27 +79,46 @@ class ReturnedChunks {
  private:
   using Rank = std::pair<std::uint64_t, std::uint64_t>;
   using Group = std::map<Rank, Chunk>;
+  struct GroupKey {
+    Places failed;
+    std::uint8_t used_retries = 0;  // at most kRepeatedFailures
+
+    auto operator<=>(const GroupKey&) const = default;
+  };
+
+  [[nodiscard]] static GroupKey key_of(const Chunk& chunk) {
+    return {chunk.failed, static_cast<std::uint8_t>(std::min<std::uint32_t>(chunk.returns, kRepeatedFailures))};
+  }
 
   [[nodiscard]] Rank rank_of(const Chunk& chunk) const {
     return {order_ == Order::longest_first ? ~chunk.shards.count : 0, chunk.number};
   }
 
+  [[nodiscard]] const Chunk* next_with_retries(std::uint8_t used, const WorkQueue::Requester& requester) const {
+    const std::uint8_t tolerated = workers_.tolerated_failures(used);
+    if (requester.failures > tolerated) return nullptr;
+    for (const auto& [rank, key] : firsts_[used])
+      if (std::ranges::count(key.failed, requester.place) == 0 || !workers_.others_can_work(key.failed, tolerated))
+        return &groups_.at(key).at(rank);
+    return nullptr;
+  }
+
   template <class Change>
-  void change_group(const Places& failed, const Change& change) {
-    Group& group = groups_[failed];
-    if (!group.empty()) firsts_.erase(group.begin()->first);
+  void change_group(const GroupKey& key, const Change& change) {
+    Group& group = groups_[key];
+    if (!group.empty()) firsts_[key.used_retries].erase(group.begin()->first);
     change(group);
     if (group.empty()) {
-      groups_.erase(failed);
+      groups_.erase(key);
     } else {
-      firsts_.emplace(group.begin()->first, failed);
+      firsts_[key.used_retries].emplace(group.begin()->first, key);
     }
   }
 
   Order order_;
-  OthersCanWork others_can_work_;
-  std::map<Places, Group> groups_;
-  std::map<Rank, Places> firsts_;  // the first chunk of each group
+  const WorkerPool& workers_;
+  std::map<GroupKey, Group> groups_;
+  ByFailures<std::map<Rank, GroupKey>> firsts_;  // the first chunk of each group
 };
 
 }  // namespace stakemine::protocol

@@ -24,6 +24,7 @@ class WorkQueue {
   struct Requester {
     std::uint32_t place = 0;
     Reach reach = Reach::everything;
+    std::uint8_t failures = 0;  ///< see Worker::failure_class()
   };
   /// Says where a chunk comes from. `returned` is a retry. A `backup` repeats a whole chunk, and a `piece` repeats a
   /// part of one. If the chunk's own result arrives, it replaces the results of its pieces.
@@ -37,8 +38,8 @@ class WorkQueue {
   enum class Retry : std::uint8_t { used, spared };
 
   [[nodiscard]] virtual bool has_work_for(const Requester& requester) = 0;
-  /// Whether some miner without work of its own could take work now.
-  [[nodiscard]] virtual bool has_spare_work(Reach reach) = 0;
+  /// Whether some miner without work of its own could take work now, if it has this reach and these failures.
+  [[nodiscard]] virtual bool has_spare_work(const Requester& like) = 0;
   /// Takes the miner's next chunk. Call it only if has_work_for() is true.
   /// \param most limits the shards of a new chunk, and is at least 1. A whole copy keeps the size of its original.
   [[nodiscard]] virtual Lease take(const Requester& requester, std::uint64_t most) = 0;

@@ -10,7 +10,7 @@
 namespace stakemine::protocol {
 
 WorkerPool::WorkerPool(const RunParts& parts, std::vector<MinerIndex> miners)
-    : miners_(std::move(miners)), depth_(1 + parts.setup.protocol.dispatch->prefetch) {
+    : population_(parts.population), miners_(std::move(miners)), depth_(1 + parts.setup.protocol.dispatch->prefetch) {
   const Reputations* const reputations = parts.reputations_for(AppliesTo::allocation);
   workers_.reserve(miners_.size());
   for (const MinerIndex miner : miners_)
@@ -39,11 +39,28 @@ void WorkerPool::add_workers_of_cores(const RunParts& parts) {
   }
 }
 
+// Two failures may be chance. Each further one makes it less likely that the worker can finish a chunk at all.
+double WorkerPool::expected_speed(const Worker& worker) const {
+  const bool is_core = !usable_of_place_.empty();
+  const double declared =
+      is_core ? population_.speed_flops[worker.miner] : population_.nominal_speed_flops(worker.miner);
+  return declared / std::max(1, worker.failures - 1);
+}
+
 void WorkerPool::toggle_usable(Worker& worker) {
   worker.is_usable = !worker.is_usable;
-  const auto count = [&worker](auto& workers) { worker.is_usable ? ++workers : --workers; };
-  count(usable_);
-  if (worker.is_trusted) count(trusted_);
+  const double speed = worker.is_usable ? expected_speed(worker) : -expected_speed(worker);
+  const auto count = [&worker](Counts& counts) {
+    for (std::uint32_t& workers : std::span{counts}.subspan(worker.failure_class()))
+      workers = worker.is_usable ? workers + 1 : workers - 1;
+  };
+  const auto update = [&](Census& census) {
+    count(census.workers);
+    census.speed += speed;
+    if (worker.failures == 0) census.reliable_speed += speed;
+  };
+  update(usable_);
+  if (worker.is_trusted) update(trusted_);
   if (!usable_of_place_.empty()) count(usable_of_place_[worker.place]);
 }
 
@@ -57,12 +74,32 @@ void WorkerPool::disable(WorkerIndex index) {
   if (workers_[index].is_usable) toggle_usable(workers_[index]);
 }
 
-bool WorkerPool::others_can_work(std::span<const std::uint32_t> places) const {
-  std::size_t others = trusted_ > 0 ? trusted_ : usable_;
+void WorkerPool::set_failures(Worker& worker, std::uint8_t failures) {
+  const bool is_counted = worker.is_usable;
+  if (is_counted) toggle_usable(worker);
+  worker.failures = failures;
+  if (is_counted) toggle_usable(worker);
+}
+
+// Workers that fail quickly ask for work most often, so they would use up a chunk's retries in turn. As in BOINC,
+// retries therefore go to reliable workers, unless those are too few or too slow to do the work alone.
+std::uint8_t WorkerPool::tolerated_failures(std::uint8_t used_retries) const {
+  constexpr double kLeastReliableShare = 0.25;
+  const Census& all = takers();
+  const bool is_selective = all.workers.front() > 0 && all.reliable_speed >= kLeastReliableShare * all.speed;
+  return is_selective ? static_cast<std::uint8_t>(kRepeatedFailures - used_retries) : kRepeatedFailures;
+}
+
+bool WorkerPool::others_can_work(std::span<const std::uint32_t> places, std::uint8_t most_failures) const {
+  std::uint32_t others = takers().workers[most_failures];
   for (const std::uint32_t place : places) {
     const Worker& first = workers_[place];
-    if (trusted_ > 0 && !first.is_trusted) continue;
-    others -= usable_of_place_.empty() ? static_cast<std::uint32_t>(first.is_usable) : usable_of_place_[place];
+    if (has_trusted_workers() && !first.is_trusted) continue;
+    if (!usable_of_place_.empty()) {
+      others -= usable_of_place_[place][most_failures];
+    } else if (first.is_usable && first.failure_class() <= most_failures) {
+      --others;
+    }
   }
   return others > 0;
 }
@@ -71,7 +108,8 @@ void WorkerPool::mark_idle(WorkerIndex index) {
   Worker& worker = workers_[index];
   if (!worker.is_usable || worker.open == depth_ || worker.idle_list == worker.open + 1) return;
   worker.idle_list = static_cast<std::uint8_t>(worker.open + 1);
-  (worker.is_trusted ? idle_ : untrusted_idle_)[worker.open].push_back({index, ++worker.ticket});
+  worker.ticket = ++last_ticket_;
+  (worker.is_trusted ? idle_ : untrusted_idle_)[worker.open][worker.failure_class()].push_back({index, worker.ticket});
 }
 
 void WorkerPool::clear_idle_lists() {

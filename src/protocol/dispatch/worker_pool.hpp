@@ -7,28 +7,42 @@
 
 #include "stakemine/core/ids.hpp"
 
+#include <algorithm>
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <limits>
+#include <optional>
 #include <span>
 #include <vector>
 
 namespace stakemine::protocol {
 
+struct Population;
 struct RunParts;
 
 /// The first worker of each miner has the index of the miner's place. The second workers follow, and so on.
 using WorkerIndex = std::uint32_t;
 inline constexpr WorkerIndex kNoWorker = ~WorkerIndex{0};
 
+/// Workers and chunks are sorted into classes by their failures: none, one, and this many or more.
+inline constexpr std::uint8_t kRepeatedFailures = 2;
+template <class Value>
+using ByFailures = std::array<Value, kRepeatedFailures + 1>;
+
 struct Worker {
   MinerIndex miner = 0;
   std::uint32_t place = 0;
   WorkerIndex next_of_miner = kNoWorker;
-  std::uint32_t ticket = 0;    ///< numbers its entries in the idle lists; only the latest one is valid
+  std::uint32_t ticket = 0;    ///< that of its latest entry in the idle lists; older entries are invalid
   std::uint8_t open = 0;       ///< the number of its chunks that have not ended
   std::uint8_t idle_list = 0;  ///< 1 + the index of the idle list in which it waits, or 0
-  bool is_trusted = true;      ///< its reputation allows it to take the work of others
-  bool is_usable = false;      ///< it may get chunks now
+  std::uint8_t failures = 0;   ///< the retries that its absences and silences have caused since its last result
+  bool is_trusted : 1 = true;  ///< its reputation allows it to take the work of others
+  bool is_usable : 1 = false;  ///< it may get chunks now
+
+  [[nodiscard]] std::uint8_t failure_class() const { return std::min(failures, kRepeatedFailures); }
 };
 
 class WorkerPool {
@@ -61,9 +75,21 @@ class WorkerPool {
   /// These two allow or forbid new chunks for the worker. Both remove it from the idle lists.
   void enable(WorkerIndex index);
   void disable(WorkerIndex index);
-  [[nodiscard]] bool has_trusted_workers() const { return trusted_ > 0; }
-  /// Whether a miner outside these distinct places may take a retry, now or after its present work.
-  [[nodiscard]] bool others_can_work(std::span<const std::uint32_t> places) const;
+  [[nodiscard]] bool has_trusted_workers() const { return trusted_.workers.back() > 0; }
+
+  /// These two update Worker::failures. Call them when one of the worker's chunks ends.
+  void count_failure(WorkerIndex index) {
+    if (workers_[index].failures < std::numeric_limits<std::uint8_t>::max())
+      set_failures(workers_[index], static_cast<std::uint8_t>(workers_[index].failures + 1));
+  }
+  void count_result(WorkerIndex index) {
+    if (workers_[index].failures > 0) set_failures(workers_[index], 0);
+  }
+  /// Returns the highest failure class of the workers that may take a chunk of this class.
+  [[nodiscard]] std::uint8_t tolerated_failures(std::uint8_t used_retries) const;
+  /// Whether a worker outside these distinct places, of at most this failure class, may take a retry, now or after its
+  /// present work.
+  [[nodiscard]] bool others_can_work(std::span<const std::uint32_t> places, std::uint8_t most_failures) const;
 
   /// Appends the worker to an idle list, if it is usable and has a free slot.
   void mark_idle(WorkerIndex index);
@@ -72,12 +98,13 @@ class WorkerPool {
   enum class Wake : std::uint8_t { served, skipped, no_work_left };
   /// Calls `wake(index)` for the idle workers. Those with fewer open chunks come first, and then those that have waited
   /// longer. Untrusted workers are called only if no trusted one is usable. Returns whether any worker was served.
+  /// `no_work_left` ends the calls only for that worker's failure class.
   template <class WakeWorker>
   bool wake_idle(const WakeWorker& wake) {
     bool has_served = false;
     for (std::uint32_t open = 0; open < depth_; ++open) {
-      has_served |= wake_list(idle_[open], open, wake);
-      if (trusted_ == 0) has_served |= wake_list(untrusted_idle_[open], open, wake);
+      has_served |= wake_lists(idle_[open], open, wake);
+      if (!has_trusted_workers()) has_served |= wake_lists(untrusted_idle_[open], open, wake);
     }
     return has_served;
   }
@@ -87,40 +114,65 @@ class WorkerPool {
     WorkerIndex worker = 0;
     std::uint32_t ticket = 0;
   };
+  using IdleList = std::deque<IdleEntry>;
+  /// Element i is the number of workers whose failure class is at most i.
+  using Counts = ByFailures<std::uint32_t>;
+  struct Census {
+    Counts workers{};
+    double speed = 0, reliable_speed = 0;  // sums of expected_speed(): of all, and of those without failures
+  };
 
+  /// The usable workers that may take the work of others.
+  [[nodiscard]] const Census& takers() const { return has_trusted_workers() ? trusted_ : usable_; }
+  [[nodiscard]] double expected_speed(const Worker& worker) const;
+  void set_failures(Worker& worker, std::uint8_t failures);
   void add_workers_of_cores(const RunParts& parts);
   void toggle_usable(Worker& worker);
 
+  /// Returns the list whose entry at these positions is the oldest, or nothing if all lists are at their ends.
+  [[nodiscard]] static std::optional<std::size_t> oldest_list(const ByFailures<IdleList>& lists,
+                                                              const ByFailures<std::size_t>& positions) {
+    std::optional<std::size_t> oldest;
+    for (std::size_t i = 0; i < lists.size(); ++i) {
+      if (lists[i].empty() || positions[i] >= lists[i].size()) continue;
+      if (!oldest || lists[i][positions[i]].ticket < lists[*oldest][positions[*oldest]].ticket) oldest = i;
+    }
+    return oldest;
+  }
+
+  /// Each failure class has its own list, so that all workers which may take no waiting retry are skipped in one step.
   template <class WakeWorker>
-  bool wake_list(std::deque<IdleEntry>& list, std::uint32_t open, const WakeWorker& wake) {
+  bool wake_lists(ByFailures<IdleList>& lists, std::uint32_t open, const WakeWorker& wake) {
     bool has_served = false;
-    for (auto next = list.begin(); next != list.end();) {
+    ByFailures<std::size_t> positions{};
+    while (const std::optional<std::size_t> oldest = oldest_list(lists, positions)) {
+      IdleList& list = lists[*oldest];
+      std::size_t& position = positions[*oldest];
+      const auto next = list.begin() + static_cast<std::ptrdiff_t>(position);
       const WorkerIndex index = next->worker;
       const Worker& worker = workers_[index];
       if (next->ticket != worker.ticket || worker.idle_list != open + 1 || worker.open != open) {
-        next = list.erase(next);
-        continue;
+        list.erase(next);
+      } else if (const Wake result = wake(index); result == Wake::served) {
+        has_served = true;
+        list.erase(next);
+        mark_idle(index);
+      } else {
+        position = result == Wake::skipped ? position + 1 : list.size();
       }
-      const Wake result = wake(index);
-      if (result == Wake::no_work_left) break;
-      if (result == Wake::skipped) {
-        ++next;
-        continue;
-      }
-      has_served = true;
-      next = list.erase(next);
-      mark_idle(index);
     }
     return has_served;
   }
 
+  const Population& population_;
   std::vector<MinerIndex> miners_;
   std::uint32_t depth_;
   std::vector<Worker> workers_;
   std::uint64_t open_chunks_ = 0;
-  std::size_t usable_ = 0, trusted_ = 0;                      // the usable workers, and the trusted ones among them
-  std::vector<std::uint32_t> usable_of_place_;                // empty without `per_core`
-  std::vector<std::deque<IdleEntry>> idle_, untrusted_idle_;  // one list for each number of open chunks
+  std::uint32_t last_ticket_ = 0;
+  Census usable_{}, trusted_{};                              // the usable workers, and the trusted ones among them
+  std::vector<Counts> usable_of_place_;                      // empty without `per_core`
+  std::vector<ByFailures<IdleList>> idle_, untrusted_idle_;  // by the number of open chunks
 };
 
 }  // namespace stakemine::protocol

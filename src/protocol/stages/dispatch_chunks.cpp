@@ -39,7 +39,7 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   round.plan.clear();
   Scheduler* const sizes = parts_.chunk_sizes();
   queues_.emplace(protocol, own, sizes != nullptr ? WorkQueue::Source::piece : WorkQueue::Source::backup,
-                  std::bind_front(&WorkerPool::others_can_work, &dispatcher_->workers()));
+                  dispatcher_->workers());
   const Request request =
       dispatcher_->hand_out(*queues_, most_chunks(protocol, shards, own.size()), context.now(), sizes);
   if (shards == 0)
