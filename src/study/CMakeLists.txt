@@ -11,7 +11,7 @@ stakemine_module(NAME study
           judge/useful_work.cpp
           plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
           plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
-          scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp scale/curve_checks.cpp
+          scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp scale/curve_checks.cpp scale/decision.cpp
           scale/design_search.cpp scale/dispatch_designs.cpp scale/graph_candidates.cpp scale/levelling.cpp
           scale/limit_search.cpp scale/limit_trials.cpp scale/model_designs.cpp scale/probes.cpp
           scale/relief_search.cpp scale/scaled_values.cpp scale/size_search.cpp

@@ -62,7 +62,32 @@ class Decisions(Case):
             "faults": {"loss": {"rate": 0.005}, "churn": [{"type": "exponential", "up": "2 h", "down": "10 min"}]},
             "protocol": {"deadline": 300, "reassign": 1},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "100,1000"), r"Decision: 100 nodes, 10\d s a round, with guided")
+        self.assertRegex(self.on(config, "scale", "--nodes", "100,1000"), r"Decision: 100 nodes, 10\d s a round, with option 2")
+
+    def test_the_option_of_a_smaller_size_is_tried_on_a_larger_one(self):
+        config = {
+            "rounds": 3,
+            "task": {**CRASHES["task"], "shards": 2000},
+            "miners": [{"stake": BY_STAKE["stake"]}],
+            "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
+            "protocol": {"deadline": "25 s"},
+        }
+        self.assertRegex(self.on(config, "scale", "--nodes", "100,400"), r"Decision: 400 nodes, 9\.0\d s a round, with coord")
+
+    def test_a_slower_decision_completes_the_job_and_names_the_faster_choice(self):
+        config = {
+            **STAR,
+            "task": {**STAR["task"], "shards": 500, "result_size": "1 GB"},
+            "miners": [{"count": 4}, {"name": "bad"}],
+            "faults": {"churn": [{"from": "5 s", "until": "5000 s", "groups": ["bad"]}]},
+            "protocol": {"deadline": "200 s"},
+        }
+        said = self.on(config, "scale", "--nodes", "5,50")
+        self.assertIn("Faster, but does less of the job: 5 nodes, 160 s a round (20.0 % of the work is lost)", said)
+        self.assertIn("Decision: 16 nodes, 255 s a round, with reassigning lost work: --set /protocol/reassign=1", said)
+        self.on({**config, "miners": [{"count": 13}, {"name": "bad", "count": 3}]}, "run", "--set", "/protocol/reassign=1")
+        summary = self.read("out/summary.json")
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 255))
 
     def test_a_first_option_with_a_smaller_gain_is_explained(self):
         said = self.on({**STAR, "miners": [{"count": 9}, {"count": 1, "bandwidth": "1 Mbit/s"}]}, "scale", "--nodes", "400")
@@ -96,8 +121,24 @@ class Decisions(Case):
             "faults": {"churn": [{"type": "exponential", "up": "400 s", "down": "60 s"}]},
             "protocol": {"deadline": "15 s", "reassign": 1},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "60,160"), r"Decision: 60 nodes, 2\d\.\d s a round, with")
-        self.assertIn("30 s a round (15.4 % of the work is lost)", self.on(config, "scale", "--nodes", "160"))
+        said = self.on(config, "scale", "--nodes", "60,160")
+        self.assertIn("Better still: 98 nodes, 1.34× that throughput", said)
+        self.assertIn("Decision: 98 nodes, 22.2 s a round (0.2 % of the work is lost), with 2 parameter servers + equal", said)
+        self.assertEqual(self.table("decision")[1]["lost work"], "77.7 % → 14.8 %")
+
+    def test_the_decision_keeps_the_quorum_of_the_user(self):
+        config = {
+            "rounds": 4,
+            "task": {**CRASHES["task"], "shards": 4000, "result_size": "20 MB"},
+            "miners": [{"speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],
+            "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
+            "protocol": {"quorum": 0.8},
+        }
+        said = self.on(config, "scale", "--nodes", "100,400")
+        advice, decision = self.text("out/advice.json"), said.partition("Decision:")[2]
+        self.assertIn("/protocol/quorum", advice)
+        self.assertIn("of the work is lost), with option", decision)
+        self.assertNotIn("/protocol/quorum", decision)
 
     def test_a_lower_latency_between_regions_has_its_price(self):
         regions = [{"name": "eu", "share": 0.5}, {"name": "us", "share": 0.5}]

@@ -225,7 +225,7 @@ class Advice(Case):
     def test_a_deadline_that_fewer_nodes_miss_says_so(self):
         lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": {"loss": {"rate": 0.02}}}
         text = self.scale(JOB | lossy, "5,10,100")
-        self.assertRegex(text, r"/protocol/deadline=.* Over a tenth of the work is lost with 10 nodes")
+        self.assertRegex(text, r"/protocol/deadline=.* All of the work is lost with 10 nodes")
 
     def test_a_larger_job_is_not_the_first_advice(self):
         self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")

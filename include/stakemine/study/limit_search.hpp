@@ -31,6 +31,7 @@
 
 namespace stakemine::study {
 
+struct Decision;
 struct LongRun;
 
 /// A change that makes a network this many times as fast is worth an advice.
@@ -127,12 +128,6 @@ inline constexpr std::string_view kMismatchLimit = "mismatch", kRoundingLimit = 
 /// limit gains about as much as a part of load imbalance, it is that one.
 [[nodiscard]] const LimitGain* bottleneck_of(std::span<const LimitGain> limits);
 
-/// The useful work of a network, over its seeds.
-struct UsefulOutput {
-  double rate = 0;   ///< per second: flop, or shards if they take no work
-  double share = 0;  ///< of the assigned shards
-};
-
 struct SizeLimits {
   std::uint64_t nodes = 0;
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
@@ -140,7 +135,8 @@ struct SizeLimits {
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
   /// Changes that lose no further work come before those that do. The first reaches a missed target, or is the best one
   /// of the first kind that doubles the speed, or has the largest gain. Then comes one for the lost work, and the
-  /// others by kind and gain. Only the largest size has these others, and the largest that reaches a target.
+  /// others by kind and gain. Only the largest size has these others, and the largest that reaches a target. Any
+  /// other size has one change, and further ones only if they save work that is still lost.
   std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
   double lost_share = 0;             ///< of the unchanged network, under the first seed
@@ -152,7 +148,6 @@ struct SizeLimits {
   std::optional<BeforeAndAfter> round_s_with_noise{};
   std::vector<std::vector<config::Override>> skipped{};  ///< the changes that would take too long to simulate
   std::shared_ptr<const LongRun> long_run{};             ///< for the report: this size in longer runs; may be null
-  UsefulOutput output{}, advised_output{};               ///< without and with the first remedy of the largest size
 };
 
 /// A size between those of the study, which has beaten them all.
@@ -166,6 +161,7 @@ struct PeakSize {
 struct LimitSearch {
   std::vector<SizeLimits> sizes;  ///< the largest first; empty for a stored study without this search
   std::optional<PeakSize> peak{};
+  std::shared_ptr<const Decision> decision{};  ///< for the report: the best size with its settings; may be null
   [[nodiscard]] bool is_complete() const;
   /// That of the unchanged network of this size; 0 if it is unknown.
   [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;

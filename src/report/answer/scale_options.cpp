@@ -10,6 +10,8 @@
 #include "report/text/judgement_words.hpp"
 #include "report/text/plain_number.hpp"
 #include "study/judge/advice_check.hpp"
+#include "study/judge/scenario.hpp"
+#include "study/runs/changes.hpp"
 
 #include <algorithm>
 
@@ -126,6 +128,13 @@ std::string time_or_dash(std::optional<double> time_s) {
   return time_s ? format_result("round_s", *time_s) : "–";
 }
 
+std::string lost_or_dash(std::span<const study::Scenario> scenarios, std::uint64_t nodes,
+                         std::optional<study::RemedyIndex> remedy) {
+  for (const study::Scenario& one : scenarios)
+    if (one.nodes == nodes && one.remedy == remedy) return format_percent(one.lost_share);
+  return "–";
+}
+
 ResultTable both_curves(const ScaleReport& report) {
   struct CurveRow {
     std::uint64_t nodes = 0;
@@ -143,34 +152,65 @@ ResultTable both_curves(const ScaleReport& report) {
   table.add_column("nodes", rows, [](const CurveRow& row) { return format_count(row.nodes); });
   table.add_column("as written", rows, [](const CurveRow& row) { return row.written.text; });
   table.add_column("with option 1", rows, [](const CurveRow& row) { return row.advised.text; });
+  const auto loses_work = [](const study::Scenario& one) { return one.lost_share > study::kNotableLoss; };
+  if (const std::vector<study::Scenario>& all = report.search.decision->compared; std::ranges::any_of(all, loses_work))
+    table.add_column("lost work", rows, [&](const CurveRow& row) {
+      return lost_or_dash(all, row.nodes, std::nullopt) + " → " + lost_or_dash(all, row.nodes, study::RemedyIndex{});
+    });
   return table;
 }
 
-// The search has chosen the option under the study's own seeds, so its time under new ones is the fairer promise.
-std::string size_with_option(const study::SizeLimits& size, const SizedRemedy& option) {
+// The figures under new seeds exist only for the size at which the remedy was found.
+std::optional<study::AdviceCheck> check_of_scenario(const ScaleReport& report, const study::Scenario& scenario) {
+  if (!scenario.remedy) return std::nullopt;
+  const auto [nodes, remedy] = scenario.remedy->in(report.search);
+  return nodes == scenario.nodes && remedy->check->round_s ? remedy->check : std::nullopt;
+}
+
+// The search has chosen a remedy under the study's own seeds, so its figures under new ones are the fairer promise.
+std::string size_and_time(const ScaleReport& report, const study::Scenario& scenario) {
   constexpr double kManyIdle = 0.25;
-  const study::AdviceCheck check = size.nodes == option.nodes ? check_of_option(option) : study::AdviceCheck{};
-  const double idle = check.idle_share ? check.idle_share->after : 0;
-  const double lost = check.lost_share.after;
-  return fmt::format("{}{}, {} a round{}", plural(size.nodes, "node"),
-                     idle >= kManyIdle ? fmt::format(" ({} of them idle)", format_percent(idle)) : "",
-                     time_or_dash(check.round_s ? check.round_s->after : size.advised_round_s),
-                     lost >= study::kNotableLoss ? fmt::format(" ({} of the work is lost)", format_percent(lost)) : "");
+  const std::optional<study::AdviceCheck> check = check_of_scenario(report, scenario);
+  const double lost = check ? check->lost_share.after : scenario.lost_share;
+  const double idle = check && check->idle_share ? check->idle_share->after : scenario.idle_share;
+  std::string text = plural(scenario.nodes, "node") + (scenario.remedy ? "" : " as written");
+  if (idle >= kManyIdle && !report.is_asynchronous) text += fmt::format(" ({} of them idle)", format_percent(idle));
+  text += fmt::format(", {} a round", time_or_dash(check ? check->round_s->after : scenario.round_s));
+  if (lost > 0) text += fmt::format(" ({} of the work is lost)", format_percent(lost));
+  return text;
 }
 
-// Empty unless the option's two measurements at this size differ much.
-std::string spread_between_seeds(const study::SizeLimits& size, const SizedRemedy& option) {
+// Empty unless the two measurements of a scenario differ much.
+std::string spread_between_seeds(const ScaleReport& report, const study::Scenario& scenario) {
   constexpr double kMuchLonger = 1.25;
-  const study::AdviceCheck check = check_of_option(option);
-  const std::optional<study::BeforeAndAfter>& fresh = check.round_s;
-  if (size.nodes != option.nodes || check.new_seeds == 0 || !fresh || !size.advised_round_s) return {};
-  const auto [shorter_s, longer_s] = std::minmax(fresh->after, *size.advised_round_s);
+  const std::optional<study::AdviceCheck> check = check_of_scenario(report, scenario);
+  if (!check || check->new_seeds == 0) return {};
+  const auto [shorter_s, longer_s] = std::minmax(check->round_s->after, scenario.round_s);
   if (longer_s <= kMuchLonger * shorter_s) return {};
-  return fmt::format("The round time with option 1 varies by seed: {} under new seeds, {} under those of the curve.",
-                     time_or_dash(fresh->after), time_or_dash(size.advised_round_s));
+  return fmt::format("The decision's round time varies by seed: {} under new seeds, {} under those of the curve.",
+                     time_or_dash(check->round_s->after), time_or_dash(scenario.round_s));
 }
 
-Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option, const std::string& with) {
+// Absent for a remedy that is not in the table of options.
+std::optional<std::size_t> number_of_option(const ScaleReport& report, const SizedRemedy& option) {
+  const std::vector<SizedRemedy> options = best_options(report);
+  const auto changes_of = [](const SizedRemedy& one) { return study::text_of_changes(one.remedy->set); };
+  const auto row = std::ranges::find(options, changes_of(option), changes_of);
+  if (row == options.end()) return std::nullopt;
+  return static_cast<std::size_t>(row - options.begin()) + 1;
+}
+
+std::string with_option(const ScaleReport& report, const SizedRemedy& option) {
+  const std::optional<std::size_t> number = number_of_option(report, option);
+  return fmt::format("with {}{}", number ? fmt::format("option {}", *number) : name_of_change(option.remedy->set),
+                     check_of_option(option).is_confirmed ? "" : " (not confirmed)");
+}
+
+std::string with_settings(const ScaleReport& report, const SizedRemedy& option) {
+  return fmt::format("{}: `{}`", with_option(report, option), change_text(option.remedy->set, kAdviceName));
+}
+
+Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option) {
   const std::optional<double> time_s = check_of_option(option).time_to_target_s;
   if (!time_s) return {};
   const auto as_written = [&](const study::SizeLimits& size) {
@@ -181,17 +221,30 @@ Clause decision_for_target(const ScaleReport& report, const SizedRemedy& option,
     return say("Decision: {} as written, {} to {}; no option is faster.", plural(best.nodes, "node"),
                time_or_dash(as_written(best)), target_words(report));
   return say("Decision: {}, {} to {}, {}", plural(option.nodes, "node"), time_or_dash(time_s), target_words(report),
-             with);
+             with_settings(report, option));
 }
 
-void add_decision_with_own_option(const ScaleReport& report, const study::SizeLimits& size, Findings& findings) {
-  const study::Remedy& remedy = size.remedies.front();
-  const std::string name = name_of_change(remedy.set);
-  if (const std::string note = note_on_option(report, remedy); !note.empty())
-    findings.add("decision", FindingRank::basis, say("{} with {}: {}", plural(size.nodes, "node"), name, note));
-  findings.add("decision", FindingRank::answer,
-               say("Decision: {}, with {}: `{}`", size_with_option(size, {size.nodes, &remedy}), name,
-                   change_text(remedy.set, kAdviceName)));
+// The table of options has the notes on its own rows.
+Clause note_on_unlisted_option(const ScaleReport& report, const study::Scenario& scenario) {
+  if (!scenario.remedy) return {};
+  const SizedRemedy option = scenario.remedy->in(report.search);
+  const std::string note = note_on_option(report, *option.remedy);
+  if (number_of_option(report, option)) return {};
+  return say("The decision's option was found and confirmed for {}{}", plural(option.nodes, "node"),
+             note.empty() ? "." : ": " + note);
+}
+
+Clause faster_alternative(const ScaleReport& report, const study::Scenario& faster) {
+  return say("Faster, but does less of the job: {}{}.", size_and_time(report, faster),
+             faster.remedy ? ", " + with_option(report, faster.remedy->in(report.search)) : "");
+}
+
+Clause decision_for_throughput(const ScaleReport& report, const study::Decision& decision) {
+  const std::string best = size_and_time(report, decision.best);
+  if (decision.best.remedy)
+    return say("Decision: {}, {}", best, with_settings(report, decision.best.remedy->in(report.search)));
+  return say("Decision: {}. Option 1 is no better; its best is {}.", best,
+             size_and_time(report, *decision.with_first_option));
 }
 
 }  // namespace
@@ -215,25 +268,19 @@ bool add_options(const ScaleReport& report, Findings& findings) {
 }
 
 void add_decision(const ScaleReport& report, Findings& findings) {
-  const std::vector<SizedRemedy> options = best_options(report);
-  if (options.empty() || !report.search.is_complete()) return;
-  const std::string with =
-      fmt::format("with option 1{}: `{}`", check_of_option(options.front()).is_confirmed ? "" : " (not confirmed)",
-                  change_text(options.front().remedy->set, kAdviceName));
-  if (report.target)
-    return findings.add("decision", FindingRank::answer, decision_for_target(report, options.front(), with));
-  const auto [written, advised, is_better, smaller] = study::best_sizes(report.search);
-  if (advised == nullptr) return;
-  if (advised != written) findings.add(both_curves(report));
-  if (smaller != nullptr) return add_decision_with_own_option(report, *smaller, findings);
-  findings.add("decision", FindingRank::basis, spread_between_seeds(*advised, options.front()));
-  const std::string best = size_with_option(*advised, options.front());
-  if (is_better) return findings.add("decision", FindingRank::answer, say("Decision: {}, {}", best, with));
-  const std::optional<study::PeakSize>& peak = report.search.peak;
-  findings.add("decision", FindingRank::answer,
-               say("Decision: {} as written, {} a round. Option 1 is no better; its best is {}.",
-                   plural(peak ? peak->nodes : written->nodes, "node"),
-                   time_or_dash(peak ? peak->round_s : mean_at(report, written->nodes, "round_time_s")), best));
+  if (!report.search.is_complete()) return;
+  if (const std::vector<SizedRemedy> options = best_options(report); report.target && !options.empty())
+    return findings.add("decision", FindingRank::answer, decision_for_target(report, options.front()));
+  if (report.search.decision == nullptr) return;
+  const auto& [best, faster, written, advised, compared] = *report.search.decision;
+  if (!advised && !best.remedy) return;  // The curve has named the best size already.
+  // The table of options has only the largest size.
+  const bool is_elsewhere = best.remedy == study::RemedyIndex{} && best.nodes != report.search.sizes.front().nodes;
+  if (advised && (is_elsewhere || !written || advised->nodes != written->nodes)) findings.add(both_curves(report));
+  findings.add("decision", FindingRank::basis, note_on_unlisted_option(report, best));
+  findings.add("decision", FindingRank::basis, spread_between_seeds(report, best));
+  if (faster) findings.add("decision", FindingRank::basis, faster_alternative(report, *faster));
+  findings.add("decision", FindingRank::answer, decision_for_throughput(report, *report.search.decision));
 }
 
 std::string factor_with_interval(const study::SpeedFactor& factor) {

@@ -2,7 +2,6 @@
 #include "study/judge/advice_check.hpp"
 
 #include "study/judge/useful_work.hpp"
-#include "study/runs/changes.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -49,29 +48,6 @@ std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
         mean.after > std::max(kClearlyMore * mean.before, mean.before + kLeastRise))
       harms.push_back({path, mean});
   return harms;
-}
-
-// Returns how many times as fast the user's own job advances with the size's first remedy, even if that adds shards.
-// Returns 0 unless the remedy is confirmed and loses little work.
-double safe_gain_of(const SizeLimits& size) {
-  if (size.remedies.empty() || !size.remedies.front().factor) return 0;
-  const AdviceCheck check = size.remedies.front().check.value_or(AdviceCheck{});
-  if (!check.is_confirmed || !check.round_s || check.lost_share.after > kNotableLoss) return 0;
-  const double more_delivered = (1 - check.lost_share.after) / (1 - check.lost_share.before);
-  return std::min(size.remedies.front().factor->value, more_delivered * check.round_s->before / check.round_s->after);
-}
-
-// Returns the smaller size whose own first remedy beats this rate most clearly, or null. The remedy of the largest size
-// does not count, because it has been measured on every size.
-const SizeLimits* size_with_better_remedy(const LimitSearch& search, double rate_to_beat) {
-  const auto remedy_of = [](const SizeLimits& size) {
-    return size.remedies.empty() ? "" : text_of_changes(size.remedies.front().set);
-  };
-  const auto rate_of = [&](const SizeLimits& size) {
-    return remedy_of(size) == remedy_of(search.sizes.front()) ? 0 : size.output.rate * safe_gain_of(size);
-  };
-  const SizeLimits& best = *std::ranges::max_element(search.sizes, {}, rate_of);
-  return rate_of(best) > kLeastGain * rate_to_beat ? &best : nullptr;
 }
 
 }  // namespace
@@ -198,9 +174,7 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
     check.worst_lost_share = std::max(check.worst_lost_share, after.lost_share);
     if (after.time_to_target_s) times_s.push_back(*after.time_to_target_s);
   }
-  check.idle_share = paired_mean(pairs, [&](const Probe& one) {
-    return std::max(0.0, 1 - one.participants.value_or(0) / static_cast<double>(nodes));
-  });
+  check.idle_share = paired_mean(pairs, [&](const Probe& one) { return idle_share_of(one, nodes); });
   check.reached = times_s.size();
   if (check.reached == pairs.size()) check.time_to_target_s = statistics::mean(times_s);
   Remedy remedy;
@@ -233,26 +207,12 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   return true;
 }
 
-BestSizes best_sizes(const LimitSearch& search) {
-  const auto best_by = [&](UsefulOutput SizeLimits::*output) {
-    double most = 0, fastest = 0;
-    for (const SizeLimits& size : search.sizes) most = std::max(most, (size.*output).share);
-    const SizeLimits* best = nullptr;
-    for (const SizeLimits& size : search.sizes) {  // The smallest comes last, and wins a tie.
-      const auto [rate, share] = size.*output;
-      if (shortfall_of(share, most) > kToleratedShortfall || rate < (1 - kLeastDifference) * fastest) continue;
-      best = &size;
-      fastest = std::max(fastest, rate);
-    }
-    return best;
-  };
-  BestSizes found{best_by(&SizeLimits::output), best_by(&SizeLimits::advised_output)};
-  if (found.written == nullptr || found.advised == nullptr) return found;
-  const UsefulOutput before = found.written->output, after = found.advised->advised_output;
-  const double to_beat = before.rate * (search.peak ? search.peak->gain : 1) * (1 + kLeastDifference);
-  found.is_advice_better = after.rate > to_beat || after.share > before.share + kNotableLoss;
-  found.with_own_remedy = size_with_better_remedy(search, found.is_advice_better ? after.rate : to_beat);
-  return found;
+bool leaves_work_lost(const Remedy& remedy) {
+  return remedy.check->lost_share.after > kNotableLoss;
+}
+
+double idle_share_of(const Probe& run, std::uint64_t nodes) {
+  return std::max(0.0, 1 - run.participants.value_or(0) / static_cast<double>(nodes));
 }
 
 }  // namespace stakemine::study

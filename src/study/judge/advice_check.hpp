@@ -52,12 +52,9 @@ struct ComparedFigure {
 /// its factor and interval grow with it.
 [[nodiscard]] bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy);
 
-/// The sizes with the highest throughput, among those that turn nearly as much of their job into useful work as any.
-struct BestSizes {
-  const SizeLimits *written = nullptr, *advised = nullptr;  ///< without and with the first remedy; may be null
-  bool is_advice_better = true;                             ///< than every size without it, also the peak
-  const SizeLimits* with_own_remedy = nullptr;  ///< a smaller size whose own first remedy clearly beats all of these
-};
-[[nodiscard]] BestSizes best_sizes(const LimitSearch& search);
+/// Whether a notable share of the work is still lost with this checked remedy.
+[[nodiscard]] bool leaves_work_lost(const Remedy& remedy);
+/// The share of the miners that have no work in a round.
+[[nodiscard]] double idle_share_of(const Probe& run, std::uint64_t nodes);
 
 }  // namespace stakemine::study

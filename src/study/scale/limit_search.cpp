@@ -8,6 +8,7 @@
 #include "study/judge/useful_work.hpp"
 #include "study/old_formats.hpp"
 #include "study/scale/curve_checks.hpp"
+#include "study/scale/decision.hpp"
 #include "study/scale/relief_search.hpp"
 #include "study/scale/size_search.hpp"
 
@@ -17,6 +18,7 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <tuple>
@@ -25,44 +27,10 @@
 namespace stakemine::study {
 namespace {
 
-UsefulOutput output_of(std::span<const Probe> runs) {
-  double work = 0, time_s = 0, share = 0;
-  for (const Probe& run : runs) {
-    work += run.work;
-    time_s += *run.round_s;
-    share += run.useful_share / static_cast<double>(runs.size());
-  }
-  return {time_s > 0 ? work / time_s : 0, share};
-}
-
-// A size gets no figures if the advice for another one makes it lose work, as a short deadline does.
-void measure_advice(const std::vector<config::Override>& set, std::uint64_t seeds, Probes& probes, SizeLimits& size) {
-  size.output = output_of(probes.run_seeds(size.nodes, seeds));
-  const std::vector<Probe> runs = probes.run_seeds(size.nodes, seeds, set);
-  if (runs.empty()) return;
-  double time_s = 0, work = 0, useful = 0, useful_before = 0;
-  for (std::uint64_t seed = 0; const Probe& probe : runs) {
-    time_s += *probe.round_s;
-    const Probe before = probes.run({size.nodes, seed++}).value_or(probe);
-    useful += probe.work;
-    useful_before += before.work;
-    // The unit stays the median miner of the unchanged network. Otherwise faster miners would lower the speed-up.
-    work += before.work > 0 ? before.round_s.value_or(0) * before.speed_up.value_or(0) * probe.work / before.work
-                            : *probe.round_s * probe.speed_up.value_or(0);
-  }
-  if (shortfall_of(useful, useful_before) > kToleratedShortfall) return;
-  size.advised_round_s = time_s / static_cast<double>(seeds);
-  size.advised_output = output_of(runs);
-  // Further shards are not the user's job, so their work cannot make a size the best.
-  if (std::ranges::any_of(set, is_size_of_job, &config::Override::path) && useful_before > 0)
-    size.advised_output.rate = std::min(useful, useful_before * size.advised_output.share / size.output.share) / time_s;
-  if (work > 0) size.advised_speed_up = work / time_s;
-}
-
 // Adds a caution to advice whose time limit is too short for this smaller size. It is called from the largest size
 // downwards, so the caution names the largest size that loses work.
 void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const Probe& base, Probes& probes) {
-  constexpr const char* kLoses = "Over a tenth of the work is lost with ";
+  constexpr const char* kLoses = " of the work is lost with ";
   const auto cuts_off = [](const config::Override& one) {
     return one.path.back() == "deadline" || one.path.back() == "wait";
   };
@@ -70,7 +38,8 @@ void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const
     if (std::ranges::none_of(remedy.set, cuts_off) || remedy.caution.find(kLoses) != std::string::npos) continue;
     const std::optional<Probe> after = probes.run({nodes, 0, remedy.set});
     if (after && shortfall_of(after->work, base.work) > kToleratedShortfall)
-      add_caution(remedy, kLoses + std::to_string(nodes) + (nodes == 1 ? " node." : " nodes."));
+      add_caution(remedy, std::string{after->work > 0 ? "Over a tenth" : "All"} + kLoses + std::to_string(nodes) +
+                              (nodes == 1 ? " node." : " nodes."));
   }
 }
 
@@ -91,6 +60,7 @@ class StudySearch {
     for (SizeLimits& size : search_.sizes) parts.emplace_back([&] { step(&StudySearch::advise, size); });
     parts.emplace(parts.begin() + 1, [this] { step(&StudySearch::check_curve, search_.sizes.front()); });
     together(parts);
+    if (study_.options().seeks_advice && !target_of(study_)) step(&StudySearch::conclude, search_.sizes.front());
     return std::move(search_);
   }
 
@@ -102,9 +72,8 @@ class StudySearch {
     if (probes_.missing() > missing_before) size.is_complete = false;
   }
 
-  // No change of the timing mends a training that diverges.
   [[nodiscard]] bool gets_advice(const SizeLimits& size) const {
-    return study_.options().seeks_advice && size.outcome && size.outcome != experiment::Outcome::diverged;
+    return study_.options().seeks_advice && can_be_advised(size);
   }
 
   void describe(SizeLimits& size) {
@@ -137,10 +106,20 @@ class StudySearch {
   void try_on_smaller_sizes() {
     const std::span sizes{main_, search_.sizes.data() + search_.sizes.size()};
     for_each_together(sizes, [this](SizeLimits& size) {
-      if (gets_advice(size)) measure_advice(main_->remedies.front().set, study_.repetitions(size.nodes), probes_, size);
+      if (!gets_advice(size)) return;
+      const std::optional<Scenario> advised =
+          measure_scenario(study_, probes_, size.nodes, main_->remedies.front().set);
+      if (!advised) return;
+      size.advised_round_s = advised->round_s;
+      if (advised->speed_up > 0) size.advised_speed_up = advised->speed_up;
     });
     for (const SizeLimits& size : sizes.subspan(1))
       if (gets_advice(size)) check_time_limits(main_->remedies, size.nodes, *probes_.of_curve(size.nodes), probes_);
+  }
+
+  void conclude(SizeLimits& /*largest*/) {
+    if (const std::optional<Decision> decision = decide(study_, search_, probes_))
+      search_.decision = std::make_shared<const Decision>(*decision);
   }
 
   const ScaleStudy& study_;

@@ -227,7 +227,8 @@ std::optional<std::vector<Change>> in_whole_runs(ChangeJudge& judge, std::vector
   return screened;
 }
 
-// Keeps the changes that hold under new seeds, and ranks them by their gains there.
+// Keeps the changes that hold under new seeds, and ranks them by their gains there. A smaller size gets only one
+// change, unless that leaves work lost which a further one saves.
 std::vector<Change> confirmed_advice(const experiment::ExperimentConfig& config, ChangeJudge& judge,
                                      std::vector<Change> changes, SizeRole role) {
   rank_advice(judge, changes);
@@ -235,13 +236,16 @@ std::vector<Change> confirmed_advice(const experiment::ExperimentConfig& config,
   const auto confirm = [&](Change& change) {
     if (judge.aim(change.moderate)) change.remedy = judge.confirmed(change.moderate, config);
   };
+  const auto saves_more_work = [&](const Change& change) {
+    const Remedy& last = *advice.back().remedy;
+    return leaves_work_lost(last) && 2 * judge.lost_share(change.moderate) < last.check->lost_share.after;
+  };
   if (role != SizeRole::other) for_each_together(changes, confirm);
   for (Change& change : changes) {
-    if (role == SizeRole::other) confirm(change);
+    if (role == SizeRole::other && (advice.empty() || saves_more_work(change))) confirm(change);
     if (!change.remedy) continue;
     if (change.remedy->factor) change.gain = change.remedy->factor->value;
     advice.push_back(std::move(change));
-    if (role == SizeRole::other) break;
   }
   rank_by_evidence(judge, advice);
   return advice;
@@ -333,6 +337,10 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
   const std::optional<Probe> noisy = probes.run({found.nodes, 0, experiment::speed_noise(config)});
   if (noisy && noisy->round_s && std::abs(*noisy->round_s / *base->round_s - 1) > experiment::kToleratedNoiseEffect)
     found.round_s_with_noise = BeforeAndAfter{*base->round_s, *noisy->round_s};
+}
+
+bool can_be_advised(const SizeLimits& size) {
+  return size.outcome && size.outcome != experiment::Outcome::diverged;
 }
 
 bool is_size_of_job(const std::vector<std::string>& path) {

@@ -22,4 +22,7 @@ void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLim
 /// Appends the sentence, unless the remedy has it.
 void add_caution(Remedy& remedy, std::string_view sentence);
 
+/// Whether the size has a result that advice could improve. No change of the timing mends a training that diverges.
+[[nodiscard]] bool can_be_advised(const SizeLimits& size);
+
 }  // namespace stakemine::study
