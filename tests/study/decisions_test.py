@@ -5,6 +5,7 @@ import json
 import re
 import shutil
 import unittest
+from pathlib import Path
 
 from study_case import StudyCase
 
@@ -125,6 +126,11 @@ class Decisions(Case):
         self.assertIn("Better still: 98 nodes, 1.34× that throughput", said)
         self.assertIn("Decision: 98 nodes, 22.2 s a round (0.2 % of the work is lost), with 2 parameter servers + equal", said)
         self.assertEqual(self.table("decision")[1]["lost work"], "77.7 % → 14.8 %")
+
+    def test_an_option_that_gives_attackers_fewer_shards_excludes_no_faster_choice(self):
+        quickstart = Path(__file__).resolve().parents[2] / "configs/quickstart.json"
+        said = self.call("scale", str(quickstart), "--nodes", "10,10000", "--out", "out")
+        self.assertIn("Decision: 10 nodes, 12.2 ms a round", said)
 
     def test_the_decision_keeps_the_quorum_of_the_user(self):
         config = {

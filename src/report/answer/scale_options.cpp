@@ -235,7 +235,11 @@ Clause note_on_unlisted_option(const ScaleReport& report, const study::Scenario&
 }
 
 Clause faster_alternative(const ScaleReport& report, const study::Scenario& faster) {
-  return say("Faster, but does less of the job: {}{}.", size_and_time(report, faster),
+  const bool is_by_loss = faster.lost_share > study::kNotableLoss;
+  return say("Faster, but {}: {}{}.",
+             is_by_loss ? "does less of the job"
+                        : fmt::format("only {} of its work is useful", format_percent(faster.useful_share)),
+             size_and_time(report, faster),
              faster.remedy ? ", " + with_option(report, faster.remedy->in(report.search)) : "");
 }
 

@@ -26,14 +26,14 @@ struct Scenario {
   std::uint64_t nodes = 0;
   std::optional<RemedyIndex> remedy{};  ///< absent for the config as written
   double round_s = 0;
-  double throughput = 0;    ///< useful work per second on the user's own job, even if the remedy adds shards
-  double speed_up = 0;      ///< relative to the median miner of the unchanged network; 0 if it is unknown
-  double useful_share = 0;  ///< of the assigned shards, but no more than the quorum of the user's config asks for
-  double lost_share = 0, idle_share = 0;
+  double throughput = 0;  ///< useful work per second on the user's own job, even if the remedy adds shards
+  double speed_up = 0;    ///< relative to the median miner of the unchanged network; 0 if it is unknown
+  double useful_share = 0, lost_share = 0, idle_share = 0;
+  double delivered_share = 0;  ///< what is not lost, but no more than the quorum of the user's config asks for
 };
 
 struct Decision {
-  Scenario best;  ///< the fastest of those that turn nearly as much of their job into useful work as any
+  Scenario best;                     ///< the fastest of those that do enough of the job
   std::optional<Scenario> faster{};  ///< the fastest scenario, if it is clearly faster but does too little of the job
   /// The best of the study's own sizes as written, and with option 1.
   std::optional<Scenario> as_written{}, with_first_option{};

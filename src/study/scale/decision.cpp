@@ -28,12 +28,19 @@ Scenario fastest_scenario(std::vector<Scenario> scenarios) {
   return std::ranges::min(scenarios, {}, &Scenario::nodes);
 }
 
+// The winner must do nearly as much useful work as any size of the curve, and deliver nearly as much as any scenario. A
+// remedy sets no standard for useful work, because it may just happen to give attackers fewer shards.
 std::optional<Scenario> best_scenario(std::vector<Scenario> scenarios) {
-  std::erase_if(scenarios, [](const Scenario& one) { return one.useful_share <= 0; });
+  const auto require = [&](double Scenario::*share, double most) {
+    std::erase_if(scenarios, [&](const Scenario& one) { return shortfall_of(one.*share, most) > kToleratedShortfall; });
+  };
+  double most_useful = 0;
+  for (const Scenario& one : scenarios)
+    if (!one.remedy) most_useful = std::max(most_useful, one.useful_share);
+  require(&Scenario::useful_share, most_useful);
   if (scenarios.empty()) return std::nullopt;
-  const double most = std::ranges::max(scenarios, {}, &Scenario::useful_share).useful_share;
-  std::erase_if(scenarios,
-                [&](const Scenario& one) { return shortfall_of(one.useful_share, most) > kToleratedShortfall; });
+  require(&Scenario::delivered_share, std::ranges::max(scenarios, {}, &Scenario::delivered_share).delivered_share);
+  if (scenarios.empty()) return std::nullopt;
   return fastest_scenario(std::move(scenarios));
 }
 
@@ -155,7 +162,7 @@ std::optional<Scenario> measure_scenario(const ScaleStudy& study, Probes& probes
   if (!set.empty() && shortfall_of(work, work_before) > kToleratedShortfall) return std::nullopt;
   if (std::ranges::any_of(set, is_size_of_job, &config::Override::path) && work_before > 0)
     work = std::min(work, work_before * mean.useful_share / share_before);
-  mean.useful_share = std::min(mean.useful_share, wanted_share(study.base().protocol));
+  mean.delivered_share = std::min(1 - mean.lost_share, wanted_share(study.base().protocol));
   mean.round_s = time_s / seeds;
   if (time_s > 0) {
     mean.throughput = work / time_s;
