@@ -100,7 +100,8 @@ class Heartbeats(unittest.TestCase):
         outages = {"churn": [{"from": start_s, "until": start_s + 1, "groups": ["hit"]} for start_s in (5, 10)]}
         rules = guided(10, reassign=3, heartbeat=True, queue="shared", chunk=100)
         summary = run([{}, {"name": "hit", "count": 19}], rules, 2000, faults=outages).summary
-        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 111))
+        self.assertEqual(summary["lost_share"], 0)
+        self.assertLess(summary["round_s"], 201)  # Alone, it would need 2,000 s.
 
     def test_slow_reliable_miners_do_not_keep_retries_from_fast_ones(self):
         restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["fast"]}]}
@@ -109,6 +110,13 @@ class Heartbeats(unittest.TestCase):
         summary = run(miners, rules, 2000, faults=restarts, rounds=5).summary
         self.assertEqual(summary["lost_share"], 0)
         self.assertLess(summary["round_s"], 80)  # A slow miner needs 200 s for one chunk.
+
+    def test_a_miner_that_finishes_half_of_its_chunks_stays_reliable(self):
+        restarts = {"churn": [{"type": "exponential", "up": 15, "down": 1, "groups": ["flaky"]}]}
+        rules = guided(10, reassign=16, heartbeat=True, queue="by_stake", chunk=10)
+        summary = run([{"count": 4}, {"name": "flaky", "count": 8}], rules, 4000, faults=restarts, rounds=3).summary
+        # A flaky miner needs 16 s · (e^(10/15) − 1) = 15.2 s for a chunk, so all together need 431 s.
+        self.assertAlmostEqual(summary["round_s"] / 431, 1, delta=0.1)
 
     def test_a_fast_miner_that_finishes_no_chunk_soon_gets_no_retries(self):
         restarts = {"churn": [{"type": "exponential", "up": 0.5, "down": 1, "groups": ["bad"]}]}

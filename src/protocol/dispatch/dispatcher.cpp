@@ -62,7 +62,7 @@ void Dispatcher::on_response(const Errand& errand, Post& /*post*/, VirtualTime n
     take_result(errand.slot);
   }
   // With heartbeats, the miner was silent and not too slow. So it may get the same shards again.
-  if (is_probe && parts_.setup.protocol.has_heartbeats()) queue_->on_restart(workers_[index].place);
+  if (is_probe && parts_.setup.protocol.has_heartbeats()) excuse_failures(index);
   resume(index);
   check_end();
 }
@@ -148,8 +148,8 @@ void Dispatcher::end(Post& post, VirtualTime now) {
 // A miner that is not trusted gets only its own work, as long as a trusted one is left.
 WorkQueue::Requester Dispatcher::requester(const Worker& worker) const {
   using enum WorkQueue::Reach;
-  if (!worker.is_trusted && workers_.has_trusted_workers()) return {worker.place, own, worker.failure_class()};
-  return {worker.place, worker.open == 0 ? everything : waiting, worker.failure_class()};
+  if (!worker.is_trusted && workers_.has_trusted_workers()) return {worker.place, own, worker.record.failure_class()};
+  return {worker.place, worker.open == 0 ? everything : waiting, worker.record.failure_class()};
 }
 
 bool Dispatcher::has_own_shards(const Worker& worker) const {
@@ -297,7 +297,7 @@ void Dispatcher::check_silence(WorkerIndex index) {
   // The worker still reports another chunk, so it keeps that one, and needs no probe.
   lose_chunks(silent, cancel_and_halve(silent.front()) ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
   wake_idle_workers();
-  queue_->on_restart(workers_[index].place);
+  excuse_failures(index);
   if (detector_.is_responsive(index)) resume(index);
 }
 
@@ -334,7 +334,7 @@ void Dispatcher::on_absence(WorkerIndex index) {
     const bool is_spared = has_halved || (parts_.chunk_sizes() != nullptr && in_flight_.was_overtaken(lost.front()));
     lose_chunks(lost, is_spared ? WorkQueue::Retry::spared : WorkQueue::Retry::used);
   }
-  queue_->on_restart(worker.place);
+  excuse_failures(index);
   if (worker.open > 0) detector_.watch(index, reachable, now_);
   cancel_probe(index);
   const bool has_failed = !lost.empty() || detector_.is_overdue(index);
@@ -360,9 +360,11 @@ bool Dispatcher::cancel_and_halve(std::uint32_t slot) {
 void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry) {
   const WorkerIndex index = workers_.owner_of(slots.front());
   if (parts_.setup.protocol.reassign == 0) retry = WorkQueue::Retry::used;
-  // A worker that is only late cannot fail faster than others deliver, and the rules for probes soon retire it.
-  const bool is_only_late = detector_.is_overdue(index) && !parts_.setup.protocol.has_heartbeats();
-  if (retry == WorkQueue::Retry::used && !is_only_late) workers_.count_failure(index);
+  if (retry == WorkQueue::Retry::used) {
+    detector_.count_used_retry(index);
+    // A worker that is only late cannot fail faster than others deliver, and the rules for probes soon retire it.
+    if (!detector_.is_overdue(index) || parts_.setup.protocol.has_heartbeats()) workers_.count_failure(index);
+  }
   for (const std::uint32_t slot : slots) {
     in_flight_.note_end(slot, post_->cancel(*this, slot));
     in_flight_.note_missing(slot, now_);
@@ -372,6 +374,12 @@ void Dispatcher::lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Re
     retry = WorkQueue::Retry::spared;  // The other chunks have only waited behind the oldest.
   }
   detector_.restart_deadline(index, now_);
+}
+
+// A worker that keeps failing is the first to be idle again, so it would use up all retries of chunk after chunk.
+// Checks are dealt by stake instead.
+void Dispatcher::excuse_failures(WorkerIndex index) {
+  if (!detector_.keeps_failing(index) || in_flight_.has_checks()) queue_->on_restart(workers_[index].place);
 }
 
 void Dispatcher::await_return(WorkerIndex index) {

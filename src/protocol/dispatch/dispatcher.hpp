@@ -99,6 +99,8 @@ class Dispatcher final : private Conversation {
   [[nodiscard]] bool cancel_and_halve(std::uint32_t slot);
   /// Gives up these chunks of one worker, the oldest first. \param retry says whether the oldest uses a retry.
   void lose_chunks(std::span<const std::uint32_t> slots, WorkQueue::Retry retry);
+  /// A restart or a silence explains the chunks that the worker has failed, so it may get them again.
+  void excuse_failures(WorkerIndex index);
   void await_return(WorkerIndex index);
   void await_absent_checker(WorkerIndex index);
   void send_probe(WorkerIndex index);

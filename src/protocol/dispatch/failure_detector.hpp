@@ -84,7 +84,7 @@ class FailureDetector {
 
   /// These two count the chunks that the worker has missed in a row.
   void count_miss(WorkerIndex index) { ++health_[index].missed_chunks; }
-  void count_result(WorkerIndex index) { health_[index].missed_chunks = 0; }
+  void count_result(WorkerIndex index) { health_[index].missed_chunks = health_[index].used_retries = 0; }
   /// Heartbeats tell the coordinator that a silent miner is back, however often it has been silent.
   [[nodiscard]] bool deserves_probe(WorkerIndex index) const {
     return protocol_.has_heartbeats() || (protocol_.dispatch->probe && health_[index].missed_chunks < patience());
@@ -98,6 +98,11 @@ class FailureDetector {
 
   // Crashes and leaves
 
+  void count_used_retry(WorkerIndex index) {
+    if (!keeps_failing(index)) ++health_[index].used_retries;
+  }
+  /// Whether the worker's failures have used more than one retry since its last result.
+  [[nodiscard]] bool keeps_failing(WorkerIndex index) const { return health_[index].used_retries > 1; }
   /// Unless it is set already, sets a timer for the notice of the worker's first absence at or after `from`.
   void watch(WorkerIndex index, VirtualTime from, VirtualTime now);
   /// Returns the absence whose timer has fired.
@@ -110,7 +115,7 @@ class FailureDetector {
   enum class State : std::uint8_t { responsive, overdue, probed, away, overdue_away };
   struct Health {
     State state = State::responsive;
-    std::uint8_t missed_chunks = 0, missed_probes = 0;  // in a row
+    std::uint8_t missed_chunks = 0, missed_probes = 0, used_retries = 0;  // in a row
   };
   struct Machine {
     VirtualTime last_heard{};

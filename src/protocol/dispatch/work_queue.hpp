@@ -24,7 +24,7 @@ class WorkQueue {
   struct Requester {
     std::uint32_t place = 0;
     Reach reach = Reach::everything;
-    std::uint8_t failures = 0;  ///< see Worker::failure_class()
+    std::uint8_t failures = 0;  ///< see TrackRecord::failure_class()
   };
   /// Says where a chunk comes from. `returned` is a retry. A `backup` repeats a whole chunk, and a `piece` repeats a
   /// part of one. If the chunk's own result arrives, it replaces the results of its pieces.

@@ -39,25 +39,24 @@ void WorkerPool::add_workers_of_cores(const RunParts& parts) {
   }
 }
 
-// Two failures may be chance. Each further one makes it less likely that the worker can finish a chunk at all.
 double WorkerPool::expected_speed(const Worker& worker) const {
   const bool is_core = !usable_of_place_.empty();
   const double declared =
       is_core ? population_.speed_flops[worker.miner] : population_.nominal_speed_flops(worker.miner);
-  return declared / std::max(1, worker.failures - 1);
+  return declared * worker.record.success_rate();
 }
 
 void WorkerPool::toggle_usable(Worker& worker) {
   worker.is_usable = !worker.is_usable;
   const double speed = worker.is_usable ? expected_speed(worker) : -expected_speed(worker);
   const auto count = [&worker](Counts& counts) {
-    for (std::uint32_t& workers : std::span{counts}.subspan(worker.failure_class()))
+    for (std::uint32_t& workers : std::span{counts}.subspan(worker.record.failure_class()))
       workers = worker.is_usable ? workers + 1 : workers - 1;
   };
   const auto update = [&](Census& census) {
     count(census.workers);
     census.speed += speed;
-    if (worker.failures == 0) census.reliable_speed += speed;
+    if (worker.record.failure_class() == 0) census.reliable_speed += speed;
   };
   update(usable_);
   if (worker.is_trusted) update(trusted_);
@@ -74,10 +73,10 @@ void WorkerPool::disable(WorkerIndex index) {
   if (workers_[index].is_usable) toggle_usable(workers_[index]);
 }
 
-void WorkerPool::set_failures(Worker& worker, std::uint8_t failures) {
+void WorkerPool::update_record(Worker& worker, void (TrackRecord::*add)()) {
   const bool is_counted = worker.is_usable;
   if (is_counted) toggle_usable(worker);
-  worker.failures = failures;
+  (worker.record.*add)();
   if (is_counted) toggle_usable(worker);
 }
 
@@ -97,7 +96,7 @@ bool WorkerPool::others_can_work(std::span<const std::uint32_t> places, std::uin
     if (has_trusted_workers() && !first.is_trusted) continue;
     if (!usable_of_place_.empty()) {
       others -= usable_of_place_[place][most_failures];
-    } else if (first.is_usable && first.failure_class() <= most_failures) {
+    } else if (first.is_usable && first.record.failure_class() <= most_failures) {
       --others;
     }
   }
@@ -109,7 +108,8 @@ void WorkerPool::mark_idle(WorkerIndex index) {
   if (!worker.is_usable || worker.open == depth_ || worker.idle_list == worker.open + 1) return;
   worker.idle_list = static_cast<std::uint8_t>(worker.open + 1);
   worker.ticket = ++last_ticket_;
-  (worker.is_trusted ? idle_ : untrusted_idle_)[worker.open][worker.failure_class()].push_back({index, worker.ticket});
+  (worker.is_trusted ? idle_ : untrusted_idle_)[worker.open][worker.record.failure_class()].push_back(
+      {index, worker.ticket});
 }
 
 void WorkerPool::clear_idle_lists() {

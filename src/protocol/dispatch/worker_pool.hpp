@@ -7,12 +7,11 @@
 
 #include "stakemine/core/ids.hpp"
 
-#include <algorithm>
-#include <array>
+#include "protocol/dispatch/track_record.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <limits>
 #include <optional>
 #include <span>
 #include <vector>
@@ -26,11 +25,6 @@ struct RunParts;
 using WorkerIndex = std::uint32_t;
 inline constexpr WorkerIndex kNoWorker = ~WorkerIndex{0};
 
-/// Workers and chunks are sorted into classes by their failures: none, one, and this many or more.
-inline constexpr std::uint8_t kRepeatedFailures = 2;
-template <class Value>
-using ByFailures = std::array<Value, kRepeatedFailures + 1>;
-
 struct Worker {
   MinerIndex miner = 0;
   std::uint32_t place = 0;
@@ -38,11 +32,9 @@ struct Worker {
   std::uint32_t ticket = 0;    ///< that of its latest entry in the idle lists; older entries are invalid
   std::uint8_t open = 0;       ///< the number of its chunks that have not ended
   std::uint8_t idle_list = 0;  ///< 1 + the index of the idle list in which it waits, or 0
-  std::uint8_t failures = 0;   ///< the retries that its absences and silences have caused since its last result
-  bool is_trusted : 1 = true;  ///< its reputation allows it to take the work of others
-  bool is_usable : 1 = false;  ///< it may get chunks now
-
-  [[nodiscard]] std::uint8_t failure_class() const { return std::min(failures, kRepeatedFailures); }
+  TrackRecord record{};
+  bool is_trusted = true;  ///< its reputation allows it to take the work of others
+  bool is_usable = false;  ///< it may get chunks now
 };
 
 class WorkerPool {
@@ -77,13 +69,11 @@ class WorkerPool {
   void disable(WorkerIndex index);
   [[nodiscard]] bool has_trusted_workers() const { return trusted_.workers.back() > 0; }
 
-  /// These two update Worker::failures. Call them when one of the worker's chunks ends.
-  void count_failure(WorkerIndex index) {
-    if (workers_[index].failures < std::numeric_limits<std::uint8_t>::max())
-      set_failures(workers_[index], static_cast<std::uint8_t>(workers_[index].failures + 1));
-  }
+  /// These two update the worker's record. Call them when one of its chunks ends.
+  void count_failure(WorkerIndex index) { update_record(workers_[index], &TrackRecord::add_failure); }
   void count_result(WorkerIndex index) {
-    if (workers_[index].failures > 0) set_failures(workers_[index], 0);
+    if (!workers_[index].record.has_failures()) return workers_[index].record.add_result();  // No census changes.
+    update_record(workers_[index], &TrackRecord::add_result);
   }
   /// Returns the highest failure class of the workers that may take a chunk of this class.
   [[nodiscard]] std::uint8_t tolerated_failures(std::uint8_t used_retries) const;
@@ -119,13 +109,13 @@ class WorkerPool {
   using Counts = ByFailures<std::uint32_t>;
   struct Census {
     Counts workers{};
-    double speed = 0, reliable_speed = 0;  // sums of expected_speed(): of all, and of those without failures
+    double speed = 0, reliable_speed = 0;  // sums of expected_speed(): of all, and of the reliable ones
   };
 
   /// The usable workers that may take the work of others.
   [[nodiscard]] const Census& takers() const { return has_trusted_workers() ? trusted_ : usable_; }
   [[nodiscard]] double expected_speed(const Worker& worker) const;
-  void set_failures(Worker& worker, std::uint8_t failures);
+  void update_record(Worker& worker, void (TrackRecord::*add)());
   void add_workers_of_cores(const RunParts& parts);
   void toggle_usable(Worker& worker);
 
