@@ -89,6 +89,8 @@ class Decisions(Case):
         self.on({**config, "miners": [{"count": 13}, {"name": "bad", "count": 3}]}, "run", "--set", "/protocol/reassign=1")
         summary = self.read("out/summary.json")
         self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 255))
+        said = self.on(config, "scale", "--nodes", "5,50", "--repetitions", "1")
+        self.assertIn("with reassigning lost work (not confirmed)", said)
 
     def test_a_first_option_with_a_smaller_gain_is_explained(self):
         said = self.on({**STAR, "miners": [{"count": 9}, {"count": 1, "bandwidth": "1 Mbit/s"}]}, "scale", "--nodes", "400")

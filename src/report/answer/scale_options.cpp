@@ -176,6 +176,8 @@ std::string size_and_time(const ScaleReport& report, const study::Scenario& scen
   std::string text = plural(scenario.nodes, "node") + (scenario.remedy ? "" : " as written");
   if (idle >= kManyIdle && !report.is_asynchronous) text += fmt::format(" ({} of them idle)", format_percent(idle));
   text += fmt::format(", {} a round", time_or_dash(check ? check->round_s->after : scenario.round_s));
+  if (check && check->long_run_round_s)
+    text += fmt::format(" ({} in longer runs)", time_or_dash(check->long_run_round_s));
   if (lost > 0) text += fmt::format(" ({} of the work is lost)", format_percent(lost));
   return text;
 }
@@ -230,7 +232,7 @@ Clause note_on_unlisted_option(const ScaleReport& report, const study::Scenario&
   const SizedRemedy option = scenario.remedy->in(report.search);
   const std::string note = note_on_option(report, *option.remedy);
   if (number_of_option(report, option)) return {};
-  return say("The decision's option was found and confirmed for {}{}", plural(option.nodes, "node"),
+  return say("The decision's option was first found for {}{}", plural(option.nodes, "node"),
              note.empty() ? "." : ": " + note);
 }
 

@@ -91,13 +91,14 @@ class DecisionSearch {
     return settings;
   }
 
-  // Takes the confirmed remedies of each size in their order, until one of them leaves little work lost.
+  // Takes the confirmed remedies of each size in their order, until one of them leaves little work lost. A size
+  // with only one seed cannot confirm any.
   [[nodiscard]] std::vector<Setting> own_remedies() const {
     std::vector<Setting> settings;
     for (RemedyIndex index; index.size < search_.sizes.size(); ++index.size)
       for (index.rank = 0; index.rank < search_.sizes[index.size].remedies.size(); ++index.rank) {
         const auto [nodes, remedy] = index.in(search_);
-        if (remedy->check->is_confirmed) settings.push_back({nodes, index});
+        if (remedy->check->is_confirmed || remedy->check->new_seeds == 0) settings.push_back({nodes, index});
         if (!leaves_work_lost(*remedy)) break;
       }
     return settings;
