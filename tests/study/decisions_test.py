@@ -134,6 +134,16 @@ class Decisions(Case):
         said = self.call("scale", str(quickstart), "--nodes", "10,10000", "--out", "out")
         self.assertIn("Decision: 10 nodes, 12.2 ms a round", said)
 
+    def test_the_decision_states_a_round_time_that_differs_in_longer_runs(self):
+        config = {
+            "rounds": 4,
+            "task": {**CRASHES["task"], "shards": 2000, "shard_size": "10 kB", "result_size": "5 MB"},
+            "miners": [{"speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.6}}],
+            "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
+            "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 10}},
+        }
+        self.assertRegex(self.on(config, "scale", "--nodes", "300"), r"Decision: 300 nodes, .* \(2\d\d ms in longer runs\)")
+
     def test_the_decision_keeps_the_quorum_of_the_user(self):
         config = {
             "rounds": 4,

@@ -322,10 +322,13 @@ void Dispatcher::on_absence(WorkerIndex index) {
   const Worker& worker = workers_[index];
   if (parts_.presence.has_left(worker.miner, now_)) queue_->on_unavailable(worker.place);
   // A pause may have followed the absence. What was sent during that pause still reaches the miner.
-  VirtualTime reachable = detector_.take_absence(index).back;
-  for (const std::uint32_t slot : in_flight_.open_slots(index, kNever))
-    if (parts_.presence.next_absence(worker.miner, in_flight_.sent(slot)).fails > now_)
-      reachable = std::min(reachable, in_flight_.sent(slot));
+  const Absence absence = detector_.take_absence(index);
+  VirtualTime reachable = absence.back;
+  for (const std::uint32_t slot : in_flight_.open_slots(index, kNever)) {
+    const VirtualTime sent = in_flight_.sent(slot);
+    if (sent <= absence.fails) continue;  // Asking about the past would replay the miner's earlier outages.
+    if (parts_.presence.next_absence(worker.miner, sent).fails > now_) reachable = std::min(reachable, sent);
+  }
   const std::vector<std::uint32_t> lost = in_flight_.open_slots(index, reachable);
   if (!lost.empty()) {
     // These failures use no retry. The round still ends, because each needs a halving or a new result, and a round has

@@ -58,7 +58,8 @@ Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
   Absence absence{.fails = outages_->fails_at(miner, from)};
   VirtualTime time = absence.fails;
   for (int outage = 0; outage < kMostOutagesInARow && time != kNever && absence.back == kNever; ++outage) {
-    outages_->forget_before(miner, time);
+    // The miner's other cores will ask about the same absence, so only a chain of outages is forgotten.
+    if (outage > 1) outages_->forget_before(miner, time);
     const VirtualTime until = outages_->down_until(miner, time);
     if (until == std::exchange(time, until)) absence.back = until;
   }
