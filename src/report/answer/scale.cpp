@@ -26,15 +26,21 @@ namespace {
 using study::SizedRemedy;
 using study::SizeLimits;
 
+
+
+
+
 std::string new_seeds_of_change(const SizedRemedy& row) {
   const auto& check = row.remedy->check;
   return check ? format_count(check->new_seeds) + (check->is_confirmed ? "" : ", not confirmed") : "";
 }
 
+
+
+
 ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows) {
   using study::AdviceCheck;
-  ResultTable table{
-      .topic = "sizes", .caption = "advice for each size: gain in speed (95 % CI)", .words = {"relieves"}};
+  ResultTable table{.topic = "sizes", .caption = "advice for each size: gain in speed (95 % CI)", .words = {"relieves"}};
   const auto add = [&](std::string head, const auto& cell_of) {
     table.add_column(std::move(head), rows, [&](const SizedRemedy& row) { return cell_of(*row.remedy); });
   };
@@ -44,34 +50,31 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   table.add_words("option", rows, [](const SizedRemedy& row) { return name_of_change(row.remedy->set); });
   table.add_column("nodes", rows, [](const SizedRemedy& row) { return format_count(row.nodes); });
   add("gain", [](const study::Remedy& one) { return one.factor ? factor_with_interval(*one.factor) : "–"; });
-  add_checked("in longer runs",
-              [](const AdviceCheck& check) { return check.long_run_gain ? factor_text(*check.long_run_gain) : ""; });
-  if (report.target) add_checked("time to " + target_words(report), time_to_target_text);
+  add_checked("in longer runs", [](const AdviceCheck& check) {
+    return check.long_run_gain ? factor_text(*check.long_run_gain) : "";
+  });
+  if (report.target)
+    add_checked("time to " + target_words(report), time_to_target_text);
   if (!report.target)
-    add_checked("round time", [](const AdviceCheck& check) {
-      return check.round_s ? number_cell("round_s", check.round_s->after) : "";
-    });
+    add_checked("round time", [](const AdviceCheck& check) { return check.round_s ? number_cell("round_s", check.round_s->after) : ""; });
   add_checked("round in longer runs", [](const AdviceCheck& check) {
     return check.long_run_round_s ? format_result("round_s", *check.long_run_round_s) : "";
   });
   add("lost work", lost_work_of_change);
-  add_checked("lost in longer runs",
-              [](const AdviceCheck& check) { return check.long_run_loss ? format_percent(*check.long_run_loss) : ""; });
+  add_checked("lost in longer runs", [](const AdviceCheck& check) {
+    return check.long_run_loss ? format_percent(*check.long_run_loss) : "";
+  });
   const auto moves_pay = [](const SizedRemedy& row) {
     const auto& check = row.remedy->check;
-    return check && check->pay_moved &&
-           format_percent(check->pay_moved->before) != format_percent(check->pay_moved->after);
+    return check && check->pay_moved && format_percent(check->pay_moved->before) != format_percent(check->pay_moved->after);
   };
   if (std::ranges::any_of(rows, moves_pay))
-    add_checked("pay not by stake",
-                [](const AdviceCheck& check) { return before_and_after("dispatch/pay_moved", check.pay_moved); });
+    add_checked("pay not by stake", [](const AdviceCheck& check) { return before_and_after("dispatch/pay_moved", check.pay_moved); });
   add_checked("idle miners", [](const AdviceCheck& check) {
-    return check.idle_share && check.idle_share->after > 0 ? format_result("work/idle_share", check.idle_share->after)
-                                                           : "";
+    return check.idle_share && check.idle_share->after > 0 ? format_result("work/idle_share", check.idle_share->after) : "";
   });
   add(with_currency("cost", "cost/total", report.currency), [](const study::Remedy& one) {
-    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost) +=
-           one.check && one.check->lacks_price ? " + machines" : "";
+    return before_and_after("cost/total", one.mean_round_s ? one.mean_cost : one.cost) += one.check && one.check->lacks_price ? " + machines" : "";
   });
   std::set<std::string> harmed;
   for (const SizedRemedy& row : rows)
@@ -108,7 +111,8 @@ void add_peak(const ScaleReport& report, Findings& findings) {
                                  ? number_cell("round_s", peak->round_s, peak->interval).text
                                  : factor_text(peak->gain) + " that throughput";
   findings.add("curve", FindingRank::answer,
-               say("Better still: {}, {} (simulated between these sizes).", plural(peak->nodes, "node"), figure));
+               say("Better still: {}, {} (simulated between these sizes).", plural(peak->nodes, "node"),
+                   figure));
 }
 
 void add_bottleneck(const ScaleReport& report, Findings& findings) {
@@ -128,9 +132,8 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed (small gains: first seed only)"};
   table.add_words("without", report.limits,
-                  [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
-  table.add_column("gain", report.limits,
-                   [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
+                   [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
+  table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
   table.add_commands(report.limits, [](const study::LimitGain& gain) { return change_text(gain.set, "the page"); });
   findings.add(std::move(table), FindingRank::detail);
 }
@@ -151,16 +154,12 @@ void add_changes(const ScaleReport& report, Findings& findings) {
 // Names the size that the noise changes most.
 std::string noise_warning(const std::vector<SizeLimits>& sizes) {
   const auto effect = [](const SizeLimits& size) {
-    return size.round_s_with_noise
-               ? std::abs(std::log(size.round_s_with_noise->after / size.round_s_with_noise->before))
-               : 0;
+    return size.round_s_with_noise ? std::abs(std::log(size.round_s_with_noise->after / size.round_s_with_noise->before)) : 0;
   };
   const SizeLimits& size = *std::ranges::max_element(sizes, {}, effect);
   if (!size.round_s_with_noise) return {};
-  return fmt::format(
-      "exactly equal miners stay in step; 5 % of noise in their speed changes the round time of {}: {}. {}",
-      plural(size.nodes, "node"), before_and_after("round_s", size.round_s_with_noise).text,
-      experiment::kHowToAddNoise);
+  return fmt::format("exactly equal miners stay in step; 5 % of noise in their speed changes the round time of {}: {}. {}",
+                     plural(size.nodes, "node"), before_and_after("round_s", size.round_s_with_noise).text, experiment::kHowToAddNoise);
 }
 
 }  // namespace
@@ -168,11 +167,8 @@ std::string noise_warning(const std::vector<SizeLimits>& sizes) {
 std::string limit_name(const study::LimitGain& gain) {
   if (gain.limit == study::kRoundingLimit) return "load imbalance from rounding";
   if (gain.limit == study::kMismatchLimit) return "load imbalance from mismatched shares";
-  const auto is_between = [](const config::Override& change) {
-    return change.path[0] == "network" && change.path[1] != "link";
-  };
-  const bool has_others =
-      gain.limit == study::name_of(study::Limit::links) && std::ranges::any_of(gain.set, is_between);
+  const auto is_between = [](const config::Override& change) { return change.path[0] == "network" && change.path[1] != "link"; };
+  const bool has_others = gain.limit == study::name_of(study::Limit::links) && std::ranges::any_of(gain.set, is_between);
   return gain.limit + (has_others ? " and those between places" : "");
 }
 
