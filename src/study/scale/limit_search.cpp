@@ -27,19 +27,20 @@
 namespace stakemine::study {
 namespace {
 
-// Adds a caution to advice whose time limit is too short for this smaller size. It is called from the largest size
-// downwards, so the caution names the largest size that loses work.
-void check_time_limits(std::vector<Remedy>& remedies, std::uint64_t nodes, const Probe& base, Probes& probes) {
-  constexpr const char* kLoses = " of the work is lost with ";
+// Adds a caution to advice whose time limit is too short for one of the smaller sizes, and names the largest of those.
+void check_time_limits(Remedy& remedy, std::span<const SizeLimits> smaller_sizes, Probes& probes) {
   const auto cuts_off = [](const config::Override& one) {
     return one.path.back() == "deadline" || one.path.back() == "wait";
   };
-  for (Remedy& remedy : remedies) {
-    if (std::ranges::none_of(remedy.set, cuts_off) || remedy.caution.find(kLoses) != std::string::npos) continue;
-    const std::optional<Probe> after = probes.run({nodes, 0, remedy.set});
-    if (after && shortfall_of(after->work, base.work) > kToleratedShortfall)
-      add_caution(remedy, std::string{after->work > 0 ? "Over a tenth" : "All"} + kLoses + std::to_string(nodes) +
-                              (nodes == 1 ? " node." : " nodes."));
+  if (std::ranges::none_of(remedy.set, cuts_off)) return;
+  for (const SizeLimits& size : smaller_sizes) {
+    if (!can_be_advised(size)) continue;
+    const std::optional<Probe> after = probes.run({size.nodes, 0, remedy.set});
+    if (!after || shortfall_of(after->work, probes.of_curve(size.nodes)->work) <= kToleratedShortfall) continue;
+    const std::string amount = after->work > 0 ? "Over a tenth" : "All";
+    const char* const unit = size.nodes == 1 ? " node." : " nodes.";
+    add_caution(remedy, amount + " of the work is lost with " + std::to_string(size.nodes) + unit);
+    return;
   }
 }
 
@@ -113,8 +114,7 @@ class StudySearch {
       size.advised_round_s = advised->round_s;
       if (advised->speed_up > 0) size.advised_speed_up = advised->speed_up;
     });
-    for (const SizeLimits& size : sizes.subspan(1))
-      if (gets_advice(size)) check_time_limits(main_->remedies, size.nodes, *probes_.of_curve(size.nodes), probes_);
+    for (Remedy& remedy : main_->remedies) check_time_limits(remedy, sizes.subspan(1), probes_);
   }
 
   void conclude(SizeLimits& /*largest*/) {
