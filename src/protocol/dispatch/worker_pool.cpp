@@ -108,8 +108,8 @@ void WorkerPool::mark_idle(WorkerIndex index) {
   if (!worker.is_usable || worker.open == depth_ || worker.idle_list == worker.open + 1) return;
   worker.idle_list = static_cast<std::uint8_t>(worker.open + 1);
   worker.ticket = ++last_ticket_;
-  (worker.is_trusted ? idle_ : untrusted_idle_)[worker.open][worker.record.failure_class()].push_back(
-      {index, worker.ticket});
+  auto& lists = worker.is_trusted ? idle_ : untrusted_idle_;
+  lists[worker.open][worker.record.failure_class()].push_back({index, worker.ticket});
 }
 
 void WorkerPool::clear_idle_lists() {
