@@ -7,6 +7,7 @@
 
 #include "engine/misuse.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -26,14 +27,14 @@ class LpTable {
   LpTable(const Program& program, std::uint32_t lp_size);
 
   [[nodiscard]] const std::vector<LpSlice>& slices() const noexcept { return slices_; }
-  /// Returns the LP of an actor. O(number of groups). \throws UserError if it does not exist.
+  /// Returns the LP of an actor. O(log groups). \throws UserError if it does not exist.
   [[nodiscard]] std::size_t lp_of(ActorId actor) const {
-    for (const Part& part : parts_) {
-      if (!part.actors.contains(actor)) continue;
-      const std::uint32_t offset = actor - part.actors.first;
-      return part.first_lp + (part.shift >= 0 ? offset >> part.shift : offset / part.lp_size);
-    }
-    refuse_misuse("a message was sent to an actor that does not exist; expected one that Program::add has returned");
+    const auto part = std::ranges::partition_point(
+        parts_, [actor](const Part& one) { return one.actors.first + one.actors.count <= actor; });
+    if (part == parts_.end())
+      refuse_misuse("a message was sent to an actor that does not exist; expected one that Program::add has returned");
+    const std::uint32_t offset = actor - part->actors.first;
+    return part->first_lp + (part->shift >= 0 ? offset >> part->shift : offset / part->lp_size);
   }
 
  private:

@@ -65,6 +65,15 @@ TEST(LpTable, SlicesEveryActorIntoExactlyOneLp) {
   }
 }
 
+TEST(LpTable, FindsActorsAmongManyGroups) {
+  Silent group;
+  Program program;
+  for (std::uint32_t index = 0; index < 1000; ++index) program.add(1 + index % 7, group, Placement::arena);
+  const LpTable table(program, 3);
+  for (ActorId actor = 0; actor < program.actor_count(); ++actor)
+    ASSERT_TRUE(table.slices()[table.lp_of(actor)].actors.contains(actor)) << actor;
+}
+
 TEST(LpTable, RefusesAnUnknownActor) {
   Silent group;
   Program program;
