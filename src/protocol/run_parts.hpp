@@ -15,6 +15,7 @@
 #include "protocol/miner_clocks.hpp"
 #include "protocol/dispatch/miner_speeds.hpp"
 #include "protocol/dispatch/presence.hpp"
+#include "protocol/dispatch/silences.hpp"
 #include "protocol/round_aggregator.hpp"
 #include "protocol/waits/critical_path.hpp"
 #include "protocol/work_exchange.hpp"
@@ -46,6 +47,7 @@ struct RunParts {
   incentive::Payroll payroll;              ///< accounts of the miners, followed by those of the validators
   std::optional<MinerSpeeds> speeds;       ///< absent unless work follows speed
   Presence presence;
+  std::optional<Silences> silences;        ///< absent without heartbeats
   std::optional<Reputations> reputations;  ///< absent unless configured
   std::optional<DifferentialPrivacy> differential_privacy;  ///< absent unless updates are clipped
   std::optional<Leadership> leadership;                     ///< absent with one trusted coordinator
