@@ -33,4 +33,5 @@ stakemine_module(NAME protocol
           books/held_results.cpp dispatch/miner_speeds.cpp books/model_holders.cpp books/node_faults.cpp books/offence_book.cpp
           books/open_assignment.cpp checks/overlap_verification.cpp dispatch/presence.cpp checks/residual_fetch.cpp
           dispatch/shard_lengths.cpp books/spare_copies.cpp dispatch/sum_requests.cpp books/work_book.cpp
-  DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy)
+  DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy
+  PRIVATE_LIBRARIES Boost::headers)

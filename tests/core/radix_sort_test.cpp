@@ -3,6 +3,7 @@
 
 #include "stakemine/core/random.hpp"
 
+#include "core/sort_by_key.hpp"
 #include "support/block_runners.hpp"
 
 #include <algorithm>
@@ -66,6 +67,15 @@ TEST(RadixSort, SortsNumbers) {
     EXPECT_EQ(sorted, numbers);
   }
   EXPECT_EQ(ascending_order(std::vector{0.0, -0.0, -1.0}), (std::vector<std::uint32_t>{2, 0, 1}));
+}
+
+TEST(RadixSort, SortsAnyItemsStablyInBothDirections) {
+  const auto tens = [](std::uint64_t number) { return number / 10; };
+  std::vector<std::uint64_t> numbers{25, 13, 21, 4, 17};
+  sort_by_key(numbers, tens);
+  EXPECT_EQ(numbers, (std::vector<std::uint64_t>{4, 13, 17, 25, 21}));
+  sort_by_descending_key(numbers, tens);
+  EXPECT_EQ(numbers, (std::vector<std::uint64_t>{25, 21, 13, 17, 4}));
 }
 
 }  // namespace

@@ -21,7 +21,7 @@
 namespace stakemine::protocol {
 
 /// Returns the weighted median: the largest value such that at least half of the weight is at or above it.
-/// \param weighted has at least one pair of a value and its weight.
+/// \param weighted has at least one pair of a value and its weight. No number is negative.
 [[nodiscard]] double median_by_weight(std::vector<std::pair<double, double>> weighted);
 
 class GuidedChunks {
