@@ -1,6 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Prints how the CPU time and the memory of designs grow with the number of miners, on one thread."""
+"""Prints how the CPU time and the memory of designs grow with the number of miners, on one thread.
+
+Designs with faults also run for ten times as many rounds.
+"""
 
 import argparse
 import fnmatch
@@ -17,12 +20,14 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from growth_designs import LINEAR, QUADRATIC, Config, design
+from growth_designs import ALL, LINEAR, QUADRATIC, Config, design
 from growth_drawn import draw, grown
 
-# From one size to ten times as many miners:
+# From one size to ten times as many miners or rounds:
 MOST_GROWTH = 20
 MOST_BYTES_PER_MINER = 6000  # of the fixed designs
+
+MINERS_OF_LONG_RUNS = 20
 
 
 class Cost(NamedTuple):
@@ -82,6 +87,20 @@ def print_row(name: str, of_size: Callable[[int], Config], options: argparse.Nam
     return fits and (is_linear or is_announced or name in QUADRATIC)
 
 
+def print_rounds_row(name: str, config: Config, options: argparse.Namespace) -> bool:
+    """Returns whether the CPU time is about linear in the rounds."""
+    times_s = []
+    for rounds in (options.rounds, 10 * options.rounds):
+        longer = config | {"rounds": rounds}
+        runs = [measure(options.program, longer, limit_s=options.limit) for _ in range(options.repetitions)]
+        if failed := next((run for run in runs if run.status != 0), None):
+            print(f"| {name} | status {failed.status} with {rounds:,} rounds {' '.join(failed.text.split())} | |")
+            return False
+        times_s.append(min(run.cpu_s for run in runs))
+    print(f"| {name} | {times_s[0]:.2f} / {times_s[1]:.2f} | {times_s[1] / times_s[0]:.0f} |", flush=True)
+    return times_s[1] <= MOST_GROWTH * times_s[0]
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, epilog="The status is 1 if a design misses a goal.")
     parser.add_argument("program")
@@ -91,6 +110,7 @@ def main() -> int:
     parser.add_argument("--generator", type=Path, help="the program random_runs; default: that of the same build")
     parser.add_argument("--keep", type=Path, help="a folder for the configs that miss a goal, and their inputs")
     parser.add_argument("--sizes", help="numbers of miners; default: 10000,100000, or 2000,20000 with --draw")
+    parser.add_argument("--rounds", type=int, default=100, help="of the shorter run of a design with faults")
     parser.add_argument("--limit", type=int, default=600, help="seconds of CPU time for one run")
     parser.add_argument("--repetitions", type=int, default=1, help="of each run; the fastest counts")
     options = parser.parse_args()
@@ -108,14 +128,25 @@ def main() -> int:
                 parser.error(f"{generator} is missing; build the target random_runs, or give --generator")
             drawn = draw(generator, options.program, options.draw, options.seed, folder)
             designs = {name: partial(grown, config) for name, config in drawn.items()}
-        names = [name for pattern in options.patterns or ["*"] for name in fnmatch.filter(designs, pattern)]
-        if not names:
-            parser.error(f"no design has such a name; expected one of {', '.join(designs)}")
-        print("| design | CPU s | growth of the last step | bytes per miner | their bound | peak / bound |")
-        print("| --- | --- | ---: | ---: | ---: | ---: |")
-        missed = [name for name in names if not print_row(name, designs[name], options)]
-        for name in missed:
-            (folder / f"{name}.json").write_text(json.dumps(designs[name](options.sizes[-1])))
+        small = {name: design(name, MINERS_OF_LONG_RUNS) for name in ([] if options.draw else ALL)}
+        faulty = {name: config for name, config in small.items() if "faults" in config}
+        names, faulty_names = (
+            [name for pattern in options.patterns or ["*"] for name in fnmatch.filter(known, pattern)]
+            for known in (list(designs), list(faulty))
+        )
+        if not names and not faulty_names:
+            parser.error(f"no design has such a name; expected one of {', '.join(dict.fromkeys([*designs, *faulty]))}")
+        if names:
+            print("| design | CPU s | growth of the last step | bytes per miner | their bound | peak / bound |")
+            print("| --- | --- | ---: | ---: | ---: | ---: |")
+        missed = {name: designs[name](options.sizes[-1]) for name in names if not print_row(name, designs[name], options)}
+        if faulty_names:
+            print("\n| design | CPU s | growth with ten times the rounds |\n| --- | --- | ---: |")
+        for name in faulty_names:
+            if not print_rounds_row(name, faulty[name], options):
+                missed[f"{name}-rounds"] = faulty[name] | {"rounds": 10 * options.rounds}
+        for name, config in missed.items():
+            (folder / f"{name}.json").write_text(json.dumps(config))
     if missed:
         print("\nThese miss a goal:", ", ".join(missed))
     return 1 if missed else 0

@@ -80,6 +80,11 @@ def churn(effect: str) -> Config:
     return {"faults": {"churn": [outages]}} | protocol(deadline="60 s")
 
 
+def frequent(effect: str) -> Config:
+    """Each miner has an outage in most rounds."""
+    return {"faults": {"churn": [{"type": "exponential", "up": "20 s", "down": "1 s", "effect": effect}]}}
+
+
 def asynchronous(buffer: Callable[[int], int]) -> Change:
     """Each miner sends five updates on average."""
     return lambda miners: {"rounds": 5 * miners // buffer(miners)} | protocol(
@@ -214,9 +219,32 @@ QUADRATIC: dict[str, list[Change]] = {
     "async-yuma": [shards, BUFFER_100, YUMA],
 }
 
+# Only the rounds of these grow. A search that replays all earlier outages makes a run's time quadratic in its rounds.
+FREQUENT_CUTS = {"type": "exponential", "up": "60 s", "down": "3 s"}
+FREQUENT_FAULTS = {effect: frequent(effect) for effect in ("crash", "leave", "pause")} | {
+    "hub": {"faults": {"hub_outage": [FREQUENT_CUTS]}},
+    "partition": {"faults": {"partitions": [FREQUENT_CUTS | {"groups": ["miners"]}]}},
+}
+HEARTBEATS = protocol(dispatch={"queue": "guided", "heartbeat": True, "prefetch": 1}, reassign=4)
+FAULT_TOLERANT: dict[str, list[Change]] = {
+    "reassign": [protocol(reassign=2)],
+    "async": [protocol(mode="asynchronous", asynchronous={"buffer": 10})],
+    "probes": [protocol(dispatch={"probe": True}, reassign=4)],
+    "heartbeats": [HEARTBEATS],
+    "heartbeats-per-core": [HEARTBEATS, four_cores, protocol(dispatch={"per_core": True})],
+    "heartbeats-majority": [HEARTBEATS, protocol(verification="majority", pieces=True)],
+    "heartbeats-sums": [HEARTBEATS, protocol(accumulate=True)],
+}
+OFTEN_FAILING: dict[str, list[Change]] = {
+    f"{name}-frequent-{kind}": [shards, {"task": {"shard_work": "2 Gflop"}}, protocol(deadline="30 s"), faults, *changes]
+    for name, changes in FAULT_TOLERANT.items()
+    for kind, faults in FREQUENT_FAULTS.items()
+}
+ALL = LINEAR | QUADRATIC | OFTEN_FAILING
+
 
 def design(name: str, miners: int) -> Config:
     config: Config = {}
-    for change in (LINEAR | QUADRATIC)[name]:
+    for change in ALL[name]:
         config = merged(config, change(miners) if callable(change) else change)
     return config
