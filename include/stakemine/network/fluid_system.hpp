@@ -61,6 +61,9 @@ class FluidSystem {
   Id start(const Activity& activity);
   /// Ends a running activity now, before its work is done.
   void cancel(Id activity);
+  /// Drops the remaining work of a running activity, and returns it. The next advance() ends the activity. Unlike with
+  /// cancel(), the rates are computed only once for many calls.
+  double drop_rest(Id activity);
   /// Time at which the next activity ends if none starts before; infinity if none is running. Computes the rates first.
   [[nodiscard]] double next_finish_s();
   /// Advances to `time_s`, in [now, next_finish_s()], and appends the activities that end then, ordered by id.

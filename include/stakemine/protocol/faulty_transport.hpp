@@ -41,6 +41,7 @@ void note(const RequestFaults& tallies, RoundRecord& round);
 /// of a message that is sent again. A message to a miner uses the hub's link once, lost or not; retransmissions only
 /// delay it. A duplicated message uses the links twice, but its receiver sees it once. A transfer that is cut, or
 /// fails with one of its ends, keeps its share of the links, but the bytes of an upload count only until then.
+/// If the inner transport stops a transfer (NetworkTransport::stop), the bytes that it has carried count.
 class FaultyTransport final : public engine::Transport {
  public:
   /// \param inner, \param faults, \param by_tag must outlive this. \param by_tag receives the counts of each request.
@@ -118,8 +119,9 @@ class FaultyTransport final : public engine::Transport {
   void note_upload(const Upload& upload);
   [[nodiscard]] Changed depart(engine::Batch::Way way, engine::ActorId node, std::uint64_t tag, VirtualTime departure);
   /// When a message arrives that the inner transport has delivered at `carried`; kNever if it does not.
+  /// \param stopped_bytes what the inner transport has not carried, of all copies.
   [[nodiscard]] VirtualTime arrive(engine::Batch::Way way, engine::ActorId node, const Changed& sent, std::uint64_t tag,
-                                   VirtualTime carried);
+                                   VirtualTime carried, std::uint64_t stopped_bytes = 0);
   void note(const network::MessageFate& fate, std::uint64_t tag);
 
   engine::Transport& inner_;
@@ -136,6 +138,7 @@ class FaultyTransport final : public engine::Transport {
   std::vector<Changed> sent_;
   bool is_in_request_ = false;     // between begin_request() and end_request()
   std::vector<Upload> irregular_;  // whose bytes have not been counted yet
+  double unsent_copy_bytes_ = 0;   // of the second copies of the request's single messages to the nodes
 };
 
 }  // namespace stakemine::protocol
