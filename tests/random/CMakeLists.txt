@@ -37,3 +37,8 @@ add_test(NAME RandomLaws.OfFairChecks COMMAND ${random_python}/fair_checks_test.
 add_test(NAME RandomLaws.OfHeartbeats COMMAND ${random_python}/heartbeat_laws_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(RandomLaws.OfLiveness RandomLaws.OfFairChecks RandomLaws.OfHeartbeats
   PROPERTIES LABELS random TIMEOUT 1800)
+
+set(outage_laws ${random_python}/outage_laws.py $<TARGET_FILE:stakemine>)
+stakemine_add_counted_test(RandomLaws.OfOutages 60 400 ${outage_laws} --cases)
+stakemine_add_counted_test(RandomLaws.OfOutagesInVariedNetworks 60 400 ${outage_laws} --varied --cases)
+set_tests_properties(RandomLaws.OfOutages RandomLaws.OfOutagesInVariedNetworks PROPERTIES LABELS random TIMEOUT 1800)
