@@ -10,6 +10,7 @@
 #include <array>
 #include <memory>
 #include <span>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -126,7 +127,10 @@ void Availability::Part::step(std::uint32_t node, Cursor& cursor) const {
 }
 
 [[gnu::noinline]] Availability::Cursor Availability::Part::find(std::uint32_t node, VirtualTime time) const {
-  Cursor cursor = cursors[node];
+  return find_from(cursors[node], node, time);
+}
+
+Availability::Cursor Availability::Part::find_from(Cursor cursor, std::uint32_t node, VirtualTime time) const {
   if (!concerns[node] || is_cursor_at(cursor, time)) return cursor;
   const std::uint64_t period = static_cast<const PeriodicOutages&>(*process).period_at(time);
   if (period > cursor.index >> kIndexBits || time < cursor.since)
@@ -221,6 +225,22 @@ VirtualTime Availability::down_until(std::uint32_t node, VirtualTime time) const
   for (const Part& part : parts_)
     if (const Outage outage = part.find(node, time).outage; outage.from <= time) until = std::max(until, outage.until);
   return until;
+}
+
+VirtualTime Availability::next_up(std::uint32_t node, VirtualTime time) const {
+  constexpr int kMostOutagesInARow = 10'000;
+  if (time == kNever) return kNever;
+  std::vector<Cursor> ahead;
+  for (const Part& part : parts_) ahead.push_back(part.find(node, time));
+  for (int outage = 0; outage < kMostOutagesInARow && time != kNever; ++outage) {
+    VirtualTime until = time;
+    for (std::size_t index = 0; index < parts_.size(); ++index) {
+      ahead[index] = parts_[index].find_from(ahead[index], node, time);
+      if (ahead[index].outage.from <= time) until = std::max(until, ahead[index].outage.until);
+    }
+    if (until == std::exchange(time, until)) return until;
+  }
+  return kNever;
 }
 
 void Availability::note_strikes(std::uint32_t node, WhenDown effect, const Outage& period) const {

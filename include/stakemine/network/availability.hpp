@@ -50,6 +50,8 @@ class Availability {
   [[nodiscard]] Outage first_pause(std::uint32_t node, VirtualTime from, Duration least) const;
   /// How long the node is down with this effect within a period.
   [[nodiscard]] Duration time_down(std::uint32_t node, WhenDown effect, const Outage& period) const;
+  /// The first time at or after `time` at which the node is up. kNever if 10,000 outages follow without a gap.
+  [[nodiscard]] VirtualTime next_up(std::uint32_t node, VirtualTime time) const;
   /// The latest end of the outages that contain `time`, or `time` if there is none.
   [[nodiscard]] VirtualTime down_until(std::uint32_t node, VirtualTime time) const;
   /// Tells FaultyNodes::strikes which churn entries with this effect have the node down at some time of the period.
@@ -76,6 +78,7 @@ class Availability {
     const Outage& at(std::uint32_t node, VirtualTime time);
     /// The same, without changing the stored cursor.
     [[nodiscard]] Cursor find(std::uint32_t node, VirtualTime time) const;
+    [[nodiscard]] Cursor find_from(Cursor cursor, std::uint32_t node, VirtualTime time) const;
   };
 
   Availability() = default;
