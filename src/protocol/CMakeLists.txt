@@ -26,7 +26,7 @@ stakemine_module(NAME protocol
           transport/engine_post.cpp transport/queued_transport.cpp transport/request_conversation.cpp
           transport/ordered_transport.cpp transport/stage_driver.cpp transport/virtual_carrier.cpp
           waits/critical_path.cpp waits/full_links.cpp waits/trip.cpp waits/trip_chain.cpp waits/trip_log.cpp
-          waits/wait_tally.cpp dispatch/heartbeats.cpp dispatch/silences.cpp books/lane_log.cpp
+          waits/wait_tally.cpp dispatch/heartbeats.cpp dispatch/silences.cpp dispatch/blame.cpp books/lane_log.cpp
           dispatch/in_flight_table.cpp dispatch/chunk_queues.cpp dispatch/dispatch_config.cpp
           dispatch/chunk_sizer.cpp dispatch/dispatcher.cpp dispatch/failure_detector.cpp dispatch/piece_size.cpp dispatch/worker_pool.cpp
           books/downtime.cpp dispatch/extra_work.cpp dispatch/guided_chunks.cpp books/load_imbalance.cpp dispatch/scheduler.cpp

@@ -42,7 +42,7 @@ class Heartbeats(unittest.TestCase):
         outage = {"groups": ["first"], "from": 30, "until": 50}
         pause_then_cut = {"churn": [outage | {"effect": "pause", "until": 34}], "partitions": [outage | {"from": 34, "until": 38}]}
         for faults, outcome in (({"churn": [outage]}, "down"), ({"churn": [outage | {"effect": "pause"}]}, "late"),
-                                ({"partitions": [outage]}, "late"), (pause_then_cut, "late")):
+                                ({"partitions": [outage]}, "lost"), (pause_then_cut, "late")):
             for rules in (guided(7, heartbeat=True), guided(7, heartbeat=True, per_core=True, prefetch=1) | {"message_time": 0.1}):
                 result = run([{"name": "first", "cores": 2}, {"cores": 2}], rules, 1200, faults=faults, **SLASHING)
                 self.assertEqual((first_chunk(result), result.summary["lost_share"]), ((outcome, 37), 0))
@@ -54,17 +54,25 @@ class Heartbeats(unittest.TestCase):
             self.assertEqual(first_chunk(run([{}], guided(7, heartbeat=True), 300, faults=faults)), ("counted", ended_s))
 
     def test_a_lost_result_costs_neither_its_miner_nor_the_next_chunk(self):
-        for prefetch, round_s in ((0, 406), (1, 400)):
+        nearly_all = {"loss": {"windows": [{"rate": 0.9999, "from": 99, "until": 101}]}}
+        for prefetch, round_s in ((0, 407), (1, 400)):
+            rules = guided(7, heartbeat=True, queue="shared", chunk=100, prefetch=prefetch)
+            result = run([{}], rules, 300, faults=nearly_all)
+            self.assertEqual((first_chunk(result), round(result.summary["round_s"])), (("lost", 107), round_s))
+            self.assertEqual(result.summary["lost_share"], 0)
+
+    def test_a_short_outage_of_the_hub_only_delays_a_result(self):
+        for prefetch, round_s in ((0, 301), (1, 300)):
             rules = guided(7, heartbeat=True, queue="shared", chunk=100, prefetch=prefetch)
             result = run([{}], rules, 300, faults={"hub_outage": [{"from": 99, "until": 101}]}, **SLASHING)
-            self.assertEqual((first_chunk(result), round(result.summary["round_s"])), (("lost", 106), round_s))
+            self.assertEqual((first_chunk(result), round(result.summary["round_s"])), (("counted", 101), round_s))
             self.assertEqual((result.summary["lost_share"], result.summary["ledger"]["offences"]), (0, 0))
 
     def test_miners_work_again_after_a_long_outage_of_the_hub(self):
         outage = {"hub_outage": [{"from": 20, "until": 35}]}
         fixed_chunks = guided(10, heartbeat=True, queue="shared", chunk=100)
         summary = run([{"count": 4}], fixed_chunks, 400, faults=outage).summary
-        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 140))
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 135))
         busy_coordinator = guided(10, heartbeat=True, queue="shared", chunk=100, probe=True) | {"message_time": 2}
         self.assertEqual(run([{"count": 4}], busy_coordinator, 400, faults=outage).summary["lost_share"], 0)
 
@@ -100,8 +108,7 @@ class Heartbeats(unittest.TestCase):
         outages = {"churn": [{"from": start_s, "until": start_s + 1, "groups": ["hit"]} for start_s in (5, 10)]}
         rules = guided(10, reassign=3, heartbeat=True, queue="shared", chunk=100)
         summary = run([{}, {"name": "hit", "count": 19}], rules, 2000, faults=outages).summary
-        self.assertEqual(summary["lost_share"], 0)
-        self.assertLess(summary["round_s"], 201)  # Alone, it would need 2,000 s.
+        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 111))
 
     def test_slow_reliable_miners_do_not_keep_retries_from_fast_ones(self):
         restarts = {"churn": [{"type": "exponential", "up": 3, "down": 1, "groups": ["fast"]}]}
@@ -111,14 +118,14 @@ class Heartbeats(unittest.TestCase):
         self.assertEqual(summary["lost_share"], 0)
         self.assertLess(summary["round_s"], 80)  # A slow miner needs 200 s for one chunk.
 
-    def test_a_miner_that_finishes_half_of_its_chunks_stays_reliable(self):
+    def test_a_miner_that_finishes_half_of_its_chunks_keeps_working(self):
         restarts = {"churn": [{"type": "exponential", "up": 15, "down": 1, "groups": ["flaky"]}]}
         rules = guided(10, reassign=16, heartbeat=True, queue="by_stake", chunk=10)
         summary = run([{"count": 4}, {"name": "flaky", "count": 8}], rules, 4000, faults=restarts, rounds=3).summary
         # A flaky miner needs 16 s · (e^(10/15) − 1) = 15.2 s for a chunk, so all together need 431 s.
         self.assertAlmostEqual(summary["round_s"] / 431, 1, delta=0.1)
 
-    def test_a_fast_miner_that_finishes_no_chunk_soon_gets_no_retries(self):
+    def test_a_fast_miner_that_finishes_no_chunk_uses_up_no_retries(self):
         restarts = {"churn": [{"type": "exponential", "up": 0.5, "down": 1, "groups": ["bad"]}]}
         rules = guided(10, reassign=4, heartbeat=True, queue="shared", chunk=100)
         self.assertEqual(run([{"count": 2}, WHALE | {"name": "bad"}], rules, 2000, faults=restarts).summary["lost_share"], 0)
@@ -142,7 +149,7 @@ class Heartbeats(unittest.TestCase):
 
     def test_a_leader_that_is_cut_off_hears_no_heartbeats(self):
         leaders = {"validators": [{"name": "v", "count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 1000}}}
-        for groups, until_s, ended in ((["v"], 36, ("counted", 100)), (["v"], 40, ("late", 37)), (["v", "m"], 40, ("counted", 100))):
+        for groups, until_s, ended in ((["v"], 36, ("counted", 100)), (["v"], 40, ("lost", 37)), (["v", "m"], 40, ("counted", 100))):
             cut = {"partitions": [{"groups": groups, "from": 30, "until": until_s}]}
             self.assertEqual(first_chunk(run([{"name": "m"}], guided(7, heartbeat=True), 300, faults=cut, **leaders)), ended)
 

@@ -31,10 +31,10 @@ class Chunks(unittest.TestCase):
             with self.subTest(dispatch):
                 self.assertEqual(lost([{}, {"name": "x", "cores": 8}], protocol, [(0, 1e6)]), 0)
 
-    def test_each_crash_uses_a_retry(self):
+    def test_each_crash_uses_a_retry_unless_its_miner_is_to_blame(self):
         outages = [(0.3, 0.4), (0.8, 0.9)]
-        for reassign, expected in ((1, 1), (2, 0)):
-            protocol = {"deadline": 5, "reassign": reassign, "dispatch": {"queue": "shared"}}
+        for is_plain, reassign, expected in ((True, 1, 1), (True, 2, 0), (False, 1, 0)):
+            protocol = {"deadline": 5, "reassign": reassign, "dispatch": {"queue": "shared", "plain_retries": is_plain}}
             self.assertEqual(lost([{}, {"name": "x"}], protocol, outages), expected)
 
     def test_the_last_miner_repeats_what_it_has_failed(self):

@@ -52,6 +52,7 @@ FaultyNetwork::FaultyNetwork(const ExperimentConfig& config, const network::Netw
   nodes_.validators = group_.size() - population.size();
   nodes_.strikes = strikes;
   messages_.emplace(faults, nodes_, jitter_s_);
+  if (config.protocol.has_heartbeats()) messages_->wait_out_cuts(*config.protocol.deadline());
   for (std::size_t index = 0; index < faults.partitions.size(); ++index)
     if (has_hub_inside(faults.partitions[index], config, population, place_, place_names_))
       messages_->put_hub_inside(index);

@@ -52,7 +52,7 @@ bool NodeFaults::is_cut_during(std::uint32_t node, const network::Outage& period
   if (messages_ == nullptr) return false;
   network::MessageHop hop = messages_->hop_of(node);
   if (is_in_tree(node)) hop.other = {.place = tree_->shape().region_of(tree_->parent_of_miner(node))};
-  return messages_->first_cut(hop, period.from).time < period.until;
+  return messages_->first_lasting_cut(hop, period).time != kNever;
 }
 
 AssignmentRecord NodeFaults::judge(const Wait& wait) const {
@@ -121,8 +121,7 @@ AssignmentRecord NodeFaults::judge_own_hop(const Wait& wait) const {
   if (record.began > wait.ended) record.began = kNever;
   if (record.done > wait.ended) record.done = kNever;
   if (nodes_ != nullptr) nodes_->forget_before(wait.node, record.sent);
-  const bool is_down = fails_at(wait.node, record.sent) < wait.ended;
-  if (is_down) {
+  if (const VirtualTime fails = fails_at(wait.node, record.sent); fails < wait.ended || fails == record.sent) {
     nodes_->note_strikes(wait.node, network::WhenDown::crash, {record.sent, wait.ended});
     record.outcome = WorkOutcome::down;
     record.is_missed = true;

@@ -99,7 +99,7 @@ class NodeFaults {
 
  private:
   [[nodiscard]] bool is_in_tree(std::uint32_t node) const;
-  /// Whether the node's own hop is cut between these times. In a tree, that hop ends at its aggregator.
+  /// Whether the node's own hop has a lasting cut between these times. In a tree, that hop ends at its aggregator.
   [[nodiscard]] bool is_cut_during(std::uint32_t node, const network::Outage& period) const;
   [[nodiscard]] bool excuses_lateness(const Wait& wait) const;
   [[nodiscard]] AssignmentRecord judge_own_hop(const Wait& wait) const;

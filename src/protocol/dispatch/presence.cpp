@@ -52,17 +52,10 @@ VirtualTime Presence::leave_known_at(MinerIndex miner, VirtualTime from) const {
 }
 
 Absence Presence::next_absence(MinerIndex miner, VirtualTime from) {
-  constexpr int kMostOutagesInARow = 10'000;  // A miner with more never comes back.
   if (!outages_ || from == kNever) return {};
   outages_->forget_before(miner, from);
   Absence absence{.fails = outages_->fails_at(miner, from)};
-  VirtualTime time = absence.fails;
-  for (int outage = 0; outage < kMostOutagesInARow && time != kNever && absence.back == kNever; ++outage) {
-    // The miner's other cores will ask about the same absence, so only a chain of outages is forgotten.
-    if (outage > 1) outages_->forget_before(miner, time);
-    const VirtualTime until = outages_->down_until(miner, time);
-    if (until == std::exchange(time, until)) absence.back = until;
-  }
+  absence.back = outages_->next_up(miner, absence.fails);
   const bool may_be_cut = setup_.messages != nullptr && absence.back != kNever;
   const VirtualTime announced = may_be_cut ? setup_.messages->cut_until(miner, absence.back) : absence.back;
   absence.known = std::min(given_up_at(miner, from), later(announced, latency(miner)));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/dispatch/silences.hpp"
 
+#include "core/tie_rank.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -10,14 +12,19 @@ Silences::Silences(const network::Availability* nodes, network::MessageFaults* m
   if (nodes != nullptr) nodes_ = *nodes;
 }
 
+VirtualTime Silences::look_back(MinerIndex miner, VirtualTime now) {
+  const VirtualTime earliest = std::max(VirtualTime{}, now - deadline_);
+  if (nodes_) nodes_->forget_before(miner, earliest);
+  return earliest;
+}
+
 VirtualTime Silences::end_of_outages(MinerIndex miner, VirtualTime time) const {
   return std::max(nodes_ ? nodes_->down_until(miner, time) : time,
                   messages_ != nullptr ? messages_->end_of_cuts(messages_->hop_of(miner), time) : time);
 }
 
 VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTime now) {
-  const VirtualTime earliest = std::max(VirtualTime{}, now - deadline_);
-  if (nodes_) nodes_->forget_before(miner, earliest);
+  const VirtualTime earliest = look_back(miner, now);
   // A deadline may contain many outages. So the search begins at a recent time at which the miner was heard.
   constexpr int kFinestShare = 1024;
   VirtualTime heard = std::max(earliest, time - Duration{1});
@@ -30,6 +37,40 @@ VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTi
     for (heard = begins; heard < time && end_of_outages(miner, heard) > heard;) heard = end_of_outages(miner, heard);
     if (heard >= time) return begins;
   }
+}
+
+// A miner that was heard a deadline ago cannot be given up. That test needs no search, since the cursors are there.
+bool Silences::is_given_up(MinerIndex miner, VirtualTime now) {
+  const VirtualTime earliest = look_back(miner, now);
+  return end_of_outages(miner, earliest) > earliest && end_of_outages(miner, now) > now && has_been_silent(miner, now);
+}
+
+network::FirstCut Silences::cut_before(MinerIndex miner, VirtualTime now) const {
+  if (messages_ == nullptr) return {};
+  const network::MessageHop hop = messages_->hop_of(miner);
+  const VirtualTime earliest = std::max(VirtualTime{}, now - deadline_);
+  if (messages_->time_cut(hop, {earliest, now}) <= deadline_ / 2) return {};
+  return messages_->first_cut(hop, earliest);
+}
+
+VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now) {
+  using enum network::Direction;
+  look_back(miner, now);
+  VirtualTime time = now;
+  for (std::uint64_t attempt = 0; attempt < network::kOutagesAhead; ++attempt) {
+    if (nodes_) time = nodes_->next_up(miner, time);
+    if (time == kNever || messages_ == nullptr) return time;
+    const std::uint64_t message = tie_rank(tag + 1, attempt);
+    if (const VirtualTime ends = messages_->end_of_cuts(messages_->hop_of(miner), time); ends > time) {
+      time = ends;
+    } else if (messages_->fate(miner, to_hub, message, time).lost ||
+               messages_->fate(miner, to_node, message, time).lost) {
+      time = later(time, deadline_);
+    } else {
+      return time;
+    }
+  }
+  return kNever;
 }
 
 }  // namespace stakemine::protocol

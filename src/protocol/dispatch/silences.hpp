@@ -6,6 +6,7 @@
 #include "stakemine/core/ids.hpp"
 #include "stakemine/network/availability.hpp"
 
+#include <cstdint>
 #include <optional>
 
 namespace stakemine::protocol {
@@ -22,8 +23,18 @@ class Silences {
   [[nodiscard]] bool has_been_silent(MinerIndex miner, VirtualTime now) {
     return later(begin_around(miner, now, now), deadline_) <= now;
   }
+  /// Whether that is so, and the silence goes on. It is fast for a healthy miner.
+  [[nodiscard]] bool is_given_up(MinerIndex miner, VirtualTime now);
+  /// Returns the first cut of the miner's path in the deadline that ends now, if that path was cut for most of it.
+  [[nodiscard]] network::FirstCut cut_before(MinerIndex miner, VirtualTime now) const;
+  /// Returns when the coordinator hears a silent miner again, or kNever. That needs a round trip, which the miner tries
+  /// when its outages end, and then once in each deadline. The search ends after network::kOutagesAhead attempts.
+  /// \param tag of the miner's next message. It is a key of the random draws.
+  [[nodiscard]] VirtualTime reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now);
 
  private:
+  /// Returns the earliest time that still matters, and moves the miner's cursors there.
+  VirtualTime look_back(MinerIndex miner, VirtualTime now);
   /// Returns the latest end of the miner's outages that contain `time`, or `time` if there is none.
   [[nodiscard]] VirtualTime end_of_outages(MinerIndex miner, VirtualTime time) const;
 

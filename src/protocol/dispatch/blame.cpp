@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/dispatch/blame.hpp"
+
+#include <utility>
+
+namespace stakemine::protocol {
+
+void Blame::add_to_histograms(const Record& record, int candidates) {
+  const auto add_to = [&](Histogram& histogram) {
+    const std::int64_t count = histogram[record.failures] += candidates;
+    if (count == 0) histogram.erase(record.failures);
+  };
+  add_to(all_);
+  if (record.among == Among::trusted) add_to(trusted_);
+}
+
+void Blame::count_candidate(std::uint32_t place, int change) {
+  records_[place].candidates += change;
+  add_to_histograms(records_[place], change);
+}
+
+void Blame::set_failures(Record& record, std::uint32_t failures) {
+  add_to_histograms(record, -record.candidates);
+  record.failures = failures;
+  add_to_histograms(record, record.candidates);
+}
+
+void Blame::count_failure(std::uint32_t place, VirtualTime sent, VirtualTime now) {
+  Record& record = records_[place];
+  if (record.failures > 0 && sent < record.last_failure) return;
+  record.last_failure = now;
+  set_failures(record, record.failures + 1);
+}
+
+void Blame::count_pardon(std::uint32_t place) {
+  Record& record = records_[place];
+  if (std::exchange(record.last_pardon, record.last_failure) == record.last_failure) return;
+  if (record.pardons++ == 0) record.first_pardon = record.last_failure;
+}
+
+void Blame::count_result(std::uint32_t place) {
+  set_failures(records_[place], 0);
+  records_[place].pardons = 0;
+}
+
+bool Blame::is_to_blame(std::uint32_t place, Among among) const {
+  const Histogram& candidates = among == Among::trusted ? trusted_ : all_;
+  return !candidates.empty() && records_[place].failures / 2 > candidates.begin()->first;
+}
+
+VirtualTime Blame::rests_until(std::uint32_t place) const {
+  constexpr std::uint32_t kPardonsWithoutRest = 32;
+  const Record& record = records_[place];
+  if (record.pardons < kPardonsWithoutRest) return {};
+  return later(record.last_pardon, (record.last_pardon - record.first_pardon) / kPardonsWithoutRest);
+}
+
+}  // namespace stakemine::protocol
