@@ -90,7 +90,8 @@ set_tests_properties(Round.DeadlinesSpareHealthyMiners Round.LargeModelsAreShard
   PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.RetriesFindAnotherMiner COMMAND ${round_python}/retries_test.py $<TARGET_FILE:stakemine>)
-set_tests_properties(Round.RetriesFindAnotherMiner PROPERTIES LABELS random TIMEOUT 600)
+add_test(NAME Round.MinersWorkAgainAfterOutages COMMAND ${round_python}/outages_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.RetriesFindAnotherMiner Round.MinersWorkAgainAfterOutages PROPERTIES LABELS random TIMEOUT 600)
 
 add_test(NAME Round.CutsAndQuorumsHaveTheKnownAnswers COMMAND ${round_python}/cuts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.CutsAndQuorumsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)

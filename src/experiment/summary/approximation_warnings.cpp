@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <limits>
 #include <optional>
 
 #include <fmt/core.h>
@@ -69,11 +70,23 @@ std::string nothing_trimmed(const Network& network, const NetworkRun& run, const
   return rule->warning_at(weight);
 }
 
+// Attempts on a path that is cut carry nothing. With cuts, only the attempts that random losses can explain count.
+double most_retransmissions_per_message(const network::FaultsConfig& faults) {
+  bool has_cuts = !faults.hub_outage.empty() || !faults.partitions.empty();
+  double passes = 1 - faults.loss.rate;
+  for (const network::FaultWindow& window : faults.loss.windows) {
+    has_cuts = has_cuts || window.rate >= 1;
+    if (window.rate < 1) passes *= 1 - window.rate;
+  }
+  return has_cuts && passes > 0 ? 1 / passes - 1 : std::numeric_limits<double>::infinity();
+}
+
 std::string free_retransmissions(const ExperimentConfig& config, const NetworkRun& run) {
   constexpr double kNotableShare = 0.05, kNotableOnIdleLinks = 0.15;
   const double messages = run.totals["messages"].sum.value(), time_s = run.totals["virtual_time_s"].last;
   if (!run.hub || messages <= 0 || time_s <= 0) return {};
-  const double again = static_cast<double>(run.messages.retransmissions) / messages;
+  const double again = std::min(static_cast<double>(run.messages.retransmissions) / messages,
+                                most_retransmissions_per_message(config.faults));
   const double busy = run.hub->busy_to_nodes_s / time_s;
   const bool is_priced = config.prices && config.prices->gigabyte > 0;
   if (again * (is_priced ? 1 : busy) < kNotableShare && again < kNotableOnIdleLinks) return {};

@@ -198,21 +198,20 @@ void CriticalPath::restore_pause(const RoundTrip& trip) const {
   parts_.setup.carrier->links->set_pause(trip.miner, parts_.connection_of_chunk(trip.miner, trip.shards, bytes));
 }
 
-// If no end of a trip has allowed a sending, a miner's return has. On real threads, the coordinator may be late too.
 void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
   // An asynchronous round has only a few of the trips that share the links, but their traffic is steady.
   std::vector<LinkWait> delays;
   const RoundTripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays};
-  const bool may_be_absent = parts_.setup.real_time == nullptr || parts_.setup.availability != nullptr;
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   const FailedShards failed{std::exchange(failures_, {})};
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
     const RoundTrip trip = trips_[link.trip];
-    if (may_be_absent) tally_.extend_without_miners(trip.sent);
+    RoundTripDivider divider{parts_, tally_, trip, options};
+    divider.add_wait_for_miner();
     restore_pause(trip);
     const Duration before = tally_.computing();
-    RoundTripDivider{parts_, tally_, trip, options}.add_until(std::min(link.until, leader_fails));
+    divider.add_until(std::min(link.until, leader_fails));
     if (parts_.setup.protocol.accumulate && trip.shards.count == 0) continue;  // A sum is no work.
     if (failed.is_retry(trip.shards, trip.sent)) tally_.count_retry(tally_.computing() - before);
     tally_.add_work(trip.miner, trip.shards.count, parts_.workload.flops(trip.miner, trip.shards));

@@ -30,6 +30,40 @@ VirtualTime RoundTripDivider::add_own_part(const Crossing& crossing) {
   return until;
 }
 
+// A message waits while its path is cut, and then for its next attempt.
+void RoundTripDivider::add_wait_for_cut(Crossing& crossing, Duration delay) {
+  network::MessageFaults& faults = *parts_.setup.messages;
+  const network::MessageHop hop = faults.hop_of(trip_.miner);
+  const VirtualTime until = std::min(crossing.until, limit_);
+  const network::FirstCut cut = faults.first_cut(hop, crossing.from);
+  if (cut.time >= until) return;
+  const Duration wait = std::max(std::min(delay, until - cut.time), faults.time_cut(hop, {cut.time, until}));
+  crossing.from += wait;
+  if (wait > delay) crossing.alone = later(crossing.alone, wait - delay);  // Alone, it would have escaped a cut.
+  tally_.extend({WaitKind::timeout, crossing.from, trip_.miner, WorkOutcome::lost, {}, cut.entry});
+}
+
+// A miner that is down counts as absent, even if it is also cut off.
+void RoundTripDivider::add_wait_for_miner() {
+  using enum network::WhenDown;
+  const network::Outage gap{tally_.covered(), trip_.sent};
+  if (gap.until <= gap.from) return;
+  network::MessageFaults* const faults = parts_.setup.messages;
+  network::Availability* const outages = parts_.setup.availability;
+  const auto cut = faults != nullptr ? faults->first_cut(faults->hop_of(trip_.miner), gap.from) : network::FirstCut{};
+  if (cut.time >= gap.until) {
+    // On real threads, the coordinator may be late too.
+    if (parts_.setup.real_time == nullptr || outages != nullptr) tally_.extend_without_miners(gap.until);
+    return;
+  }
+  VirtualTime absent_until = cut.time;
+  if (outages != nullptr)
+    for (const auto effect : {crash, leave, pause})
+      absent_until = later(absent_until, outages->time_down(trip_.miner, effect, {cut.time, gap.until}));
+  tally_.extend_without_miners(std::min(absent_until, gap.until));
+  tally_.extend({WaitKind::timeout, gap.until, trip_.miner, WorkOutcome::lost, {}, cut.entry});
+}
+
 bool RoundTripDivider::add_message(network::Direction direction) {
   const bool is_request = direction == network::Direction::to_node;
   Crossing crossing{.kind = is_request ? options_.outward : WaitKind::upload,
@@ -48,15 +82,16 @@ bool RoundTripDivider::add_message(network::Direction direction) {
   if (network::MessageFaults* const faults = parts_.setup.messages) {
     network::MessageFate fate = faults->fate(trip_.miner, direction, trip_.tag, crossing.from);
     const network::MessageHop hop = faults->hop_of(trip_.miner);
-    if (const auto cut = faults->first_cut(hop, crossing.from);
+    if (const auto cut = faults->first_lasting_cut(hop, {crossing.from, limit_});
         crossing.until == kNever && is_stopped_by(cut, fate, crossing.from, limit_))
       cut_ = cut.entry;
     const VirtualTime arrival = faults->arrival_on(hop, fate, crossing.from, alone.value_or(Duration{0}));
     if (crossing.until == kNever && arrival == kNever) return false;
-    if (crossing.until == kNever) limit_ = std::min(limit_, faults->first_cut(hop, arrival).time);
+    if (crossing.until == kNever) limit_ = std::min(limit_, faults->first_lasting_cut(hop, {arrival, limit_}).time);
     if (alone) crossing.alone = arrival;
     crossing.from = std::min(later(crossing.from, fate.held), crossing.until);
     extend(WaitKind::paused, crossing.from);  // The leader pauses.
+    add_wait_for_cut(crossing, fate.retransmission_delay);
   }
   if (const VirtualTime until = add_own_part(crossing); until > tally_.covered()) {
     const Duration added = until - tally_.covered();
@@ -92,6 +127,11 @@ VirtualTime RoundTripDivider::failure(VirtualTime sent, VirtualTime returned) co
 void RoundTripDivider::add_until(VirtualTime until) {
   const VirtualTime fails = failure(trip_.sent, trip_.returned);
   limit_ = std::min(until, fails);
+  if (parts_.silences && !trip_.has_arrived) {  // A cut also ends the work of a miner that is still computing.
+    const network::FirstCut cut = parts_.silences->cut_before(trip_.miner, trip_.ended);
+    limit_ = std::min(limit_, cut.time);
+    cut_ = cut.entry;
+  }
   extend(WaitKind::queue, trip_.departed);
   if (add_message(network::Direction::to_node)) {
     if (parts_.clocks && !requests_travel(options_.travelling))

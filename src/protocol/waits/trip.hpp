@@ -59,6 +59,8 @@ class RoundTripDivider {
   RoundTripDivider(const RunParts& parts, WaitTally& tally, const RoundTrip& trip, const Options& options)
       : parts_(parts), tally_(tally), trip_(trip), options_(options) {}
 
+  /// Adds the time before the sending, if no other trip has covered it. The miner's return has then allowed the trip.
+  void add_wait_for_miner();
   /// For a miner that talks to the coordinator.
   void add_until(VirtualTime until);
   /// For a miner below these hops of a tree.
@@ -76,6 +78,9 @@ class RoundTripDivider {
   }
   /// Adds the part of a transfer that it would need alone. Returns until when other transfers have delayed it.
   [[nodiscard]] VirtualTime add_own_part(const Crossing& crossing);
+  /// Adds the time for which cuts have held a transfer, and removes it from the crossing.
+  /// \param delay is what faults would add to the transfer if it were alone.
+  void add_wait_for_cut(Crossing& crossing, Duration delay);
   /// These two return false if the message never arrives.
   [[nodiscard]] bool add_message(network::Direction direction);
   [[nodiscard]] bool add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner);
