@@ -81,9 +81,11 @@ std::vector<LaneBars::Bar> LaneBars::merge(std::span<const Bar> bars, Duration t
   constexpr int kInvisible = 8;
   const auto joins = [&](const Bar& last, const Bar& next) {
     if (last.activity != next.activity) return false;
-    const Duration widest = std::max(next.busy, last.busy / static_cast<std::int64_t>(last.parts));
+    if (next.from < last.until || last.busy + next.busy < thinnest / kInvisible) return true;
     const bool is_close = (next.until - last.from) / kWidestMerged < thinnest;
-    return next.from < last.until || (widest < thinnest && is_close) || last.busy + next.busy < thinnest / kInvisible;
+    // The last test is the slowest, since it divides.
+    return is_close && next.busy < thinnest &&
+           (last.busy < thinnest || last.busy / static_cast<std::int64_t>(last.parts) < thinnest);
   };
   std::vector<Bar> result;
   for (const Bar& bar : bars) {
