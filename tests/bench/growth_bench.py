@@ -110,7 +110,7 @@ def main() -> int:
     parser.add_argument("--generator", type=Path, help="the program random_runs; default: that of the same build")
     parser.add_argument("--keep", type=Path, help="a folder for the configs that miss a goal, and their inputs")
     parser.add_argument("--sizes", help="numbers of miners; default: 10000,100000, or 2000,20000 with --draw")
-    parser.add_argument("--rounds", type=int, default=100, help="of the shorter run of a design with faults")
+    parser.add_argument("--rounds", type=int, default=300, help="of the shorter run of a design with faults")
     parser.add_argument("--limit", type=int, default=600, help="seconds of CPU time for one run")
     parser.add_argument("--repetitions", type=int, default=1, help="of each run; the fastest counts")
     options = parser.parse_args()

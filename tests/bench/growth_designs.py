@@ -111,6 +111,7 @@ def validators(consensus: str | Config) -> Config:
 RARE_SCORES = {"evaluation": {"every": 10**9}}
 UPLINKS = regions(4, uplink="1 Gbit/s", downlink="1 Gbit/s")
 LOSS = {"faults": {"loss": {"rate": 0.001, "retransmit": {}}}} | protocol(deadline="60 s")
+FIRST_MINUTE_CUT = {"faults": {"hub_outage": [{"from": 0, "until": 60}]}}
 DISPATCH = protocol(dispatch={})
 RING = {"exchange": "all_reduce"}
 GOSSIP = {"exchange": {"type": "gossip", "size": 8}}
@@ -166,6 +167,7 @@ LINEAR: dict[str, list[Change]] = {
     "dispatch-prefetch": [shards, protocol(dispatch={"prefetch": 2})],
     "dispatch-majority": [shards, DISPATCH, protocol(verification="majority")],
     "dispatch-churn": [shards, DISPATCH, churn("crash")],
+    "dispatch-outage": [shards, protocol(dispatch={"heartbeat": True}, deadline="1 s", reassign=4), FIRST_MINUTE_CUT],
     "dispatch-uplinks": [shards, DISPATCH, UPLINKS],
     "message-time": [shards, protocol(message_time="0.1 ms")],
     "loss": [shards, LOSS],
