@@ -110,6 +110,12 @@ class Retries(unittest.TestCase):
         self.assertEqual(result.summary["lost_share"], 0)
         self.assertLess(result.summary["outcomes"]["down"], 450)  # 32 + 32 ln(10⁷ s / 128 s) = 393, of 2.5 million crashes
 
+    def test_a_miner_that_is_to_blame_still_gets_its_own_queue(self):
+        restarts = {"churn": windows("site", (31, 32), (33, 34))}
+        miners = [{"name": "site"}, {"name": "fast", "count": 2, "speed": 1e11}]
+        result = run({}, (30, 10), rules(queue="by_stake", steal=False), restarts, miners=miners)
+        self.assertEqual(time_and_loss(result), (34 + 50, 0))
+
     def test_a_round_ends_if_all_miners_are_hopeless(self):
         result = run({"looping": 5}, (10, 1000), rules(), {"churn": [crash_loop()]})
         self.assertEqual(result.summary["lost_share"], 1)
