@@ -136,7 +136,8 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
     DirectionState& state = state_of(transfer.direction);
     Flow made = flow(state, transfer.node, transfer.start, transfer.bytes);
     ++state.in_transit;
-    count_offered(state, transfer.node, transfer.bytes);
+    count_offered(state, transfer.node, static_cast<double>(transfer.bytes));
+    handles_.set(transfer.id, HandleIndex::kNone);
     if (made.begins == kNever) continue;  // it stays in transit forever
     if (free_.empty()) {
       free_.push_back(static_cast<std::uint32_t>(in_transit_.size()));
@@ -145,6 +146,7 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
     made.handle = free_.back();
     free_.pop_back();
     in_transit_[made.handle] = {transfer.id, transfer.bytes, transfer.direction, transfer.node};
+    handles_.set(transfer.id, made.handle);
     made.source = transfer.source;
     made.sequence = transfer.sequence;
     made.lane = 2 * transfer.node + (transfer.direction == Direction::to_node ? 0 : 1);
@@ -156,6 +158,7 @@ void FluidNetwork::do_submit(std::span<const Transfer> transfers) {
 void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals) {
   until_ = until;
   if (singles_ != nullptr) singles_->run_until(until, ended_);
+  for (FlowEnd& end : ended_) end.time = std::max(end.time, stopped_at_);  // Rounding must not put an end before it.
   std::ranges::sort(ended_, arrives_sooner);
   const auto held = std::ranges::lower_bound(ended_, until, {}, &FlowEnd::time);
   for (auto arrived = ended_.begin(); arrived != held; ++arrived) {
@@ -165,10 +168,25 @@ void FluidNetwork::do_advance(VirtualTime until, std::vector<Arrival>& arrivals)
     state.bytes += static_cast<double>(transfer.bytes);
     --state.in_transit;
     state.of_nodes.add(transfer.node, transfer.bytes);
+    handles_.release(transfer.id);
     free_.push_back(arrived->handle);
   }
   ended_.erase(ended_.begin(), held);
   note_next();
+}
+
+std::uint64_t FluidNetwork::do_stop(std::uint64_t id, Direction direction) {
+  if (!handles_.is_built()) handles_.build(in_transit_, free_);
+  const std::uint32_t handle = handles_.find(id);
+  if (handle == HandleIndex::kNone) return 0;  // It never reaches the links.
+  InTransit& transfer = in_transit_[handle];
+  STAKEMINE_ASSERT(transfer.id == id && transfer.direction == direction, "the transfer must be in transit");
+  const std::uint64_t rest = std::min(transfer.bytes, byte_count(singles_->stop(handle, until_)));
+  transfer.bytes -= rest;
+  count_offered(state_of(direction), transfer.node, -static_cast<double>(rest));
+  stopped_at_ = until_;
+  if (until_ != VirtualTime::min()) next_ = until_;  // With this bound, many stops need only one solution.
+  return rest;
 }
 
 void FluidNetwork::note_next() {
@@ -203,13 +221,13 @@ bool FluidNetwork::carry(const TransferBatch& batch, VirtualTime before, std::sp
   if (in_time) state.bytes += bytes;
   if (in_time) state.of_nodes.add(batch, arrivals);
   for (std::size_t i = 0; in_time && i < arrivals.size(); ++i)
-    if (arrivals[i] != kNever) count_offered(state, batch.nodes[i], batch.bytes[i]);
+    if (arrivals[i] != kNever) count_offered(state, batch.nodes[i], static_cast<double>(batch.bytes[i]));
   return in_time;
 }
 
-void FluidNetwork::count_offered(const DirectionState& state, std::uint32_t node, std::uint64_t bytes) {
-  for (const ResourceUse& use : flow(state, node, {}, bytes).activity.uses)
-    if (use.resource < offered_bytes_.size()) offered_bytes_[use.resource] += use.load * static_cast<double>(bytes);
+void FluidNetwork::count_offered(const DirectionState& state, std::uint32_t node, double bytes) {
+  for (const ResourceUse& use : flow(state, node, {}, 0).activity.uses)
+    if (use.resource < offered_bytes_.size()) offered_bytes_[use.resource] += use.load * bytes;
 }
 
 std::optional<Duration> FluidNetwork::time_alone(const Transfer& transfer) const {
@@ -241,13 +259,19 @@ HubTraffic FluidNetwork::traffic() const {
 
 void FluidNetwork::do_rewind() {
   if (singles_ != nullptr) singles_->rewind();
-  until_ = VirtualTime::min();
+  until_ = stopped_at_ = VirtualTime::min();
+  // A flow that would end after the end of virtual time has kept its entry. Its id may be used again.
+  if (free_.size() < in_transit_.size()) handles_.build();
   note_next();
 }
 
 void FluidNetwork::serialize(Archive& archive) {
   archive(down_.bytes, up_.bytes, down_.in_transit, up_.in_transit, in_transit_, free_, ended_, until_, next_);
   archive(down_.of_nodes, up_.of_nodes, offered_bytes_);
+  if (archive.reads()) {
+    handles_ = {};
+    stopped_at_ = VirtualTime::min();
+  }
   if (in_transit_.empty()) return;  // There have been only batches.
   singles().serialize(archive, [&](std::uint32_t handle) {
     const InTransit& transfer = in_transit_.at(handle);

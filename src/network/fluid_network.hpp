@@ -7,6 +7,7 @@
 #include "stakemine/network/platform.hpp"
 
 #include "network/fluid_traffic.hpp"
+#include "network/handle_index.hpp"
 #include "network/node_bytes.hpp"
 
 #include <memory>
@@ -78,9 +79,10 @@ class FluidNetwork final : public Network {
                           std::uint64_t bytes) const;
   void do_submit(std::span<const Transfer> transfers) override;
   void do_advance(VirtualTime until, std::vector<Arrival>& arrivals) override;
+  std::uint64_t do_stop(std::uint64_t id, Direction direction) override;
   void do_rewind() override;
   void note_next();
-  void count_offered(const DirectionState& state, std::uint32_t node, std::uint64_t bytes);
+  void count_offered(const DirectionState& state, std::uint32_t node, double bytes);
   [[nodiscard]] Traffic& singles();
 
   std::vector<double> capacities_;
@@ -93,9 +95,11 @@ class FluidNetwork final : public Network {
   std::unique_ptr<Traffic> singles_;  ///< null until it is needed
   std::vector<InTransit> in_transit_;
   std::vector<std::uint32_t> free_;
+  HandleIndex handles_;
   std::vector<FlowEnd> ended_;  ///< single transfers whose rounded end is not before the last `until`; unordered
   std::vector<FlowEnd> batch_ended_;
   VirtualTime until_ = VirtualTime::min(), next_ = kNever;
+  VirtualTime stopped_at_ = VirtualTime::min();  ///< of the latest stop()
 };
 
 /// An empty platform whose transfers keep to TCP's window, if the links have TCP.

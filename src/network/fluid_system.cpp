@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace stakemine::network {
 
@@ -45,6 +46,13 @@ class FluidSystem::State {
       remove(id);
       finished.push_back(id);
     }
+  }
+
+  double drop_rest(Id id) {
+    const double rate_now = rate(id);
+    const Left left = std::exchange(left_[id], {0, now_s_});
+    finish_.set(id, now_s_);
+    return now_s_ > left.since_s ? std::max(0.0, left.work - rate_now * (now_s_ - left.since_s)) : left.work;
   }
 
   void remove(Id id) {
@@ -91,6 +99,9 @@ FluidSystem::Id FluidSystem::start(const Activity& activity) {
 void FluidSystem::cancel(Id activity) {
   state_->solve();
   state_->remove(activity);
+}
+double FluidSystem::drop_rest(Id activity) {
+  return state_->drop_rest(activity);
 }
 double FluidSystem::next_finish_s() {
   return state_->next_finish_s();

@@ -5,6 +5,8 @@
 #include "stakemine/core/time.hpp"
 #include "stakemine/network/fluid_system.hpp"
 
+#include "network/handle_index.hpp"
+
 #include <cstdint>
 #include <functional>
 #include <span>
@@ -50,6 +52,9 @@ class Traffic {
   virtual void add(const Flow& flow) = 0;
   /// Processes all events before `until`, and appends the flows that end. Their rounded end may equal `until`.
   virtual void run_until(VirtualTime until, std::vector<FlowEnd>& ended) = 0;
+  /// Drops the remaining work of a flow, which then ends at `until`, or when it begins. Returns that work: 0 if the
+  /// flow has just ended, and at least its whole work if it has not begun. \param until of the last run_until().
+  virtual double stop(std::uint32_t handle, VirtualTime until) = 0;
   /// Lower bound on the next end; kNever if no flow ends before the end of virtual time.
   [[nodiscard]] virtual VirtualTime next() = 0;
   /// Forgets all flows, and sets the time to 0.
@@ -65,11 +70,13 @@ class FluidTraffic final : public Traffic {
 
   void add(const Flow& flow) override;
   void run_until(VirtualTime until, std::vector<FlowEnd>& ended) override;
+  double stop(std::uint32_t handle, VirtualTime until) override;
   [[nodiscard]] VirtualTime next() override;
   void rewind() override { *this = FluidTraffic{capacities_}; }
   void serialize(Archive& archive, const std::function<Activity(std::uint32_t)>& activity_of) override {
     archive(system_, waiting_, running_);
     for (Flow& flow : waiting_) flow.activity = activity_of(flow.handle);
+    if (archive.reads()) ids_ = {};
   }
 
  private:
@@ -77,14 +84,18 @@ class FluidTraffic final : public Traffic {
     std::uint32_t source = 0, handle = 0;
     std::uint64_t sequence = 0;
   };
+  static constexpr std::uint32_t kEnded = HandleIndex::kNone, kWaiting = kEnded - 1, kStoppedEarly = kEnded - 2;
+
   [[nodiscard]] double next_s();
   void begin_due();
+  void index_flows();
 
   std::span<const double> capacities_;
   FluidSystem system_;
   std::vector<Flow> waiting_;     ///< a heap
-  std::vector<Running> running_;  ///< by FluidSystem::Id
+  std::vector<Running> running_;  ///< by FluidSystem::Id; the handle of an unused entry is kEnded
   std::vector<FluidSystem::Id> finished_;
+  HandleIndex ids_;  ///< by handle: the FluidSystem::Id, or one of the constants above
 };
 
 }  // namespace stakemine::network

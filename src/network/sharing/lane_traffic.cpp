@@ -51,6 +51,19 @@ class LaneTraffic final : public Traffic {
     }
   }
 
+  // A running flow becomes the first of its lane, with nothing left to do.
+  double stop(std::uint32_t handle, VirtualTime until) override {
+    Waiting& flow = waiting_[handle];
+    Lane& lane = lanes_[flow.lane];
+    const auto behind = behind_.extract({flow.lane, flow.amount, flow.name.source, flow.name.sequence, handle});
+    if (!behind && (lane.flows == 0 || lane.first.handle != handle)) return std::exchange(flow.amount, 0);
+    links_->advance(now_s_ = std::min(kLastFlowTime_s, seconds(until)));
+    const double done = lane.first_end - std::max(0.0, links_->stop(flow.lane));
+    if (behind) put_behind(std::exchange(lane.first, flow.name), std::exchange(lane.first_end, flow.amount));
+    start_stream(flow.lane, 0);
+    return (std::exchange(lane.first_end, done) - done) / lane.penalty;
+  }
+
   VirtualTime next() override { return rounded_flow_time(std::min(links_->next_end_s(), next_begin_s())); }
 
   // A flow that would end after the end of virtual time is still there.
@@ -78,10 +91,10 @@ class LaneTraffic final : public Traffic {
   };
   struct Waiting {
     Name name{};
-    double bytes = 0;
+    double amount = 0;  // its bytes until it begins, its end while it is in `behind_`, and 0 when it has ended
     std::uint32_t lane = 0;
 
-    void serialize(Archive& archive) { archive(name, bytes, lane); }
+    void serialize(Archive& archive) { archive(name, amount, lane); }
   };
   // Ends are counted as needs, from the moment when the lane became busy.
   struct Lane {
@@ -110,7 +123,7 @@ class LaneTraffic final : public Traffic {
     std::sort(due_.begin(), due_.end(), [](const Waiting& a, const Waiting& b) {
       return std::tie(a.name.source, a.name.sequence) < std::tie(b.name.source, b.name.sequence);
     });
-    for (const Waiting& flow : due_) begin_flow(flow.lane, flow.name, flow.bytes);
+    for (const Waiting& flow : due_) begin_flow(flow.lane, flow.name, flow.amount);
   }
 
   void begin_flow(std::uint32_t index, Name name, double bytes) {
@@ -129,14 +142,20 @@ class LaneTraffic final : public Traffic {
       std::swap(name, lane.first);
       std::swap(end, lane.first_end);
     }
-    behind_.emplace(index, end, name.source, name.sequence, name.handle);
+    put_behind(name, end);
     start_stream(index, std::min(need, left));
+  }
+
+  void put_behind(const Name& name, double end) {
+    waiting_[name.handle].amount = end;
+    behind_.emplace(waiting_[name.handle].lane, end, name.source, name.sequence, name.handle);
   }
 
   void end_first_flow(std::uint32_t index, std::vector<FlowEnd>& ended) {
     Lane& lane = lanes_[index];
     links_->stop(index);
     ended.push_back({rounded_flow_time(now_s_), lane.first.source, lane.first.sequence, lane.first.handle});
+    waiting_[lane.first.handle].amount = 0;
     if (--lane.flows == 0) {
       --busy_lanes_;
       return;
