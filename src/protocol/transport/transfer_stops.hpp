@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Takes the transfer of an errand off the links when the errand is given up, or when its node crashes or leaves.
+///
+/// A transfer reaches the links one latency after it departs. It also leaves them one latency after such an event, so
+/// it flows for as long as its sender has been sending. This is the latency from the hub to the node. A message that
+/// has not reached the links by then carries no bytes.
+///
+/// The transport still returns a stopped message, with fewer bytes. The post does not serve such a request. Such a
+/// response is late if its errand was given up, and FaultyTransport drops it if its node has failed.
+#pragma once
+
+#include "stakemine/network/availability.hpp"
+#include "stakemine/protocol/network_transport.hpp"
+
+#include "protocol/transport/post.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <queue>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace stakemine::protocol {
+
+/// It lasts for one conversation. Cost: O(1) for each errand, and O(log n) for each stop and for each node's next
+/// failure. Memory: 16 B per slot and 20 B per node.
+class TransferStops {
+ public:
+  /// \param links, nodes must outlive this. \param nodes null: no node fails. \param slots as Conversation::slots().
+  TransferStops(NetworkTransport& links, const network::Availability* nodes, std::size_t slots)
+      : links_(links), nodes_(nodes), slots_(slots) {}
+
+  /// The coordinator sends an errand.
+  void open(const Errand& errand, VirtualTime now);
+  /// The links have taken a message of the errand in this slot (NetworkTransport::OnTransfer).
+  void note_transfer(std::uint32_t slot, const engine::Message& message, std::uint32_t transfer) {
+    if (slots_[slot].errand != message.sequence) return note_late_transfer(message, transfer);
+    slots_[slot].transfer = transfer;
+  }
+  /// The coordinator no longer waits for an open errand.
+  void give_up(const Errand& errand, VirtualTime now);
+
+  /// The links must not advance beyond this time before stop_due() is called.
+  [[nodiscard]] VirtualTime horizon() const { return horizon_; }
+  /// \param until the links have advanced to it, and the coordinator has handled everything before it.
+  void stop_due(VirtualTime until);
+
+ private:
+  static constexpr std::uint64_t kNoErrand = ~std::uint64_t{0};
+  static constexpr std::uint32_t kNone = ~std::uint32_t{0}, kUnlisted = kNone - 1;
+
+  struct Slot {
+    std::uint64_t errand = kNoErrand;  // the id of the latest, unless it has been stopped
+    std::uint32_t transfer = kNone;    // the latest, which may have arrived
+    std::uint32_t next = kUnlisted;    // in the list of its node
+  };
+  template <class Item>
+  using Schedule =
+      std::priority_queue<std::pair<VirtualTime, Item>, std::vector<std::pair<VirtualTime, Item>>, std::greater<>>;
+
+  void watch_node(const Errand& errand, VirtualTime now);
+  void take_failures_before(VirtualTime time);
+  void schedule_stop(Slot& slot, engine::ActorId node, VirtualTime time);
+  void note_late_transfer(const engine::Message& message, std::uint32_t transfer);
+  void update_horizon();
+
+  NetworkTransport& links_;
+  const network::Availability* nodes_;
+  std::vector<Slot> slots_;
+  std::vector<std::uint32_t> first_slots_;  // by node: a list of the slots that it has used since its last failure
+  Schedule<engine::ActorId> failures_;      // the next one of each node that has such slots
+  Schedule<std::uint64_t> stops_;           // with the ids of their errands
+  std::unordered_map<std::uint64_t, std::uint32_t> stopping_;  // the latest transfer of each of these errands
+  VirtualTime horizon_ = kNever;
+};
+
+}  // namespace stakemine::protocol
