@@ -96,6 +96,10 @@ set_tests_properties(Round.RetriesFindAnotherMiner Round.MinersWorkAgainAfterOut
 add_test(NAME Round.CutsAndQuorumsHaveTheKnownAnswers COMMAND ${round_python}/cuts_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.CutsAndQuorumsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.StoppedTransfersLeaveTheLinks
+  COMMAND ${round_python}/stopped_transfers_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.StoppedTransfersLeaveTheLinks PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)
 
