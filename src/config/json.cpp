@@ -9,6 +9,7 @@
 #include "stakemine/core/platform.hpp"
 
 #include "config/json_mistakes.hpp"
+#include "config/own_json.hpp"
 #include "config/pointer_token.hpp"
 #include "config/quoted.hpp"
 #include "config/shipped_hint.hpp"
@@ -39,7 +40,10 @@ constexpr std::size_t kMaximumTokenBytes = std::size_t{1} << 20;
 // already be the newline. The line of a token is therefore the line of the last byte that is not white space.
 class Source {
  public:
-  Source(std::istream& in, std::string name) : in_(in), name_(std::move(name)), buffer_(1 << 16) { refill(); }
+  Source(std::istream& in, std::string name, std::size_t most_token_bytes)
+      : in_(in), name_(std::move(name)), most_token_bytes_(most_token_bytes), buffer_(1 << 16) {
+    refill();
+  }
 
   [[nodiscard]] bool at_end() const { return filled_ == 0; }
   [[nodiscard]] char current() const { return buffer_[position_]; }
@@ -50,8 +54,8 @@ class Source {
     } else if (passed != ' ' && passed != '\t' && passed != '\r') {
       token_line_ = line_;
       if (passed == '\0') fail("not JSON: a byte of value 0");  // the lexer would take it for the end of the text
-      if (++token_bytes_ > kMaximumTokenBytes)
-        fail(fmt::format("a single name or value longer than {} bytes", kMaximumTokenBytes));
+      if (++token_bytes_ > most_token_bytes_)
+        fail(fmt::format("a single name or value longer than {} bytes", most_token_bytes_));
     }
     if (++position_ == filled_) refill();
   }
@@ -73,6 +77,7 @@ class Source {
 
   std::istream& in_;
   std::string name_;
+  std::size_t most_token_bytes_;
   std::vector<char> buffer_;
   std::size_t position_ = 0, filled_ = 0;
   std::uint64_t line_ = 1, token_line_ = 1;
@@ -253,8 +258,9 @@ const std::string& text_of_standard_input() {
 
 enum class Comments { refuse, skip };
 
-Value parse_stream(std::istream& in, const std::string& source_name, ElementSink* sink, Comments comments) {
-  Source source{in, source_name};
+Value parse_stream(std::istream& in, const std::string& source_name, ElementSink* sink, Comments comments,
+                   std::size_t most_token_bytes = kMaximumTokenBytes) {
+  Source source{in, source_name, most_token_bytes};
   TreeHandler handler{source, sink};
   nlohmann::json::sax_parse(SourceIterator{source}, SourceIterator{}, &handler, nlohmann::json::input_format_t::json,
                             true, comments == Comments::skip);
@@ -270,6 +276,11 @@ Value parse_json(std::istream& in, const std::string& source_name, ElementSink* 
 Value parse_json(std::string_view text, const std::string& source, ElementSink* sink) {
   std::istringstream in{std::string{text}};
   return parse_json(in, source, sink);
+}
+
+Value parse_own_json(std::string_view text, const std::string& source) {
+  std::istringstream in{std::string{text}};
+  return parse_stream(in, source, nullptr, Comments::refuse, text.size());
 }
 
 Value parse_json_file(const std::string& path, ElementSink* sink) {

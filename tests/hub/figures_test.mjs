@@ -69,6 +69,14 @@ await runTests({
     assert.ok(citation.startsWith(`${author}. ${title}. Version `), citation);
   },
 
+  async 'the large pictures of 1,000 miners are saved'() {
+    stakemine('run', 'stake-mine', '--rounds', '1', '--out', 'thousand');
+    stakemine('report', 'thousand', '--figures', 'thousand-figures');
+    assert.equal(JSON.parse(read('thousand/summary.json')).miners, 1000);
+    const names = readdirSync(join(folder, 'thousand-figures')).filter((name) => name.startsWith('who-did-what'));
+    assert.deepEqual(names.map((name) => name.slice(-3)).sort(), ['csv', 'pdf', 'png', 'svg']);
+  },
+
   async 'the ideal speed-up is the total computing power'() {
     const miners = [{count: 3}, {stake: 5, speed: '5 Gflop/s'}], task = {type: 'synthetic', shards: 160, shard_work: '1 Gflop'};
     writeFileSync(join(folder, 'unequal.json'), JSON.stringify({seed: 1, rounds: 1, task, miners}));

@@ -5,6 +5,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/file_descriptor.hpp"
 
+#include "config/own_json.hpp"
+
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -200,7 +202,7 @@ config::Value Browser::receive() {
     const std::size_t before = received_.size();
     end = received_.append(piece.data(), static_cast<std::size_t>(count)).find('\0', before);
   }
-  config::Value message = config::parse_json(std::string_view{received_}.substr(0, end), program_);
+  config::Value message = config::parse_own_json(std::string_view{received_}.substr(0, end), program_);
   received_.erase(0, end + 1);
   return message;
 }

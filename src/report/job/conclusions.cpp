@@ -4,6 +4,7 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/core/versions.hpp"
 
+#include "config/own_json.hpp"
 #include "core/text_stream.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
@@ -67,7 +68,7 @@ std::string data_of_page(const std::string& page) {
 }
 
 std::string result_of_page(const std::filesystem::path& page) {
-  const config::Value data = config::parse_json(data_of_page(report::text_of(page)), page.string());
+  const config::Value data = config::parse_own_json(data_of_page(report::text_of(page)), page.string());
   const config::Value& result = *data.find("result");
   const std::vector<ResultPart> parts = read_result_parts(*result.find("parts"));
   return result_text(result.find("title")->string(), parts, Verbosity::brief, terminal_width()) + '\n';
