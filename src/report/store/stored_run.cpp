@@ -8,16 +8,20 @@
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/study_directory.hpp"
 
+#include "experiment/summary/warning_kinds.hpp"
+#include "report/store/count_cell.hpp"
 #include "report/store/stored_notes.hpp"
 #include "report/store/formula_text.hpp"
 #include "report/store/joining_columns.hpp"
 #include "report/store/old_formats.hpp"
+#include "report/store/optional_miner_columns.hpp"
 #include "report/store/stored_summary.hpp"
 #include "report/store/unfinished_run.hpp"
 #include "report/store/waits_file.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <map>
 #include <optional>
 #include <variant>
@@ -86,6 +90,16 @@ void read_groups(const config::Value& config, MinerTable& miners) {
   }
 }
 
+void append_cell(const CsvReader& reader, std::size_t column, std::vector<std::uint64_t>& counts) {
+  counts.push_back(count_in_cell<std::uint64_t>(reader, column));
+}
+
+void append_cell(const CsvReader& reader, std::size_t column, std::vector<double>& numbers) {
+  const std::string_view text = reader.row()[column];
+  numbers.push_back(std::nan(""));
+  if (!text.empty() && !config::parse_number(text, numbers.back())) throw reader.error(column, "expected a number");
+}
+
 void read_miners(const fs::path& file, MinerTable& miners) {
   CsvReader reader{file};
   std::map<std::string, std::uint32_t, std::less<>> groups;
@@ -106,11 +120,11 @@ void read_miners(const fs::path& file, MinerTable& miners) {
       throw reader.error(place, "expected a number, ≥ 0");
     return value;
   };
-  const auto count = [&](std::size_t place) {
-    const auto value = config::parse_json(reader.row()[place], file.string());
-    if (!value.is_unsigned_integer()) throw reader.error(place, "expected a whole number");
-    return value.unsigned_integer();
-  };
+  std::vector<std::function<void()>> optional_cells;
+  for_each_optional_column(miners, [&](const char* head, auto& values) {
+    if (const std::size_t place = optional_column(head); place < header.size())
+      optional_cells.emplace_back([&reader, place, &values] { append_cell(reader, place, values); });
+  });
   while (reader.next()) {
     const std::string_view group_name = text_of_cell(reader.row()[group]);
     const auto [found, fresh] = groups.emplace(group_name, static_cast<std::uint32_t>(miners.group_names.size()));
@@ -125,13 +139,14 @@ void read_miners(const fs::path& file, MinerTable& miners) {
     miners.speed_flops.push_back(number(speed));
     miners.latency_s.push_back(number(latency));
     miners.bandwidth_bps.push_back(number(bandwidth));
-    miners.shards.push_back(count(shards));
+    append_cell(reader, shards, miners.shards);
     miners.shards_done.push_back(number(done < header.size() ? done : shards));
     miners.quota.push_back(number(quota));
-    miners.results.push_back(count(results));
+    append_cell(reader, results, miners.results);
     miners.compute_s.push_back(number(compute));
-    miners.reward.push_back(count(reward));
-    if (slashed < header.size()) miners.slashed.push_back(number(slashed));
+    append_cell(reader, reward, miners.reward);
+    for (const auto& append : optional_cells) append();
+    if (slashed < header.size() && !(miners.slashed.back() >= 0)) throw reader.error(slashed, "expected a number, ≥ 0");
   }
 }
 
@@ -213,7 +228,9 @@ StoredRun read_run_directory(const fs::path& directory) {
   read_baselines(directory / "baselines.csv", run.result);
   // config.json names every field, so only findings.json knows which of them were defaults.
   run.result.inputs = stored_notes(directory);
-  std::erase_if(run.result.inputs, [](const auto& note) { return !note.kind.starts_with("default") && note.kind != "no_effect"; });
+  std::erase_if(run.result.inputs, [](const experiment::RunNote& note) {  // These follow from the summary.
+    return experiment::warning_kind(note.kind).is_warning() || note.kind == "step_time";
+  });
   const fs::path timeline = directory / "timeline.json";
   if (std::error_code ignored; fs::exists(timeline, ignored))
     run.result.timeline = timeline_from(config::parse_json_file(timeline), timeline.string());

@@ -4,6 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/report/csv_writer.hpp"
 
+#include "report/store/optional_miner_columns.hpp"
+
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -77,19 +79,9 @@ std::vector<MinerColumn> miner_columns(const MinerTable& miners) {
                                    {"results", miners.results},     {"compute_s", miners.compute_s},
                                    {"reward", miners.reward}};
   if (is_lazy) columns.push_back({"shards_done", miners.shards_done});
-  for (const auto& [name, values] : {std::pair{"profit", &miners.profit},
-                                     {"stake_at_end", &miners.stake_at_end},
-                                     {"contribution", &miners.contribution},
-                                     {"contribution_error", &miners.contribution_error},
-                                     {"reputation", &miners.reputation},
-                                     {"delegated", &miners.delegated},
-                                     {"epsilon", &miners.epsilon}})
-    if (!values->empty()) columns.push_back({name, *values});
-  if (!miners.selected.empty()) columns.push_back({"selected", miners.selected});
-  if (!miners.vesting.empty()) columns.push_back({"vesting", miners.vesting});
-  if (!miners.upload_bps.empty()) columns.push_back({"upload_bps", miners.upload_bps});
-  if (!miners.path_latency_s.empty()) columns.push_back({"path_latency_s", miners.path_latency_s});
-  if (!miners.slashed.empty()) columns.push_back({"slashed", miners.slashed});
+  for_each_optional_column(miners, [&](const char* name, const auto& values) {
+    if (!values.empty()) columns.push_back({name, values});
+  });
   return columns;
 }
 
