@@ -123,6 +123,7 @@ stakemine_module(NAME report
     store/output_file.cpp
     store/replacing.cpp
     store/result_figures.cpp
+    store/results_file.cpp
     store/run_directory.cpp
     store/stored_files.cpp
     store/stored_names.cpp

@@ -15,6 +15,7 @@
 #include "report/store/joining_columns.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/optional_miner_columns.hpp"
+#include "report/store/results_file.hpp"
 #include "report/store/stored_summary.hpp"
 #include "report/store/unfinished_run.hpp"
 #include "report/store/waits_file.hpp"
@@ -150,22 +151,6 @@ void read_miners(const fs::path& file, MinerTable& miners) {
   }
 }
 
-// The page shows only the number of rows and the column names, except for the metrics of a user's own work.
-void read_results(const fs::path& file, experiment::RunResult& result) {
-  std::error_code ignored;
-  if (!fs::exists(file, ignored)) return;
-  protocol::ResultTable& table = result.results;
-  CsvReader reader{file};
-  table.columns = reader.header();
-  std::size_t rows = 0;
-  for (; reader.next(); ++rows)
-    for (std::size_t column = 0; result.summary.own_work && column < table.columns.size(); ++column)
-      if (!config::parse_number(reader.row()[column], table.rows.data.emplace_back()))
-        throw reader.error(column, "expected a number");
-  table.rows.rows = rows;
-  table.rows.columns = table.columns.size();
-}
-
 void read_baselines(const fs::path& file, experiment::RunResult& result) {
   std::error_code ignored;
   if (!result.summary.attack) return;
@@ -224,7 +209,7 @@ StoredRun read_run_directory(const fs::path& directory) {
   read_groups(run.config, run.result.miners);
   read_miners(directory / "miners.csv", run.result.miners);
   read_joining_columns(directory / "miners.csv", run.result);
-  read_results(directory / "results.csv", run.result);
+  read_results_csv(directory / "results.csv", run.result);
   read_baselines(directory / "baselines.csv", run.result);
   // config.json names every field, so only findings.json knows which of them were defaults.
   run.result.inputs = stored_notes(directory);
