@@ -4,8 +4,10 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/report/csv_writer.hpp"
+#include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/store/other_folders.hpp"
 #include "report/store/unfinished_run.hpp"
 
 #include <algorithm>
@@ -15,6 +17,19 @@
 #include <fmt/core.h>
 
 namespace stakemine::report {
+namespace {
+
+// If the run has written a model that is now missing, its reader says so.
+void refuse_result_without_model(const std::filesystem::path& folder) {
+  if (!std::filesystem::is_directory(folder) || path_exists(folder / "model.json")) return;
+  refuse_other_result(folder);
+  if (is_run_directory(folder) &&
+      std::ranges::count(read_manifest(folder / "manifest.json").files, "model.json", &NamedHash::name) == 0)
+    throw UserError(fmt::format(
+        R"({}: this run has stored no model; expected a run of the task "learning" on a CSV file)", folder.string()));
+}
+
+}  // namespace
 
 PredictionTable predict(const PredictOptions& options) {
   const std::string& file = options.rows.file;
@@ -22,6 +37,7 @@ PredictionTable predict(const PredictOptions& options) {
     throw UserError(fmt::format("{}: is a pipe, but --id reads the rows twice; save them in a file", file));
   const std::filesystem::path run = options.run;
   refuse_unfinished_run(run);
+  refuse_result_without_model(run);
   learning::TrainedModel trained =
       learning::read_trained_model(std::filesystem::is_directory(run) ? run / "model.json" : run);
   try {

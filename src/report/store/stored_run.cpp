@@ -10,6 +10,7 @@
 
 #include "experiment/summary/warning_kinds.hpp"
 #include "report/store/count_cell.hpp"
+#include "report/store/other_folders.hpp"
 #include "report/store/stored_notes.hpp"
 #include "report/store/formula_text.hpp"
 #include "report/store/joining_columns.hpp"
@@ -191,8 +192,7 @@ Manifest read_manifest(const fs::path& file) {
 
 StoredRun read_run_directory(const fs::path& directory) {
   refuse_unfinished_run(directory);
-  if (has_journal(directory))
-    throw UserError(fmt::format("{}: is a study; expected the folder of a single run", directory.string()));
+  refuse_other_result(directory);
   if (!is_run_directory(directory))
     throw UserError(fmt::format("{}: not a run directory (it has no summary.json)", directory.string()));
   refuse_special_files(directory);
