@@ -4,7 +4,6 @@
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
-#include <algorithm>
 #include <span>
 #include <utility>
 #include <vector>
@@ -42,10 +41,12 @@ class LateEvents final : public engine::EventObserver, public protocol::RoundObs
 };
 
 void run(ExperimentConfig& config, std::uint64_t round, LateEvents& events, const std::stop_token& stop) {
-  config.rounds = std::min(config.rounds, round);
   config.report.attack_baselines = false;
   config.report.fault_baselines = false;
+  config.report.privacy_costs = false;
+  config.report.split_pairs = 0;
   SimulateOptions options;
+  options.last_round = round;  // Noise, schedules and checks depend on config.rounds.
   options.events = &events;
   options.observers = {&events};
   options.stop = stop;
