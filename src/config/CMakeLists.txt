@@ -11,7 +11,7 @@ stakemine_module(NAME config
     axis.cpp changes.cpp codec.cpp condition.cpp description.cpp distribution.cpp distribution/csv_column.cpp
     document.cpp explain.cpp family.cpp input_files.cpp old_names.cpp reader.cpp reference.cpp required_text.cpp
     schedule.cpp schema.cpp shipped_configs.cpp table/file_kinds.cpp table/table_format.cpp table/table_header.cpp
-    table/table_layout.cpp table/layout_cache.cpp table/table_units.cpp synonyms.cpp unit_hints.cpp units.cpp
+    table/table_layout.cpp table/layout_cache.cpp table/table_units.cpp synonyms.cpp parameter_units.cpp unit_hints.cpp units.cpp
     graph/gml.cpp graph/graph_file.cpp graph/graph_nodes.cpp table/genesis_file.cpp
     table/json_columns.cpp table/json_shapes.cpp table/json_table.cpp table/row_filter.cpp
     graph/dictionary_edges.cpp table/column_roles.cpp table/task_times.cpp table/log_formats.cpp

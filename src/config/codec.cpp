@@ -8,6 +8,7 @@
 #include "stakemine/core/nearest_name.hpp"
 
 #include "config/key_hints.hpp"
+#include "config/parameter_units.hpp"
 #include "config/spellings.hpp"
 #include "config/struct_walk.hpp"
 #include "config/unit_hints.hpp"
@@ -132,17 +133,18 @@ void read_number(double& out, const Value& value, const FieldOptions& options, R
     reader.error(value, fmt::format("{} is too close to 0 to compute with; expected at least 1e-307", shown(value)));
     return;
   }
-  if (value.is_number()) doubt_bare_number(value, resolved.dimension, reader);
+  if (value.is_number() && !BareParameters::are_expected()) doubt_bare_number(value, resolved.dimension, reader);
   out = *number;
 }
 
 void write_number(double value, const FieldOptions& options, JsonWriter& writer) {
   if (StructWalk* const walk = StructWalk::of(writer)) return walk->quantity(value, options);
-  if (options.dimension == Dimension::none || options.dimension == Dimension::share ||
-      options.dimension == Dimension::inherited) {
+  const Dimension dimension =
+      options.dimension == Dimension::inherited ? WrittenField::dimension_of_parameter(value) : options.dimension;
+  if (dimension == Dimension::none || dimension == Dimension::share) {
     writer.number(value);
   } else {
-    writer.string(format_quantity(value, options.dimension));
+    writer.string(format_quantity(value, dimension));
   }
 }
 

@@ -10,6 +10,7 @@
 #include "config/key_hints.hpp"
 #include "config/key_places.hpp"
 #include "config/old_names.hpp"
+#include "config/parameter_units.hpp"
 #include "config/required_text.hpp"
 #include "config/struct_walk.hpp"
 
@@ -178,6 +179,7 @@ void ObjectDescription::write_own(const void* object, JsonWriter& writer) const 
   for (const auto& field : fields_) {
     if (!is_written(*this, *field, object) || (sharing != nullptr && sharing->find(field->name()) != nullptr)) continue;
     writer.key(field->name());
+    const WrittenField written{field->name(), field->options().dimension};
     field->write(object, writer);
   }
 }

@@ -135,7 +135,8 @@ void Codec<Quantity>::write(const Quantity& value, const FieldOptions& options, 
     write_choice(Codec<Choice<Distribution>>::chosen(value.distribution()), builder);
     Value written = builder.take();
     for (const char* const key : {"value", "minimum"})
-      written.set(key, format_quantity(written.find(key)->number(), options.dimension));
+      if (const Value* const parameter = written.find(key); parameter->is_number())
+        written.set(key, format_quantity(parameter->number(), options.dimension));
     writer.value(written);
   } else {
     write_choice(Codec<Choice<Distribution>>::chosen(value.distribution()), writer);

@@ -7,6 +7,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/nearest_name.hpp"
 
+#include "config/parameter_units.hpp"
 #include "config/stress_file.hpp"
 #include "config/value_like.hpp"
 #include "experiment/config/changed_in_code.hpp"
@@ -151,6 +152,7 @@ std::vector<NamedHash> Sweep::identity() const {
   const auto hash = [](const std::string& text) { return fmt::format("{:016x}", hash_text(text)); };
   // The complete configs of made cells have the checksums of what JSON only names.
   std::string base = config::to_json(base_);
+  const config::BareParameters bare;
   for (std::uint64_t cell = 0; make_cell_ && cell < cell_count_; ++cell)
     base += hash(experiment::text_without_bound_arguments(make_cell_(cell)));
   return {{"axes, repetitions and metrics", hash(grid)},

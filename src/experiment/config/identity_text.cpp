@@ -5,6 +5,7 @@
 #include "stakemine/experiment/config.hpp"
 
 #include "config/interpreter.hpp"
+#include "config/parameter_units.hpp"
 #include "core/normal_path.hpp"
 
 #include <filesystem>
@@ -23,6 +24,7 @@ std::string identity_text(const ExperimentConfig& config) {
   std::map<std::string, std::string> names;  // as JSON strings, by their absolute paths
   for (const config::NamedFile& named : config.files)
     names.emplace(config::to_json(full_path(named.file.path).string()), config::to_json(named.file.written));
+  const config::BareParameters bare;
   std::string text = text_without_bound_arguments(config);
   for (const auto& [path, name] : names)
     for (std::size_t at = text.find(path); at != std::string::npos; at = text.find(path, at + name.size()))

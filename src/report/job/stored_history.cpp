@@ -6,6 +6,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include "config/parameter_units.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "report/store/count_cell.hpp"
 #include "report/store/old_formats.hpp"
@@ -71,6 +72,7 @@ bool simulate_history(experiment::ExperimentConfig config, const experiment::Run
 }  // namespace
 
 experiment::ExperimentConfig repeatable_config(const StoredRun& run) {
+  const config::BareParameters bare;
   experiment::ExperimentConfig config = experiment::read_config(run.directory / "config.json");
   const std::vector<NamedHash> current = config::InputFiles{config.files}.hashes();
   for (const NamedHash& file : run.manifest.inputs)

@@ -15,6 +15,7 @@
 #include "stakemine/report/sweep_report.hpp"
 #include "stakemine/study/sweep.hpp"
 
+#include "config/parameter_units.hpp"
 #include "core/text_stream.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/job/old_conclusions.hpp"
@@ -169,6 +170,7 @@ class FolderPage {
   }
 
   [[nodiscard]] study::ScaleStudy scale_study() const {
+    const config::BareParameters bare;
     return {experiment::read_config(folder_ / "config.json"), read_scale_options(folder_ / "scale.json")};
   }
 

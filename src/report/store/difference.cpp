@@ -4,9 +4,11 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/config/csv.hpp"
 #include "stakemine/config/json.hpp"
+#include "stakemine/config/units.hpp"
 #include "stakemine/report/metrics.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <fstream>
 #include <map>
@@ -49,6 +51,20 @@ bool changes_results(const std::string& pointer) {
   return true;
 }
 
+// Releases differ in whether they store a parameter of a distribution as 400000 or as "400 kflop/s".
+bool only_adds_unit(std::string_view bare, std::string_view with_unit) {
+  using enum config::Dimension;
+  double number = 0;
+  if (!with_unit.starts_with('"') || !config::parse_number(bare, number)) return false;
+  return std::ranges::any_of(std::array{duration, bandwidth, speed}, [&](config::Dimension dimension) {
+    return with_unit.substr(1, with_unit.size() - 2) == config::format_quantity(number, dimension);
+  });
+}
+
+bool is_same_value(std::string_view one, std::string_view other) {
+  return one == other || only_adds_unit(one, other) || only_adds_unit(other, one);
+}
+
 }  // namespace
 
 std::vector<ConfigDifference> config_differences(const std::vector<const Value*>& configs) {
@@ -67,7 +83,7 @@ std::vector<ConfigDifference> config_differences(const std::vector<const Value*>
   std::vector<ConfigDifference> differences;
   for (const std::string& pointer : order) {
     auto& found = values[pointer];
-    if (std::ranges::all_of(found, [&](const std::string& text) { return text == found.front(); })) continue;
+    if (std::ranges::all_of(found, [&](const std::string& text) { return is_same_value(text, found[0]); })) continue;
     differences.push_back({pointer, std::move(found), changes_results(pointer)});
   }
   return differences;

@@ -5,6 +5,7 @@
 #include "stakemine/experiment/config.hpp"
 #include "stakemine/report/difference.hpp"
 
+#include "config/parameter_units.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/old_formats.hpp"
@@ -87,6 +88,7 @@ void upgrade_columns(std::vector<std::string>& columns) {
 std::string current_config_text(const StoredRun& run) {
   if (run.manifest.version == begin_manifest({}).version) return run.config_text;
   try {
+    const config::BareParameters bare;
     return experiment::resolved_text(experiment::read_config(run.directory / "config.json"));
   } catch (const UserError&) {
     return run.config_text;

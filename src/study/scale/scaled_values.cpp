@@ -12,7 +12,8 @@ namespace {
 config::Value multiplied(const config::Value& value, double factor, config::Dimension dimension) {
   if (value.is_array()) {
     config::Value::Array all;
-    for (const config::Value& one : value.array()) all.emplace_back(one.number() * factor);
+    for (const config::Value& one : value.array())
+      all.push_back(one.is_string() ? multiplied(one, factor, dimension) : config::Value{one.number() * factor});
     return all;
   }
   const double number =
