@@ -2,6 +2,7 @@
 /// A request and its response as plain values, so that the hub's logic knows nothing of sockets.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -10,6 +11,8 @@
 #include <vector>
 
 namespace stakemine::tools::hub {
+
+inline constexpr std::uint64_t kMostBodyBytes = 1 << 20;  ///< of a request
 
 struct Request {
   std::string method, target;  ///< target: path and query as they were sent

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/hub/hub.hpp"
 
+#include "stakemine/config/description.hpp"
 #include "stakemine/config/json.hpp"
 #include "stakemine/config/shipped_configs.hpp"
 #include "stakemine/core/error.hpp"
@@ -89,6 +90,30 @@ Response file_response(const std::filesystem::path& root, const std::string& run
         "sandbox allow-scripts allow-downloads; default-src 'none'; script-src 'unsafe-inline'; "
         "style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'");
   return response;
+}
+
+// The editor sends its config back, together with a few other members.
+bool fits_in_request(const Value& config) {
+  constexpr std::size_t kOtherBytes = 1024;
+  return config::to_json(config).size() + kOtherBytes <= kMostBodyBytes;
+}
+
+// A stored config repeats all defaults in each group, which makes a list of single miners several times as long.
+void omit_defaults_of_groups(Value& config) {
+  if (!config.is_object()) return;
+  const experiment::MinerGroup plain;
+  config::ValueBuilder builder;
+  experiment::MinerGroup::description().write(&plain, builder);
+  const Value defaults = builder.take();
+  const auto is_default = [&](const config::Entry& field) {
+    const Value* const usual = defaults.find(field.key);
+    return usual != nullptr && config::to_json(*usual) == config::to_json(field.value);
+  };
+  for (config::Entry& section : config.object()) {
+    if (section.key != "miners" || !section.value.is_array()) continue;
+    for (Value& group : section.value.array())
+      if (group.is_object() && group.find("table") == nullptr) std::erase_if(group.object(), is_default);
+  }
 }
 
 }  // namespace
@@ -188,10 +213,15 @@ Response Hub::config_of(const std::string& run) const {
     config = config::parse_json(experiment::resolved_text(experiment::read_config(file)), "config");
   } else {
     const auto file = RunFile::open(root_, run, "config.json");
-    constexpr std::uint64_t kMostBytes = 1 << 20;
+    constexpr std::uint64_t kMostBytes = 16 << 20;
+    constexpr const char* kTooLarge = "the config is too large to edit here; change it with `stakemine run --set`";
     if (!file) return error_response(404, "there is no such run");
-    if (file->bytes() > kMostBytes) return error_response(413, "the config is too large to edit here");
+    if (file->bytes() > kMostBytes) return error_response(413, kTooLarge);
     config = config::parse_json(file->text(), "config");
+    if (file->bytes() > kMostBodyBytes) {
+      omit_defaults_of_groups(config);
+      if (!fits_in_request(config)) return error_response(413, kTooLarge);
+    }
   }
   return {.body = config::to_json(Value::make_object(
               {{"name", run.empty() ? std::string{"quickstart"} : run}, {"config", std::move(config)}}))};

@@ -33,7 +33,6 @@ using boost::system::error_code;
 using HttpRequest = http::request<http::string_body>;
 
 constexpr std::uint32_t kMostHeaderBytes = 8 << 10;
-constexpr std::uint64_t kMostBodyBytes = 1 << 20;
 constexpr std::size_t kMostConnections = 64;
 constexpr std::size_t kAnsweringThreads = 8;
 constexpr std::chrono::seconds kPatience{30};
