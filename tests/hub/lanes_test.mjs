@@ -158,6 +158,16 @@ await runTests({
     }
   },
 
+  async 'the slowest round is drawn once, with or without lanes'() {
+    for (const clock of ['virtual', 'wall']) {
+      const task = {type: 'synthetic', shards: 30, shard_work: '1 Mflop'};
+      writeFileSync(join(folder, 'net.json'), JSON.stringify(network(3, {task, runtime: {clock}})));
+      stakemine('run', 'net.json', '--out', clock);
+      const titles = await texts(await open(`file://${folder}/${clock}/report.html`), 'figure h3');
+      assert.equal(titles.filter((title) => title.includes('slowest round')).length, 1);
+    }
+  },
+
   async 'the first screen has each key figure once, and a whole chart'() {
     stakemine('run', config, '--rounds', '5', '--out', 'learning');
     stakemine('run', 'stake-mine-untrusted', '--rounds', '1', '--set', '/task/shards=5000', '--out', 'lanes');

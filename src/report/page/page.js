@@ -143,7 +143,7 @@ const kContents = [
   ['time', () => summary.graph?.links.length, addGraph],
   ['time', () => summary.waits?.causes.length && summary.rounds > 1, addWaitsByRound],
   ['time', () => summary.messages > 0, addTimeTables],
-  ['time', () => (summary.waits ? summary.waits.causes.length : data.timeline && varies(data.timeline.rows.map((row) => row.arrived_s ?? 0), 0.05)), addTimeline],
+  ['time', () => (summary.waits ? summary.waits.causes.length && !hasLanes() : data.timeline && varies(data.timeline.rows.map((row) => row.arrived_s ?? 0), 0.05)), addTimeline],
   ['time', () => summary.messages > 0 && summary.round_time, addRoundTime],
   ['time', () => varies(rounds.duration_s) && data.waits?.rounds.length !== summary.rounds, addDurations],
   ['time', () => varies(rounds.bytes), addBytes],
