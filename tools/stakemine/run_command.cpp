@@ -18,6 +18,7 @@
 #include "core/platform/single_heap.hpp"
 #include "engine/parallel_meter.hpp"
 #include "experiment/summary/warning_kinds.hpp"
+#include "report/answer/run_topics.hpp"
 #include "report/store/program_name.hpp"
 #include "report/text/result_text.hpp"
 
@@ -97,13 +98,20 @@ void print_left_out(const experiment::ExperimentConfig& config) {
   if (!line.empty()) print_note(line);
 }
 
+bool is_slowed_by_imbalance(const experiment::RunResult& result) {
+  constexpr double kMuchOfTheTime = 0.5;
+  const auto& lost = result.summary.imbalance;
+  return lost && lost->mismatch + lost->rounding > kMuchOfTheTime &&
+         report::has_notable_imbalance(report::JudgedRun{result});
+}
+
 // The stored config has all changes of the command line, so `scale` examines this very network.
 void advise_scale(const experiment::ExperimentConfig& config, const report::RunJobResult& done) {
   const auto has_remedies = [](const std::string& kind) {
     return experiment::warning_kind(kind).remedies == experiment::Remedies::by_scale;
   };
   const auto has_sybils = [](const experiment::MinerGroup& group) { return group.identities > 1; };
-  if (std::ranges::none_of(done.result.summary.warning_kinds, has_remedies) ||
+  if ((std::ranges::none_of(done.result.summary.warning_kinds, has_remedies) && !is_slowed_by_imbalance(done.result)) ||
       config.runtime.clock == experiment::Clock::wall || std::ranges::any_of(config.miners, has_sybils))
     return;
   const std::string file = (done.directory / "config.json").string(), nodes = std::to_string(config.miner_count());

@@ -22,6 +22,8 @@ struct ShareHolder {
   std::uint64_t miners = 0;
   std::array<double, 3> amounts{};  // stake, work and pay
   double slashed = 0, compute_s = 0;
+  std::size_t slowest = 0;  // the miner that has computed longest
+  double slowest_s = 0;
 
   void add(const experiment::MinerTable& table, std::size_t miner) {
     const auto cell = [&](const auto& column) {
@@ -30,6 +32,10 @@ struct ShareHolder {
     ++miners;
     slashed += cell(table.slashed);
     compute_s += cell(table.compute_s);
+    if (miners == 1 || cell(table.compute_s) > slowest_s) {
+      slowest = miner;
+      slowest_s = cell(table.compute_s);
+    }
     amounts = {amounts[0] + cell(table.stake), amounts[1] + cell(table.shards_done), amounts[2] + cell(table.reward)};
   }
 };
@@ -113,6 +119,20 @@ Clause share_of_holder(const JudgedRun& run, const ShareRows& shares, const Shar
                         {figure_in_table("miners.csv", stored, own, 0, ""), mean});
 }
 
+// A round waits for its slowest miner, which the mean of an unequal group hides.
+void add_computing_times(const JudgedRun& run, const std::vector<ShareHolder>& rows, ResultTable& table) {
+  constexpr double kMuchSlower = 1.5;
+  const auto mean_s = [](const ShareHolder& row) { return row.compute_s / static_cast<double>(row.miners); };
+  const auto per_round = [&](double all_s) {
+    return number_cell("round_s", all_s / static_cast<double>(run.summary.rounds));
+  };
+  table.add_column("mean computing time", rows, [&](const ShareHolder& row) { return per_round(mean_s(row)); });
+  if (std::ranges::any_of(rows, [&](const ShareHolder& row) { return row.slowest_s > kMuchSlower * mean_s(row); }))
+    table.add_words("slowest", rows, [&](const ShareHolder& row) {
+      return fmt::format("miner {}: {}", row.slowest, per_round(row.slowest_s).text);
+    });
+}
+
 ResultTable shares_table(const JudgedRun& run) {
   const experiment::MinerTable& miners = run.result.miners;
   const auto is_done = [](std::uint64_t assigned, double done) { return static_cast<double>(assigned) == done; };
@@ -135,10 +155,7 @@ ResultTable shares_table(const JudgedRun& run) {
     table.add_column(
         column == 0 && run.summary.money.stakes_moved ? "initial stake" : kShareHeads.at(column), rows,
         [&](const ShareHolder& row) { return share_of_holder(run, shares, row, column, columns.at(column)); });
-  if (shares.by_group && rows.size() > 1 && has_notable_imbalance(run))
-    table.add_column("mean computing time", rows, [&](const ShareHolder& row) {
-      return number_cell("round_s", row.compute_s / static_cast<double>(row.miners * run.summary.rounds));
-    });
+  if (shares.by_group && rows.size() > 1 && has_notable_imbalance(run)) add_computing_times(run, rows, table);
   if (shares.all.slashed > 0) table.add_column("stake slashed", rows, slashed_share);
   return table;
 }
