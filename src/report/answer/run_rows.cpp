@@ -48,7 +48,8 @@ void add_wait_rows(const JudgedRun& run, const experiment::WaitReport& waits, Fi
   for (const experiment::WaitCause& cause : waits.causes) {
     const bool has_link = !cause.link.empty() && waits.hub_s < cause.time_s / 2;
     if (cause.share >= kLeastShare && (cause.has_miner || has_link || is_wait_for_fault(cause)))
-      named.emplace_back(cause_words(cause, run.result.miners));
+      if (std::string words = cause_words(cause, run.result); std::ranges::count(named, words, &Clause::text) == 0)
+        named.emplace_back(std::move(words));
   }
   findings.add("waits", FindingRank::line, join_clauses(named, ", "), "waited for");
   const auto& cause = waits.slowest.cause;

@@ -70,6 +70,14 @@ std::string cause_words(const WaitCause& cause, const experiment::MinerTable& mi
   return say(words->with_miner, miner_words(miners, cause.miner)).text;
 }
 
+std::string cause_words(const WaitCause& cause, const experiment::RunResult& result) {
+  using enum protocol::WorkOutcome;
+  const protocol::OutcomeShards shards = result.summary.outcomes.value_or(protocol::OutcomeShards{});
+  if ((cause.name == "crash" || cause.name == "loss") && !cause.has_miner && shards[late] > shards[down] + shards[lost])
+    return "the time limit (most missing work was late)";
+  return cause_words(cause, result.miners);
+}
+
 std::vector<Activity> critical_path(const std::function<double(const std::string& column)>& waited_s) {
   std::vector<Activity> activities{{"download", "download_s"},
                                    {"computing", "compute_s"},

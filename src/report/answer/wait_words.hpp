@@ -16,6 +16,10 @@ namespace stakemine::report {
 /// Words that follow "waits for", such as "a pause of miner 12 (flaky)".
 [[nodiscard]] std::string cause_words(const experiment::WaitCause& cause, const experiment::MinerTable& miners);
 
+/// The words for a cause of the whole run. At a time limit, the critical path follows an update that can never come,
+/// however many others are late. If most missing work was late, the words therefore blame no fault.
+[[nodiscard]] std::string cause_words(const experiment::WaitCause& cause, const experiment::RunResult& result);
+
 struct Activity {
   std::string name;
   std::string column;  ///< of "waits" in summary.json

@@ -90,9 +90,9 @@ class RunTopics {
     if (!run_.has_model() || summary.faults)
       keep("time", answer, {"round_s", "miners", "longest_round_s", "lost_share"});
     if (summary.waits && !summary.waits->causes.empty())
-      findings_.keep("waits", line,
-                     say("{} for {}", run_.at("waits/causes/0/share"),
-                         cause_words(summary.waits->causes.front(), run_.result.miners)));
+      findings_.keep(
+          "waits", line,
+          say("{} for {}", run_.at("waits/causes/0/share"), cause_words(summary.waits->causes.front(), run_.result)));
     keep("traffic", detail, {"messages", "bytes", "lost_messages", "compute_utilisation"});
     keep("work", detail, {"work/total", "work/largest_deviation"});
     keep("lengths", line, {"lengths/longest_shard", "lengths/longest_s"});

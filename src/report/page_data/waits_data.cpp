@@ -26,7 +26,7 @@ void write_waits_data(config::JsonWriter& json, const experiment::RunResult& res
   PageMembers members{json};
   members.object("waits", [&] {
     members.column("causes", result.summary.waits->causes,
-                   [&](const experiment::WaitCause& cause) { return cause_words(cause, result.miners); });
+                   [&](const experiment::WaitCause& cause) { return cause_words(cause, result); });
     if (result.timeline)
       members.column("lanes", result.timeline->lanes,
                      [&](const experiment::Lane& lane) { return miner_words(result.miners, lane.miner); });
