@@ -86,6 +86,13 @@ await runTests({
     assert.deepEqual(rows.filter(([name]) => name.startsWith('ideal')).map((row) => row[2].toFixed(3)), ['8.000', '16.000']);
   },
 
+  async 'a stress test labels each number of threads'() {
+    stakemine('stress', 'stress/burst', '--nodes', '8', '--messages', '100', '--threads', '1,2,4,8', '--out', 'threads');
+    const page = await open(`file://${folder}/threads/report.html`);
+    const labels = await page.$eval('.plot', (plot) => [...plot.querySelectorAll('text')].map((one) => one.textContent));
+    assert.deepEqual(labels.filter((label) => /^[1-9]$/.test(label)), ['1', '2', '4', '8']);
+  },
+
   async 'the charts of a sweep show no impossible values and no noise, and say what was not measured'() {
     writeFileSync(join(folder, 'sweep.json'), JSON.stringify({base: config, repetitions: 2, target: 0.9, set: {'/rounds': 3},
       axes: [{name: 'rule', pointer: '/aggregation', values: rules}], metrics: ['test_accuracy', 'train_loss', 'time_to_target_s', 'miners']}));

@@ -34,16 +34,16 @@ WaitingWarnings& waiting_warnings() {
   return waiting;
 }
 
+constexpr std::string_view kWarningMark = "warning: ";
+
+}  // namespace
+
 bool has_one_output() {
   struct ::stat output {
   }, errors{};
   return ::fstat(STDOUT_FILENO, &output) == 0 && ::fstat(STDERR_FILENO, &errors) == 0 &&
          output.st_dev == errors.st_dev && output.st_ino == errors.st_ino;
 }
-
-constexpr std::string_view kWarningMark = "warning: ";
-
-}  // namespace
 
 void print_input_line(const std::string& line) {
   WaitingWarnings& waiting = waiting_warnings();

@@ -7,6 +7,9 @@
 
 namespace stakemine::tools {
 
+/// Whether standard output and standard error go to the same terminal, pipe or file.
+[[nodiscard]] bool has_one_output();
+
 /// Prints a line of core/input_notes.hpp to standard error, unless a WarningsOnce keeps it back.
 void print_input_line(const std::string& line);
 

@@ -3,6 +3,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/core/now_ns.hpp"
+#include "stakemine/early_warnings.hpp"
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/report/stress_job.hpp"
 #include "stakemine/terminal.hpp"
@@ -62,7 +63,8 @@ int stress_command(const StressArguments& arguments) {
     const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
     if (shows_table) print_result(report::stress_text(done.report, verbosity));
     if (arguments.json) print_json([&](std::ostream& out) { report::write_stress_json(out, done.report); });
-    for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);
+    if (!shows_table || !has_one_output())
+      for (const std::string& failure : done.report.failed_limits) fmt::print(stderr, "failed  {}\n", failure);
     if (shows_table) std::fputc('\n', stderr);
     if (!arguments.quiet) print_report_line(done.directory);
   };

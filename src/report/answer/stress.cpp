@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -262,9 +263,9 @@ Findings findings_of(const StressReport& report) {
   findings.add("length", line, describe_surplus(report));
   for (const std::string& limit : report.kept_limits) findings.add("limits", line, limit, "did not fail on");
   // If there is nothing worse to say, the verdict quotes the first one.
-  const bool is_quoted = report.failed_limits.size() == 1 && stress_verdict(report) == verdict_on_limit(report);
+  bool is_quoted = !report.failed_limits.empty() && stress_verdict(report) == verdict_on_limit(report);
   for (const std::string& limit : report.failed_limits)
-    findings.add({"limits", line, limit}, is_quoted ? Verbosity::verbose : Verbosity::brief, "failed on");
+    findings.add({"limits", line, limit}, std::exchange(is_quoted, false) ? Verbosity::verbose : Verbosity::brief, "failed on");
   for (const std::string& text : describe_outcomes(report))
     findings.add("invariants", report.clean() ? detail : line, text.substr(text.find_first_not_of(' ')), text.starts_with(' ') ? "example" : "invariant");
   add_stress_warnings(report, findings);

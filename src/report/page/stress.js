@@ -28,13 +28,14 @@ function addThroughput() {
   const overThreads = new Set(cells.map((cell) => cell.nodes)).size === 1;
   const [x, by] = overThreads ? ['threads', 'nodes'] : ['nodes', 'threads'];
   const groupOf = (cell) => ofTest(cell) + plural(cell[by], by.slice(0, -1));
+  const xTicks = [...new Set(cells.map((cell) => cell[x]))].sort((a, b) => a - b);
   const groups = [...new Set(cells.map(groupOf))];
   const series = (value) => groups.map((group, k) => ({name: group, ...styleAt(k),
     points: cells.filter((cell) => groupOf(cell) === group).map((cell) => ({x: cell[x], y: value(cell), ...spreadOf(cell, value)})).sort((a, b) => a.x - b.x)}));
   const add = (title, value, write, gist, more = {}) => {
     if (cells.length < 2) return;
     const drawn = series(value);
-    addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: x, logX: true, writeX: axisCount, writeY: write, xTitle: (n) => plural(n, x.slice(0, -1)), ...more})});
+    addChart(id, {title, gist, key: lineKeys(drawn), option: (colours) => pointsOption(colours, {series: drawn, xName: x, logX: true, xTicks, writeX: axisCount, writeY: write, xTitle: (n) => plural(n, x.slice(0, -1)), ...more})});
   };
   add(`${events} per second`, (cell) => cell.messages_a_second, rate, 'The rate of each test, in real time.');
   const k = quantiles.indexOf(0.99);

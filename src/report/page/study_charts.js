@@ -50,7 +50,7 @@ function lossMarks(colours, points, middle) {
 
 // bands: draws intervals as a band along the line instead of error bars, if the line has more than one point.
 // series: [{name, colour, dash, points: [{x, y, low, high}], line: false | true, symbol}], drawn with the first on top. A line has a gap where y is null.
-function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = writeY, logX = false, logY = false, isShare = false, least, bands = false, xTitle = writeX}) {
+function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = writeY, logX = false, logY = false, isShare = false, least, bands = false, xTitle = writeX, xTicks}) {
   const drawn = [];
   const across = series.flatMap((one) => one.points.map((p) => p.x)).sort((a, b) => a - b);
   const middle = logX ? Math.sqrt(across[0] * across.at(-1)) : (across[0] + across.at(-1)) / 2;
@@ -81,7 +81,7 @@ function pointsOption(colours, {series, xName, writeX, writeY, writeAxis = write
           const interval = point && finite(point.low) !== null ? ` [${writeY(point.low)}, ${writeY(point.high)}]` : '';
           return {name: p.seriesName, text: withLoss(writeY(p.value[1]) + interval, point?.loss), colour: series.find((one) => one.name === p.seriesName).colour};
         }))}),
-    xAxis: axis(colours, {axis: {type: logX ? 'log' : 'value', min: 'dataMin', max: 'dataMax', name: xName, ...horizontalOnly}, label: label(writeX)}),
+    xAxis: axis(colours, {axis: {type: logX ? 'log' : 'value', min: 'dataMin', max: 'dataMax', name: xName, ticks: xTicks, ...horizontalOnly}, label: label(writeX)}),
     yAxis: axis(colours, {axis: {...valueAxis(heights, {log: logY, isShare, least}), axisLine: {show: false}, axisTick: {show: false}}, label: label(writeAxis)}),
     series: drawn,
   };
