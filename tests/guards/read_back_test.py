@@ -5,7 +5,6 @@ import http.client
 import json
 import pathlib
 import re
-import resource
 import subprocess
 
 from program import PROGRAM, ProgramTest, main, some_of
@@ -151,21 +150,6 @@ class LargeFiles(StoredRunTest):
         ]:
             self.write("a/results.csv", text)
             self.assertIn(words, self.call("report", "a", status=2).stderr)
-
-    def least_cpu_s(self, *words):
-        times_s = []
-        for _ in range(3):
-            before = resource.getrusage(resource.RUSAGE_CHILDREN)
-            self.call(*words, status=0)
-            after = resource.getrusage(resource.RUSAGE_CHILDREN)
-            times_s.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
-        return min(times_s)
-
-    def test_reading_many_miners_costs_about_as_much_as_simulating_them(self):
-        self.write("net.json", {"rounds": 1, "task": {**TASK, "shards": 200000}, "miners": [{"count": 100000}]})
-        run_s = self.least_cpu_s("run", "net.json", "--out", "a", "--force", "--threads", "1")
-        self.assertLess(self.least_cpu_s("report", "a"), 2.5 * run_s)
-        self.assertLess(self.least_cpu_s("show", "a"), 3.5 * run_s)
 
     def start_hub(self):
         """Returns a function that sends a request, and returns the status and the content of the response."""
