@@ -222,8 +222,11 @@ Duration Availability::time_down(std::uint32_t node, WhenDown effect, const Outa
 
 VirtualTime Availability::down_until(std::uint32_t node, VirtualTime time) const {
   VirtualTime until = time;
-  for (const Part& part : parts_)
-    if (const Outage outage = part.find(node, time).outage; outage.from <= time) until = std::max(until, outage.until);
+  for (const Part& part : parts_) {
+    const Cursor& cursor = part.cursors[node];
+    const Outage outage = is_cursor_at(cursor, time) ? cursor.outage : part.find(node, time).outage;
+    if (outage.from <= time) until = std::max(until, outage.until);
+  }
   return until;
 }
 

@@ -245,7 +245,7 @@ void add_wait_figures(FigureTable& table) {
           {"shared_link_s", "wait for shared links", seconds, lower, plain, flatters_run,
            "What other transfers add to these."},
           {"timeout_s", "wait for timeouts", seconds, lower, plain, flatters_run,
-           "For an update that could no longer come, or a leader that is down."},
+           "For an update that could no longer come, a path that is cut, or a leader that is down."},
           {"coordinator_s", "wait for the coordinator's work", seconds, lower, plain, flatters_run,
            "Such as audits and merges."},
           {"votes_s", "wait for validators", seconds, lower, plain, flatters_run, "For their ratings and votes."},

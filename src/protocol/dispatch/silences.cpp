@@ -8,7 +8,10 @@
 namespace stakemine::protocol {
 
 Silences::Silences(const network::Availability* nodes, network::MessageFaults* messages, Duration deadline)
-    : messages_(messages), deadline_(deadline) {
+    : present_(nodes),
+      messages_(messages),
+      has_cuts_(messages != nullptr && messages->has_cuts()),
+      deadline_(deadline) {
   if (nodes != nullptr) nodes_ = *nodes;
 }
 
@@ -39,10 +42,10 @@ VirtualTime Silences::begin_around(MinerIndex miner, VirtualTime time, VirtualTi
   }
 }
 
-// A miner that was heard a deadline ago cannot be given up. That test needs no search, since the cursors are there.
 bool Silences::is_given_up(MinerIndex miner, VirtualTime now) {
-  const VirtualTime earliest = look_back(miner, now);
-  return end_of_outages(miner, earliest) > earliest && end_of_outages(miner, now) > now && has_been_silent(miner, now);
+  const bool is_silent = (present_ != nullptr && present_->down_until(miner, now) > now) ||
+                         (has_cuts_ && messages_->end_of_cuts(messages_->hop_of(miner), now) > now);
+  return is_silent && has_been_silent(miner, now);
 }
 
 network::FirstCut Silences::cut_before(MinerIndex miner, VirtualTime now) const {
@@ -53,22 +56,27 @@ network::FirstCut Silences::cut_before(MinerIndex miner, VirtualTime now) const 
   return messages_->first_cut(hop, earliest);
 }
 
+Duration Silences::delay_of_round_trip(MinerIndex miner, std::uint64_t message, VirtualTime time) const {
+  const network::MessageFate there = messages_->fate(miner, network::Direction::to_hub, message, time);
+  if (there.lost || there.retransmission_delay >= deadline_) return deadline_;
+  const VirtualTime answered = later(time, there.retransmission_delay);
+  const network::MessageFate back = messages_->fate(miner, network::Direction::to_node, message, answered);
+  return back.lost ? deadline_ : later(answered, back.retransmission_delay) - time;
+}
+
 VirtualTime Silences::reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now) {
-  using enum network::Direction;
   look_back(miner, now);
   VirtualTime time = now;
   for (std::uint64_t attempt = 0; attempt < network::kOutagesAhead; ++attempt) {
     if (nodes_) time = nodes_->next_up(miner, time);
     if (time == kNever || messages_ == nullptr) return time;
-    const std::uint64_t message = tie_rank(tag + 1, attempt);
     if (const VirtualTime ends = messages_->end_of_cuts(messages_->hop_of(miner), time); ends > time) {
       time = ends;
-    } else if (messages_->fate(miner, to_hub, message, time).lost ||
-               messages_->fate(miner, to_node, message, time).lost) {
-      time = later(time, deadline_);
-    } else {
-      return time;
+      continue;
     }
+    const Duration delay = delay_of_round_trip(miner, tie_rank(tag + 1, attempt), time);
+    if (delay < deadline_) return later(time, delay);
+    time = later(time, deadline_);
   }
   return kNever;
 }

@@ -14,7 +14,7 @@ namespace stakemine::protocol {
 /// It looks back for one deadline from `now`. Only the coordinator's thread may use it.
 class Silences {
  public:
-  /// \param nodes, messages are null if the config has no such faults. `messages` must outlive this.
+  /// \param nodes, messages are null if the config has no such faults. They must outlive this.
   Silences(const network::Availability* nodes, network::MessageFaults* messages, Duration deadline);
 
   /// Returns the beginning of the miner's first silence that lasts until `time` or longer, or kNever.
@@ -37,11 +37,15 @@ class Silences {
   VirtualTime look_back(MinerIndex miner, VirtualTime now);
   /// Returns the latest end of the miner's outages that contain `time`, or `time` if there is none.
   [[nodiscard]] VirtualTime end_of_outages(MinerIndex miner, VirtualTime time) const;
+  /// Returns how long retransmissions delay a round trip. It is at least a deadline if the round trip fails.
+  [[nodiscard]] Duration delay_of_round_trip(MinerIndex miner, std::uint64_t message, VirtualTime time) const;
 
+  const network::Availability* present_;
   // This is a copy. The cursors of the original are at the present, and would replay all outages to find an earlier
   // one.
   std::optional<network::Availability> nodes_;
   network::MessageFaults* messages_;
+  bool has_cuts_;
   Duration deadline_;
 };
 
