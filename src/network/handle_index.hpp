@@ -2,6 +2,8 @@
 /// Finds the handle under which a network stores a transfer, from the id that the caller has chosen.
 #pragma once
 
+#include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <span>
 #include <unordered_map>
@@ -22,6 +24,7 @@ class HandleIndex {
   template <class Stored>
   void build(const std::vector<Stored>& transfers, std::span<const std::uint32_t> free) {
     build();
+    small_.resize(std::min<std::size_t>(transfers.capacity(), kSmallIds), kNone);
     std::vector<bool> is_free(transfers.size());
     for (const std::uint32_t handle : free) is_free[handle] = true;
     for (std::uint32_t handle = 0; handle < transfers.size(); ++handle)
@@ -51,7 +54,7 @@ class HandleIndex {
 
   [[gnu::noinline]] std::uint32_t& new_entry(std::uint64_t id) {
     if (id >= kSmallIds) return large_[id];
-    small_.resize(id + 1, kNone);
+    small_.resize(std::bit_ceil(id + 1), kNone);
     return small_[id];
   }
 

@@ -7,6 +7,14 @@
 
 namespace stakemine::protocol {
 
+void TransferStops::fail_with(const network::Availability& nodes, std::size_t count) {
+  nodes_ = &nodes;
+  first_slots_.assign(count + 1, kNone);
+  Schedule<engine::ActorId>::container_type room;
+  room.reserve(count);
+  failures_ = Schedule<engine::ActorId>{{}, std::move(room)};
+}
+
 void TransferStops::open(const Errand& errand, VirtualTime now) {
   if (now >= horizon_) take_failures_before(now);  // They do not concern this errand.
   if (errand.slot >= slots_.size()) slots_.resize(errand.slot + std::size_t{1});
@@ -15,7 +23,6 @@ void TransferStops::open(const Errand& errand, VirtualTime now) {
 }
 
 void TransferStops::watch_node(const Errand& errand, VirtualTime now) {
-  if (errand.target >= first_slots_.size()) first_slots_.resize(errand.target + std::size_t{1}, kNone);
   slots_[errand.slot].next = std::exchange(first_slots_[errand.target], errand.slot);
   if (slots_[errand.slot].next != kNone) return;
   const VirtualTime fails = nodes_->fails_at(miner_of(errand.target), now);

@@ -27,9 +27,10 @@ namespace stakemine::protocol {
 /// failure. Memory: 16 B per slot and 20 B per node.
 class TransferStops {
  public:
-  /// \param links, nodes must outlive this. \param nodes null: no node fails. \param slots as Conversation::slots().
-  TransferStops(NetworkTransport& links, const network::Availability* nodes, std::size_t slots)
-      : links_(links), nodes_(nodes), slots_(slots) {}
+  /// \param links must outlive this. \param slots as Conversation::slots().
+  TransferStops(NetworkTransport& links, std::size_t slots) : links_(links), slots_(slots) {}
+  /// Without this call, no node fails. It must precede all errands. \param nodes must outlive this.
+  void fail_with(const network::Availability& nodes, std::size_t count);
 
   /// The coordinator sends an errand.
   void open(const Errand& errand, VirtualTime now);
@@ -66,7 +67,7 @@ class TransferStops {
   void update_horizon();
 
   NetworkTransport& links_;
-  const network::Availability* nodes_;
+  const network::Availability* nodes_ = nullptr;
   std::vector<Slot> slots_;
   std::vector<std::uint32_t> first_slots_;  // by node: a list of the slots that it has used since its last failure
   Schedule<engine::ActorId> failures_;      // the next one of each node that has such slots
