@@ -162,6 +162,12 @@ class GivenUp(Case):
         self.assertEqual(lost_shards(result), 0)
 
 
+class LongRounds(unittest.TestCase):
+    def test_empty_messages_cross_regions_after_years(self):
+        result = run(task(400, time_s=987654.321), protocol(10**7), miners=[{}], network=NETWORKS["regions"])
+        self.assertAlmostEqual(duration_s(result), 400 * 987654.321, delta=0.001)
+
+
 class Resuming(unittest.TestCase):
     def test_a_killed_run_gives_the_same_results(self):
         for name, miners, rounds in (("star", 6, 400), ("regions with TCP", 6, 400), ("graph", 130, 30)):
