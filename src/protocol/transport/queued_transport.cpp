@@ -3,6 +3,8 @@
 
 #include "stakemine/protocol/messages.hpp"
 
+#include "protocol/transport/stopped_response.hpp"
+
 #include <algorithm>
 
 namespace stakemine::protocol {
@@ -59,7 +61,7 @@ void QueuedTransport::advance(VirtualTime until, std::vector<engine::Message>& a
   passing_.clear();
   inner_.advance(until, passing_);
   for (const engine::Message& message : passing_) {
-    if (message.target != kCoordinator) {
+    if (message.target != kCoordinator || message.kind == kStoppedResponse) {
       arrivals.push_back(message);
       continue;
     }
