@@ -50,8 +50,13 @@ if(SIMGRID_INCLUDE_DIR AND SIMGRID_LIBRARY AND NOT STAKEMINE_SANITIZE)
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --busy --cases)
   stakemine_add_counted_test(Round.QueueAgreesWithSimGrid 20 60
     ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --queue --cases)
+  set(compare_queue ${round_python}/reference_test.py $<TARGET_FILE:stakemine> $<TARGET_FILE:round_reference> --queue)
+  stakemine_add_counted_test(Round.PlainRetriesAgreeWithSimGrid 20 60 ${compare_queue} --plain-retries --cases)
+  # These cases have a retry after nobody has responded (185, 355), probes while a miner is awaited (198), a retry for a
+  # miner that has failed (224), a withdrawn message (278), and a chunk that ends when it is sent (280, 308).
+  add_test(NAME Round.RareQueuesAgreeWithSimGrid COMMAND ${compare_queue} --case 185 198 224 278 280 308 355)
   set_tests_properties(Round.BusyCoordinatorAgreesWithSimGrid Round.QueueAgreesWithSimGrid
-    PROPERTIES LABELS random TIMEOUT 1800)
+    Round.PlainRetriesAgreeWithSimGrid Round.RareQueuesAgreeWithSimGrid PROPERTIES LABELS random TIMEOUT 1800)
 else()
   foreach(name Round.AgreesWithSimGrid Round.BusyCoordinatorAgreesWithSimGrid)
     stakemine_add_skipped_test(${name} "needs SimGrid (Debian: libsimgrid-dev), and a build without sanitizers")

@@ -49,6 +49,7 @@ class Network:
     per_core: bool = False
     shares_queue: bool = False
     notices_leave: bool = False
+    plain_retries: bool = False
     lengths: list[tuple[float, int]] = field(default_factory=list)  # the work and bytes of each shard, if they differ
 
     def shards(self) -> int:
@@ -160,6 +161,7 @@ def reference_input(network: Network, *, switches_off: bool) -> str:
     words += [word for level in network.levels for word in nodes(level)]
     words += [network.message_s, network.chunk, network.backups, int(network.steals), int(network.probes)]
     words += [network.prefetch, int(network.per_core), int(network.shares_queue), int(network.notices_leave)]
+    words += [int(network.plain_retries)]
     lengths = network.lengths or [(network.shard_flop, network.shard_bytes)] * network.shards()
     words += [len(lengths), *(flop for flop, _ in lengths), *(size for _, size in lengths)]
     rounds = range(1, network.rounds + 1 if network.way == "dispatch" else 1)
@@ -229,6 +231,8 @@ def config_of(network: Network) -> dict[str, Any]:
             "prefetch": network.prefetch,
             "queue": "shared" if network.shares_queue else "by_stake",
         }
+        if network.plain_retries:
+            config["protocol"]["dispatch"]["plain_retries"] = True
     if network.quorum < 1:
         config["protocol"]["quorum"] = network.quorum
     if network.way == "asynchronous":

@@ -8,6 +8,7 @@ import statistics
 import subprocess
 import sys
 from collections import Counter
+from dataclasses import replace
 from itertools import zip_longest
 from pathlib import Path
 
@@ -76,7 +77,7 @@ def print_allowance(reference: str, networks: list[Network]) -> None:
     """Measures what changes if the transfers of a miner that is down free their links at once."""
     changes, moved, assignments = [], 0, 0
     for network in networks:
-        if network.way == "ring" or all(miner.down_s == math.inf for miner in network.miners):
+        if network.way in ("ring", "dispatch") or all(miner.down_s == math.inf for miner in network.miners):
             continue
         runs = [run_reference(reference, network, switches_off=off) for off in (False, True)]
         kept_s, freed_s = (max(float(row["ended_s"]) for row in run) for run in runs)
@@ -99,10 +100,11 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("reference")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--cases", type=int, default=300)
-    parser.add_argument("--case", type=int, help="run only this case")
+    parser.add_argument("--case", type=int, nargs="+", help="run only these cases")
     parser.add_argument("--plain", action="store_true", help="no deadlines, quorums, copies or crashes")
     parser.add_argument("--busy", action="store_true", help="networks with message_time and dispatch")
     parser.add_argument("--queue", action="store_true", help="also unequal shards, cores, leaves and all of dispatch")
+    parser.add_argument("--plain-retries", action="store_true", help="only the networks with dispatch, with that key")
     parser.add_argument("--rounds-only", action="store_true", help="for releases without --history")
     parser.add_argument("--allowance", action="store_true", help="also measure the effect of switching hosts off")
     parser.add_argument("--keep", type=Path, default=Path("round_reference.failures"))
@@ -111,9 +113,11 @@ def read_options() -> argparse.Namespace:
 
 def main() -> int:
     options = read_options()
-    numbers = range(options.cases) if options.case is None else [options.case]
+    numbers = options.case or range(options.cases)
     draw = draw_queue_network if options.queue else draw_busy_network if options.busy else draw_network
     networks = {number: draw(options.seed, number, plain=options.plain) for number in numbers}
+    if options.plain_retries:
+        networks = {number: replace(one, plain_retries=True) for number, one in networks.items() if one.way == "dispatch"}
     failed: Counter[str] = Counter()
     largest = 0.0
     for number, network in networks.items():

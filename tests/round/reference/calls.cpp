@@ -19,21 +19,20 @@ bool is_over(const Call& call) {
 }
 
 // A message spends its latency at once, but gets no bandwidth before the earlier ones have arrived. One that has not
-// left by the end of its call is dropped. Returns whether it was sent.
-bool send_in_order(const Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
+// left by the end of its call is dropped. Returns whether it has arrived.
+bool send_in_order(Call& call, Connection& connection, sg::Host* from, sg::Host* to, std::uint64_t bytes) {
   const Connection own = sg::Semaphore::create(0), before = std::exchange(connection, own);
   sg::this_actor::sleep_for(call.node->latency_s);
-  const bool waits = before != nullptr && before->would_block();
-  if (waits) before->acquire();
-  const bool leaves = !waits || call.ended_s >= now_s() - call.node->latency_s;
-  try {
-    if (leaves) sg::Comm::sendto(from, to, bytes);
-  } catch (const simgrid::NetworkFailureException&) {
-    own->release();
-    throw;
+  if (before != nullptr) before->acquire();
+  if (!call.is_stopped) {
+    const sg::ActorPtr sender =
+        sg::Actor::create("transfer", sg::this_actor::get_host(), [=] { sg::Comm::sendto(from, to, bytes); });
+    call.actors.push_back(sender);
+    call.senders = {sender};
+    sender->join();
   }
   own->release();
-  return leaves;
+  return !call.is_stopped;
 }
 
 }  // namespace
@@ -104,6 +103,7 @@ std::shared_ptr<Call> Caller::call(const Node& node, const std::vector<Range>& r
   };
   if (!keeps_order) start(node.host, answer);
   start(sg::this_actor::get_host(), ask);
+  if (!keeps_order) made->senders = made->actors;
   return made;
 }
 
@@ -138,6 +138,16 @@ void time_out(Call& call) {
   call.outcome = has_failed(call) ? "down" : "late";
   if (call.began_s == kNever || call.done_s != kNever) return;
   for (const sg::ActorPtr& actor : call.actors) actor->kill();
+}
+
+void stop_transfers(const std::shared_ptr<Call>& call, double time_s) {
+  if (time_s == kNever) return;
+  call->actors.push_back(sg::Actor::create("stop", sg::this_actor::get_host(), [call, time_s] {
+    sg::this_actor::sleep_until(time_s + call->node->latency_s);
+    if (call->handled_s > 0) return;
+    call->is_stopped = true;
+    for (const sg::ActorPtr& sender : call->senders) sender->kill();
+  }));
 }
 
 void end_calls(const Calls& calls, const std::string& outcome) {

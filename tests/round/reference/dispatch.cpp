@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The coordinator hands out chunks to the workers that are free (docs/network/work-stealing.md).
-// A worker is a miner or a core.
+// A worker is a miner or a core. A miner has at most one outage, so it never fails often enough to be blamed.
 #include "round/reference/queues.hpp"
 
 #include <algorithm>
@@ -136,20 +136,32 @@ class ChunkRound {
     if (chunk == nullptr) return false;
     open_.push_back({calls_.emplace_back(caller_.call_miner(*worker.miner, {chunk->shards}, worker.machine)), chunk,
                      &worker, open == 0 ? now_s() + network_.deadline_s : kNever});
+    stop_transfers(calls_.back(), worker.miner->fails_s(now_s()));
     return true;
   }
 
-  // Those with the fewest chunks come first, and among them the one that has waited longest.
+  // Those with the fewest chunks come first, then those without a failure, and then the one that has waited longest.
   void employ_waiting_workers() {
     const std::size_t sent = calls_.size(), usable = usable_miners().size();
     for (std::size_t depth = 0; depth <= network_.prefetch; ++depth)
-      for (Worker* worker : std::list{waiting_})
-        if (open_of(worker) == depth && give_work(*worker)) {
-          waiting_.remove(worker);
-          waiting_.push_back(worker);
-        }
+      for (const bool has_failed : {false, true})
+        for (Worker* worker : std::list{waiting_})
+          if (open_of(worker) == depth && failed_.contains(worker->miner) == has_failed && give_work(*worker)) {
+            waiting_.remove(worker);
+            waiting_.push_back(worker);
+          }
     // A new chunk may have replicas, and a retry may have lost the last miner that had not failed it.
     if (calls_.size() > sent || usable_miners().size() < usable) employ_waiting_workers();
+  }
+
+  // The miner's waiting workers go to the end of the line.
+  void queue_again(const Node& miner) {
+    for (Worker& worker : workers_)
+      if (worker.miner == &miner && waiting_.remove(&worker) > 0) waiting_.push_back(&worker);
+  }
+
+  void count_failure(const Node& miner) {
+    if (!network_.has_plain_retries && network_.reassign > 0 && failed_.insert(&miner).second) queue_again(miner);
   }
 
   void make_free(Worker& worker) {
@@ -185,6 +197,7 @@ class ChunkRound {
     if (copy.chunk != nullptr) {
       if (!queues_.deliver(*copy.chunk, *copy.call->node)) copy.call->outcome = "not_needed";
       copy.worker->missed_chunks = 0;
+      if (failed_.erase(copy.call->node) > 0) queue_again(*copy.call->node);
     }
     start_next_deadline(*copy.worker, copy.call->sent_s);
     if (!queues_.is_settled()) make_free(*copy.worker);
@@ -197,9 +210,10 @@ class ChunkRound {
       if (copy.worker != &worker || copy.call->sent_s >= before_s) return false;
       copy.call->arrived_s = kNever;
       time_out(*copy.call);
+      stop_transfers(copy.call, now_s());
       if (copy.chunk == nullptr) return true;
       if (copy.chunk->has_arrived && copy.call->outcome == "late") copy.call->outcome = "not_needed";
-      queues_.give_up(*copy.chunk, *worker.miner, first == nullptr ? 1 : 0);
+      queues_.give_up(*copy.chunk, *worker.miner, first == nullptr || network_.has_plain_retries ? 1 : 0);
       if (first == nullptr) first = copy.chunk;
       return true;
     });
@@ -241,6 +255,7 @@ class ChunkRound {
   void learn_of_absence(Worker& worker) {
     if (worker.miner->has_left()) queues_.abandon(*worker.miner);
     const bool has_lost_work = end_copies(worker, worker.is_overdue ? kNever : worker.miner->up_s) != nullptr;
+    if (has_lost_work) count_failure(*worker.miner);
     queues_.excuse(*worker.miner);
     !worker.is_missed && (has_lost_work || worker.is_overdue) ? make_free(worker) : employ_waiting_workers();
   }
@@ -251,7 +266,8 @@ class ChunkRound {
   Queues queues_;
   std::deque<Worker> workers_;
   std::list<Worker*> waiting_;
-  std::list<Copy> open_;  // in the order of sending
+  std::set<const Node*> failed_;  // They are known to have lost work in an outage, and have delivered nothing since.
+  std::list<Copy> open_;          // in the order of sending
   std::list<Notice> notices_;
   Calls calls_;
 };

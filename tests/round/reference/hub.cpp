@@ -74,6 +74,9 @@ class HubRound {
     for (const Node* miner : by_stake_)
       if (free.size() < lost.size() && is_idle(*miner)) free.insert(miner);
     std::map<const Node*, std::vector<Range>> work;
+    if (free.empty())  // Nobody else can work, so the same miners are asked again.
+      for (const auto& [first, held] : lost)
+        if (!held.first->has_left()) work[held.first].push_back(held.second);
     for (std::size_t rank = 0; rank < by_stake_.size(); ++rank)
       for (const auto& [first, held] : lost) {
         if (held.first != by_stake_[rank] || free.empty()) continue;

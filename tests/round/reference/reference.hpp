@@ -43,6 +43,7 @@ struct Node {
 struct Network {
   std::string way;  ///< hub, tree, ring, asynchronous or dispatch
   /// If it is false, the transfers of a miner that is down keep their share of the links, and fail when they end.
+  /// It must be false with dispatch, which stops such transfers itself.
   bool switches_off = false;
   std::size_t rounds = 1, copies = 1, reassign = 0, buffer = 1;
   double quorum = 1, deadline_s = kNever, wait_s = kNever;
@@ -55,6 +56,7 @@ struct Network {
   double message_s = 0;
   std::size_t chunk = 1, backups = 0, prefetch = 0;
   bool steals = true, probes = false, per_core = false, shares_queue = false, notices_leave = false;
+  bool has_plain_retries = false;
   std::vector<std::vector<std::size_t>> drawn;  ///< with dispatch, for each round: the miners in the order for ties
   std::vector<std::vector<double>> shuffles;  ///< with unequal shards, for each round: the draws that order the ranges
 };
@@ -74,7 +76,9 @@ struct Call : Times {
   std::uint64_t response_bytes = 0;
   double handled_s = 0;  ///< its response waits for a busy coordinator until then
   std::vector<sg::ActorPtr> actors;
-  Calls below;  ///< those that an aggregator has made for it
+  std::vector<sg::ActorPtr> senders;  ///< the actors with which its transfers end
+  bool is_stopped = false;            ///< its transfers have left the links
+  Calls below;                        ///< those that an aggregator has made for it
 };
 
 /// Cores that compute one call at a time, in the order of arrival.
@@ -111,6 +115,8 @@ class Caller {
 
 /// Ends an asynchronous call. Its work stops, but a message that is on its way travels on, and is ignored.
 void time_out(Call& call);
+/// Nothing of the call is sent after this time, so its transfers leave the links one latency later.
+void stop_transfers(const std::shared_ptr<Call>& call, double time_s);
 /// Stops the transfers and the work of the calls that are still open. They get this outcome unless their node failed.
 void end_calls(const Calls& calls, const std::string& outcome);
 
