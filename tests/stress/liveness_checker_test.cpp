@@ -50,12 +50,13 @@ TEST_F(HeartbeatChecker, CatchesALostResultThatIsNoticedAtTheWrongTime) {
   expect_caught("law 4", kOutlastsSilence);
 }
 
-TEST_F(HeartbeatChecker, CatchesARoundThatOutlastsItsProbesAndTheOutageOfTheHub) {
+TEST_F(HeartbeatChecker, CatchesARoundThatWaitsForTheHubWithoutWork) {
   changes_.emplace_back(R"(/faults={"loss": {"rate": 0.1}, "hub_outage": [{"from": 11, "until": 111}]})");
-  tables_ = {
-      .history = {{1, 0, 0, 7, 0, 0.5, 7.5, kNoTime, 10.5, lost}}, .rounds = {{114, 7, 7}}, .miners = {{7, 0}, {0, 0}}};
+  tables_ = {.history = {{1, 0, 0, 7, 0, 0.5, 7.5, kNoTime, 10.5, lost}},
+             .rounds = {{10.5, 7, 7}},
+             .miners = {{7, 0}, {0, 0}}};
   expect_sound();
-  tables_.rounds[0].virtual_time_s = 117;
+  tables_.rounds[0].virtual_time_s = 111.5;
   expect_caught("law 4", "a round ends with its last wait");
 }
 

@@ -156,8 +156,8 @@ class LawCheck {
 
 /// The time at which a round has no open chunk any more. Copies for verification begin then.
 [[nodiscard]] double end_of_chunks_s(const CheckedRun& run, const CheckedRound& round);
-/// Returns how long a round may wait for probes after its last chunk, if no miner is left.
-[[nodiscard]] double longest_probing_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s);
+/// Returns how long a round may wait in vain after its last chunk, for probes or for a silent miner.
+[[nodiscard]] double longest_wait_for_miners_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s);
 
 void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawCheck& law);
 void check_heartbeats(const CheckedRun& run, const LawCheck& law);

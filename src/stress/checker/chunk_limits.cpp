@@ -73,9 +73,13 @@ Known ChunkRound::halves(const Assignment& work) const {
 }
 
 bool ChunkRound::may_spare_retry(const Assignment& work) const {
-  if (work.arrived_s != kNoTime) return false;
+  if (work.arrived_s != kNoTime || rules.plain_retries) return false;
   if (is_oldest(work) != Known::yes) return true;
-  if (!run.has_sized_chunks || run.config.protocol.reassign == 0) return false;
+  if (run.config.protocol.reassign == 0) return false;
+  // Repeated outages of one miner among several say nothing about the chunk.
+  const bool is_outage = run.has_heartbeats || work.outcome == Outcome::down;
+  if (is_outage && run.population.size() > 1 && failures_in_a_row(work.miner, work.ended_s) > 1) return true;
+  if (!run.has_sized_chunks) return false;
   const Chunks& by_arrival = round.waits.front().assignments;
   const auto next = std::ranges::upper_bound(by_arrival, work.sent_s, {}, &Assignment::arrived_s);
   const bool was_overtaken = next != by_arrival.end() && (*next)->arrived_s <= work.ended_s;

@@ -19,6 +19,18 @@ void sort_by_sending(Chunks& chunks) {
   });
 }
 
+std::map<std::uint32_t, ChunkEnds> ends_by_miner(Chunks chunks) {
+  std::ranges::sort(chunks, {}, &Assignment::ended_s);
+  std::map<std::uint32_t, ChunkEnds> ends;
+  for (const Assignment* work : chunks) {
+    ChunkEnds& own = ends[work->miner];
+    (has_arrived(*work) ? own.results_s : own.failures_s).push_back(work->ended_s);
+    if (!has_arrived(*work) && work->outcome != Outcome::down)
+      own.first_miss_s = std::min(own.first_miss_s, work->ended_s);
+  }
+  return ends;
+}
+
 // The deadline of a prefetched chunk begins when the one before it ends. The history does not show which that is.
 double latest_deadline_s(const ChunkRound& chunks, const Assignment& work) {
   double start_s = work.sent_s;
@@ -106,7 +118,7 @@ class Attempts {
   [[nodiscard]] std::uint64_t backups() const { return chunks_.backups(); }
   [[nodiscard]] std::uint64_t backups_at(double time_s, const Attempt& attempt) const {
     const auto failed = std::ranges::count_if(attempt.failed_s, [&](double ended_s) { return ended_s <= time_s; });
-    return backups() == 0 ? 0 : backups() + std::min(static_cast<std::uint32_t>(failed), rules_.reassign);
+    return backups() + (backups() == 0 || rules_.reassign == 0 ? 0 : static_cast<std::uint64_t>(failed));
   }
 
   void add_attempt(const Assignment& work, std::optional<Attempt>& earlier) {
@@ -155,7 +167,8 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
       first_check(
           round, spans,
           [this](const HistoryRow& row) { return was_taken(row) && row.arrived_s > round.waits.front().ended_s; }),
-      first_work(round.waits.front().assignments) {
+      first_work(round.waits.front().assignments),
+      of_spans(spans.size()) {
   const protocol::ProtocolConfig& protocol = run.config.protocol;
   const double share = protocol.quorum.value_or(1 / (1 + protocol.over_provisioning));
   const double needed = std::ceil(share * static_cast<double>(round.shards) - 1e-9);
@@ -166,7 +179,10 @@ ChunkRound::ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round)
       if (arrived.insert(span).second) delivered += static_cast<double>(spans.shards(span));
     if (share < 1 && delivered >= needed) quorum_s = std::min(quorum_s, work->arrived_s);
   }
+  ends_of_miners = ends_by_miner(first_work);
   sort_by_sending(first_work);
+  for (const Assignment* work : first_work)
+    for (const std::size_t span : spans.of(*work)) of_spans[span].push_back(work);
   for (const Wait& wait : round.waits)
     for (const Assignment* work : wait.assignments) of_miners[work->miner].push_back(work);
   for (auto& [miner, own] : of_miners) sort_by_sending(own);
@@ -203,6 +219,28 @@ Known ChunkRound::is_oldest(const Assignment& work) const {
     if (!keeps_order || other->began_s <= work.began_s) known = Known::maybe;
   }
   return known;
+}
+
+// A result at that very time may have come after the failures.
+std::size_t ChunkRound::failures_in_a_row(std::uint32_t miner, double time_s) const {
+  const auto found = ends_of_miners.find(miner);
+  if (found == ends_of_miners.end()) return 0;
+  const ChunkEnds& own = found->second;
+  const auto next = std::ranges::lower_bound(own.results_s, time_s);
+  const double since_s = next == own.results_s.begin() ? 0 : *std::prev(next);
+  return static_cast<std::size_t>(std::ranges::upper_bound(own.failures_s, time_s) -
+                                  std::ranges::lower_bound(own.failures_s, since_s));
+}
+
+bool ChunkRound::is_in_crash_loop(std::uint32_t miner, double time_s) const {
+  constexpr std::size_t kManyFailures = 30;
+  return !rules.plain_retries && failures_in_a_row(miner, time_s) >= kManyFailures;
+}
+
+bool ChunkRound::may_steal(std::uint32_t miner) const {
+  const auto& reputation = run.config.protocol.reputation;
+  const bool weighs = reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::allocation) > 0;
+  return !weighs || run.first_rejection[miner] >= round.number;
 }
 
 void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law) {
@@ -249,6 +287,8 @@ void check_chunks(const CheckedRun& run, const CheckedRound& round, const LawChe
   const ChunkRound chunks{run, round};
   check_ends_of_chunks(chunks, law);
   check_limits_of_chunks(chunks, law);
+  check_retries(chunks, law);
+  check_returns(chunks, law);
   check_turns(chunks, check_repeated_chunks(chunks, law), law);
 }
 

@@ -38,6 +38,12 @@ class FirstResponses {
   std::vector<double> times_s_;
 };
 
+/// When the first work of one miner has ended, in ascending order.
+struct ChunkEnds {
+  std::vector<double> results_s, failures_s;
+  double first_miss_s = kNoTime;  ///< the first failure that was no crash or leave
+};
+
 struct ChunkRound {
   /// \param its_round has at least one row.
   ChunkRound(const CheckedRun& its_run, const CheckedRound& its_round);
@@ -48,6 +54,16 @@ struct ChunkRound {
   [[nodiscard]] Known is_oldest(const Assignment& work) const;
   /// Whether the failure of this first work has halved its miner's further chunks.
   [[nodiscard]] Known halves(const Assignment& work) const;
+  /// The number of first work that the miner has failed since its last result, until this time.
+  [[nodiscard]] std::size_t failures_in_a_row(std::uint32_t miner, double time_s) const;
+  /// Whether the miner has failed so often that the coordinator may leave it without work for a while.
+  [[nodiscard]] bool is_in_crash_loop(std::uint32_t miner, double time_s) const;
+  /// Whether the miner is known to belong to this round.
+  [[nodiscard]] bool takes_part(std::uint32_t miner) const {
+    return ends_of_miners.contains(miner) || always_may_work(run, miner);
+  }
+  /// A miner that failed a check may have lost the right to steal.
+  [[nodiscard]] bool may_steal(std::uint32_t miner) const;
   /// Whether the failure of this first work may have used no retry.
   [[nodiscard]] bool may_spare_retry(const Assignment& work) const;
   [[nodiscard]] std::uint64_t backups() const {
@@ -64,14 +80,20 @@ struct ChunkRound {
   Chunks first_work;                                 ///< all but the copies for verification
   std::map<std::uint32_t, Chunks> of_miners;         ///< with these copies
   std::map<std::uint32_t, std::set<double>> ends_s;  ///< of each miner's chunks, if they are prefetched
-  double delivered = 0;                              ///< shards
-  double quorum_s = kNoTime;                         ///< when a quorum of the shards had arrived
+  std::map<std::uint32_t, ChunkEnds> ends_of_miners;
+  std::vector<Chunks> of_spans;  ///< the first work for each of `spans`
+  double delivered = 0;          ///< shards
+  double quorum_s = kNoTime;     ///< when a quorum of the shards had arrived
 };
 
 /// Checks when chunks end, and with which outcome.
 void check_ends_of_chunks(const ChunkRound& chunks, const LawCheck& law);
 /// Checks backups, replicas and retries. Returns when the last first attempt was sent; kNoTime if some never were.
 double check_repeated_chunks(const ChunkRound& chunks, const LawCheck& law);
+/// Checks that each shard gets neither too few attempts nor too many.
+void check_retries(const ChunkRound& chunks, const LawCheck& law);
+/// Checks that a miner gets no work during a long silence, and gets work again after it.
+void check_returns(const ChunkRound& chunks, const LawCheck& law);
 /// Replays each miner's limit on the size of its chunks.
 void check_limits_of_chunks(const ChunkRound& chunks, const LawCheck& law);
 /// Checks which miners get chunks. \param waiting_until_s first attempts have waited until then.

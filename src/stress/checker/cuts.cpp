@@ -19,6 +19,15 @@ bool shows_transfers(const CheckedRun& run) {
          run.message_s == 0 && !run.config.faults.loss.retransmit && !has_pauses(run);
 }
 
+// With heartbeats, a transfer stands still during a cut, and then goes on.
+bool avoids_cut(const CheckedRun& run, const Cut& cut, const Periods::Period& transfer, double latency_s) {
+  const auto [from_s, until_s] = transfer;
+  const double cut_s = cut.periods.length_s(from_s, until_s), slack = slack_s(until_s);
+  if (!run.has_heartbeats) return cut_s <= slack;
+  return not_after(from_s + cut_s + latency_s, until_s) &&
+         cut.periods.length_s(until_s - 2 * slack, until_s) < 1.5 * slack;
+}
+
 void check_cut_messages(const CheckedRun& run, const Cut& cut, const LawCheck& law) {
   const bool is_exact = shows_transfers(run);
   for (const Assignment& work : run.messages()) {
@@ -26,8 +35,9 @@ void check_cut_messages(const CheckedRun& run, const Cut& cut, const LawCheck& l
     const auto check = [&](double from_s, double until_s, bool is_whole) {
       if (until_s == kNoTime) return;
       // In a tree, the cut may concern a hop of any latency.
-      const double free_s = cut.periods.end_s(from_s) + (run.is_tree ? 0 : run.least_latency_s(work.miner));
-      law.expect(is_whole ? cut.periods.length_s(from_s, until_s) <= slack_s(until_s) : not_after(free_s, until_s),
+      const double latency_s = run.is_tree ? 0 : run.least_latency_s(work.miner);
+      const double free_s = cut.periods.end_s(from_s) + latency_s;
+      law.expect(is_whole ? avoids_cut(run, cut, {from_s, until_s}, latency_s) : not_after(free_s, until_s),
                  kNothingCrosses, work, cut.periods.first_s(from_s));
     };
     // A chunk may wait for its core, or for the model.

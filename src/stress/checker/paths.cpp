@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The books: what each round has waited for (waits.csv) follows from the history.
-#include "stress/checker/checked_run.hpp"
+#include "stress/checker/silence.hpp"
 
 #include <array>
 #include <numeric>
@@ -130,12 +130,14 @@ class PathCheck {
     if (row == round_.rows.end() || row->arrived_s == kNoTime || run_.config.exchange.error_feedback > 0) return;
     const double down_s = row->began_s - row->sent_s, up_s = row->arrived_s - row->done_s;
     const double latency_s = run_.least_latency_s(row->miner), sums_s = time_of_sums_s();
+    const bool meets_cut = Silence{run_, run_.cuts, *row}.first_s(row->sent_s) < row->arrived_s;
     expect(path_.download_s, {latency_s, down_s + sums_s}, "the download lies before the computing");
     expect(path_.upload_s, {latency_s, up_s + sums_s}, "the upload lies after the computing");
-    expect(path_.download_s + path_.upload_s + path_.shared_link_s,
-           {down_s + up_s - (run_.message_s > 0 ? path_.queue_s : 0) - path_.paused_s,
-            down_s + up_s + sums_s - 2 * run_.message_s},
-           "links, queue and pauses explain the times of the messages");
+    expect(
+        path_.download_s + path_.upload_s + path_.shared_link_s,
+        {down_s + up_s - (run_.message_s > 0 ? path_.queue_s : 0) - path_.paused_s - (meets_cut ? path_.timeout_s : 0),
+         down_s + up_s + sums_s - 2 * run_.message_s},
+        "links, queue, pauses and cuts explain the times of the messages");
   }
 
   const CheckedRun& run_;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Law 4 for /protocol/dispatch: a free miner gets the shards that wait, and a busy or overdue one gets none.
 #include "stress/checker/chunks.hpp"
+#include "stress/checker/silence.hpp"
 
 namespace stakemine::stress::checker {
 namespace {
 
-// Heartbeats imply probes.
 bool may_probe(const CheckedRun& run) {
-  return run.config.protocol.dispatch->probe || run.has_heartbeats;
+  return run.config.protocol.dispatch->probe && !run.has_heartbeats;
 }
 
 std::uint32_t patience_of(const CheckedRun& run) {
@@ -44,11 +44,13 @@ class OpenChunks {
   std::vector<double> sent_s_, ended_s_, missed_s_;
 };
 
-// A miner that failed a check may have lost the right to steal.
-bool may_steal(const ChunkRound& chunks, std::uint32_t miner) {
-  const auto& reputation = chunks.run.config.protocol.reputation;
-  const bool weighs = reputation && std::ranges::count(reputation->applies_to, protocol::AppliesTo::allocation) > 0;
-  return !weighs || chunks.run.first_rejection[miner] >= chunks.round.number;
+// Whether the miner has left, or has sent no heartbeat for a deadline. Its result may still arrive from a queue.
+bool is_out_of_reach(const ChunkRound& chunks, std::uint32_t miner, double time_s) {
+  const CheckedRun& run = chunks.run;
+  if (run.outages[miner].away.first_s(time_s) <= time_s) return true;
+  if (!run.has_heartbeats || time_s == chunks.round.began_s) return false;
+  const Silence silence{run, {.round = chunks.round.number, .miner = miner}};
+  return silence.end_s(time_s - run.deadline_s + slack_s(time_s)) > time_s;
 }
 
 // Whether the coordinator hears of a miner one latency after its return.
@@ -67,7 +69,7 @@ void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunk
   const double workers = run.workers_of(miner), start_s = chunks.first_work.front()->sent_s;
   const double until_s = std::min({waiting_until_s, chunks.quorum_s, chunks.round.leader_may_fail_s});
   const auto expect_busy = [&](double time_s, double least) {
-    if (not_after(until_s, time_s) || outages.away.first_s(time_s) <= time_s) return;
+    if (not_after(until_s, time_s) || is_out_of_reach(chunks, miner, time_s)) return;
     law.expect_between(count.open(time_s), least, kNoTime, "a free miner gets the shards that wait",
                        {chunks.round.number, miner});
   };
@@ -86,7 +88,8 @@ void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunk
     if (back_s == kNoTime) return;
     down_s = outages.failed.first_s(back_s);
     if (outages.paused.first_s(back_s) <= back_s) continue;  // It cannot announce itself during a pause.
-    if (!not_after(down_s, heard_s)) expect_busy(heard_s + slack_s(heard_s), 1);
+    if (!not_after(down_s, heard_s) && !chunks.is_in_crash_loop(miner, heard_s + slack_s(heard_s)))
+      expect_busy(heard_s + slack_s(heard_s), 1);
   }
 }
 
@@ -98,9 +101,9 @@ void check_somebody_works(const ChunkRound& chunks, double waiting_until_s, cons
   const double until_s = std::min({waiting_until_s, chunks.quorum_s, chunks.round.leader_may_fail_s});
   for (const Assignment* work : chunks.first_work) {
     const double free_s = work->arrived_s;
-    if (not_after(until_s, free_s) || run.outages[work->miner].away.first_s(free_s) <= free_s) continue;
+    if (not_after(until_s, free_s) || is_out_of_reach(chunks, work->miner, free_s)) continue;
     const bool may_await_probe = may_probe(run) && count.missed(free_s) > 0;
-    if (chunks.rules.steal && !may_await_probe && may_steal(chunks, work->miner))
+    if (chunks.rules.steal && !may_await_probe && chunks.may_steal(work->miner))
       law.expect(count.open(free_s) > 0, "shards never wait while all miners are idle", *work);
   }
 }
@@ -133,15 +136,6 @@ std::uint64_t misses_since_last_result(const ChunkRound& chunks, const Chunks& o
   return missed;
 }
 
-// With heartbeats, a miner that still reports another chunk is not overdue.
-bool makes_miner_overdue(const ChunkRound& chunks, const Chunks& own, const Assignment& work) {
-  const auto goes_on = [&](const Assignment* other) {
-    return other->sent_s <= work.ended_s && (other->ended_s > work.ended_s || other->arrived_s == work.ended_s);
-  };
-  if (!chunks.is_overdue(work)) return false;
-  return !chunks.run.has_heartbeats || chunks.rules.prefetch == 0 || std::ranges::none_of(own, goes_on);
-}
-
 // A miner's state after its last chunk of a round.
 struct MissedChunks {
   const Assignment* overdue = nullptr;  // the last chunk that it has missed
@@ -162,10 +156,9 @@ MissedChunks check_chunks_after_misses(const ChunkRound& chunks, const Chunks& o
     // A miner that comes back announces itself.
     if (missed > 0 && may_have_failed(run, work->miner, overdue->sent_s, work->sent_s)) missed = 0;
     halvings = std::min(halvings, missed);
-    law.expect(run.has_heartbeats || missed - halvings < patience_of(run),
-               "a miner that misses too many chunks gets no more", *work);
+    law.expect(missed - halvings < patience_of(run), "a miner that misses too many chunks gets no more", *work);
     if (missed > 0) check_probe_before(run, *work, *overdue, law);
-    missed = makes_miner_overdue(chunks, own, *work) ? missed + 1 : 0;
+    missed = chunks.is_overdue(*work) ? missed + 1 : 0;
     if (missed > 0) overdue = work;
     if (missed > 0 && may_probe(run) && chunks.halves(*work) != Known::no) ++halvings;
     if (work->arrived_s != kNoTime) largest_delivered = std::max(largest_delivered, work->shards);
@@ -180,22 +173,25 @@ void check_overdue_miner(const ChunkRound& chunks, const Chunks& own, double wai
   const auto [overdue, missed, largest_delivered] = check_chunks_after_misses(chunks, own, law);
   if (waiting_until_s != kNoTime || chunks.may_end_early() || !run.costs.are_equal()) return;
   const std::uint64_t missed_in_a_row = misses_since_last_result(chunks, own);
-  if (missed > 0 && (run.has_heartbeats || std::max(missed, missed_in_a_row) < patience_of(run)) &&
-      overdue->shards <= largest_delivered && !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
+  if (missed > 0 && std::max(missed, missed_in_a_row) < patience_of(run) && overdue->shards <= largest_delivered &&
+      !may_have_failed(run, overdue->miner, overdue->sent_s, kNoTime))
     law.expect(not_after(overdue->ended_s + patience_of(run) * run.deadline_s, chunks.round.virtual_time_s),
                "an overdue miner is probed while shards wait", *overdue, chunks.round.virtual_time_s);
 }
 
 }  // namespace
 
-double longest_probing_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s) {
-  if (!run.is_dispatched || !may_probe(run) || round.lost_shards == 0 || run.deadline_s == kNoTime) return 0;
-  double longest_s = patience_of(run) * run.deadline_s;
-  if (!run.has_heartbeats || run.config.faults.hub_outage.empty()) return longest_s;
-  // One probe outlasts an outage of the hub, and the partitions that follow it without a gap.
-  for (const Cut& cut : run.cuts)
-    if (cut.kind != Cut::Kind::window) longest_s += cut.periods.length_s(last_chunk_s, round.virtual_time_s);
-  return longest_s;
+double longest_wait_for_miners_s(const CheckedRun& run, const CheckedRound& round, double last_chunk_s) {
+  if (!run.is_dispatched || round.lost_shards == 0 || run.deadline_s == kNoTime) return 0;
+  if (!run.has_heartbeats) return may_probe(run) ? patience_of(run) * run.deadline_s : 0;
+  if (run.outages.empty()) return kNoTime;
+  // An awaited miner can fall silent again before the coordinator hears of its return.
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
+    const Silence silence{run, {.round = round.number, .miner = miner}};
+    const double end_s = round.virtual_time_s, latency_s = run.population.latency_s[miner];
+    if (silence.first_s(end_s) == end_s && silence.end_s(end_s - latency_s) < end_s) return end_s - last_chunk_s;
+  }
+  return 0;
 }
 
 void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawCheck& law) {
@@ -205,10 +201,10 @@ void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawChec
   for (const Assignment* work : chunks.first_work) first_work[work->miner].push_back(work);
   // The history does not show which core is overdue.
   for (const auto& [miner, own] : first_work)
-    if (run.workers_of(miner) == 1) check_overdue_miner(chunks, own, waiting_until_s, law);
+    if (run.workers_of(miner) == 1 && !run.has_heartbeats) check_overdue_miner(chunks, own, waiting_until_s, law);
   if (run.has_sized_chunks) return check_somebody_works(chunks, waiting_until_s, law);
   for (std::uint32_t miner = 0; miner < run.population.size() && !run.outages.empty(); ++miner)
-    if ((first_work.contains(miner) || always_may_work(run, miner)) && may_steal(chunks, miner))
+    if (chunks.takes_part(miner) && chunks.may_steal(miner))
       check_free_miner(chunks, miner, first_work[miner], waiting_until_s, law);
 }
 

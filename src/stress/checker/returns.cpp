@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// Law 4 for outages under dispatch: a miner gets no work during a long silence, and works again after it.
+#include "stress/checker/chunks.hpp"
+#include "stress/checker/silence.hpp"
+
+namespace stakemine::stress::checker {
+namespace {
+
+// Returns when a shard that any miner may take was with no miner, and was still to be sent.
+Periods times_with_waiting_shards(const ChunkRound& chunks) {
+  std::vector<Periods::Period> periods;
+  for (const Chunks& attempts : chunks.of_spans) {
+    if (attempts.empty()) continue;
+    double free_s = (chunks.rules.steal ? chunks.first_work : attempts).front()->sent_s;
+    for (const Assignment* work : attempts) {
+      if (free_s < work->sent_s) periods.push_back({free_s, work->sent_s});
+      if (work->arrived_s != kNoTime) break;
+      free_s = std::max(free_s, work->ended_s);
+    }
+  }
+  return Periods{std::move(periods)};
+}
+
+Periods times_with_chunks(const Chunks& chunks) {
+  std::vector<Periods::Period> periods;
+  for (const Assignment* work : chunks) periods.push_back({work->sent_s, work->ended_s + slack_s(work->ended_s)});
+  return Periods{std::move(periods)};
+}
+
+// After a missed deadline, only a probe or a heartbeat brings a miner back, and chance may lose any number of these.
+double certainly_heard_until_s(const ChunkRound& chunks, std::uint32_t miner) {
+  const CheckedRun& run = chunks.run;
+  const auto own = chunks.ends_of_miners.find(miner);
+  if (!run.has_heartbeats) return own == chunks.ends_of_miners.end() ? kNoTime : own->second.first_miss_s;
+  return loses_by_chance(run.config.faults) ? 0 : kNoTime;
+}
+
+// The coordinator has one round trip to notice the miner.
+void check_idle_miner(const ChunkRound& chunks, std::uint32_t miner, const Periods& waiting, const Periods& busy,
+                      const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  const Silence silence{run, {.round = chunks.round.number, .miner = miner}};
+  const double until_s = std::min(certainly_heard_until_s(chunks, miner), chunks.round.leader_may_fail_s);
+  const double trip_s = 2 * run.population.latency_s[miner];
+  for (double from_s = waiting.first_s(0); from_s < until_s;) {
+    const double end_s = std::min({waiting.end_s(from_s), busy.first_s(from_s), silence.first_s(from_s), until_s});
+    if (end_s > from_s) {
+      // A back-off may at most double the time that the round has taken so far.
+      const double rest_s = chunks.is_in_crash_loop(miner, from_s) ? from_s - chunks.round.began_s : 0;
+      law.expect_between(end_s, from_s, from_s + trip_s + rest_s,
+                         "a miner that is back does not idle while shards wait", {chunks.round.number, miner});
+    }
+    from_s = waiting.first_s(busy.end_s(silence.end_s(end_s)));
+  }
+}
+
+// A rule that sizes chunks may leave a miner idle as long as another one works.
+void check_idle_miners(const ChunkRound& chunks, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  const Periods waiting = times_with_waiting_shards(chunks);
+  const Periods of_others = times_with_chunks(run.has_sized_chunks ? chunks.first_work : Chunks{});
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
+    if (!chunks.takes_part(miner) || !chunks.may_steal(miner)) continue;
+    if (const auto own = chunks.of_miners.find(miner); own != chunks.of_miners.end() && !run.has_sized_chunks) {
+      check_idle_miner(chunks, miner, waiting, times_with_chunks(own->second), law);
+    } else {
+      check_idle_miner(chunks, miner, waiting, of_others, law);
+    }
+  }
+}
+
+void check_silent_miners(const ChunkRound& chunks, const LawCheck& law) {
+  for (const Assignment* work : chunks.first_work) {
+    if (work->sent_s == chunks.first_work.front()->sent_s) continue;
+    const double heard_s =
+        Silence{chunks.run, *work}.end_s(work->sent_s - chunks.run.deadline_s - slack_s(work->sent_s));
+    law.expect(not_after(heard_s, work->sent_s), "after a deadline of silence, a miner gets only first chunks", *work,
+               heard_s);
+  }
+}
+
+}  // namespace
+
+void check_returns(const ChunkRound& chunks, const LawCheck& law) {
+  const CheckedRun& run = chunks.run;
+  if (run.outages.empty() || !run.config.faults.any()) return;
+  if (run.has_heartbeats) check_silent_miners(chunks, law);
+  if (run.is_simulated && run.message_s == 0 && !run.has_policy) check_idle_miners(chunks, law);
+}
+
+}  // namespace stakemine::stress::checker
