@@ -57,6 +57,7 @@ class CaseDrawer {
     draw_coordinator();
     draw_variants();
     draw_large_model();
+    if (sets("/protocol/dispatch")) add(0.25, {"/protocol/dispatch/plain_retries=true"});
     return case_;
   }
 

@@ -56,7 +56,7 @@ def draw_config(seed: int) -> dict:
     sizes = {"shard_size": draw.choice((0, 5e6)), "result_size": draw.choice((200, 3e7))}
     leaders = {"validators": [{"name": "v", "count": 4}], "consensus": {"type": "quorum", "leader": {"timeout": 9}}}
     has_leaders = draw.random() < 0.25
-    return (leaders if has_leaders else {}) | {
+    config = (leaders if has_leaders else {}) | {
         "seed": seed,
         "rounds": 3,
         "task": {"type": "synthetic", "shards": draw.choice((8, 100)), "shard_work": 1e9} | sizes,
@@ -67,6 +67,8 @@ def draw_config(seed: int) -> dict:
         "incentives": {"slashing": {"downtime": 0.01}},
         "report": {"attack_baselines": False, "split_pairs": 0},
     }
+    config["protocol"]["dispatch"]["plain_retries"] = draw.random() < 0.25
+    return config
 
 
 def on_the_wall_clock(config: dict) -> dict:
