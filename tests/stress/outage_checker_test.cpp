@@ -57,6 +57,17 @@ TEST_F(ReturnChecker, CatchesAMinerThatIsCalledLateBehindACut) {
   expect_caught("law 4", "is not called late");
 }
 
+TEST_F(ReturnChecker, CatchesAPathWithoutTheComputingBeforeTheCut) {
+  changes_.insert(changes_.end(), {"/task/shards=2", "/protocol/reassign=0", "/faults/partitions/0/from=3"});
+  tables_ = {.history = {{1, 0, 0, 1, 0, 0.5, 1.5, 2, 2, counted}, {1, 0, 1, 1, 2, 2.5, 3.5, kNoTime, 6, lost}},
+             .rounds = {{6, 2, 1}},
+             .miners = {{2, 1e9}},
+             .paths = {{.miner = 0, .shards = 2, .download_s = 1, .compute_s = 1.5, .upload_s = 0.5, .timeout_s = 3}}};
+  expect_sound();
+  tables_.paths[0].compute_s = 0.4;
+  expect_caught("the books", "has its computing");
+}
+
 TEST_F(ReturnChecker, CatchesAResultThatAShortCutDestroys) {
   changes_.emplace_back("/faults/partitions/0/until=2");
   repeat_at(4.5);

@@ -240,7 +240,10 @@ bool is_known_to_be_down(const CheckedRun& run, const HistoryRow& row) {
   if (run.outages.empty()) return true;
   const Periods& failed = run.outages[row.miner].failed;
   const double back_s = failed.end_s(failed.first_s(row.sent_s));
-  return not_after(std::min(notice_of_leave_s(run, row), back_s + run.least_latency_s(row.miner)), row.ended_s);
+  // If the miner is still down, a goodbye that was already on its way also ends the work.
+  HistoryRow since = row;
+  if (failed.first_s(row.sent_s) == row.sent_s) since.sent_s -= run.population.latency_s[row.miner];
+  return not_after(std::min(notice_of_leave_s(run, since), back_s + run.least_latency_s(row.miner)), row.ended_s);
 }
 
 bool always_may_work(const CheckedRun& run, std::uint32_t miner) {

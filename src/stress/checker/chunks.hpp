@@ -15,6 +15,14 @@ using Chunks = std::vector<const Assignment*>;  ///< in the order of sending
 /// Says whether the history and the config prove a condition. The minimum of two values is their conjunction.
 enum class Known : std::uint8_t { no, maybe, yes };
 
+[[nodiscard]] inline bool may_probe(const CheckedRun& run) {
+  return run.config.protocol.dispatch->probe && !run.has_heartbeats;
+}
+/// The number of chunks or probes in a row that a miner may miss.
+[[nodiscard]] inline std::uint32_t patience_of(const CheckedRun& run) {
+  return may_probe(run) ? run.config.protocol.reassign + 2 : 1;
+}
+
 /// When the first result for each shard has arrived, among some rows.
 class FirstResponses {
  public:

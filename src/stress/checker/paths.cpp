@@ -67,6 +67,12 @@ class PathCheck {
   [[nodiscard]] double computing_s(const HistoryRow& row) const {
     return working(row).until_s - working(row).from_s - paused_s(row);
   }
+  // If a cut has ended the work, the round has waited for the cut, although the miner went on computing.
+  [[nodiscard]] double computing_before_cut_s(HistoryRow row) const {
+    if (run_.has_heartbeats && row.arrived_s == kNoTime)
+      row.ended_s = std::min(row.ended_s, Silence{run_, run_.cuts, row}.first_s(row.ended_s - run_.deadline_s));
+    return computing_s(row);
+  }
 
   void check_computing_of_all() const {
     std::vector<Periods::Period> periods;
@@ -92,7 +98,7 @@ class PathCheck {
       if (row.outcome != Outcome::not_needed) last_s = std::max(last_s, row.ended_s);
     Bounds own;
     for (const HistoryRow& row : round_.rows)
-      if (row.miner == path_.miner && not_after(last_s, row.ended_s)) own.include(computing_s(row));
+      if (row.miner == path_.miner && not_after(last_s, row.ended_s)) own.include(computing_before_cut_s(row));
     expect(path_.compute_s, {own.least, kNoTime}, "the path ends with the last assignment, and has its computing");
   }
 

@@ -27,6 +27,16 @@ Periods times_with_chunks(const Chunks& chunks) {
   return Periods{std::move(periods)};
 }
 
+Periods times_with_chunks_or_probes(const ChunkRound& chunks) {
+  const CheckedRun& run = chunks.run;
+  std::vector<Periods::Period> periods;
+  for (const Assignment* work : chunks.first_work) {
+    const double probes_s = may_probe(run) && chunks.is_overdue(*work) ? patience_of(run) * run.deadline_s : 0;
+    periods.push_back({work->sent_s, work->ended_s + probes_s + slack_s(work->ended_s)});
+  }
+  return Periods{std::move(periods)};
+}
+
 // After a missed deadline, only a probe or a heartbeat brings a miner back, and chance may lose any number of these.
 double certainly_heard_until_s(const ChunkRound& chunks, std::uint32_t miner) {
   const CheckedRun& run = chunks.run;
@@ -54,11 +64,11 @@ void check_idle_miner(const ChunkRound& chunks, std::uint32_t miner, const Perio
   }
 }
 
-// A rule that sizes chunks may leave a miner idle as long as another one works.
+// A rule that sizes chunks may leave a miner idle as long as another one works or is probed.
 void check_idle_miners(const ChunkRound& chunks, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const Periods waiting = times_with_waiting_shards(chunks);
-  const Periods of_others = times_with_chunks(run.has_sized_chunks ? chunks.first_work : Chunks{});
+  const Periods of_others = run.has_sized_chunks ? times_with_chunks_or_probes(chunks) : times_with_chunks({});
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
     if (!chunks.takes_part(miner) || !chunks.may_steal(miner)) continue;
     if (const auto own = chunks.of_miners.find(miner); own != chunks.of_miners.end() && !run.has_sized_chunks) {

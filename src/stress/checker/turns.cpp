@@ -6,14 +6,6 @@
 namespace stakemine::stress::checker {
 namespace {
 
-bool may_probe(const CheckedRun& run) {
-  return run.config.protocol.dispatch->probe && !run.has_heartbeats;
-}
-
-std::uint32_t patience_of(const CheckedRun& run) {
-  return may_probe(run) ? run.config.protocol.reassign + 2 : 1;
-}
-
 // Whether the miner was down, or may have been, at some time between the two.
 bool may_have_failed(const CheckedRun& run, std::uint32_t miner, double from_s, double until_s) {
   if (run.outages.empty()) return !run.config.faults.churn.empty();
@@ -73,11 +65,6 @@ void check_free_miner(const ChunkRound& chunks, std::uint32_t miner, const Chunk
     law.expect_between(count.open(time_s), least, kNoTime, "a free miner gets the shards that wait",
                        {chunks.round.number, miner});
   };
-  // Without stealing, shards that are never sent have lost their miner, so that everybody may take them in the end.
-  if (!chunks.rules.steal) {
-    if (until_s == kNoTime && !own.empty() && count.missed(kNoTime) == 0) expect_busy(own.back()->ended_s, 1);
-    return;
-  }
   if (run.is_simulated) expect_busy(start_s, workers);
   for (const Assignment* work : own)
     if (work->arrived_s != kNoTime)
@@ -203,7 +190,8 @@ void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawChec
   for (const auto& [miner, own] : first_work)
     if (run.workers_of(miner) == 1 && !run.has_heartbeats) check_overdue_miner(chunks, own, waiting_until_s, law);
   if (run.has_sized_chunks) return check_somebody_works(chunks, waiting_until_s, law);
-  for (std::uint32_t miner = 0; miner < run.population.size() && !run.outages.empty(); ++miner)
+  if (!chunks.rules.steal || run.outages.empty()) return;
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
     if (chunks.takes_part(miner) && chunks.may_steal(miner))
       check_free_miner(chunks, miner, first_work[miner], waiting_until_s, law);
 }
