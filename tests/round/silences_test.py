@@ -71,6 +71,25 @@ def draw_config(seed: int) -> dict:
     return config
 
 
+def with_harsh_faults(config: dict) -> dict:
+    """Adds crash loops and miners that never come back. It may also replace the heartbeats by a longer deadline."""
+    draw = random.Random(-config["seed"])
+    protocol, churn = config["protocol"], config["faults"]["churn"]
+    if draw.random() < 0.5:
+        protocol["dispatch"]["heartbeat"] = False
+        protocol["deadline"] *= 3
+    if draw.random() < 0.5:
+        loop = {"type": "exponential", "up": draw.choice((0.1, 0.5)), "down": 0.1}
+        churn.append(loop | {"groups": ["a"], "effect": draw.choice(("crash", "leave"))})
+    if draw.random() < 0.3:
+        churn.append({"type": "lifetime", "mean": 30, "groups": ["a", "b"], "effect": draw.choice(("crash", "leave"))})
+    if draw.random() < 0.3 and not {"verification", "accumulate"} & protocol.keys():
+        protocol["replication"] = {"copies": 2}
+    if draw.random() < 0.4 and "queue" not in protocol["dispatch"]:
+        protocol["dispatch"]["steal"] = False
+    return config
+
+
 def on_the_wall_clock(config: dict) -> dict:
     """Makes everything 200 times as fast. The checker needs a `delay_scale` of 1."""
     times = {"up", "down", "from", "until", "delay", "timeout", "deadline", "message_time", "latency"}
@@ -94,6 +113,13 @@ class Silences(unittest.TestCase):
     def test_in_virtual_time(self) -> None:
         for seed in range(few_or_all(60, 2000)):
             config = draw_config(seed)
+            self.assertEqual(violations(config), "", json.dumps(config))
+
+    def test_with_harsh_faults(self) -> None:
+        # A miner dies during a leave (130, 342, 665), leaves before shards are free (886), says goodbye after its crash
+        # (1058), or is parked while only replicas wait (1332).
+        for seed in sorted({130, 342, 665, 886, 1058, 1332, *range(few_or_all(20, 1000))}):
+            config = with_harsh_faults(draw_config(seed))
             self.assertEqual(violations(config), "", json.dumps(config))
 
     def test_on_the_wall_clock(self) -> None:
