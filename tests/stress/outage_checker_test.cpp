@@ -128,6 +128,8 @@ TEST_F(RetryChecker, CatchesAMinerThatIsBarredAfterTwoRestarts) {
   row(3) = {1, 1, 0, 1, 11, 11.5, 21.5, 22, 22, counted};
   tables_.rounds[0].virtual_time_s = 22;
   expect_caught("law 4 (waits), round 1, miner 0", kDoesNotIdle);
+  changes_.emplace_back("/protocol/dispatch/queue=guided");
+  expect_caught("law 4 (waits), round 1, miner 0", kDoesNotIdle);
 }
 
 }  // namespace

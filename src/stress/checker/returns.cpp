@@ -64,14 +64,27 @@ void check_idle_miner(const ChunkRound& chunks, std::uint32_t miner, const Perio
   }
 }
 
-// A rule that sizes chunks may leave a miner idle as long as another one works or is probed.
+bool has_equal_miners(const CheckedRun& run) {
+  const stake::AllocationConfig allocation = run.config.allocation_or_default();
+  if (allocation.weighting.name() != "stake" || allocation.speed_source() != stake::SpeedSource::none) return false;
+  if (!keeps_stakes(run) || run.config.protocol.reputation) return false;
+  const auto size_of = [&](std::uint32_t miner) {
+    return std::pair{run.population.stake.units[miner], run.workers_of(miner) * run.cores_of_assignment(miner)};
+  };
+  for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
+    if (size_of(miner) != size_of(0) || !always_may_work(run, miner)) return false;
+  return true;
+}
+
+// A rule that sizes chunks may leave a small miner idle as long as another one works or is probed.
 void check_idle_miners(const ChunkRound& chunks, const LawCheck& law) {
   const CheckedRun& run = chunks.run;
   const Periods waiting = times_with_waiting_shards(chunks);
-  const Periods of_others = run.has_sized_chunks ? times_with_chunks_or_probes(chunks) : times_with_chunks({});
+  const bool may_park = run.has_sized_chunks && !has_equal_miners(run);
+  const Periods of_others = may_park ? times_with_chunks_or_probes(chunks) : times_with_chunks({});
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner) {
     if (!chunks.takes_part(miner) || !chunks.may_steal(miner)) continue;
-    if (const auto own = chunks.of_miners.find(miner); own != chunks.of_miners.end() && !run.has_sized_chunks) {
+    if (const auto own = chunks.of_miners.find(miner); own != chunks.of_miners.end() && !may_park) {
       check_idle_miner(chunks, miner, waiting, times_with_chunks(own->second), law);
     } else {
       check_idle_miner(chunks, miner, waiting, of_others, law);
