@@ -14,10 +14,10 @@ stakemine_add_counted_test(Round.RandomConfigsObeyTheLaws 100 ${round_cases}
   $<TARGET_FILE:random_rounds> --cases)
 
 # These cases have a notice during a pause, a tree that loses its leader, a ring that waits for a miner, an overdue
-# replica, an aggregator that is busy at the deadline, chunks that overtake the model, and a leader that fails during
-# a backward pass.
-set(rare_seeds 20261228 20261228 20261228 777 778 778 779)
-set(rare_cases 391 1307 3498 2323 218 1432 4798)
+# replica, an aggregator that is busy at the deadline, chunks that overtake the model, a leader that fails during
+# a backward pass, and a miner that restarts just before its deadline.
+set(rare_seeds 20261228 20261228 20261228 777 778 778 779 1)
+set(rare_cases 391 1307 3498 2323 218 1432 4798 1691)
 foreach(seed case IN ZIP_LISTS rare_seeds rare_cases)
   add_test(NAME Round.RareCase${case}ObeysTheLaws COMMAND random_rounds --seed ${seed} --case ${case})
   set_tests_properties(Round.RareCase${case}ObeysTheLaws PROPERTIES LABELS random)
