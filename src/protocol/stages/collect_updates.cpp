@@ -112,7 +112,8 @@ std::vector<MinerIndex> CollectUpdates::asked_miners(const RoundState& round, st
   for (std::size_t update = round.plan.size(); update-- > 0;) {
     while (update < requests_[request].first_update) --request;
     const MinerIndex miner = round.plan.miner[update];
-    if (seen.insert(miner).second && !parts_.presence.has_returned(miner, {requests_[request].sent, now}))
+    if (seen.insert(miner).second &&
+        !parts_.presence.has_returned(miner, {requests_[request].sent, now}, parts_.setup.availability))
       asked.push_back(miner);
   }
   std::ranges::sort(asked);

@@ -25,6 +25,10 @@ std::uint64_t response_bytes_of(const Request& request, std::size_t target) {
 
 }  // namespace
 
+CriticalPath::CriticalPath(const RunParts& parts) : parts_(parts) {
+  if (parts.setup.protocol.dispatch && parts.setup.availability != nullptr) outages_ = *parts.setup.availability;
+}
+
 void CriticalPath::enter(const RoundState& round) {
   if (std::exchange(round_, round.number) != round.number) tally_.begin(round.began);
 }
@@ -202,7 +206,8 @@ void CriticalPath::follow_trips() {
   if (trips_.empty()) return;
   // An asynchronous round has only a few of the trips that share the links, but their traffic is steady.
   std::vector<LinkWait> delays;
-  const RoundTripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays};
+  const RoundTripDivider::Options options{.delays = parts_.setup.protocol.is_asynchronous() ? nullptr : &delays,
+                                          .outages = outages_ ? &*outages_ : nullptr};
   const VirtualTime leader_fails = parts_.faults.leader_fails();
   const FailedShards failed{std::exchange(failures_, {})};
   for (const ChainLink& link : chain_of_last(trips_, tally_.covered())) {
@@ -224,6 +229,12 @@ void CriticalPath::follow_trips() {
   trips_.clear();
 }
 
+std::optional<std::uint32_t> CriticalPath::cut_after_last_trip(VirtualTime now) const {
+  network::MessageFaults* const faults = parts_.setup.messages;
+  if (faults == nullptr || trips_.empty()) return std::nullopt;
+  return faults->first_lasting_cut(faults->hop_of(trips_.back().miner), {trips_.back().ended, now}).entry;
+}
+
 void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
   if (request.asks_for_updates || request.waits_for == WaitKind::queue) return tally_.extend_without_miners(now);
   for (Stretch stretch : std::exchange(proposed_, {})) {
@@ -236,7 +247,9 @@ void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
 void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::uint64_t kind = request.tag & kStageTag;
+  std::optional<std::uint32_t> cut;
   if (request.conversation != nullptr) {
+    cut = cut_after_last_trip(now);
     note_lag_of_last_trip();
     if (parts_.setup.lanes != nullptr && !trips_.empty()) parts_.setup.lanes->note_awaited(trips_.back().miner);
     follow_trips();
@@ -252,8 +265,12 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
     follow_timer(request, now);
   }
   // The leader has failed, or probes have found no miner.
-  tally_.extend(
-      {WaitKind::timeout, now, {}, now > parts_.faults.leader_fails() ? WorkOutcome::down : WorkOutcome::lost});
+  tally_.extend({WaitKind::timeout,
+                 now,
+                 {},
+                 now > parts_.faults.leader_fails() ? WorkOutcome::down : WorkOutcome::lost,
+                 {},
+                 cut});
 }
 
 void CriticalPath::end_collection(const RoundState& round, VirtualTime now) {

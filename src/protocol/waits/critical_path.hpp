@@ -3,6 +3,7 @@
 /// the trips that have decided its length, and divides only these into causes.
 #pragma once
 
+#include "stakemine/network/availability.hpp"
 #include "stakemine/protocol/round_state.hpp"
 
 #include "protocol/waits/failed_shards.hpp"
@@ -19,7 +20,7 @@ class QueueTimes;
 class CriticalPath {
  public:
   /// \param parts must outlive this.
-  explicit CriticalPath(const RunParts& parts) : parts_(parts) {}
+  explicit CriticalPath(const RunParts& parts);
 
   // The requests of stages:
   void begin_request(const RoundState& round);
@@ -78,9 +79,12 @@ class CriticalPath {
   void follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now);
   void restore_pause(const RoundTrip& trip) const;
   void follow_trips();
+  [[nodiscard]] std::optional<std::uint32_t> cut_after_last_trip(VirtualTime now) const;
   void follow_timer(const Request& request, VirtualTime now);
 
   const RunParts& parts_;
+  // A chain of chunks begins behind the cursors of the original, which would replay all outages to go back.
+  std::optional<network::Availability> outages_;
   WaitTally tally_, of_assignment_;
   Round round_ = 0;  // of the tally
   TripLog trips_;

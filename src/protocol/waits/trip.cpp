@@ -16,6 +16,10 @@ bool is_stopped_by(const network::FirstCut& cut, const network::MessageFate& fat
 
 }  // namespace
 
+network::Availability* RoundTripDivider::outages() const {
+  return options_.outages != nullptr ? options_.outages : parts_.setup.availability;
+}
+
 // If only a part of the transfer counts, both causes have their shares of that part.
 VirtualTime RoundTripDivider::add_own_part(const Crossing& crossing) {
   const VirtualTime from = tally_.covered(), until = std::min(crossing.until, limit_);
@@ -49,17 +53,17 @@ void RoundTripDivider::add_wait_for_miner() {
   const network::Outage gap{tally_.covered(), trip_.sent};
   if (gap.until <= gap.from) return;
   network::MessageFaults* const faults = parts_.setup.messages;
-  network::Availability* const outages = parts_.setup.availability;
+  if (outages() != nullptr) outages()->forget_before(trip_.miner, gap.from);
   const auto cut = faults != nullptr ? faults->first_cut(faults->hop_of(trip_.miner), gap.from) : network::FirstCut{};
   if (cut.time >= gap.until) {
     // On real threads, the coordinator may be late too.
-    if (parts_.setup.real_time == nullptr || outages != nullptr) tally_.extend_without_miners(gap.until);
+    if (parts_.setup.real_time == nullptr || outages() != nullptr) tally_.extend_without_miners(gap.until);
     return;
   }
   VirtualTime absent_until = cut.time;
-  if (outages != nullptr)
+  if (outages() != nullptr)
     for (const auto effect : {crash, leave, pause})
-      absent_until = later(absent_until, outages->time_down(trip_.miner, effect, {cut.time, gap.until}));
+      absent_until = later(absent_until, outages()->time_down(trip_.miner, effect, {cut.time, gap.until}));
   tally_.extend_without_miners(std::min(absent_until, gap.until));
   tally_.extend({WaitKind::timeout, gap.until, trip_.miner, WorkOutcome::lost, {}, cut.entry});
 }
@@ -109,19 +113,19 @@ bool RoundTripDivider::add_message(network::Direction direction) {
 void RoundTripDivider::add_work() {
   const VirtualTime from = tally_.covered(), until = std::min(trip_.done, limit_);
   if (until <= from) return;
-  if (const network::Availability* const outages = parts_.setup.availability)
-    extend(WaitKind::paused, from + outages->time_down(trip_.miner, network::WhenDown::pause, {from, until}),
+  if (outages() != nullptr)
+    extend(WaitKind::paused, from + outages()->time_down(trip_.miner, network::WhenDown::pause, {from, until}),
            trip_.miner);
   extend(WaitKind::queue, std::min(until, later(tally_.covered(), trip_.held)));
   extend(WaitKind::compute, until, trip_.miner);
 }
 
 VirtualTime RoundTripDivider::failure(VirtualTime sent, VirtualTime returned) const {
-  if (parts_.setup.availability == nullptr || sent == kNever) return kNever;
+  if (outages() == nullptr || sent == kNever) return kNever;
   if (parts_.clocks && !requests_travel(options_.travelling))
     sent = std::min(sent, parts_.clocks->start_of(trip_.miner).free);
-  parts_.setup.availability->forget_before(trip_.miner, sent);
-  return returned != kNever ? kNever : parts_.faults.fails_at(trip_.miner, sent);
+  outages()->forget_before(trip_.miner, sent);
+  return returned != kNever ? kNever : outages()->fails_at(trip_.miner, sent);
 }
 
 void RoundTripDivider::add_until(VirtualTime until) {

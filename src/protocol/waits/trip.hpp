@@ -2,6 +2,7 @@
 /// The recorded times of one message to a miner and of its response, and their division into causes.
 #pragma once
 
+#include "stakemine/network/availability.hpp"
 #include "stakemine/network/network.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
@@ -53,6 +54,7 @@ class RoundTripDivider {
     WaitKind outward = WaitKind::download;  ///< of the message to the miner
     /// Receives the delayed transfers. If it is null, the traffic of the run so far names their links.
     std::vector<LinkWait>* delays = nullptr;
+    network::Availability* outages = nullptr;  ///< a copy to use instead of the run's outages; may be null
   };
 
   /// All arguments must outlive this.
@@ -85,6 +87,8 @@ class RoundTripDivider {
   [[nodiscard]] bool add_message(network::Direction direction);
   [[nodiscard]] bool add_leg(const network::TreeLeg& leg, WaitKind kind, std::optional<MinerIndex> miner);
   void add_work();
+  /// Null if no miner has outages.
+  [[nodiscard]] network::Availability* outages() const;
   /// The time from which the update can no longer come because its miner is down.
   [[nodiscard]] VirtualTime failure(VirtualTime sent, VirtualTime returned) const;
 
