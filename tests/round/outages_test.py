@@ -127,6 +127,23 @@ class Retries(unittest.TestCase):
             self.assertEqual(result.summary["lost_share"], lost_share)
 
 
+class Sums(unittest.TestCase):
+    def outcome(self, faults):
+        """The receipts are complete after 100 s, and a sum travels for 8 s."""
+        return time_and_loss(run({"site": 1, "other": 1}, (20, 10), rules(15, 2) | {"accumulate": True}, faults, result_size=1e8))
+
+    def test_they_outlast_an_outage_of_the_hub(self):
+        outage = {"hub_outage": windows(None, (102, 1000))}
+        self.assertEqual(self.outcome(outage), (1008, 0))
+        self.assertEqual(self.outcome(outage | {"churn": windows("site", (500, 501))}), (1008, 0.5))
+        self.assertEqual(self.outcome({"hub_outage": [{"from": 102}]}), (117, 1))
+
+    def test_a_paused_miner_is_asked_again(self):
+        # Its last chunk is given up after 110 s, and the other miner has repeated it after 120 s.
+        self.assertEqual(self.outcome({"churn": windows("site", (95, 125), effect="pause")}), (133, 0))
+        self.assertEqual(self.outcome({"churn": windows("site", (95, 1e6), effect="pause")}), (150, 0.45))
+
+
 class Causes(unittest.TestCase):
     def test_a_long_cut_destroys_work_and_is_named(self):
         for name, faults in (("hub_outage", {"hub_outage": windows(None, (800, 900))}), ("partition", {"partitions": windows("site", (800, 900))})):
@@ -139,6 +156,10 @@ class Causes(unittest.TestCase):
         result = run({"site": 10}, (10, 240), {"deadline": 7200}, {"hub_outage": windows(None, (120, 1320)), "loss": loss})
         self.assertEqual(waits(result), {"computing": 240, "hub_outage": 1100})
         self.assertNotIn("traffic", " ".join(result.summary.get("warnings", [])))
+
+    def test_probes_that_find_nobody_name_the_cut(self):
+        result = run({"site": 10}, (100, 10), rules(15, 3, heartbeat=False, probe=True), {"hub_outage": windows(None, (25, 325))})
+        self.assertEqual(waits(result), {"computing": 30, "hub_outage": 5 + 5 * 15})
 
     def test_a_dead_miner_is_never_late(self):
         result = run({"site": 3}, (5, 1), rules(10, 1, heartbeat=False, prefetch=1), {"churn": [{"from": 0}]})

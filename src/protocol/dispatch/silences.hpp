@@ -31,6 +31,10 @@ class Silences {
   /// when its outages end, and then once in each deadline. The search ends after network::kOutagesAhead attempts.
   /// \param tag of the miner's next message. It is a key of the random draws.
   [[nodiscard]] VirtualTime reconnects_at(MinerIndex miner, std::uint64_t tag, VirtualTime now);
+  /// Returns the end of the cuts around this time that concern all miners, or that time if there is none.
+  [[nodiscard]] VirtualTime end_of_hub_outage(VirtualTime now) const {
+    return has_cuts_ ? messages_->end_of_cuts({.one = {}, .other = {.is_hub = true}}, now) : now;
+  }
 
  private:
   /// Returns the earliest time that still matters, and moves the miner's cursors there.

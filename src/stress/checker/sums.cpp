@@ -70,9 +70,12 @@ void check_requests_for_sums(const CheckedRun& run, const CheckedRound& round, c
                sum);
     if (run.is_simulated && !outlives_leader(round, sum)) check_deadline_of_sum(run, sum, law);
     std::vector<const Assignment*>& earlier = of_miners[sum.miner];
+    const auto may_follow = [&](Outcome before) {
+      return before == Outcome::lost || (run.has_heartbeats && before == Outcome::late);
+    };
     law.expect(
-        earlier.empty() || (earlier.back()->outcome == Outcome::lost && earlier.size() <= run.config.protocol.reassign),
-        "only a lost sum is repeated, and no more often than allowed", sum);
+        earlier.empty() || (may_follow(earlier.back()->outcome) && earlier.size() <= run.config.protocol.reassign),
+        "only a lost sum is repeated, or a paused one under heartbeats, and no more often than allowed", sum);
     earlier.push_back(&sum);
   }
 }
