@@ -30,7 +30,7 @@ def bare_guided(miners: int) -> Config:
 def pauses(rounds: int) -> Config:
     task = {"type": "synthetic", "shards": 200, "shard_time": 5, "shard_size": 0, "result_size": 0}
     config = {"seed": 1, "rounds": rounds, "task": task, "miners": [{"count": 10}], "protocol": {"deadline": 60}}
-    return merged(config | frequent("pause"), HEARTBEATS)
+    return merged(HEARTBEATS, config | frequent("pause"))
 
 
 CASES = {

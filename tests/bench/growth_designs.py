@@ -227,7 +227,8 @@ FREQUENT_FAULTS = {effect: frequent(effect) for effect in ("crash", "leave", "pa
     "hub": {"faults": {"hub_outage": [FREQUENT_CUTS]}},
     "partition": {"faults": {"partitions": [FREQUENT_CUTS | {"groups": ["miners"]}]}},
 }
-HEARTBEATS = protocol(dispatch={"queue": "guided", "heartbeat": True, "prefetch": 1}, reassign=4)
+# The deadline is shorter than a round, so that its timers fire.
+HEARTBEATS = protocol(dispatch={"queue": "guided", "heartbeat": True, "prefetch": 1}, deadline="3 s", reassign=4)
 FAULT_TOLERANT: dict[str, list[Change]] = {
     "reassign": [protocol(reassign=2)],
     "async": [protocol(mode="asynchronous", asynchronous={"buffer": 10})],
