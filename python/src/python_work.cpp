@@ -196,7 +196,7 @@ void put_work(config::Choice<tasks::Task>& task, const Function& work) {
     throw UserError("/task/type: would replace your work; replace the whole /task instead");
   tasks::OwnWorkTask::Options options = *tasks::own_work_of(task);
   options.code = code;
-  options.notice_fault = [code](const std::string& fault) { code->raise(fault); };
+  options.notice_fault = [code](const std::exception& fault) { code->raise(fault.what()); };
   task = tasks::OwnWorkTask::choose(std::move(options));
 }
 

@@ -4,6 +4,8 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include "core/out_of_memory.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -55,7 +57,7 @@ ByteSource::ByteSource(std::string path, std::string content)
     : path_(std::move(path)), file_(nullptr, &std::fclose), size_(content.size()), buffered_(std::move(content)) {}
 
 void ByteSource::refuse_size(const std::string& path, double memory_bytes) {
-  throw UserError(fmt::format(
+  throw OutOfMemory<UserError>(fmt::format(
       "{}: sends more data than fit in {:.3g} GB, the memory that may be used; if they end, write them to a file first",
       path, memory_bytes / 1e9));
 }

@@ -5,6 +5,7 @@
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/study/study.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
@@ -30,10 +31,10 @@ void refuse_memory(const experiment::ExperimentConfig& config, const CellEstimat
   if (cell.memory_bytes <= limit) return;
   const double usual_bytes = experiment::total_bytes(experiment::usual_memory_needs(config, config.task.make()->needs()));
   if (usual_bytes <= limit) return;  // The run is stopped if it takes more.
-  throw UserError(fmt::format("{}: {} miners and {} rounds would need about {} of memory; {} may be used ({})",
-                              config.file, config.miner_count(), config.rounds, gigabytes(usual_bytes),
-                              gigabytes(limit),
-                              config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
+  throw OutOfMemory<UserError>(
+      fmt::format("{}: {} miners and {} rounds would need about {} of memory; {} may be used ({})",
+                  config.file, config.miner_count(), config.rounds, gigabytes(usual_bytes), gigabytes(limit),
+                  config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
 }
 
 // A study keeps its config as JSON, and reads it again for each cell. The estimate of a run does not count that.

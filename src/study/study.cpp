@@ -10,11 +10,13 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/chance_faults.hpp"
 #include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/result_warnings.hpp"
 #include "study/batch/batch.hpp"
+#include "study/batch/lack_of_memory.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/judge/figure_estimate.hpp"
 #include "study/judge/run_length.hpp"
@@ -36,6 +38,17 @@ namespace stakemine::study {
 namespace {
 
 using SteadyClock = std::chrono::steady_clock;
+
+// An exception of a user's own work ends the run with a text in its summary, so its type must be noted earlier.
+void watch_memory_of_work(experiment::ExperimentConfig& config, bool& has_run_out) {
+  if (tasks::own_work_of(config.task) == nullptr) return;
+  tasks::OwnWorkTask::Options task = *tasks::own_work_of(config.task);
+  task.notice_fault = [&has_run_out, notice = task.notice_fault](const std::exception& fault) {
+    has_run_out = is_lack_of_memory(fault);
+    if (notice) notice(fault);
+  };
+  config.task = tasks::OwnWorkTask::choose(std::move(task));
+}
 
 class StudyLoop {
  public:
@@ -138,10 +151,16 @@ class StudyLoop {
     const bool is_measured = options_.order != StudyOptions::Order::concurrent && grant.is_alone;
     const bool records_failures = options_.failures == StudyOptions::Failures::record;
     const auto began = SteadyClock::now();
+    bool work_lacks_memory = false;
+    const auto note_failure = [&](const std::exception& error, std::string line) {
+      record.failure = std::move(line);
+      if (work_lacks_memory || is_lack_of_memory(error)) record.figures = {{kLacksMemoryFact, 1}};
+    };
     try {
       experiment::ExperimentConfig config = study_.config(trial.cell);
       config.seed = trial.seed;
       if (options_.asks_only_times) skip_measured_work(config);
+      watch_memory_of_work(config, work_lacks_memory);
       if (!config.runtime.memory_limit_bytes) config.runtime.memory_limit_bytes = memory_bytes_;
       config.runtime.threads = threads_of(config, grant);
       std::optional<ProcessMeter> meter;
@@ -174,13 +193,13 @@ class StudyLoop {
         store_lengths(config, result, record.figures);
     } catch (const UserError& error) {
       if (!records_failures) throw;
-      record.failure = error.lines().front();
+      note_failure(error, error.lines().front());
     } catch (const RunError& error) {
       if (!records_failures) throw;
-      record.failure = error.what();
-    } catch (const std::bad_alloc&) {
+      note_failure(error, error.what());
+    } catch (const std::bad_alloc& error) {
       if (!records_failures) throw;
-      record.failure = "out of memory";
+      note_failure(error, "out of memory");
     }
     return record;
   }

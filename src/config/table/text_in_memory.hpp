@@ -7,6 +7,8 @@
 #include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include "core/out_of_memory.hpp"
+
 #include <algorithm>
 #include <cstdint>
 #include <new>
@@ -55,7 +57,7 @@ class TextInMemory {
 
  private:
   [[noreturn]] void refuse_memory(std::uint64_t bytes) const {
-    throw UserError(fmt::format(
+    throw OutOfMemory<UserError>(fmt::format(
         "{}: its text needs at least {:.3g} GB of memory, more than may be used; save it as plain CSV in UTF-8, which "
         "is read in pieces",
         path_, static_cast<double>(bytes) / 1e9));

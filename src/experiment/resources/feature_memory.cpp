@@ -7,6 +7,7 @@
 #include "stakemine/network/regions.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "experiment/config/usable_cores.hpp"
 #include "experiment/run/network_run.hpp"
 #include "experiment/run/streaming.hpp"
@@ -111,7 +112,7 @@ void check_pieces(const Network& network, const protocol::Workload& workload) {
   const double update_bytes = sizeof(double) * static_cast<double>(workload.update_size());
   const double bytes = static_cast<double>(pieces) * rule->most_updates() * (kChunkBytes + 2 * update_bytes);
   if (const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes()); bytes > limit)
-    throw UserError(fmt::format(
+    throw OutOfMemory<UserError>(fmt::format(
         "{}: /protocol/pieces: with {} pieces in a round, the run would need about {} of memory, and {} may be used; "
         "choose fewer shards or copies",
         config.file, pieces, in_gigabytes(bytes), in_gigabytes(limit)));
@@ -181,7 +182,7 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
   const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
   if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
   const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
-  throw UserError(fmt::format(
+  throw OutOfMemory<UserError>(fmt::format(
       "{}: /protocol/dispatch/{}: with up to {} chunks in a round, the run would need about {} of memory, and "
       "{} may be used; choose {}, or fewer backups or miners{}",
       config.file, sizes_chunks ? "queue" : "chunk", chunks, in_gigabytes(bytes), in_gigabytes(limit),
@@ -201,7 +202,7 @@ void check_timers(const Network& network, std::size_t ranks) {
   const double bytes = kTimerBytes * (miners + timers - counted) +
                        total_bytes(usual_memory_needs(config, task_needs_of_rank(config, *network.task, ranks)));
   if (bytes <= *config.runtime.memory_limit_bytes) return;
-  throw UserError(fmt::format(
+  throw OutOfMemory<UserError>(fmt::format(
       "{}: /protocol/deadline: each assignment keeps a timer for so long, so the run may need {:.3g} GB of memory, and "
       "{:.3g} GB may be used; shorten the deadline, run fewer rounds, or raise /runtime/memory_limit",
       config.file, bytes / 1e9, *config.runtime.memory_limit_bytes / 1e9));

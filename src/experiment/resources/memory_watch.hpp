@@ -6,6 +6,7 @@
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/experiment/result.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "experiment/resources/feature_memory.hpp"
 
 #include <atomic>
@@ -50,10 +51,10 @@ class MemoryWatch {
 };
 
 /// The watch has interrupted a simulation.
-class MemoryLimitExceeded : public RunError {
+class MemoryLimitExceeded : public OutOfMemory<RunError> {
  public:
   MemoryLimitExceeded(const std::string& message, RunResult result)
-      : RunError(message), result_(std::make_shared<RunResult>(std::move(result))) {}
+      : OutOfMemory(message), result_(std::make_shared<RunResult>(std::move(result))) {}
 
   /// Moves out the finished rounds.
   [[nodiscard]] RunResult take_result() const { return std::move(*result_); }

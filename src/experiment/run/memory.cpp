@@ -10,6 +10,7 @@
 #include "stakemine/protocol/round_history.hpp"
 
 #include "aggregation/pair_distances.hpp"
+#include "core/out_of_memory.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "experiment/joining/joining_run.hpp"
@@ -234,7 +235,7 @@ MemoryBudget check_memory_of_rank(const ExperimentConfig& config, const tasks::T
   if (total_bytes(needs) <= budget.limit_bytes) return budget;
   const auto& largest = *std::ranges::max_element(needs, {}, &tasks::MemoryNeed::bytes);
   const auto gigabytes = [](double bytes) { return fmt::format("{:.3g} GB", bytes / 1e9); };
-  throw UserError(
+  throw OutOfMemory<UserError>(
       fmt::format("{}: {}: the run would need about {} of memory ({} for this field), and at most {}; {} may be used ({})",
                   config.file, largest.pointer, gigabytes(total_bytes(needs)), gigabytes(largest.bytes),
                   gigabytes(budget.bound_bytes), gigabytes(budget.limit_bytes), budget.origin));

@@ -8,6 +8,7 @@
 
 #include "config/table/commented_rows.hpp"
 #include "core/input_warnings.hpp"
+#include "core/out_of_memory.hpp"
 #include "learning/data/csv_problems.hpp"
 #include "learning/data/dates.hpp"
 
@@ -304,7 +305,7 @@ std::optional<CsvRows> load_parts(const TableReader& whole, const CsvParts& part
 }
 
 [[noreturn]] void refuse_rows(const std::string& file, std::size_t rows, std::size_t columns) {
-  throw UserError(fmt::format(
+  throw OutOfMemory<UserError>(fmt::format(
       "{}: {} rows of {} features need {:.3g} GB of memory, more than may be used; use fewer rows, or "
       "\"ignore\" some columns: each different text of a column is a feature",
       file, rows, columns, sizeof(double) * static_cast<double>(rows) * static_cast<double>(columns) / 1e9));

@@ -8,6 +8,7 @@
 #include "stakemine/core/free_memory.hpp"
 #include "stakemine/learning/describe_preparation.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "learning/data/libsvm_rows.hpp"
 #include "learning/data/line_blocks.hpp"
 #include "learning/data/text_classes.hpp"
@@ -137,9 +138,10 @@ DataSource::Raw LibsvmSource::do_load(const DataRequest& request) const {
   data.features.columns = static_cast<std::size_t>(features);
   // Possible for a pipe, whose size is unknown beforehand.
   if (bytes_of(storage, extent, features) > memory_bytes || !allocate(storage, extent, data))
-    throw UserError(fmt::format("{}: {} rows of {} features in {} storage need {:.3g} GB, more than is available", file,
-                                extent.rows, features, storage == Storage::dense ? "dense" : "sparse",
-                                bytes_of(storage, extent, features) / 1e9));
+    throw OutOfMemory<UserError>(
+        fmt::format("{}: {} rows of {} features in {} storage need {:.3g} GB, more than is available", file,
+                    extent.rows, features, storage == Storage::dense ? "dense" : "sparse",
+                    bytes_of(storage, extent, features) / 1e9));
   if (storage == Storage::dense)
     for (std::uint64_t j = 0; j < features; ++j) data.feature_names.push_back(fmt::format("x{}", j));
   const LibsvmReader reader{options_, request.target, static_cast<std::size_t>(features)};

@@ -15,6 +15,7 @@
 #include "stakemine/report/trace.hpp"
 
 #include "config/interpreter.hpp"
+#include "core/out_of_memory.hpp"
 #include "core/platform/folder_access.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/resources/memory_watch.hpp"
@@ -181,14 +182,14 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
   const auto out_of_memory = [&](const std::filesystem::path& saved) {
-    return RunError(fmt::format("{}; the finished rounds are in {}, so allow more memory and continue with {}",
-                                excess_of_memory, saved.string(),
-                                shell_command({"--resume", "--out", job.target.string()})));
+    return OutOfMemory<RunError>(
+        fmt::format("{}; the finished rounds are in {}, so allow more memory and continue with {}",
+                    excess_of_memory, saved.string(), shell_command({"--resume", "--out", job.target.string()})));
   };
   if (interrupted && job.result.summary.rounds == 0) {
     if (excess_of_memory.empty()) return job;
     if (job.has_checkpoints) throw out_of_memory(state.place->checkpoints);
-    throw UserError(excess_of_memory + "; no round was finished, so allow more memory and start again");
+    throw OutOfMemory<UserError>(excess_of_memory + "; no round was finished, so allow more memory and start again");
   }
   if (trace) {
     const std::string left_out = trace->finish();

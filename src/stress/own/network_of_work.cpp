@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/engine/workers.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "stress/own/round_checks.hpp"
 #include "stress/own/work_checks.hpp"
 #include "stress/own/work_guard.hpp"
@@ -95,9 +96,11 @@ StressCell run_until_exception(NetworkStress network, StressOptions options, std
   options.stop = stop.get_token();
   tasks::OwnWorkTask::Options task = *tasks::own_work_of(network.config.task);
   std::atomic<bool> has_thrown = false;
-  task.notice_fault = [&](const std::string& fault) {
+  std::string lack_of_memory;
+  task.notice_fault = [&](const std::exception& fault) {
     if (has_thrown.exchange(true)) return;
-    mistake = "A run of the network ended, because " + fault + note_on_exception(network.config.task);
+    if (is_lack_of_memory(fault)) lack_of_memory = fault.what();
+    mistake = "A run of the network ended, because " + std::string{fault.what()} + note_on_exception(network.config.task);
     stop.request_stop();
   };
   network.config.task = tasks::OwnWorkTask::choose(std::move(task));
@@ -107,6 +110,7 @@ StressCell run_until_exception(NetworkStress network, StressOptions options, std
   } catch (const RunError&) {
     if (!has_thrown) throw;
   }
+  if (!lack_of_memory.empty()) throw OutOfMemory<RunError>(lack_of_memory);  // It is no verdict on the user's code.
   StressCell cell = unchecked_cell(network);
   cell.elapsed_s = 1e-9 * static_cast<double>(now_ns() - began_ns);
   return cell;
@@ -162,11 +166,6 @@ StressCell run_network_of_work(NetworkStress network, const WorkCheck& check, co
   for (std::size_t row = 0; row < check.outcomes.size(); ++row)
     if (Outcome& outcome = cell.outcomes[kInvariants + row]; outcome.broken == 0) outcome = check.outcomes[row];
   if (!exception.empty()) blame_work(cell, Invariant::work_returns, exception);
-  // The test holds results of its own, so a lack of memory is no verdict on the user's code.
-  for (const Outcome& outcome : cell.outcomes)
-    if (outcome.invariant == Invariant::work_returns && outcome.broken > 0)
-      if (const std::size_t at = outcome.examples.front().find(tasks::kMemoryRanOut); at != std::string::npos)
-        throw RunError(outcome.examples.front().substr(at));
   cell.unchecked.insert(cell.unchecked.begin(), check.unchecked.begin(), check.unchecked.end());
   return cell;
 }

@@ -3,6 +3,7 @@
 
 #include "stakemine/experiment/simulate.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "stress/own/first_calls.hpp"
 #include "stress/own/work_guard.hpp"
@@ -186,9 +187,10 @@ WorkVerdict check_rounds_of_work(experiment::ExperimentConfig config, const std:
     inspector.inspect(number, code, accepted, merged);
     if (number < config.rounds && has_enough()) throw Interrupted{};
   };
-  task.notice_fault = [&](const std::string& fault) {
+  task.notice_fault = [&](const std::exception& fault) {
     verdict = {.broken = Invariant::work_returns,
-               .mistake = "The run ended, because " + fault + note_on_exception(config.task)};
+               .mistake = fmt::format("The run ended, because {}{}", fault.what(), note_on_exception(config.task))};
+    if (is_lack_of_memory(fault)) verdict = {.mistake = fault.what(), .lacks_memory = true};
   };
   config.task = tasks::OwnWorkTask::choose(task);
   try {

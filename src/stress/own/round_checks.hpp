@@ -62,8 +62,9 @@ struct WorkVerdict {
   std::string mistake{};     ///< empty if there is none
   bool is_complete = false;  ///< whether the run has reached its end
   Round rounds = 0;
+  bool lacks_memory = false;  ///< `mistake` then says where the memory ran out
 
-  void serialize(Archive& archive) { archive(broken, mistake, is_complete, rounds); }
+  void serialize(Archive& archive) { archive(broken, mistake, is_complete, rounds, lacks_memory); }
 };
 
 /// Simulates the config on one thread, and checks each round. \param has_enough is asked after each round.

@@ -8,6 +8,7 @@
 #include "stakemine/engine/ticker.hpp"
 #include "stakemine/engine/workers.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "core/platform/child_process.hpp"
 #include "core/platform/interleaving.hpp"
 #include "stress/own/first_calls.hpp"
@@ -79,6 +80,8 @@ class WorkChecker {
     }
     if (!verdict && !must_stop())
       verdict = check_in_this_process(can_race && !all_shards_s_ ? Calls::all : Calls::later);
+    // The test holds results of its own, so a lack of memory is no verdict on the user's code.
+    if (verdict && verdict->lacks_memory) throw OutOfMemory<RunError>(verdict->mistake);
     WorkCheck made = report(verdict.value_or(WorkVerdict{}));
     if (code != nullptr && !can_race)
       made.unchecked.emplace_back("data races in your `compute`, since its calls run one at a time");

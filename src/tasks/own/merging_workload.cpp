@@ -62,8 +62,10 @@ void MergingWorkload::end_run_on_fault(const std::function<void()>& calls) const
     calls();
   } catch (const WorkFault& error) {
     const std::scoped_lock lock{mutex_};
-    if (fault_.empty()) fault_ = error.what();
-    if (options_.notice_fault) options_.notice_fault(fault_);
+    if (fault_.empty()) {
+      fault_ = error.what();
+      if (options_.notice_fault) options_.notice_fault(error);
+    }
     throw Interrupted{};
   }
 }

@@ -9,6 +9,8 @@
 
 #include "protocol/books/result_merger.hpp"
 
+#include <exception>
+
 namespace stakemine::tasks {
 
 class Fingerprints;
@@ -35,7 +37,7 @@ class OwnWorkTask final : public Task {
     /// Sees the accepted ranges of each round in their order and their merged result, before the state changes; may be
     /// empty.
     std::function<void(Round, const ShardCode&, std::span<const protocol::MinerShards>, const ShardResult&)> inspect;
-    std::function<void(const std::string&)> notice_fault;  ///< learns why the user's code ends the run; may be empty
+    std::function<void(const std::exception&)> notice_fault;  ///< learns why the code ends the run; may be empty
     /// Limits the bytes of results that wait for their merge. The default is the budget of held_bytes.hpp.
     std::optional<std::uint64_t> most_held_bytes;
     std::function<std::shared_ptr<Fingerprints>()> make_fingerprints;  ///< for each run; empty: the usual ones

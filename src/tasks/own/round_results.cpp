@@ -3,6 +3,7 @@
 
 #include "stakemine/core/now_ns.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "core/platform/busy_time.hpp"
 #include "tasks/own/users_call.hpp"
 
@@ -112,21 +113,24 @@ void RoundResults::compute_batch(std::span<const MinerShards> batch) {
   const Division division = Division::by_weight(*setup_.ranks, sizes);
   std::vector<Entry> made(batch.size());
   std::vector<std::string> faults(batch.size());
+  std::vector<std::uint8_t> lacks_memory(batch.size());
   run_blocks(setup_.runner, division.own().size(), [&](std::size_t block) {
     const std::size_t index = division.own().begin + block;
     try {
       made[index] = make(batch[index]);
     } catch (const WorkFault& fault) {
       faults[index] = fault.what();
+      lacks_memory[index] = is_lack_of_memory(fault) ? 1 : 0;
     }
   });
   division.share([&](std::size_t index, Archive& archive) {
     Entry& entry = made[index];
     std::string bytes = entry.result != nullptr ? setup_.code->result_bytes(entry.result) : "";
-    archive(faults[index], bytes, entry.figures.hash, entry.figures.bytes);
+    archive(faults[index], lacks_memory[index], bytes, entry.figures.hash, entry.figures.bytes);
     if (archive.reads() && faults[index].empty()) entry.result = setup_.code->read_result(bytes);
   });
   for (std::size_t index = 0; index < batch.size(); ++index) {
+    if (lacks_memory[index] != 0) throw OutOfMemory<WorkFault>{faults[index]};
     if (!faults[index].empty()) throw WorkFault{faults[index]};
     keep(batch[index], std::move(made[index]));
   }

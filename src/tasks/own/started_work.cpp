@@ -136,7 +136,7 @@ void call_start(const OwnWorkTask::Options& task, ShardCode& code, OptionReader&
       }
     });
   } catch (const WorkFault& fault) {
-    if (task.notice_fault) task.notice_fault(fault.what());
+    if (task.notice_fault) task.notice_fault(fault);
     throw;
   }
   if (refusal) std::rethrow_exception(refusal);

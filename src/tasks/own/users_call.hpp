@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
 
+#include "core/out_of_memory.hpp"
 #include "core/printable.hpp"
 #include "protocol/books/result_merger.hpp"
 
@@ -17,13 +18,10 @@
 namespace stakemine::tasks {
 
 /// The user's code has thrown an exception, or has broken its contract.
-class WorkFault final : public RunError {
+class WorkFault : public RunError {
  public:
   using RunError::RunError;
 };
-
-/// Begins a WorkFault that need not be the fault of the user's code.
-inline constexpr std::string_view kMemoryRanOut = "the memory ran out during";
 
 /// Such as "round 2, miner 3, shards 10 to 19".
 [[nodiscard]] inline std::string place_of_work(Round round, const protocol::MinerShards& part) {
@@ -45,8 +43,9 @@ auto call_users(std::string_view function, Round round, const protocol::MinerSha
   } catch (const Interrupted&) {
     throw;
   } catch (const std::bad_alloc& error) {
-    throw WorkFault{fmt::format("{} `{}`{} (with a lower /runtime/memory_limit, stakemine holds fewer results): {}",
-                                kMemoryRanOut, function, place(), printable(error.what()))};
+    throw OutOfMemory<WorkFault>{fmt::format(
+        "the memory ran out during `{}`{} (with a lower /runtime/memory_limit, stakemine holds fewer results): {}",
+        function, place(), printable(error.what()))};
   } catch (const std::exception& error) {
     throw fault(error.what());
   } catch (const char* text) {

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Tells a run that did not fit into the memory from a run whose config cannot work.
+#pragma once
+
+#include "stakemine/study/study.hpp"
+
+#include "study/runs/run_facts.hpp"
+
+namespace stakemine::study {
+
+/// The name of the fact in TrialRecord::figures. Journals store it, and ranks send it with the record.
+inline constexpr const char* kLacksMemoryFact = "/lacks_memory";
+
+/// Whether the run was refused or stopped for lack of memory. Its `failure` then has the details. Such a run says
+/// nothing about its config. Like every failed run, it is tried again when the study is resumed.
+[[nodiscard]] inline bool lacks_memory(const TrialRecord& record) {
+  return !record.failure.empty() && named_value(record.figures, kLacksMemoryFact).has_value();
+}
+
+}  // namespace stakemine::study
