@@ -183,6 +183,8 @@ class Scale(Study):
     """The results of a scaling study. `tables` also has times, times_summary, times_fits and failures.
 
     runs, summary, limits, fits  scale.csv, summary.csv, limits.csv and fits.csv as DataFrames
+    decision, hardware           the decision and the line "With more hardware" as dicts, or None: `nodes`, `set`,
+                                 the promised `time_s` with `low` and `high`, and the file name `config`
     config                       the config with all defaults
     """
 
@@ -204,6 +206,17 @@ class Scale(Study):
     @property
     def fits(self) -> pandas.DataFrame:
         return self._table("fits")
+
+    @property
+    def decision(self) -> dict[str, Any] | None:
+        return self._values("decision")
+
+    @property
+    def hardware(self) -> dict[str, Any] | None:
+        return self._values("hardware")
+
+    def _values(self, topic: str) -> dict[str, Any] | None:
+        return next((one["values"] for one in self.findings if one["topic"] == topic and "values" in one), None)
 
     @functools.cached_property
     def config(self) -> dict[str, Any]:

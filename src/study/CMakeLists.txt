@@ -8,11 +8,12 @@ stakemine_module(NAME study
           judge/advice_check.cpp judge/design_check.cpp judge/field_goal.cpp judge/figure_estimate.cpp judge/goal.cpp
           judge/judge.cpp judge/long_run.cpp judge/plan_check.cpp judge/run_length.cpp judge/sweep_check.cpp
           judge/sweep_long_runs.cpp judge/sweep_ranking.cpp judge/sweep_trials.cpp judge/time_limits.cpp
-          judge/useful_work.cpp
+          judge/race.cpp judge/score.cpp judge/useful_work.cpp
           plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
           plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
-          scale/balance_designs.cpp scale/candidates.cpp scale/change_judge.cpp scale/curve_checks.cpp scale/decision.cpp
-          scale/design_search.cpp scale/dispatch_designs.cpp scale/graph_candidates.cpp scale/levelling.cpp
-          scale/limit_search.cpp scale/limit_trials.cpp scale/model_designs.cpp scale/probes.cpp
-          scale/relief_search.cpp scale/scaled_values.cpp scale/size_search.cpp
+          scale/candidates.cpp scale/change_judge.cpp scale/climb.cpp scale/curve_checks.cpp scale/decision.cpp
+          scale/exchange_moves.cpp scale/graph_candidates.cpp scale/levelling.cpp scale/limit_search.cpp
+          scale/limit_trials.cpp scale/moves.cpp scale/probes.cpp scale/queue_moves.cpp scale/recovery_moves.cpp
+          scale/relief_search.cpp scale/remedies.cpp scale/scaled_values.cpp scale/scenario_runs.cpp
+          scale/size_search.cpp scale/split_moves.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

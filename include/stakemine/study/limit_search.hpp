@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Finds the changes of a config that make the networks of a scaling study faster, by simulating them (as the causal
-/// profiler Coz does: Curtsinger and Berger 2015). For each size, under the first seed:
+/// Decides on the size and the settings of a scaling study, and finds its limits, by simulating changes of its config
+/// (as the causal profiler Coz does: Curtsinger and Berger 2015).
 ///
-/// 1. The worst group, link or region is brought to the level of the others.
-/// 2. The design changes: a tree, servers, the division of work, compression, a quorum, time limits; up to three of
-///    these together.
-/// 3. All fields of one limit are relieved together (config/relief.hpp), or all limits if they hide each other. Halving
-///    finds the few fields that bring 90 % of the gain. These change by at most a factor of ten.
-/// 4. If work is lost, it is reassigned, or the coordinator waits longer.
+/// 1. A climb tries sizes and settings under the first two seeds, and then again with servers, aggregators and faster
+///    shared links. Its best few results race on new seeds, and further seeds measure the winners (DecidedDesign).
+/// 2. The largest size also gets each change alone (Remedy): each setting, the worst group, link or region at the level
+///    of the others, and the fields of each limit (config/relief.hpp). Halving finds the few fields that bring 90 % of
+///    a limit's gain. These change by at most a factor of ten.
 ///
-/// If runs are long, the first three steps use only their first few rounds. With a target, a change gains by the time
-/// to reach it. Each change must then achieve an AdviceAim in whole runs, under seeds that the search has not used.
-///
-/// A change counts only if its run did not fail, and did nine tenths of the useful work. After a change of the design,
-/// a model must also learn as well as before. Every run goes into the study's journal, so the search can be resumed,
-/// and repeated from there.
+/// A remedy must achieve an AdviceAim in whole runs, under seeds that the search has not used, and do nine tenths of
+/// the useful work. After a change of the design, a model must also learn as well as before. Every run goes into the
+/// study's journal, so the search can be resumed, and repeated from there.
 #pragma once
 
 #include "stakemine/experiment/judgement.hpp"
@@ -110,6 +106,7 @@ struct Remedy {
   /// The same two as geometric means over the seeds of `factor`.
   std::optional<BeforeAndAfter> mean_round_s{}, mean_cost{};
   std::optional<AdviceCheck> check{};  ///< absent in studies before 0.8.0
+  bool adds_hardware = false;          ///< it needs further or faster machines or links
 };
 
 /// The gain of a network if all fields of one limit are relieved.
@@ -133,15 +130,14 @@ struct SizeLimits {
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
   bool is_complete = false;                    ///< whether no run of the search is missing
   std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
-  /// Changes that lose no further work come before those that do. The first reaches a missed target, or is the best one
-  /// of the first kind that doubles the speed, or has the largest gain. Then comes one for the lost work, and the
-  /// others by kind and gain. Only the largest size has these others, and the largest that reaches a target. Any
-  /// other size has one change, and further ones only if they save work that is still lost.
+  /// The settings of the decision and of the line with more hardware come first, fitted to this size, if they gain
+  /// here. Only the largest size, or the largest that reaches a target, has further changes: the confirmed ones first,
+  /// and then by the decision's score.
   std::vector<Remedy> remedies;
   bool only_faster_miners_help = false;
   double lost_share = 0;             ///< of the unchanged network, under the first seed
   bool is_decided_by_start = false;  ///< whether more rounds would change its figures
-  /// The means of this size with the first remedy of the largest size; absent if a run of it fails.
+  /// The means of this size with the decision's settings, or else with more hardware; absent if a run fails.
   std::optional<double> advised_round_s{}, advised_speed_up{};
   bool has_untimed_messages = false;  ///< the coordinator has very many, and the config gives them no time
   /// A round without and with 5 % of noise in the speeds, if exactly equal miners change it by over a tenth.
@@ -150,7 +146,7 @@ struct SizeLimits {
   std::shared_ptr<const LongRun> long_run{};             ///< for the report: this size in longer runs; may be null
 };
 
-/// A size between those of the study, which has beaten them all.
+/// A size between those of the study, which has beaten them all with the decision's settings.
 struct PeakSize {
   std::uint64_t nodes = 0;
   double round_s = 0;                              ///< the mean over its seeds
@@ -158,10 +154,27 @@ struct PeakSize {
   double gain = 1;                                 ///< its useful work per second, divided by that of the best size
 };
 
+/// A size with its settings, and what they achieve under seeds that the search has not used.
+struct DecidedDesign {
+  std::uint64_t nodes = 0;
+  std::vector<config::Override> set{};  ///< changes base_of_size(); empty for the config as written
+  std::uint64_t rounds = 0;             ///< those of the config, or more if it stops at a target
+  double time_s = 0;  ///< the mean time of a round; with a target, the total time over the runs that reach it
+  std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
+  std::uint64_t seeds = 0;
+  bool is_confirmed = false;  ///< false if the time is uncertain, a run misses the target, or a time limit is tight
+  double lost_share = 0;
+  std::vector<std::string> cautions{};  ///< sentences that say what the settings cost
+};
+
 struct LimitSearch {
   std::vector<SizeLimits> sizes;  ///< the largest first; empty for a stored study without this search
   std::optional<PeakSize> peak{};
   std::shared_ptr<const Decision> decision{};  ///< for the report: the best size with its settings; may be null
+  /// The best design with the user's kinds of machines and links. Absent if none works, or the search is incomplete.
+  std::optional<DecidedDesign> decided{};
+  /// The best design with further servers, aggregators or shared links, if it scores 1.25 times better.
+  std::optional<DecidedDesign> with_hardware{};
   [[nodiscard]] bool is_complete() const;
   /// That of the unchanged network of this size; 0 if it is unknown.
   [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;
@@ -171,7 +184,8 @@ struct SizedRemedy {
   std::uint64_t nodes = 0;
   const Remedy* remedy = nullptr;  ///< in the search
 };
-/// All remedies in the order of advice.json: by their time to the target, and else as in `search`.
+/// All remedies in the order of advice.json: the decided ones, and then by their time to the target, and else as in
+/// `search`.
 [[nodiscard]] std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search);
 
 /// Is called after each run of the search. \param share an estimate of the finished part, in [0, 1).
@@ -194,5 +208,7 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
 
 /// The config to which the remedies of a size apply. It stops at the study's target.
 [[nodiscard]] experiment::ExperimentConfig base_of_size(const ScaleStudy& study, std::uint64_t nodes);
+/// The config that decision.json has for a design.
+[[nodiscard]] experiment::ExperimentConfig config_of_design(const ScaleStudy& study, const DecidedDesign& design);
 
 }  // namespace stakemine::study

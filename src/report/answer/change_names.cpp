@@ -36,8 +36,10 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/task/*shards=1", "1 shard", nullptr, "/task/shard_[wt]*"},
     {"/task/*shards=*", "more shards", "{} shards", "/task/shard_[wt]*"},
     {"/exchange/type=tree", "aggregation tree", nullptr, "/exchange/[af]*"},
+    {"/exchange/type=hub", "exchange through the coordinator"},
     {"/exchange/type=all_reduce", "ring all-reduce"},
-    {"/exchange/aggregators=*", "more aggregators", "tree of {} aggregators"},
+    {"/exchange/aggregators=1", "1 aggregator"},
+    {"/exchange/aggregators=*", "more aggregators", "{} aggregators"},
     {"/exchange/fan_in=*", "another fan-in", "tree with fan-in {}"},
     {"/exchange/bandwidth=*", "faster aggregator links", "aggregator links of {}", "/exchange/type=tree"},
     {"/exchange/assignment=*", "round-robin aggregators", nullptr, "/exchange/type=tree"},
@@ -46,7 +48,7 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/exchange/*compression=*\"bits\":*8*", "8-bit quantisation"},
     {"/protocol/dispatch/queue=guided", "guided self-scheduling"},
     {"/protocol/dispatch/queue=*", "another queue", nullptr, "/protocol/dispatch/chunk=*"},
-    {"/protocol/dispatch/factor=*", "another factor", "guided factor {}", "/protocol/dispatch/queue=*"},
+    {"/protocol/dispatch/factor=*", "another factor", "guided factor {}", "/protocol/dispatch/queue=by_stake"},
     {"/protocol/dispatch/chunk=1", "chunks of 1 shard", nullptr, "/protocol/dispatch/queue=guided"},
     {"/protocol/dispatch/chunk=*", "chunks", "chunks of {} shards", "/protocol/dispatch/queue=guided"},
     {"/protocol/dispatch/steal=*", "work stealing", nullptr, "/protocol/dispatch/queue=guided"},
@@ -56,8 +58,8 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/protocol/dispatch/heartbeat=*", "heartbeats", nullptr, "/protocol/dispatch/queue=guided"},
     {"/protocol/dispatch/per_core=*", "a chunk for each core"},
     {"/protocol/quorum=*", "quorum", "quorum of {} %"},
-    {"/protocol/deadline=*", "another deadline", "deadline of {}"},
-    {"/protocol/reassign=*", "reassigning lost work"},
+    {"/protocol/deadline=*", "another deadline", "a deadline of {}"},
+    {"/protocol/reassign=*", "retries"},
     {"/protocol/accumulate=false", "no accumulation"},
     {"/protocol/accumulate=*", "gradient accumulation"},
     {"/protocol/pieces=*", "pieces"},
@@ -70,6 +72,7 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/network/tcp/slow_start=false", "no TCP slow start"},
     {"/network/tcp/max_window=*", "larger TCP window", "TCP window of {}"},
     {"/network/regions/*link=*", "faster region links", "region link of {}"},
+    {"/network/links/bandwidth=*", "faster shared links", "shared links of {}"},
     {"/faults/loss/rate=0", "no message loss"},
     {"/faults/churn=[[]]", "no churn"},
     {"/faults/churn=*", "less churn"},
@@ -135,23 +138,26 @@ std::string name_among(const ChangedField& field, const std::vector<ChangedField
 
 }  // namespace
 
-std::string name_of_change(std::span<const config::Override> set, std::size_t most_width) {
+std::vector<std::string> names_in_change(std::span<const config::Override> set) {
   // A change may have a field for each of many groups. Its first fields tell what it is.
-  constexpr std::size_t kMostFields = 200, kMostNames = 3;
+  constexpr std::size_t kMostFields = 200;
   const std::span first = set.first(std::min(set.size(), kMostFields));
   const std::vector<ChangedField> fields(first.begin(), first.end());
-  std::vector<Clause> names;
+  std::vector<std::string> names;
   for (const ChangedField& field : fields)
-    if (std::string name = name_among(field, fields);
-        !name.empty() && std::ranges::count(names, name, &Clause::text) == 0)
+    if (std::string name = name_among(field, fields); !name.empty() && std::ranges::count(names, name) == 0)
       names.emplace_back(std::move(name));
-  const std::size_t all = names.size();
-  if (all > kMostNames) names.resize(kMostNames - 1);
-  for (;; names.pop_back()) {
-    std::string text = join_clauses(names, " + ").text;
-    if (names.size() < all) text += " + " + plural(all - names.size(), "more change");
-    if (text.size() <= most_width || names.size() <= 1) return text;
+  return names;
+}
+
+std::string name_of_change(std::span<const config::Override> set) {
+  constexpr std::size_t kMostNames = 3;
+  std::vector<std::string> names = names_in_change(set);
+  if (names.size() > kMostNames) {
+    names[kMostNames - 1] = plural(names.size() - kMostNames + 1, "more change");
+    names.resize(kMostNames);
   }
+  return join_clauses({names.begin(), names.end()}, " + ").text;
 }
 
 }  // namespace stakemine::report

@@ -6,12 +6,13 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 namespace stakemine::report {
 
-/// Such as "10 parameter servers + tree of 50 aggregators". A field without a name is called by its key and its value.
-/// \param most_width further parts are only counted.
-[[nodiscard]] std::string name_of_change(std::span<const config::Override> set,
-                                         std::size_t most_width = std::string::npos);
+/// Returns names such as "10 parameter servers". A field without a name is called by its key and its value.
+[[nodiscard]] std::vector<std::string> names_in_change(std::span<const config::Override> set);
+/// Joins the first few of these names with " + ", and counts the others.
+[[nodiscard]] std::string name_of_change(std::span<const config::Override> set);
 
 }  // namespace stakemine::report

@@ -194,6 +194,12 @@ void Findings::answer_without_verdict(std::string_view topic, Clause key_figures
     all_.insert(all_.begin(), {std::string{topic}, FindingRank::answer, std::move(key_figures)});
 }
 
+void Findings::add_superseded_answer(std::string_view topic, std::string_view label, Clause clause) {
+  add({std::string{topic}, FindingRank::answer, std::move(clause)}, Verbosity::verbose, label);
+  only_stored_.push_back(std::move(all_.back()));
+  all_.pop_back();
+}
+
 void Findings::keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind) {
   const auto has_it = [&](const Finding& one) {
     return one.topic == topic && (rank != FindingRank::card || one.rank == rank);
@@ -212,8 +218,10 @@ std::vector<std::string> Findings::texts(std::initializer_list<FindingRank> rank
 Answer Findings::answer() const {
   const std::vector<std::string> verdicts = texts({FindingRank::answer});
   std::vector<Clause> basis;
-  for (const std::string& text : texts({FindingRank::warning, FindingRank::basis}))
-    basis.emplace_back(capitalised(text) + (text.ends_with('.') || text.starts_with("--") ? "" : "."));
+  for (const Finding& one : all_)
+    if (const std::string& text = one.clause.text;
+        (one.rank == FindingRank::warning || one.rank == FindingRank::basis) && one.topic != kCommandTopic)
+      basis.emplace_back(capitalised(text) + (text.ends_with('.') || text.starts_with("--") ? "" : "."));
   return {join_clauses({verdicts.begin(), verdicts.end()}, " ").text, join_clauses(basis, " ").text};
 }
 
@@ -279,6 +287,10 @@ void Findings::write(config::JsonWriter& json) const {
     json.begin_array();
     for (const ShownFigure& figure : finding.clause.figures) write_shown_figure(json, figure);
     json.end_array();
+    if (!finding.values.is_null()) {
+      json.key("values");
+      json.value(finding.values);
+    }
     if (&finding >= ordered.data() + all_.size()) members.flag("shown", false);
     json.end_object();
   }

@@ -108,7 +108,8 @@ struct Finding {
   std::string topic;
   FindingRank rank = FindingRank::detail;
   Clause clause;
-  std::string kind{};  ///< of a warning or a note (experiment/summary/warning_kinds.hpp)
+  std::string kind{};      ///< of a warning or a note (experiment/summary/warning_kinds.hpp)
+  config::Value values{};  ///< an object that tells programs what the clause says; usually null
 };
 
 /// A table is built column by column. The first column names the rows. A result gives each column one notation.
@@ -166,6 +167,8 @@ struct ResultPart {
 
 /// The row with this topic begins the last paragraph of a run.
 inline constexpr std::string_view kRoundsTopic = "rounds";
+/// A footnote with this topic is a command for a shell.
+inline constexpr std::string_view kCommandTopic = "command";
 
 /// A result. Its parts are drawn in the order in which they were added. An empty clause or table adds nothing.
 class Findings {
@@ -184,6 +187,8 @@ class Findings {
   void add_card(std::string_view topic, std::string_view label, const Clause& value, const Clause& note);
   /// Makes this the answer, unless the result has a verdict. It repeats the key figures, so it is no part.
   void answer_without_verdict(std::string_view topic, Clause key_figures);
+  /// Adds a verdict that a later one replaces. It keeps its rank in findings.json, and is a row of `--verbose`.
+  void add_superseded_answer(std::string_view topic, std::string_view label, Clause clause);
   /// Adds a record that is only stored, unless the result has this topic already. A card needs a card of its topic.
   void keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind = {});
 

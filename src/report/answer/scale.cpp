@@ -10,8 +10,10 @@
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
-#include "report/answer/scale_options.hpp"
+#include "report/answer/scale_decision.hpp"
 #include "report/text/judgement_words.hpp"
+#include "report/text/plain_number.hpp"
+#include "study/judge/decision.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -26,9 +28,41 @@ namespace {
 using study::SizedRemedy;
 using study::SizeLimits;
 
+std::string factor_with_interval(const study::SpeedFactor& factor) {
+  const auto& interval = factor.interval;
+  if (!interval || factor_text(interval->low) == factor_text(interval->high)) return factor_text(factor.value);
+  const double digit = factor.value >= 9.95 ? 1 : factor.value >= 2 ? 0.1 : 0.01;  // as in the factor
+  const auto number = [&](double end) {
+    return end < 10 * digit ? plain_number(end, first_digit_of(end) / 10) : plain_number(end, digit);
+  };
+  return fmt::format("{} ({} to {})", factor_text(factor.value), number(interval->low), number(interval->high));
+}
 
+std::string change_text(const std::vector<config::Override>& set, std::string_view whole_list) {
+  constexpr std::size_t kMostFields = 40;
+  return set.size() <= kMostFields ? set_arguments(set)
+                                   : fmt::format("a change of {} fields; see {}", set.size(), whole_list);
+}
 
+Clause before_and_after(std::string_view path, const std::optional<study::BeforeAndAfter>& figure) {
+  if (!figure) return {};
+  const Clause before = number_cell(path, figure->before), after = number_cell(path, figure->after);
+  return before.text == after.text ? after : say("{} → {}", before, after);
+}
 
+Clause lost_work_of_change(const study::Remedy& remedy) {
+  constexpr double kMuchMore = 0.1;
+  if (!remedy.check) return format_percent(remedy.lost_share);
+  const study::AdviceCheck& check = *remedy.check;
+  const bool varies = check.worst_lost_share > check.lost_share.after + kMuchMore;
+  return before_and_after("lost_share", check.lost_share) +=
+         varies ? ", up to " + format_percent(check.worst_lost_share) : "";
+}
+
+std::string time_to_target_text(const study::AdviceCheck& check) {
+  if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
+  return fmt::format("reached in {} of {}", check.reached, std::max<std::uint64_t>(1, check.new_seeds));
+}
 
 std::string new_seeds_of_change(const SizedRemedy& row) {
   const auto& check = row.remedy->check;
@@ -101,18 +135,17 @@ std::string bottleneck_name(const study::LimitGain& gain, std::span<const study:
   return is_mismatch ? "load imbalance from " + gain.limit : limit_name(gain);
 }
 
-void add_peak(const ScaleReport& report, Findings& findings) {
-  const std::optional<study::PeakSize>& peak = report.search.peak;
-  if (!peak) return;
-  // If rounds end at a deadline, a better size loses less work in the same time.
-  const bool loses_work = std::ranges::any_of(
-      report.search.sizes, [](const study::SizeLimits& size) { return size.lost_share > experiment::kToleratedLoss; });
-  const std::string figure = report.fits.kind == study::ScalingKind::strong && !loses_work
-                                 ? number_cell("round_s", peak->round_s, peak->interval).text
-                                 : factor_text(peak->gain) + " that throughput";
-  findings.add("curve", FindingRank::answer,
-               say("Better still: {}, {} (simulated between these sizes).", plural(peak->nodes, "node"),
-                   figure));
+// Names the groups, links or regions in which a limit lies, if they are few.
+std::string place_of_limit(const ScaleReport& report, const std::string& limit) {
+  constexpr std::size_t kMostNamed = 3;
+  if (report.search.decision == nullptr) return {};
+  const auto& parts = report.search.decision->slow_parts;
+  const bool is_of_speeds = limit == name_of(study::Limit::speed) || limit == study::kStragglerLimit;
+  const auto found = parts.find(is_of_speeds ? "slow miners" : limit);
+  if (found == parts.end() || found->second.empty() || found->second.size() > kMostNamed) return {};
+  std::vector<std::string> names;
+  for (const std::string& name : found->second) names.push_back("`" + name + "`");
+  return ", in " + listed_words(names);
 }
 
 void add_bottleneck(const ScaleReport& report, Findings& findings) {
@@ -122,13 +155,18 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
     return figure_in_table("limits.csv", "times_as_fast", row, gain.factor.value, std::move(text));
   };
   if (const study::LimitGain* const most = study::bottleneck_of(report.limits)) {
-    findings.add("limit", FindingRank::answer,
-                 say("Bottleneck at {}: {} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
-                     gain_of(*most, factor_text(most->factor.value))));
+    const Clause text = say("Bottleneck at {}: {}{} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
+                            place_of_limit(report, most->limit), gain_of(*most, factor_text(most->factor.value)));
     const bool is_of_network = most->limit == name_of(study::Limit::hub) || most->limit == name_of(study::Limit::links);
     const ScaleSize largest{report.network, report.network.cells.size() - 1};
-    if (is_of_network && largest.mean("wait_compute_s") > largest.mean("round_time_s").value_or(0) / 2)
-      findings.add("limit", FindingRank::basis, "Computing takes longer, but that is the job itself.");
+    // Shorter rounds of the largest size do not explain why another size reaches a target sooner.
+    if (report.target && report.search.decided && report.search.decided->nodes != largest.nodes()) {
+      findings.add_superseded_answer("limit", "as written", text);
+    } else {
+      findings.add("limit", FindingRank::answer, text);
+      if (is_of_network && largest.mean("wait_compute_s") > largest.mean("round_time_s").value_or(0) / 2)
+        findings.add("limit", FindingRank::basis, "Computing takes longer, but that is the job itself.");
+    }
   }
   ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed (small gains: first seed only)"};
   table.add_words("without", report.limits,
@@ -139,16 +177,12 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
 }
 
 void add_changes(const ScaleReport& report, Findings& findings) {
-  const bool has_options = add_options(report, findings);
-  if (!report.search.is_complete()) {
-    findings.add_warning("unfinished_study", "the search was interrupted, so there may be a better change");
-  } else if (!has_options) {
-    findings.add("limit", FindingRank::line, "none was found", "advice");
-  }
-  for (const std::vector<config::Override>& set : report.search.sizes.front().skipped)
-    findings.add({"limit", FindingRank::line, set_arguments(set)}, has_options ? Verbosity::verbose : Verbosity::brief,
-                 "too slow to simulate");
-  findings.add(advice_table(report, study::ranked_remedies(report.search)), FindingRank::detail);
+  if (!report.search.is_complete())
+    findings.add_warning("unfinished_study", "the search was interrupted, so there is no decision yet");
+  const std::vector<SizedRemedy> rows = study::ranked_remedies(report.search);
+  findings.add(advice_table(report, rows), FindingRank::detail);
+  for (std::size_t row = 0; row < rows.size(); ++row)
+    findings.add("limit", FindingRank::detail, rows[row].remedy->caution, fmt::format("option {}", row + 1));
 }
 
 // Names the size that the noise changes most.
@@ -172,17 +206,17 @@ std::string limit_name(const study::LimitGain& gain) {
   return gain.limit + (has_others ? " and those between places" : "");
 }
 
-Findings with_advice(const ScaleReport& report, Findings findings) {
+Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
-  add_peak(report, findings);
+  add_decision(report, folder, findings);
   add_bottleneck(report, findings);
+  add_further_lines(report, folder, findings);
   if (report.search.sizes.empty()) {
     findings.add("limit", FindingRank::basis, "No advice was simulated.");
     return findings;
   }
   add_changes(report, findings);
   findings.add_warning("noise", noise_warning(report.search.sizes));
-  add_decision(report, findings);
   return findings;
 }
 

@@ -272,6 +272,10 @@ class CurveVerdict {
         few_seeds.push_back(size);
       }
     }
+    // A size that misses the target has lost only if its clock has passed the leader's.
+    for (const ScaleSize& size : working_)
+      if (report_.target && !size.always_reaches_target() && size.mean("virtual_time_s") < mean(leader))
+        few_rounds.push_back(size);
     return {tied, few_seeds, few_rounds};
   }
 
@@ -306,6 +310,10 @@ class CurveVerdict {
   CurveStage stage_;
   ScaleSizes working_;  // ascending
 };
+
+bool awaits_decision(const ScaleReport& report) {
+  return report.seeks_advice && !report.is_in_real_time;
+}
 
 std::string start_warning(const ScaleReport& report, const ScaleSize& largest) {
   constexpr double kEnoughTurns = 20;
@@ -449,18 +457,25 @@ Findings curve_findings(const ScaleReport& report, CurveStage stage) {
       findings.add_warning("missing_metric", fmt::format("no run has a finite value of `{}`", column));
   if (report.outgrows_trace)
     findings.add_warning("short_trace", "added miners never fail unless the trace of outages lists them");
-  findings.add("curve", answer, CurveVerdict{report, sizes, stage}.text());
+  if (report.search.decision != nullptr) {
+    findings.add_superseded_answer("curve", "as written", CurveVerdict{report, sizes, stage}.text());
+  } else if (stage == CurveStage::tested || !awaits_decision(report)) {
+    findings.add("curve", answer, CurveVerdict{report, sizes, stage}.text());
+  }
   return findings;
 }
 
 Findings long_run_findings(const ScaleReport& report) {
   Findings findings;
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
-  if (sizes.empty()) return findings;
-  add_warm_up(report, sizes, findings);
+  if (!sizes.empty()) add_warm_up(report, sizes, findings);
+  if (report.search.decision != nullptr) return findings;
   const Clause verdict = CurveVerdict{report, sizes, CurveStage::tested}.text();
-  if (verdict.text != CurveVerdict{report, sizes, CurveStage::measured}.text().text)
+  if (awaits_decision(report)) {
+    findings.add("curve", FindingRank::answer, verdict);
+  } else if (verdict.text != CurveVerdict{report, sizes, CurveStage::measured}.text().text) {
     findings.add("curve", FindingRank::answer, say("After longer runs: {}", verdict));
+  }
   return findings;
 }
 

@@ -65,7 +65,7 @@ enum class CurveStage : std::uint8_t {
 [[nodiscard]] Findings curve_findings(const ScaleReport& report, CurveStage stage = CurveStage::tested);
 /// Returns the findings of the longer runs. They include the verdict on the curve if these runs have changed it.
 [[nodiscard]] Findings long_run_findings(const ScaleReport& report);
-/// Appends the bottleneck and the advice.
-[[nodiscard]] Findings with_advice(const ScaleReport& report, Findings findings);
+/// Appends the decision, the bottleneck and the advice. \param folder as in scale_decision.hpp.
+[[nodiscard]] Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder = {});
 
 }  // namespace stakemine::report

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files in which `scale` stores the limits that it has found: limits.csv, advice.json and the base configs.
+// The files in which `scale` stores the limits that it has found: limits.csv, advice.json, the base configs and the
+// decided ones.
 #include "stakemine/config/changes.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_report.hpp"
 
 #include "report/answer/finding.hpp"
+#include "report/store/decision_names.hpp"
+#include "study/judge/decision.hpp"
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 
 namespace stakemine::report {
 namespace {
@@ -54,6 +59,7 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
   add_figure("round_s", remedy.round_s);
   add_figure("cost", remedy.cost);
   if (const auto& check = remedy.check) {
+    advice.details.push_back({"adds_hardware", remedy.adds_hardware});
     advice.details.push_back({"aim", study::name_of(check->aim)});
     advice.details.push_back({"new_seeds", check->new_seeds});
     advice.details.push_back({"confirmed", check->is_confirmed});
@@ -82,6 +88,16 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
   return advice;
 }
 
+// A study that is resumed with further sizes may come to another answer.
+void remove_outdated_configs(const StudyDirectory& directory, const std::vector<NamedHash>& written) {
+  std::vector<std::string> names{kDecisionName, kHardwareDecisionName};
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator{directory.path(), ignored})
+    if (std::string name = entry.path().filename().string(); is_advice_base(name)) names.push_back(std::move(name));
+  for (const std::string& name : names)
+    if (std::ranges::count(written, name, &NamedHash::name) == 0) directory.remove(name);
+}
+
 }  // namespace
 
 std::vector<study::LimitGain> named_gains(const std::vector<study::Gain>& gains) {
@@ -107,16 +123,19 @@ std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const
                                           const study::LimitSearch& search) {
   std::vector<NamedHash> files;
   std::vector<Advice> advice;
-  for (const study::SizeLimits& size : search.sizes) {
-    if (size.remedies.empty()) {
-      directory.remove(advice_base_name(size.nodes));
-      continue;
-    }
-    files.push_back(directory.write(advice_base_name(size.nodes), [&](std::ostream& out) {
-      out << experiment::resolved_text(study::base_of_size(study, size.nodes));
-    }));
+  std::set<std::uint64_t> sizes;
+  for (const auto& [nodes, remedy] : study::ranked_remedies(search)) {
+    advice.push_back(advice_for(nodes, *remedy));
+    sizes.insert(nodes);
   }
-  for (const auto& [nodes, remedy] : study::ranked_remedies(search)) advice.push_back(advice_for(nodes, *remedy));
+  if (search.decision != nullptr && search.decision->trade_off) sizes.insert(search.decision->trade_off->design.nodes);
+  const auto write_config = [&](const std::string& name, const experiment::ExperimentConfig& config) {
+    files.push_back(directory.write(name, [&](std::ostream& out) { out << experiment::resolved_text(config); }));
+  };
+  for (const std::uint64_t nodes : sizes) write_config(advice_base_name(nodes), study::base_of_size(study, nodes));
+  if (search.decided) write_config(kDecisionName, study::config_of_design(study, *search.decided));
+  if (search.with_hardware) write_config(kHardwareDecisionName, study::config_of_design(study, *search.with_hardware));
+  remove_outdated_configs(directory, files);
   files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
   return files;
 }

@@ -206,7 +206,9 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   if (has_curve && !result.report.is_in_real_time) {
     examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
     result.report = make_scale_report(study_, session.journal().records());
-    if (const std::string text = advice_text(result.report); options_.found && !text.empty()) options_.found(text);
+    if (const std::string text = advice_text(result.report, session.directory().path().string());
+        options_.found && !text.empty())
+      options_.found(text);
   }
   session.end_work(trials.stop);
 

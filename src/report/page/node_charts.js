@@ -14,9 +14,9 @@ function writerOfMeasure(measure) {
   return ['parallel_efficiency', 'test_accuracy', 'lost_share'].includes(measure) ? finePercent : (y) => significant(y);
 }
 
-function addNodeChart(id, {title, gist, measure, series}) {
+function addNodeChart(id, {title, gist, measure, series, key = series}) {
   const logY = measure.endsWith('_s') || measure === 'speed_up';
-  addChart(id, {title, gist, key: lineKeys(series), option: (colours) => pointsOption(colours, {
+  addChart(id, {title, gist, key: lineKeys(key), option: (colours) => pointsOption(colours, {
     series, xName: 'nodes', logX: true, logY, least: logY ? undefined : 0, writeX: axisCount,
     writeY: writerOfMeasure(measure), xTitle: (x) => nodeCount(Math.round(x))})});
 }

@@ -18,7 +18,7 @@ const commandList = (commands) => element('ol', {class: 'small'},
 function resultNodes(parts) {
   const nodes = [];
   for (const {topic, rank, label, text, heads, numbers, rows, has_commands: hasCommands} of parts) {
-    const words = text.startsWith('--set ') ? [resultCell(text)] : withNames(text);
+    const words = text.startsWith('--set ') || topic === 'command' ? [element('code', {}, text)] : withNames(text);
     if (rows) {
       const columns = heads.map((head, i) => ({head, number: numbers[i], cell: (row) => resultCell(row[i])}));
       if (hasCommands) columns.pop();

@@ -46,7 +46,7 @@ function changeCell(change) {
 function addLimits() {
   if (!gains.length && !advice.length) return;
   addPart('limits', 'Bottlenecks', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
-  addAdvisedCharts('limits-charts');
+  if (!data.decision) addAdvisedCharts('limits-charts');
   const figures = [['Round', 'round'], ['Cost of the run', 'cost'], ['Kind', 'kind']]
       .filter(([, key]) => advice.some((row) => row[key])).map(([head, key]) => ({head, cell: (row) => row[key]}));
   if (advice.length) byId('limits-tables').append(table({caption: 'The limit at each size', rows: advice, columns: [{head: 'Nodes', cell: (row) => count(row.nodes)},
@@ -77,6 +77,31 @@ function addAdvisedCharts(id) {
 
 // The mean of only those runs that reach the target would be too short.
 const reachesTarget = (i) => network.time_to_target_s.count[i] > 0 && network.time_to_target_s.count[i] === network.round_time_s.count[i];
+
+// The decided settings are drawn at every size. A larger mark shows the promise, which has other seeds.
+function addDecision() {
+  const id = addPart('decision', 'The decision beside the config as written');
+  const lines = [['decision', data.decision, 'good', 'rect'], ['with more hardware', data.hardware, 'third', 'triangle']].filter(([, line]) => line);
+  const curves = (key) => lines.filter(([, line]) => line.curve.length).map(([name, line, colour, symbol]) =>
+    ({name, colour, symbol, points: line.curve.map((point) => ({x: point.nodes, y: point[key], loss: point.loss}))}));
+  const promises = lines.map(([name, {nodes: x, time_s: {value: y, low, high}}, colour]) =>
+    ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y, low, high}]}));
+  const measure = data.target ? 'time_to_target_s' : 'round_time_s';
+  const written = {name: 'as written', colour: 'run', points: withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null}))};
+  addNodeChart(id, {title: data.target ? 'Time to the target of each design' : 'Round time of each design', measure, key: [written, ...promises],
+    gist: 'A diamond marks the decided size, with its time on new seeds. The lines have the seeds of the table.', series: [...promises, written, ...curves('time_s')]});
+  if (data.target || !speedUps.length || !curves('speed_up').length) return;
+  addNodeChart(id, {title: 'Speed-up of each design', measure: 'speed_up', gist: 'Chunks, deadlines and aggregators follow the size.',
+    series: [{...written, points: speedUps}, ...curves('speed_up')]});
+}
+
+// The page opens with the decision. The further lines follow it, each with its notes and its command.
+function fillHeadWithDecision(head) {
+  const {parts} = data.result, first = parts.findIndex(({topic}) => topic === 'decision');
+  const lines = parts.slice(first + 1).filter(({rank}) => rank === 'answer' || rank === 'basis');
+  fillHead({...head, answer: parts[first].text, result: {...data.result, parts: parts.filter((part) => !lines.includes(part))}});
+  byId('answer').after(...lines.flatMap((part) => (part.rank === 'answer' ? element('p', {}, ...withNames(part.text)) : resultNodes([part]))));
+}
 
 function addLearning(id) {
   const addMeasure = (title, measure, gist, shown) => {
@@ -212,12 +237,18 @@ function addTables() {
     {head: 'Law', cell: (row) => row.name}, {head: 'Parameter', cell: (row) => row.parameter}, {head: 'Value', number: true, cell: (row) => row.text}]}));
 }
 
-fillHead({title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice});
+const headOfPage = {title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice};
+if (data.decision) {
+  fillHeadWithDecision(headOfPage);
+  addDecision();
+} else {
+  fillHead(headOfPage);
+}
 if (onFewestThreads) compareThreads();
 addLimits();
 if (known(ofNetwork('round_time_s')).length) {
   addNetwork();
-  showBelowAnswer(byId('network'));
+  showBelowAnswer(byId(data.decision ? 'decision' : 'network'));
   addSimulator();
 }
 addTables();

@@ -10,6 +10,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/judge/decision.hpp"
 
 #include <fmt/core.h>
 
@@ -85,6 +86,22 @@ void write_limits(PageMembers& members, const ScaleReport& report) {
   });
 }
 
+void write_decided_line(PageMembers& members, std::string_view name, const std::optional<study::DecisionLine>& line) {
+  if (!line) return;
+  members.object(name, [&] {
+    const study::DecidedDesign& design = line->design;
+    members.count("nodes", design.nodes);
+    write_estimate(members, "time_s",
+                   {design.time_s, design.interval.value_or(statistics::Interval{design.time_s, design.time_s})});
+    members.objects("curve", line->curve, [&](const study::CurvePoint& point) {
+      members.count("nodes", point.nodes);
+      members.number("time_s", point.time_s);
+      members.number("speed_up", point.speed_up);
+      members.text("loss", loss_words(point.lost_share));
+    });
+  });
+}
+
 void write_sentences(PageMembers& members, const ScaleReport& report) {
   const std::vector<std::string> sentences = describe(report);
   const std::uint64_t failures = failure_count(report.simulator);
@@ -132,6 +149,10 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
       members.object("measures", [&] { write_measures(members, report.simulator, first, threads); });
     });
     write_limits(members, report);
+    if (report.search.decision != nullptr) {
+      write_decided_line(members, "decision", report.search.decision->own);
+      write_decided_line(members, "hardware", report.search.decision->hardware);
+    }
     write_fits(members, report);
     write_page_config(json, resolved_config);
   });

@@ -12,6 +12,7 @@
 #include "stakemine/report/study_directory.hpp"
 
 #include "core/lock_file.hpp"
+#include "report/store/decision_names.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/store/unfinished_run.hpp"
@@ -38,9 +39,10 @@ constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "ro
                                           "recording.csv",  "waits.csv"};
 constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",   "summary.csv",   "times.csv",  "failures.csv",
                                             kAdviceName,  kFindingsName, kStoredBaseName, kNewSeedsName};
-constexpr std::string_view kScaleFiles[] = {"scale.json",   "scale.csv", "summary.csv",       "limits.csv",
-                                            "fits.csv",     "times.csv", "times_summary.csv", "times_fits.csv",
-                                            "failures.csv", kAdviceName, kFindingsName};
+constexpr std::string_view kScaleFiles[] = {"scale.json",         "scale.csv", "summary.csv",       "limits.csv",
+                                            "fits.csv",           "times.csv", "times_summary.csv", "times_fits.csv",
+                                            "failures.csv",       kAdviceName, kFindingsName,       kDecisionName,
+                                            kHardwareDecisionName};
 constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName, kStoredBaseName};
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
                                                  "path.csv",     "repairs.csv",    kAdviceName, kFindingsName};

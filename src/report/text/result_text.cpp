@@ -14,6 +14,7 @@ using ResultParts = std::vector<const ResultPart*>;
 // Rows with labels form one paragraph, and so do verdicts and warnings. A footnote belongs to the part before it.
 bool continues_paragraph(const ResultPart& before, const ResultPart& part) {
   if (part.rank == FindingRank::basis) return true;
+  if (before.topic == kCommandTopic) return part.rank == FindingRank::answer;
   if (before.is_table() || part.is_table() || part.topic == kRoundsTopic) return false;
   return before.label.empty() == part.label.empty() && (!part.label.empty() || before.rank == part.rank);
 }
@@ -49,13 +50,11 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
          (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
 }
 
-// The arguments at the end of a long answer get lines of their own, so that they can be pasted.
-std::string answer_text(const std::string& text, std::size_t width) {
-  const std::size_t colon = text.find(": `--set ");
-  if (colon == std::string::npos || text.find('`', colon + 3) + 1 != text.size() || width_of_text(text) <= width)
-    return wrapped_lines("", text, 0, width);
-  return wrapped_lines("", text.substr(0, colon + 1), 0, width) +
-         wrapped_lines("  ", text.substr(colon + 3, text.size() - colon - 4), 2, width);
+// A command is broken only before `--set`, so that it can be pasted.
+std::string command_text(const std::string& text, std::size_t width) {
+  const std::size_t sets = text.find(" --set ");
+  if (sets == std::string::npos) return "  " + printable(text) + '\n';
+  return "  " + printable(text.substr(0, sets)) + " \\\n" + wrapped_lines("    ", text.substr(sets + 1), 4, width);
 }
 
 std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::size_t width) {
@@ -70,7 +69,9 @@ std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::s
       const std::string gap(labels + 2 - width_of_text(part->label), ' ');
       text += wrapped_lines("  " + printable(part->label) + gap, part->text, labels + 4, width);
     } else if (part->rank == FindingRank::answer) {
-      text += answer_text(part->text, width);
+      text += wrapped_lines("", part->text, 0, width);
+    } else if (part->topic == kCommandTopic) {
+      text += command_text(part->text, width);
     } else {
       text += wrapped_lines(part->rank == FindingRank::warning ? "warning: " : "  ", part->text, 2, width);
     }

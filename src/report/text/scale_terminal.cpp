@@ -29,8 +29,8 @@ std::string curve_text(const ScaleReport& report) {
   return result_text(findings);
 }
 
-std::string advice_text(const ScaleReport& report) {
-  const std::string text = result_text(with_advice(report, long_run_findings(report)));
+std::string advice_text(const ScaleReport& report, const std::string& folder) {
+  const std::string text = result_text(with_advice(report, long_run_findings(report), folder));
   return text.empty() ? text : '\n' + text;
 }
 

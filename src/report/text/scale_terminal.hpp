@@ -13,8 +13,9 @@ namespace stakemine::report {
 
 /// The table of the sizes, and with several numbers of threads their real times. It needs only the trials of the grid.
 [[nodiscard]] std::string curve_text(const ScaleReport& report);
-/// What longer runs have found, the bottleneck and the best changes, after an empty line. May be empty.
-[[nodiscard]] std::string advice_text(const ScaleReport& report);
+/// What longer runs have found, the decision and the bottleneck, after an empty line. May be empty.
+/// \param folder of the study, for the commands.
+[[nodiscard]] std::string advice_text(const ScaleReport& report, const std::string& folder);
 /// The cells of scale_table_line().
 [[nodiscard]] std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell);
 /// What these two leave out, and the cost of the simulator.

@@ -185,12 +185,6 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
   return remedy;
 }
 
-double spread_by_faults(std::span<const Probe> runs) {
-  if (runs.empty() || !runs.front().facts.unobserved_faults) return 1;
-  const auto [fastest, slowest] = std::ranges::minmax_element(runs, {}, &Probe::round_s);
-  return fastest->round_s > 0.0 ? *slowest->round_s / *fastest->round_s : 1;
-}
-
 // A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
 bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
   if (after.revised(Ruling::confirmed) != Ruling::confirmed) return false;
@@ -205,10 +199,6 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   remedy.factor->value = gain;
   if (interval) interval = {drift * interval->low, drift * interval->high};
   return true;
-}
-
-bool leaves_work_lost(const Remedy& remedy) {
-  return remedy.check->lost_share.after > kNotableLoss;
 }
 
 double idle_share_of(const Probe& run, std::uint64_t nodes) {

@@ -45,15 +45,10 @@ struct ComparedFigure {
 /// Returns a remedy in which only the factor and the means are set, also those of `check`. \param pairs at least one.
 [[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);
 
-/// The factor by which faults that strike by chance make the slowest of these runs longer than the fastest; else 1.
-[[nodiscard]] double spread_by_faults(std::span<const Probe> runs);
-
 /// Whether the gain of a change lasts in longer runs. `remedy` gets the figures that differ there. If the gain grows,
 /// its factor and interval grow with it.
 [[nodiscard]] bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy);
 
-/// Whether a notable share of the work is still lost with this checked remedy.
-[[nodiscard]] bool leaves_work_lost(const Remedy& remedy);
 /// The share of the miners that have no work in a round.
 [[nodiscard]] double idle_share_of(const Probe& run, std::uint64_t nodes);
 

@@ -64,6 +64,11 @@ double assignments_made(const experiment::ExperimentConfig& config, const experi
 
 }  // namespace
 
+bool depends_on_rounds(const experiment::ExperimentConfig& config) {
+  const OutageHorizon outages = horizon_of(config.faults);
+  return outages.happens_once || outages.trace_ends_s || config.privacy;
+}
+
 std::optional<LongerLength> longer_length(const experiment::ExperimentConfig& config, const RunLength& run,
                                           double most_assignments, double fewest_rounds) {
   constexpr double kMostTimesAsLong = 1000;

@@ -28,6 +28,9 @@ struct LongerLength {
   bool is_capped = false;         ///< whether the budget allows fewer rounds than were wanted
 };
 
+/// Whether other rounds would make another experiment: its faults have fixed times, or its privacy depends on them.
+[[nodiscard]] bool depends_on_rounds(const experiment::ExperimentConfig& config);
+
 /// Returns eight times the rounds, or the horizon if that is later. Absent if the config describes one episode, uses
 /// the wall clock, or calls code of the user's. \param most_assignments of the longer run. \param fewest_rounds that it
 /// wants.

@@ -91,6 +91,7 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .useful_share = (1 - value(kProbeLoss)) * committed_share,
                .useful_rate = values[kProbeRate],
                .shards = value(static_cast<std::size_t>(ScaleMeasure::shards)),
+               .messages = value(static_cast<std::size_t>(ScaleMeasure::messages)),
                .pay_moved = values[kProbePayMoved],
                .has_untimed_messages = values[kProbeUntimed] == 1.0,
                .key_figures = record.key_figures,

@@ -31,7 +31,7 @@ struct Probe {
   bool is_decided_by_start = false;
   double useful_share = 1;  ///< of the assigned shards
   std::optional<double> useful_rate{};
-  double shards = 0;                  ///< of a round
+  double shards = 0, messages = 0;    ///< of a round
   std::optional<double> pay_moved{};  ///< as in experiment::DispatchReport
   bool has_untimed_messages = false;
   std::vector<experiment::KeyFigure> key_figures{};

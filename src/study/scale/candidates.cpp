@@ -72,6 +72,17 @@ bool is_switched_already(const config::Value& value, const config::Relief& relie
   return name.is_string() && name.string() == relief.value;
 }
 
+// Returns the largest value that at least half of the miners reach.
+double upper_median(const std::map<double, double>& miners_by_value) {
+  double rest = 0;
+  for (const auto& [value, miners] : miners_by_value) rest += miners / 2;
+  for (const auto& [value, miners] : miners_by_value) {
+    rest -= miners;
+    if (rest < 0) return value;
+  }
+  return 0;
+}
+
 // Visits a resolved config beside its descriptions.
 class CandidateFinder {
  public:
@@ -96,10 +107,10 @@ class CandidateFinder {
   }
 
   Candidates take_candidates() {
-    std::map<const config::FieldOptions*, double> best;
-    for (const Candidate& peer : peers_) best[peer.field] = std::max(best[peer.field], peer.current);
+    std::map<const config::FieldOptions*, double> typical;
+    for (const auto& [field, miners] : miners_by_value_) typical[field] = upper_median(miners);
     for (Candidate& peer : peers_) {
-      peer.target = best[peer.field];
+      peer.target = std::max(peer.current, typical[peer.field]);
       if (peer.current == peer.target && scattered_.contains(peer.path)) {
         // Such a miner is slow for its stake, so equal machines would not help it.
         static const config::FieldOptions kScatter{.relief = config::becomes("0", "slow miners")};
@@ -122,7 +133,6 @@ class CandidateFinder {
     return speeds;
   }
 
-  Candidates take_balanced() { return std::move(balanced_); }
   Candidates take_multipliers() { return std::move(multipliers_); }
 
  private:
@@ -157,9 +167,7 @@ class CandidateFinder {
       if (field->options().relief.kind == ReliefKind::multiplies) {
         const double parts = value == nullptr ? 1 : value->is_number() ? value->number() : miners_;  // or "per_miner"
         multipliers_.push_back({.path = path_, .field = &field->options(), .current = parts, .target = parts});
-      } else if (field->options().relief.kind == ReliefKind::balances) {
-        balanced_.push_back({.path = path_, .field = &field->options()});
-      } else if (value != nullptr) {
+      } else if (value != nullptr && field->options().relief.kind != ReliefKind::balances) {
         visit_field(*field, *value);
       }
       path_.pop_back();
@@ -221,6 +229,7 @@ class CandidateFinder {
     const ReliefKind kind = options.relief.kind;
     if (kind == ReliefKind::catches_up) {
       add_peer(candidate);
+      miners_by_value_[&options][current] += weight_;
       peers_.push_back(std::move(candidate));
       return;
     }
@@ -248,7 +257,8 @@ class CandidateFinder {
   config::Quantity stake_;                        // of the present group
   std::set<std::vector<std::string>> scattered_;  // the paths of speeds that follow stake only roughly
   std::set<std::string> by_stake_;                // the keys that follow stake in all groups
-  Candidates found_, multipliers_, balanced_;
+  Candidates found_, multipliers_;
+  std::map<const config::FieldOptions*, std::map<double, double>> miners_by_value_;  // of the peers
   Candidates peers_;  // their targets depend on the other groups
 };
 
@@ -325,10 +335,6 @@ Candidates faster_miners(const experiment::ExperimentConfig& config) {
 
 Candidates multipliers_of(const experiment::ExperimentConfig& config) {
   return CandidateFinder{config}.take_multipliers();
-}
-
-Candidates balanced_numbers_of(const experiment::ExperimentConfig& config) {
-  return CandidateFinder{config}.take_balanced();
 }
 
 Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit) {

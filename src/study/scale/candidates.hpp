@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The changes of a config that may make it faster. They follow from the descriptions of its fields
-/// (config/relief.hpp); only the search for designs knows fields by name.
+/// (config/relief.hpp); only the moves (moves.hpp) know fields by name.
 #pragma once
 
 #include "stakemine/config/reader.hpp"
@@ -56,9 +56,6 @@ struct Peer {
 /// The numbers of parts that multiply a limit, such as servers, also where the config leaves them out. They are not
 /// among the other candidates, and their targets equal their values.
 [[nodiscard]] Candidates multipliers_of(const experiment::ExperimentConfig& config);
-/// The numbers that can be too small and too large, also where the config leaves them out. They are not among the other
-/// candidates, and have no targets yet.
-[[nodiscard]] Candidates balanced_numbers_of(const experiment::ExperimentConfig& config);
 [[nodiscard]] Candidates of_limit(std::span<const Candidate> candidates, std::string_view limit);
 
 /// Returns the most demanding kind of advice among the fields of a change. A change of a number counts as a purchase

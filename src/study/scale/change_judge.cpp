@@ -31,16 +31,24 @@ bool changes_design(const Candidates& change) {
   });
 }
 
-constexpr double kLossOnSlowerHardware = 0.01;
-
-bool is_time_limit(const Candidate& one) {
-  return one.kind() == config::Relief::Kind::shortens || one.path.back() == "deadline";
+bool can_be_lengthened(const Candidate& field) {
+  return is_time_limit(field) && field.set.empty();
 }
 
 }  // namespace
 
-std::optional<ChangeJudge> ChangeJudge::screening(const experiment::ExperimentConfig& config) {
+bool is_time_limit(const Candidate& field) {
+  return field.kind() == config::Relief::Kind::shortens || is_time_limit_field("/" + field.path.back());
+}
+
+bool is_like_whole_run(const std::optional<Probe>& start, const Probe& whole) {
   constexpr double kSameRound = 1.25, kSameUsefulShare = 0.02;
+  if (!start || !start->round_s || !whole.round_s || start->work <= 0) return false;
+  const auto [shorter, longer] = std::minmax(*start->round_s, *whole.round_s);
+  return longer <= kSameRound * shorter && std::abs(start->useful_share - whole.useful_share) <= kSameUsefulShare;
+}
+
+std::optional<ChangeJudge> ChangeJudge::screening(const experiment::ExperimentConfig& config) {
   // The first updates of an asynchronous run are those of the fastest miners.
   if (is_stalled() || config.protocol.is_asynchronous()) return std::nullopt;
   ChangeJudge quick{probes_, nodes_, base_, 1};
@@ -48,10 +56,7 @@ std::optional<ChangeJudge> ChangeJudge::screening(const experiment::ExperimentCo
   quick.rounds_ = screening_rounds(config);
   if (2 * static_cast<double>(quick.rounds_) > base_.rounds.value_or(0)) return std::nullopt;
   const std::optional<Probe> start = quick.run({}, 0);
-  if (!start || !start->round_s || !base_.round_s || start->work <= 0) return std::nullopt;
-  const auto [shorter, longer] = std::minmax(*start->round_s, *base_.round_s);
-  if (longer > kSameRound * shorter || std::abs(start->useful_share - base_.useful_share) > kSameUsefulShare)
-    return std::nullopt;
+  if (!is_like_whole_run(start, base_)) return std::nullopt;
   quick.base_ = *start;
   return quick;
 }
@@ -82,37 +87,15 @@ std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange se
 }
 
 ChangeJudge::ChangeJudge(Probes& probes, std::uint64_t nodes, const Probe& base, std::uint64_t seeds)
-    : probes_(probes),
-      nodes_(nodes),
-      seeds_(seeds),
-      base_(base),
-      spread_(seeds > 1 && !is_stalled() && !base.target_figure ? spread_by_faults(probes.run_seeds(nodes, seeds))
-                                                                : 1) {}
-
-// A change that leaves the time as it is has no effect that luck could hide.
-bool ChangeJudge::may_be_luck(double first_gain) const {
-  return spread_ >= kLeastGain && std::abs(first_gain - 1) > kLeastDifference && first_gain * spread_ >= kLeastGain &&
-         first_gain < kLeastGain * spread_;
-}
+    : probes_(probes), nodes_(nodes), seeds_(seeds), base_(base) {}
 
 double ChangeJudge::gain(const Candidates& change) {
-  const double first = first_gain(change);
-  return may_be_luck(first) ? factor(change).value_or(SpeedFactor{0}).value : first;
-}
-
-double ChangeJudge::first_gain(const Candidates& change) {
   const std::optional<Probe> after = run(change, 0);
   if (!after || !has_not_failed(base_, *after)) return 0;
   const std::array pair{ProbePair{base_, *after}};
   if (loses_work(pair) || (!screens() && changes_design(change) && learns_less(pair))) return 0;
   const bool moves_time_limit = std::ranges::count(change, config::Relief::Kind::shortens, &Candidate::kind) > 0;
   return !moves_time_limit || keeps_everything(base_, *after) ? compare(base_, *after).gain : 0;
-}
-
-std::optional<AdviceAim> ChangeJudge::aim(const Candidates& change) {
-  if (gain(change) <= 0) return std::nullopt;
-  const auto [best, constraint] = best_aim(pairs(change, {0, may_be_luck(first_gain(change)) ? seeds_ : 1}));
-  return constraint.holds ? std::optional{best} : std::nullopt;
 }
 
 std::optional<SpeedFactor> ChangeJudge::factor(const Candidates& change) {
@@ -148,11 +131,15 @@ std::optional<Candidate> ChangeJudge::tuned(Candidate time_limit) {
     return time_limit;
   };
   const int first = step_at_most(0.9 * time_limit.current);
-  if (first_gain({at(first)}) <= 1) return std::nullopt;
+  if (gain({at(first)}) <= 1) return std::nullopt;
   int safe = first;
   for (int unsafe = first - kMostSteps; safe - unsafe > 1;) {
     const int middle = unsafe + (safe - unsafe) / 2;
-    (first_gain({at(middle)}) > 1 ? safe : unsafe) = middle;
+    if (gain({at(middle)}) > 1) {
+      safe = middle;
+    } else {
+      unsafe = middle;
+    }
   }
   for (std::uint64_t seed = 1; seed < seeds_; ++seed)
     while (!loses_nothing(at(safe), seed))
@@ -212,12 +199,12 @@ class ChangeJudge::ChangeSource final : public CandidateSource {
 
   bool fall_back() override {
     constexpr int kMostSteps = 4;
-    if (std::ranges::none_of(change_, is_time_limit) || ++steps_ > kMostSteps) return false;
+    if (std::ranges::none_of(change_, can_be_lengthened) || ++steps_ > kMostSteps) return false;
     if (!is_tight_ && last_ruling != Ruling::no_margin) return false;
     for (Candidate& one : change_)
-      if (is_time_limit(one))
+      if (can_be_lengthened(one))
         one.target = is_tight_ ? round_number(step_at_most(2 * one.target)) : with_margin(PlanGoal::least, one.target);
-    return judge_.aim(change_).has_value();
+    return judge_.gain(change_) > 0;
   }
 
   ChangeJudge& judge_;
@@ -238,22 +225,23 @@ bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
   return base_.target_figure || (!base_.is_decided_by_start && !run(change, 0).value_or(base_).is_decided_by_start);
 }
 
-std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experiment::ExperimentConfig& config) {
+std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experiment::ExperimentConfig& config,
+                                             Evidence evidence) {
   constexpr double kAffordableRun = 1e6;  // miners times rounds
   const bool is_dear = seeds_ == 1 || static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
   const JudgeRules rules{.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(config),
                          .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
                          .is_at_boundary = false};
   ChangeSource source{*this, change, rules};
-  const bool has_used_all_seeds = std::ranges::any_of(change, is_time_limit) || may_be_luck(first_gain(change));
-  if (!Judge{}.decide(source, {has_used_all_seeds ? seeds_ : 1, seeds_}) ||
+  const std::uint64_t used_seeds = std::ranges::any_of(change, is_time_limit) ? seeds_ : kSearchSeeds;
+  if (!run(change, 0) || !Judge{}.decide(source, {used_seeds, seeds_}) ||
       source.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
     return std::nullopt;
 
   Remedy remedy = remedy_of_means(source.tested, nodes_);
   remedy.check->new_seeds = seeds_ == 1 ? 0 : source.tested.size();
   // An option that the new seeds leave unconfirmed is shown beside the others, so it needs the same longer runs.
-  const bool lasts = seeds_ > 1 && keeps_gain(change, remedy);
+  const bool lasts = seeds_ > 1 && (evidence == Evidence::new_seeds || keeps_gain(change, remedy));
   remedy.check->is_confirmed = lasts && source.last_ruling == Ruling::confirmed;
   remedy.set = overrides_of(change);
   const Probe after = run(change, 0).value_or(base_);

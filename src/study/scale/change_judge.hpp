@@ -13,6 +13,16 @@
 
 namespace stakemine::study {
 
+/// A time limit may lose this share of the work on slower hardware.
+inline constexpr double kLossOnSlowerHardware = 0.01;
+
+/// Says how far a change is tested.
+enum class Evidence : std::uint8_t { new_seeds, longer_runs };
+
+[[nodiscard]] bool is_time_limit(const Candidate& field);
+/// Whether the first rounds of a run can stand for all of them.
+[[nodiscard]] bool is_like_whole_run(const std::optional<Probe>& start, const Probe& whole);
+
 class ChangeJudge {
  public:
   /// \param base the unchanged network under the first seed. \param seeds number of seeds for factors and time limits.
@@ -27,35 +37,26 @@ class ChangeJudge {
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
   [[nodiscard]] bool is_stalled() const { return base_.work <= 0; }
 
-  /// Returns the factor that the change gains; 0 if it must not be advised. The first seed decides, unless faults
-  /// may have put it on the wrong side of kLeastGain. Then it is factor(), by which the bottleneck is judged too.
+  /// Returns the factor that the change gains under the first seed; 0 if it must not be advised.
   [[nodiscard]] double gain(const Candidates& change);
   /// The mean gain over the study's seeds; absent if no run has a result, or if the network is stalled.
   [[nodiscard]] std::optional<SpeedFactor> factor(const Candidates& change);
   /// The same under the first seed alone.
   [[nodiscard]] std::optional<SpeedFactor> first_factor(const Candidates& change);
   [[nodiscard]] const Probe& base() const { return base_; }
-  /// Says what the change achieves under the seeds of gain().
-  [[nodiscard]] std::optional<AdviceAim> aim(const Candidates& change);
-  /// The share of the shards that the changed network loses under the first seed.
-  [[nodiscard]] double lost_share(const Candidates& change) { return run(change, 0).value_or(base_).lost_share; }
-  /// The share of its shards that become useful work under the first seed.
-  [[nodiscard]] double useful_share(const Candidates& change) { return run(change, 0).value_or(base_).useful_share; }
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Candidates& change, const Candidates& complete);
   /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
   /// one loses everything; absent if it does not matter.
   [[nodiscard]] std::optional<Candidate> tuned(Candidate time_limit);
-  /// Tests a change on new seeds and in longer runs, and lengthens its time limits if they are too tight. Returns its
-  /// figures, or nothing if the new seeds reject it. \param change must have an aim(). \param config of the unchanged
-  /// network.
-  [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change, const experiment::ExperimentConfig& config);
+  /// Returns the figures of a change, or nothing if new seeds reject it. It lengthens the time limits that are too
+  /// tight, except those that are given as Candidate::set. \param config of the unchanged network.
+  [[nodiscard]] std::optional<Remedy> confirmed(Candidates& change, const experiment::ExperimentConfig& config,
+                                                Evidence evidence);
 
  private:
   class ChangeSource;
 
-  [[nodiscard]] double first_gain(const Candidates& change);
-  [[nodiscard]] bool may_be_luck(double first_gain) const;
   /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
   [[nodiscard]] std::vector<ProbePair> pairs(const Candidates& change, SeedRange seeds,
                                              Hardware hardware = Hardware::as_described);
@@ -71,7 +72,6 @@ class ChangeJudge {
   Probes& probes_;
   std::uint64_t nodes_, seeds_;
   Probe base_;
-  double spread_;                 ///< spread_by_faults() of the unchanged network
   ChangeJudge* whole_ = nullptr;  ///< null unless this one screens
   std::uint64_t rounds_ = 0;      ///< if it screens
 };

@@ -1,179 +1,241 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decision.hpp"
 
-#include "study/judge/advice_check.hpp"
-#include "study/judge/useful_work.hpp"
-#include "study/scale/size_search.hpp"
+#include "study/judge/race.hpp"
+#include "study/scale/climb.hpp"
+#include "study/scale/remedies.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <cmath>
 #include <set>
-#include <span>
 #include <utility>
 
 namespace stakemine::study {
 namespace {
 
-// A scenario that asks for more must be clearly faster: first comes the config as written, then option 1, which heads
-// the table of options, and then any other remedy.
-double merit_of_scenario(const Scenario& scenario) {
-  if (!scenario.remedy) return scenario.throughput;
-  return scenario.throughput / (scenario.remedy == RemedyIndex{} ? 1 + kLeastDifference : kLeastGain);
-}
+// The race and the promise use seeds that lie this far behind those of the curve.
+constexpr std::uint64_t kSeedsOfRace = 1000, kSeedsOfPromise = 2000;
 
-// The smallest size wins a tie.
-Scenario fastest_scenario(std::vector<Scenario> scenarios) {
-  const double most = merit_of_scenario(std::ranges::max(scenarios, {}, merit_of_scenario));
-  std::erase_if(scenarios, [&](const Scenario& one) { return merit_of_scenario(one) < (1 - kLeastDifference) * most; });
-  return std::ranges::min(scenarios, {}, &Scenario::nodes);
-}
-
-// The winner must do nearly as much useful work as any size of the curve, and deliver nearly as much as any scenario. A
-// remedy sets no standard for useful work, because it may just happen to give attackers fewer shards.
-std::optional<Scenario> best_scenario(std::vector<Scenario> scenarios) {
-  const auto require = [&](double Scenario::*share, double most) {
-    std::erase_if(scenarios, [&](const Scenario& one) { return shortfall_of(one.*share, most) > kToleratedShortfall; });
-  };
-  double most_useful = 0;
-  for (const Scenario& one : scenarios)
-    if (!one.remedy) most_useful = std::max(most_useful, one.useful_share);
-  require(&Scenario::useful_share, most_useful);
-  if (scenarios.empty()) return std::nullopt;
-  require(&Scenario::delivered_share, std::ranges::max(scenarios, {}, &Scenario::delivered_share).delivered_share);
-  if (scenarios.empty()) return std::nullopt;
-  return fastest_scenario(std::move(scenarios));
-}
-
-// A user who waits for only a share of the updates drops the others on purpose.
-double wanted_share(const protocol::ProtocolConfig& protocol) {
-  return std::min(1.0, protocol.quorum.value_or(1 / (1 + protocol.over_provisioning)));
-}
+struct Winner {
+  Scenario scenario{};
+  Promise promise{};
+  double cost = INFINITY;  // is infinite if there is no winner
+};
 
 class DecisionSearch {
  public:
-  DecisionSearch(const ScaleStudy& study, const LimitSearch& search, Probes& probes)
-      : study_(study), search_(search), probes_(probes) {
-    for (const SizeLimits& size : search.sizes)
-      if (can_be_advised(size)) sizes_.insert(size.nodes);
-  }
+  explicit DecisionSearch(ScenarioRuns& runs) : runs_(runs), study_(runs.study()), scorer_(runs.scorer()) {}
 
-  std::optional<Decision> run() {
-    Decision decision;
-    decision.as_written = best_scenario(measure(at_all_sizes(std::nullopt)));
-    if (!search_.sizes.front().remedies.empty())
-      decision.with_first_option = best_scenario(measure(at_all_sizes(RemedyIndex{})));
-    if (search_.peak) {
-      sizes_.insert(search_.peak->nodes);
-      measure({{search_.peak->nodes}});
-    }
-    measure(own_remedies());
-    if (!best_scenario(measured_)) return std::nullopt;
-    while (!measure(neighbours_of(*best_scenario(measured_))).empty()) continue;
-    decision.best = *best_scenario(measured_);
-    if (const Scenario fastest = fastest_scenario(measured_);
-        fastest.throughput > kLeastGain * decision.best.throughput)
-      decision.faster = fastest;
-    decision.compared = measured_;
-    return decision;
-  }
+  DecisionWithAdvice run() {
+    const Climb climb{runs_};
+    Winner own, hardware, trade_off;
+    together({[&] {
+                own = winner_of(climb.finalists(MoveRole::setting));
+                if (const std::optional<Scenario> changed = best_trade_off(own)) trade_off = promised(*changed);
+              },
+              [&] { hardware = winner_of(climb.finalists(MoveRole::hardware)); }});
+    for (Winner* const further : {&hardware, &trade_off})
+      if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
 
- private:
-  struct Setting {
-    std::uint64_t nodes = 0;
-    std::optional<RemedyIndex> remedy{};
-
-    bool operator==(const Setting&) const = default;
-  };
-
-  [[nodiscard]] std::vector<Setting> at_all_sizes(std::optional<RemedyIndex> remedy) const {
-    std::vector<Setting> settings;
-    for (const std::uint64_t nodes : sizes_) settings.push_back({nodes, remedy});
-    return settings;
-  }
-
-  // Takes the confirmed remedies of each size in their order, until one of them leaves little work lost. A size
-  // with only one seed cannot confirm any.
-  [[nodiscard]] std::vector<Setting> own_remedies() const {
-    std::vector<Setting> settings;
-    for (RemedyIndex index; index.size < search_.sizes.size(); ++index.size)
-      for (index.rank = 0; index.rank < search_.sizes[index.size].remedies.size(); ++index.rank) {
-        const auto [nodes, remedy] = index.in(search_);
-        if (remedy->check->is_confirmed || remedy->check->new_seeds == 0) settings.push_back({nodes, index});
-        if (!leaves_work_lost(*remedy)) break;
-      }
-    return settings;
-  }
-
-  [[nodiscard]] std::vector<Setting> neighbours_of(const Scenario& scenario) const {
-    std::vector<Setting> settings;
-    const auto own = sizes_.find(scenario.nodes);
-    if (own != sizes_.begin()) settings.push_back({*std::prev(own), scenario.remedy});
-    if (std::next(own) != sizes_.end()) settings.push_back({*std::next(own), scenario.remedy});
-    return settings;
-  }
-
-  // Returns the scenarios that are new and have a result.
-  std::vector<Scenario> measure(std::vector<Setting> settings) {
-    std::erase_if(settings, [this](const Setting& one) { return std::ranges::count(tried_, one) > 0; });
-    tried_.insert(tried_.end(), settings.begin(), settings.end());
-    const auto simulate = [this](const Setting& one) {
-      std::optional<Scenario> scenario =
-          measure_scenario(study_, probes_, one.nodes,
-                           one.remedy ? one.remedy->in(search_).remedy->set : std::vector<config::Override>{});
-      if (scenario) scenario->remedy = one.remedy;
-      return scenario;
-    };
-    std::vector<Scenario> found;
-    for (const std::optional<Scenario>& scenario : map_together(settings, simulate))
-      if (scenario) found.push_back(*scenario);
-    measured_.insert(measured_.end(), found.begin(), found.end());
+    DecisionWithAdvice found;
+    Decision& decision = found.decision;
+    together({[&] { decision.own = line_of(own); }, [&] { decision.hardware = line_of(hardware); },
+              [&] { decision.trade_off = line_of(trade_off); }, [&] { found.remedies = remedies_of(own, hardware); }});
+    decision.most_rounds = runs_.whole_rounds();
+    if (!decision.own) return found;
+    decision.undecided = stopped_early(own);
+    decision.learns_more = size_that_learns_more(own);
+    found.peak = peak_of(own);
     return found;
   }
 
+ private:
+  [[nodiscard]] SeedRange seeds_from(std::uint64_t offset, std::uint64_t count) const {
+    return {study_.options().repetitions.value_or(0) + offset, count};
+  }
+
+  [[nodiscard]] std::vector<Probe> under_seeds_of_curve(const Scenario& scenario) {
+    return runs_.run(scenario, {0, study_.repetitions(scenario.nodes)}, runs_.whole_rounds());
+  }
+
+  Winner winner_of(const std::vector<Screened>& finalists) {
+    double messages = 0;
+    for (const Screened& one : finalists) messages = std::max(messages, one.runs.front().messages);
+    const std::uint64_t rounds = runs_.race_rounds(messages);
+    std::vector<Entrant> field;
+    field.reserve(finalists.size());
+    for (const Screened& one : finalists)
+      field.push_back({runs_.menu(one.scenario.nodes).price(one.scenario), one.runs, [&](std::uint64_t seeds) {
+                         return runs_.run_unless_vetoed(one.scenario, seeds_from(kSeedsOfRace, seeds), rounds);
+                       }});
+    Winner winner;
+    if (const std::optional<std::size_t> place = race(field, scorer_)) winner = promised(finalists[*place].scenario);
+    // A late veto or a failed run may leave no winner. The config as written needs no evidence.
+    for (const Screened& one : finalists)
+      if (std::isinf(winner.cost) && one.scenario.moves.empty()) winner = promised(one.scenario);
+    return winner;
+  }
+
+  Winner promised(Scenario scenario) {
+    constexpr int kMostMargins = 4;
+    while (scenario.margins < kMostMargins && !runs_.has_margin(scenario)) ++scenario.margins;
+    const auto run = [&](std::uint64_t seeds) {
+      return runs_.run(scenario, seeds_from(kSeedsOfPromise, seeds), runs_.whole_rounds());
+    };
+    Winner winner{scenario, measure_promise(run, study_.repetitions(scenario.nodes), scorer_)};
+    winner.cost = scorer_.cost(winner.promise.runs);
+    return winner;
+  }
+
+  // Adds to a winner the best move that does not race, at its own size or at the largest.
+  std::optional<Scenario> best_trade_off(const Winner& winner) {
+    if (std::isinf(winner.cost)) return std::nullopt;
+    Screened best;
+    for (const std::uint64_t nodes : std::set{winner.scenario.nodes, runs_.largest()}) {
+      const Screened from = runs_.screen(runs_.resized(winner.scenario, nodes));
+      const auto try_move = [&](const Move& move) {
+        const bool applies = move.role > MoveRole::hardware && std::isfinite(from.cost);
+        return applies ? runs_.try_move(from, move, kGainOfFurtherLine) : Screened{};
+      };
+      for (const Screened& one : map_together(runs_.menu(nodes).all(), try_move))
+        if (one.score < best.score) best = one;
+    }
+    if (!(kGainOfFurtherLine * best.cost < runs_.screen(winner.scenario).cost)) return std::nullopt;
+    return best.scenario;
+  }
+
+  std::optional<CurvePoint> point_of(const Scenario& scenario) {
+    const std::vector<Probe> runs = under_seeds_of_curve(scenario);
+    const auto misses_target = [&](const Probe& run) { return scorer_.has_target() && !run.time_to_target_s; };
+    if (runs.empty() || std::ranges::any_of(runs, misses_target)) return std::nullopt;
+    const double round_s = mean_of_runs(runs, &Probe::round_s);
+    const double serial_s =
+        mean_of_runs(runs, [](const Probe& run) { return *run.round_s * run.speed_up.value_or(0); });
+    return CurvePoint{.nodes = scenario.nodes,
+                      .time_s = scorer_.has_target() ? scorer_.cost(runs) : round_s,
+                      .round_s = round_s,
+                      .lost_share = mean_of_runs(runs, &Probe::lost_share),
+                      .speed_up = round_s > 0 ? serial_s / round_s : 0};
+  }
+
+  std::vector<CurvePoint> curve_of(const Scenario& scenario) {
+    std::vector<CurvePoint> curve;
+    const auto at_size = [&](std::uint64_t nodes) { return point_of(runs_.resized(scenario, nodes)); };
+    for (const std::optional<CurvePoint>& point : map_together(study_.sizes(), at_size))
+      if (point) curve.push_back(*point);
+    return curve;
+  }
+
+  DecidedDesign design_of(const Winner& winner) {
+    const auto& [scenario, promise, cost] = winner;
+    const Candidates change = runs_.change_of(scenario).value_or(Candidates{});
+    return {.nodes = scenario.nodes,
+            .set = overrides_of(change),
+            .rounds = runs_.whole_rounds(),
+            .time_s = promise.time_s.value,
+            .interval = promise.time_s.interval,
+            .seeds = promise.runs.size(),
+            .is_confirmed = (promise.is_confirmed || !runs_.has_random_draws(scenario)) && runs_.has_margin(scenario),
+            .lost_share = mean_of_runs(promise.runs, &Probe::lost_share),
+            .cautions = cautions_of(change, study_.base())};
+  }
+
+  // The longer runs have the seeds of the curve, so they count only if they also differ from the promise.
+  void add_longer_runs(DecisionLine& line) {
+    const DecidedDesign& design = line.design;
+    const auto longer = runs_.probes().long_run(design.nodes, study_.repetitions(design.nodes), design.set);
+    if (longer == nullptr) return;
+    line.long_run_loss = longer->differing_value("lost_share");
+    const double later_s = longer->differing_value("round_s").value_or(design.time_s);
+    if (std::abs(later_s - design.time_s) > kNotableDrift * design.time_s &&
+        !(design.interval && design.interval->contains(later_s)))
+      line.long_run_s = later_s;
+  }
+
+  std::optional<DecisionLine> line_of(const Winner& winner) {
+    if (std::isinf(winner.cost)) return std::nullopt;
+    const Scenario& scenario = winner.scenario;
+    const std::vector<Probe>& runs = winner.promise.runs;
+    DecisionLine line{.design = design_of(winner),
+                      .wrong_share = mean_of_runs(runs, wrong_share_of),
+                      .reached = winner.promise.reached,
+                      .lacks_margin = !runs_.has_margin(scenario)};
+    if (!study_.base().protocol.is_asynchronous())  // Such a round has only a few updates.
+      line.idle_share = mean_of_runs(runs, [&](const Probe& run) { return idle_share_of(run, scenario.nodes); });
+    if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
+    if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
+    const auto compare_with_written = [&] {
+      if (scenario.moves.empty()) return;
+      line.as_written = point_of({scenario.nodes});
+      line.pay_moved = {mean_of_runs(under_seeds_of_curve({scenario.nodes}), &Probe::pay_moved),
+                        mean_of_runs(runs, &Probe::pay_moved)};
+      line.curve = curve_of(scenario);
+    };
+    together({[&] { add_longer_runs(line); }, compare_with_written,
+              [&] { line.remedy = remedy_of_scenario(runs_, scenario, Evidence::longer_runs); }});
+    return line;
+  }
+
+  std::map<std::uint64_t, std::vector<Remedy>> remedies_of(const Winner& own, const Winner& hardware) {
+    std::vector<Scenario> scenarios;
+    for (const Winner* const winner : {&own, &hardware})
+      for (const std::uint64_t nodes : study_.sizes()) scenarios.push_back(runs_.resized(winner->scenario, nodes));
+    if (const std::optional<Scenario> with_all = best_trade_off(hardware)) scenarios.push_back(*with_all);
+    const std::vector<std::optional<Remedy>> remedies = map_together(scenarios, [&](const Scenario& one) {
+      const bool is_main = one.nodes == runs_.largest() || one == own.scenario || one == hardware.scenario;
+      return remedy_of_scenario(runs_, one, is_main ? Evidence::longer_runs : Evidence::new_seeds);
+    });
+    std::map<std::uint64_t, std::vector<Remedy>> by_size;
+    for (std::size_t place = 0; place < scenarios.size(); ++place)
+      if (remedies[place]) by_size[scenarios[place].nodes].push_back(*remedies[place]);
+    return by_size;
+  }
+
+  // As in a real race, a size has lost only when its clock has passed the winner's.
+  std::vector<std::uint64_t> stopped_early(const Winner& winner) {
+    std::vector<std::uint64_t> sizes;
+    const auto is_open = [&](const Probe& run) { return !run.time_to_target_s && run.time_s < winner.cost; };
+    for (const std::uint64_t nodes : study_.sizes())
+      if (scorer_.has_target() && nodes != winner.scenario.nodes &&
+          std::ranges::any_of(runs_.screen(runs_.resized(winner.scenario, nodes)).runs, is_open))
+        sizes.push_back(nodes);
+    return sizes;
+  }
+
+  std::optional<std::uint64_t> size_that_learns_more(const Winner& winner) {
+    std::optional<std::uint64_t> found;
+    if (scorer_.has_target() || winner.promise.runs.front().measure == experiment::Measure::time) return found;
+    std::vector<Probe> best = under_seeds_of_curve(winner.scenario);
+    for (const std::uint64_t nodes : study_.sizes())
+      if (std::vector<Probe> runs = under_seeds_of_curve({nodes});
+          !runs.empty() && !best.empty() && learns_less(paired_runs(runs, best))) {
+        found = nodes;
+        best = std::move(runs);
+      }
+    return found;
+  }
+
+  std::optional<PeakSize> peak_of(const Winner& winner) {
+    const Scenario& scenario = winner.scenario;
+    if (scorer_.has_target() || std::ranges::count(study_.sizes(), scenario.nodes) > 0) return std::nullopt;
+    const auto throughput = [&](std::uint64_t nodes) {
+      const std::vector<Probe> runs = under_seeds_of_curve(runs_.resized(scenario, nodes));
+      return runs.empty() ? 0 : mean_of_runs(runs, &Probe::work) / mean_of_runs(runs, &Probe::round_s);
+    };
+    const double listed = std::ranges::max(map_together(study_.sizes(), throughput));
+    return PeakSize{scenario.nodes, winner.promise.time_s.value, winner.promise.time_s.interval,
+                    listed > 0 ? throughput(scenario.nodes) / listed : INFINITY};
+  }
+
+  ScenarioRuns& runs_;
   const ScaleStudy& study_;
-  const LimitSearch& search_;
-  Probes& probes_;
-  std::set<std::uint64_t> sizes_;
-  std::vector<Setting> tried_;
-  std::vector<Scenario> measured_;
+  const Scorer& scorer_;
 };
 
 }  // namespace
 
-std::optional<Scenario> measure_scenario(const ScaleStudy& study, Probes& probes, std::uint64_t nodes,
-                                         const std::vector<config::Override>& set) {
-  const std::vector<Probe> runs = probes.run_seeds(nodes, study.repetitions(nodes), set);
-  if (runs.empty()) return std::nullopt;
-  const auto seeds = static_cast<double>(runs.size());
-  Scenario mean{.nodes = nodes};
-  double time_s = 0, serial_s = 0, work = 0, work_before = 0, share_before = 0;
-  for (std::uint64_t seed = 0; const Probe& run : runs) {
-    const Probe before = probes.run({nodes, seed++}).value_or(run);
-    time_s += *run.round_s;
-    work += run.work;
-    work_before += before.work;
-    share_before += before.useful_share / seeds;
-    // The unit stays the median miner of the unchanged network. Otherwise faster miners would lower the speed-up.
-    serial_s += before.work > 0 ? before.round_s.value_or(0) * before.speed_up.value_or(0) * run.work / before.work
-                                : *run.round_s * run.speed_up.value_or(0);
-    mean.useful_share += run.useful_share / seeds;
-    mean.lost_share += run.lost_share / seeds;
-    mean.idle_share += idle_share_of(run, nodes) / seeds;
-  }
-  if (!set.empty() && shortfall_of(work, work_before) > kToleratedShortfall) return std::nullopt;
-  if (std::ranges::any_of(set, is_size_of_job, &config::Override::path) && work_before > 0)
-    work = std::min(work, work_before * mean.useful_share / share_before);
-  mean.delivered_share = std::min(1 - mean.lost_share, wanted_share(study.base().protocol));
-  mean.round_s = time_s / seeds;
-  if (time_s > 0) {
-    mean.throughput = work / time_s;
-    mean.speed_up = serial_s / time_s;
-  }
-  return mean;
-}
-
-std::optional<Decision> decide(const ScaleStudy& study, const LimitSearch& search, Probes& probes) {
-  return DecisionSearch{study, search, probes}.run();
+DecisionWithAdvice decide(ScenarioRuns& runs) {
+  return DecisionSearch{runs}.run();
 }
 
 }  // namespace stakemine::study

@@ -2,6 +2,7 @@
 #include "study/scale/graph_candidates.hpp"
 
 #include "stakemine/config/cell_text.hpp"
+#include "stakemine/network/regions.hpp"
 
 #include "network/readers/whole_graph.hpp"
 
@@ -57,6 +58,17 @@ std::string name_of_links(Limit limit, const Candidates& candidates, const exper
   const std::vector<std::string>& path = std::ranges::find(candidates, limit, limit_of_link)->path;
   if (path[1] != "links") return std::string{name_of(limit)};
   return fmt::format(R"(the link "{}")", config::shown_text(typed->links[std::stoul(path[2])].name));
+}
+
+std::string name_of_part(const Candidate& field, const experiment::ExperimentConfig& config) {
+  const std::vector<std::string>& path = field.path;
+  if (path[0] == "miners" && config.miners.size() > 1) return config.miners[std::stoul(path[1])].name;
+  if (path[0] != "network") return {};
+  if (const auto* const graph = config.network.options_as<network::Graph::Options>();
+      graph != nullptr && path[1] == "links")
+    return graph->links[std::stoul(path[2])].name;
+  const auto* const regions = config.network.options_as<network::Regions::Options>();
+  return regions != nullptr && path[1] == "regions" ? regions->regions[std::stoul(path[2])].name : "";
 }
 
 }  // namespace stakemine::study

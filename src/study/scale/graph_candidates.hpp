@@ -24,4 +24,7 @@ void state_bounds_of_topology(experiment::ExperimentConfig& config);
 [[nodiscard]] std::string name_of_links(Limit limit, const Candidates& candidates,
                                         const experiment::ExperimentConfig& config);
 
+/// Returns the name of the group of miners, the link or the region to which a field belongs; empty if there is none.
+[[nodiscard]] std::string name_of_part(const Candidate& field, const experiment::ExperimentConfig& config);
+
 }  // namespace stakemine::study

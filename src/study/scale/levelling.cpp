@@ -60,8 +60,8 @@ void add_levellings(const SameField& same, std::span<const Peer> peers, double m
     Candidate change = peer->candidate;
     change.target = typical;
     if (is_worse(change.current, typical)) found.to_typical.push_back(change);
-    change.target = best;
-    if (is_worse(change.current, best))
+    change.target = first.kind() == Kind::catches_up ? typical : best;
+    if (is_worse(change.current, change.target))
       found.to_best.push_back(is_for_most ? within_factor({change}, most_factor).front() : change);
   }
 }

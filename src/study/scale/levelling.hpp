@@ -11,6 +11,7 @@ namespace stakemine::study {
 struct Levellings {
   Candidates to_typical;  ///< the targets are the medians, in which a group counts by its miners
   /// The targets are the best values. If over two thirds are worse than that, they change by at most `most_factor`.
+  /// Speeds and cores rise only to the median here too, since faster machines for most of a fleet are no advice.
   Candidates to_best;
 };
 [[nodiscard]] Levellings levellings_of(const experiment::ExperimentConfig& config, double most_factor);

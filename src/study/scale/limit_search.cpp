@@ -5,7 +5,6 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/limits.hpp"
 
-#include "study/judge/useful_work.hpp"
 #include "study/old_formats.hpp"
 #include "study/scale/curve_checks.hpp"
 #include "study/scale/decision.hpp"
@@ -27,21 +26,29 @@
 namespace stakemine::study {
 namespace {
 
-// Adds a caution to advice whose time limit is too short for one of the smaller sizes, and names the largest of those.
-void check_time_limits(Remedy& remedy, std::span<const SizeLimits> smaller_sizes, Probes& probes) {
-  const auto cuts_off = [](const config::Override& one) {
-    return one.path.back() == "deadline" || one.path.back() == "wait";
-  };
-  if (std::ranges::none_of(remedy.set, cuts_off)) return;
-  for (const SizeLimits& size : smaller_sizes) {
-    if (!can_be_advised(size)) continue;
-    const std::optional<Probe> after = probes.run({size.nodes, 0, remedy.set});
-    if (!after || shortfall_of(after->work, probes.of_curve(size.nodes)->work) <= kToleratedShortfall) continue;
-    const std::string amount = after->work > 0 ? "Over a tenth" : "All";
-    const char* const unit = size.nodes == 1 ? " node." : " nodes.";
-    add_caution(remedy, amount + " of the work is lost with " + std::to_string(size.nodes) + unit);
-    return;
-  }
+// No change of the timing mends a training that diverges.
+bool can_be_advised(const SizeLimits& size) {
+  return size.outcome && size.outcome != experiment::Outcome::diverged;
+}
+
+bool is_same_change(const Remedy& one, const Remedy& other) {
+  return text_of_changes(one.set) == text_of_changes(other.set);
+}
+
+void add_new_remedies(const std::vector<Remedy>& remedies, SizeLimits& size) {
+  for (const Remedy& remedy : remedies)
+    if (std::ranges::none_of(size.remedies, std::bind_front(is_same_change, std::cref(remedy))))
+      size.remedies.push_back(remedy);
+}
+
+void add_advised_means(const Decision& decision, SizeLimits& size) {
+  const std::optional<DecisionLine>& line =
+      decision.own && !decision.own->curve.empty() ? decision.own : decision.hardware;
+  if (!line) return;
+  const auto point = std::ranges::find(line->curve, size.nodes, &CurvePoint::nodes);
+  if (point == line->curve.end()) return;
+  size.advised_round_s = point->round_s;
+  if (point->speed_up > 0) size.advised_speed_up = point->speed_up;
 }
 
 class StudySearch {
@@ -52,31 +59,13 @@ class StudySearch {
   }
 
   LimitSearch run() && {
-    for (SizeLimits& size : search_.sizes) {
-      size.is_complete = true;
-      step(&StudySearch::describe, size);
-    }
-    if (main_ == nullptr) main_ = search_.sizes.data();
-    std::vector<std::function<void()>> parts;
-    for (SizeLimits& size : search_.sizes) parts.emplace_back([&] { step(&StudySearch::advise, size); });
-    parts.emplace(parts.begin() + 1, [this] { step(&StudySearch::check_curve, search_.sizes.front()); });
-    together(parts);
-    if (study_.options().seeks_advice && !target_of(study_)) step(&StudySearch::conclude, search_.sizes.front());
+    for (SizeLimits& size : search_.sizes) describe(size);
+    together({[this] { advise(); }, [this] { check_curve(); }});
+    for (SizeLimits& size : search_.sizes) size.is_complete = probes_.missing() == 0;
     return std::move(search_);
   }
 
  private:
-  // A size is incomplete if a step for it lacks a run.
-  void step(void (StudySearch::*work)(SizeLimits&), SizeLimits& size) {
-    const std::uint64_t missing_before = probes_.missing();
-    (this->*work)(size);
-    if (probes_.missing() > missing_before) size.is_complete = false;
-  }
-
-  [[nodiscard]] bool gets_advice(const SizeLimits& size) const {
-    return study_.options().seeks_advice && can_be_advised(size);
-  }
-
   void describe(SizeLimits& size) {
     const std::optional<Probe> base = probes_.of_curve(size.nodes);
     if (!base) return;
@@ -84,48 +73,65 @@ class StudySearch {
     size.lost_share = base->lost_share;
     size.is_decided_by_start = base->is_decided_by_start;
     size.has_untimed_messages = base->has_untimed_messages;
-    if (main_ == nullptr && base->time_to_target_s) main_ = &size;
   }
 
-  void check_curve(SizeLimits& /*largest*/) {
+  void check_curve() {
     auto long_runs = repeat_sizes(study_, probes_);
     for (SizeLimits& size : search_.sizes) size.long_run = long_runs[size.nodes];
-    if (study_.options().seeks_advice && !target_of(study_)) search_.peak = seek_peak(study_, search_, probes_);
   }
 
-  void advise(SizeLimits& size) {
-    const bool is_largest = &size == search_.sizes.data(), is_main = &size == main_;
-    if (is_largest) probes_.run_limit_trials();
-    if (!gets_advice(size)) return;
-    search_size(study_, probes_, is_largest ? SizeRole::largest : is_main ? SizeRole::main : SizeRole::other, size);
-    // If another size reaches the target, it is no use to miss it sooner.
-    if (probes_.of_curve(main_->nodes).value_or(Probe{}).time_to_target_s)
-      std::erase_if(size.remedies, [](const Remedy& one) { return one.check->reached == 0; });
-    if (is_main && !size.remedies.empty()) try_on_smaller_sizes();
-  }
-
-  void try_on_smaller_sizes() {
-    const std::span sizes{main_, search_.sizes.data() + search_.sizes.size()};
-    for_each_together(sizes, [this](SizeLimits& size) {
-      if (!gets_advice(size)) return;
-      const std::optional<Scenario> advised =
-          measure_scenario(study_, probes_, size.nodes, main_->remedies.front().set);
-      if (!advised) return;
-      size.advised_round_s = advised->round_s;
-      if (advised->speed_up > 0) size.advised_speed_up = advised->speed_up;
+  void advise() {
+    // The search reuses these trials, so they must be known before it asks for any run.
+    probes_.run_limit_trials();
+    const auto largest = std::ranges::find_if(search_.sizes, can_be_advised);
+    if (!study_.options().seeks_advice || largest == search_.sizes.end()) return;
+    const auto reaching = std::ranges::find_if(search_.sizes, [this](const SizeLimits& size) {
+      return probes_.of_curve(size.nodes).value_or(Probe{}).time_to_target_s.has_value();
     });
-    for (Remedy& remedy : main_->remedies) check_time_limits(remedy, sizes.subspan(1), probes_);
+    SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
+    ScenarioRuns runs{study_, probes_, largest->nodes};
+    DecisionWithAdvice found;
+    SizeAdvice advice;
+    together({[&] { found = decide(runs); }, [&] { advice = advise_size(runs, main.nodes); }, [this] { diagnose(); }});
+    runs.name_untried(found.decision);
+    for (SizeLimits& size : search_.sizes) {
+      add_new_remedies(found.remedies[size.nodes], size);
+      if (&size == &main) add_new_remedies(advice.remedies, size);
+      // If another size reaches the target, it is no use to miss it sooner.
+      if (reaching != search_.sizes.end())
+        std::erase_if(size.remedies, [](const Remedy& one) { return one.check->reached == 0; });
+    }
+    main.only_faster_miners_help = advice.only_faster_miners_help && main.remedies.empty();
+    for (const LimitGain& gain : advice.gains)
+      if (std::ranges::count(main.gains, gain.limit, &LimitGain::limit) == 0) main.gains.push_back(gain);
+    found.decision.slow_parts = std::move(advice.slow_parts);
+    if (probes_.missing() == 0) conclude(std::move(found));
   }
 
-  void conclude(SizeLimits& /*largest*/) {
-    if (const std::optional<Decision> decision = decide(study_, search_, probes_))
-      search_.decision = std::make_shared<const Decision>(*decision);
+  void diagnose() {
+    for_each_together(search_.sizes, [this](SizeLimits& size) {
+      if (!can_be_advised(size)) return;
+      if (&size == search_.sizes.data()) size.gains = measure_limits(study_, probes_, size.nodes);
+      size.round_s_with_noise = effect_of_noise(study_, probes_, size.nodes);
+    });
+  }
+
+  void conclude(DecisionWithAdvice found) {
+    const Decision& decision = found.decision;
+    for (SizeLimits& size : search_.sizes) {
+      add_advised_means(decision, size);
+      for (const Untried& untried : decision.too_slow)
+        if (untried.nodes == size.nodes) size.skipped.push_back(untried.set);
+    }
+    if (decision.own) search_.decided = decision.own->design;
+    if (decision.hardware) search_.with_hardware = decision.hardware->design;
+    search_.peak = found.peak;
+    search_.decision = std::make_shared<const Decision>(std::move(found.decision));
   }
 
   const ScaleStudy& study_;
   Probes probes_;
   LimitSearch search_;
-  SizeLimits* main_ = nullptr;  // the largest size that reaches the target, or else the largest of all
 };
 
 }  // namespace
@@ -177,6 +183,15 @@ std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search) {
   std::ranges::stable_sort(all, {}, [](const SizedRemedy& one) {
     return one.remedy->check.value_or(AdviceCheck{}).time_to_target_s.value_or(INFINITY);
   });
+  if (search.decision == nullptr) return all;
+  for (const auto* const line : {&search.decision->trade_off, &search.decision->hardware, &search.decision->own}) {
+    if (!*line || !(*line)->remedy) continue;
+    const SizedRemedy first{(*line)->design.nodes, &*(*line)->remedy};
+    std::erase_if(all, [&](const SizedRemedy& one) {
+      return one.nodes == first.nodes && is_same_change(*one.remedy, *first.remedy);
+    });
+    all.insert(all.begin(), first);
+  }
   return all;
 }
 

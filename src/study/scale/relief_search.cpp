@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/relief_search.hpp"
 
-#include "study/scale/balance_designs.hpp"
 #include "study/scale/limit_trials.hpp"
+#include "study/scale/split_moves.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -149,9 +149,8 @@ Change ReliefSearch::best_part(const Candidates& change, int depth) {
   return first.gain >= second.gain ? first : second;
 }
 
-std::vector<Change> ReliefSearch::search(bool is_largest) {
+std::vector<Change> ReliefSearch::search() {
   constexpr std::size_t kMostLimits = 3;
-  const double least_share = is_largest ? kSecondaryGain : kAlikeGain;
   std::vector<Candidates> advisable = limits_;  // Nobody can choose to have no faults.
   std::erase_if(advisable, [](const Candidates& one) { return one.front().limit() == "faults"; });
   std::vector<Change> tried = map_together(advisable, [this](const Candidates& one) { return best_part(one, 2); });
@@ -161,8 +160,9 @@ std::vector<Change> ReliefSearch::search(bool is_largest) {
   for (const Change& change : tried)
     if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
   tried.resize(std::min(tried.size(), kMostLimits));
-  std::erase_if(
-      tried, [&](const Change& one) { return one.gain < std::max(kLeastGain, part_of_gain(best_gain, least_share)); });
+  std::erase_if(tried, [&](const Change& one) {
+    return one.gain < std::max(kLeastGain, part_of_gain(best_gain, kSecondaryGain));
+  });
   std::vector<Change> changes =
       map_together(tried, [this](const Change& one) { return smallest(one.complete, kLargestPurchase); });
 

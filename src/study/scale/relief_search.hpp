@@ -2,6 +2,7 @@
 /// Finds the fields that hold a network of one size back, by relieving them (config/relief.hpp).
 #pragma once
 
+#include "study/judge/decision.hpp"
 #include "study/scale/change_judge.hpp"
 
 #include <optional>
@@ -12,7 +13,6 @@
 namespace stakemine::study {
 
 inline constexpr double kLargestPurchase = 10;  ///< times today's value
-inline constexpr std::string_view kStragglerLimit = "stragglers";
 inline constexpr double kClearGain = 2;
 /// Changes gain alike if the weaker one has this share of the gain of the other.
 inline constexpr double kAlikeGain = 0.75;
@@ -28,22 +28,20 @@ struct Change {
   Candidates moderate;  ///< what is advised
   double gain = 0;      ///< of `moderate`
   AdviceKind kind = AdviceKind::purchase;
-  std::string_view limit{};        ///< if the fields of `moderate` do not tell it
-  std::optional<Remedy> remedy{};  ///< once it is confirmed
+  std::string_view limit{};                  ///< if the fields of `moderate` do not tell it
+  std::vector<std::string_view> relieves{};  ///< as in Move
+  bool adds_hardware = false;
 };
 
 class ReliefSearch {
  public:
   ReliefSearch(const experiment::ExperimentConfig& config, ChangeJudge& judge);
 
-  /// The candidates, grouped by their limits. Unequal stake is a limit only if the stakes differ.
-  [[nodiscard]] const std::vector<Candidates>& limits() const { return limits_; }
   /// The gains of the limits that the study's own trials do not lift.
   [[nodiscard]] std::vector<LimitGain> measure_limits();
 
-  /// Finds changes for the largest limits, or for limits that hide each other. \param is_largest whether it also adds
-  /// those that gain much less than the best one.
-  [[nodiscard]] std::vector<Change> search(bool is_largest);
+  /// Finds changes for the largest limits, or for limits that hide each other.
+  [[nodiscard]] std::vector<Change> search();
 
   /// Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.
   /// \param most_factor by which a purchase may change a number; may be infinite.
@@ -54,7 +52,7 @@ class ReliefSearch {
 
   const experiment::ExperimentConfig& config_;
   ChangeJudge& judge_;
-  std::vector<Candidates> limits_;
+  std::vector<Candidates> limits_;  // the candidates, grouped by their limits
 };
 
 }  // namespace stakemine::study

@@ -1,28 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Finds, confirms and ranks the advice for one size of a network. study/limit_search.hpp lists the steps.
+/// Diagnoses one size of a network: what each limit costs, and what each move, levelling or purchase gains alone.
 #pragma once
 
-#include "study/scale/probes.hpp"
+#include "study/scale/scenario_runs.hpp"
 
 namespace stakemine::study {
 
-enum class SizeRole : std::uint8_t {
-  largest,  ///< it gets all advice, and the gains of whole limits
-  main,     ///< it gets all advice, since no larger size reaches the target
-  other,    ///< it gets only its first advice
+/// Returns the gains of the limits that the study's own trials do not lift.
+[[nodiscard]] std::vector<LimitGain> measure_limits(const ScaleStudy& study, Probes& probes, std::uint64_t nodes);
+
+struct SizeAdvice {
+  std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores
+  std::vector<LimitGain> gains{};                                ///< of the time limits, if they are too short
+  std::map<std::string, std::vector<std::string>> slow_parts{};  ///< as in Decision
+  bool only_faster_miners_help = false;
 };
+[[nodiscard]] SizeAdvice advise_size(ScenarioRuns& runs, std::uint64_t nodes);
 
-/// Completes `found`, which names the size.
-void search_size(const ScaleStudy& study, Probes& probes, SizeRole role, SizeLimits& found);
-
-/// Whether a change of this field makes the job larger. More shards of the same length keep more miners busy, but the
-/// user's own job ends no sooner.
-[[nodiscard]] bool is_size_of_job(const std::vector<std::string>& path);
-
-/// Appends the sentence, unless the remedy has it.
-void add_caution(Remedy& remedy, std::string_view sentence);
-
-/// Whether the size has a result that advice could improve. No change of the timing mends a training that diverges.
-[[nodiscard]] bool can_be_advised(const SizeLimits& size);
+/// Returns SizeLimits::round_s_with_noise.
+[[nodiscard]] std::optional<BeforeAndAfter> effect_of_noise(const ScaleStudy& study, Probes& probes,
+                                                            std::uint64_t nodes);
 
 }  // namespace stakemine::study

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/scale_decision.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/report/advice.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "report/answer/change_names.hpp"
+#include "report/answer/choice.hpp"
+#include "report/answer/scale_curve.hpp"
+#include "report/store/decision_names.hpp"
+#include "report/store/program_name.hpp"
+#include "report/text/judgement_words.hpp"
+#include "study/judge/decision.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using study::DecidedDesign;
+using study::DecisionLine;
+
+std::string listed_sizes(const std::vector<std::uint64_t>& sizes) {
+  std::vector<std::string> counts(sizes.size());
+  std::ranges::transform(sizes, counts.begin(), [](std::uint64_t nodes) { return format_count(nodes); });
+  counts.back() = plural(sizes.back(), "node");
+  return listed_words(counts);
+}
+
+// The promise is the first time in the sentence.
+Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
+  const DecidedDesign& design = line.design;
+  Clause text =
+      say("{}, {} {}", plural(design.nodes, "node"), number_cell("round_s", design.time_s, design.interval).text,
+          report.target ? "to " + target_words(report) : "a round");
+  if (line.long_run_s) text += say(" ({} in longer runs)", format_result("round_s", *line.long_run_s));
+  return text += design.set.empty() ? ", as written" : ", with " + listed_words(names_in_change(design.set));
+}
+
+Clause time_as_written(const DecisionLine& line) {
+  if (!line.as_written) return {};
+  const double lost = line.as_written->lost_share;
+  return say(" (as written: {}{})", format_result("round_s", line.as_written->time_s),
+             lost > 0 ? ", losing " + format_percent(lost) : "");
+}
+
+Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
+  const DecidedDesign& design = line.design;
+  if (design.is_confirmed) return {};
+  if (line.lacks_margin) return "Not confirmed: its time limits lose work on slightly slower machines.";
+  if (design.seeds == 1) return "Not confirmed: it rests on one seed.";
+  if (report.target && line.reached < design.seeds)
+    return fmt::format("Not confirmed: only {} of {} seeds reach the target; the time includes the other runs.",
+                       line.reached, design.seeds);
+  return "Not confirmed: the time varies much by seed.";
+}
+
+std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLine& line) {
+  constexpr double kManyIdle = 0.25, kNotableRise = 0.05, kLeastShown = 1e-9;
+  std::vector<Clause> notes;
+  if (line.design.lost_share > 0 || line.long_run_loss)
+    notes.push_back(say("{} of the work is lost{}.", format_percent(line.design.lost_share),
+                        line.long_run_loss ? " (" + format_percent(*line.long_run_loss) + " in longer runs)" : ""));
+  if (line.wrong_share > kLeastShown)
+    notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
+  if (line.idle_share >= kManyIdle) notes.push_back(say("{} of the miners are idle.", format_percent(line.idle_share)));
+  if (line.pay_moved.after > line.pay_moved.before + kNotableRise)
+    notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
+  if (line.cost)
+    notes.push_back(
+        say("A run costs {}.", join_clauses({format_result("cost/total", *line.cost), report.currency}, " ")));
+  return notes;
+}
+
+// A model may need more of the shorter rounds.
+Clause quality_of_decision(const ScaleReport& report, const study::Decision& decision) {
+  if (report.target || !decision.own->quality) return {};
+  const std::string path = path_of_scale_column(report.quality);
+  Clause text = say("{} {}", capitalised(quality_label(report)), format_result(path, *decision.own->quality));
+  for (std::size_t index = 0; index < report.network.cells.size(); ++index)
+    if (const ScaleSize size{report.network, index}; size.nodes() == decision.learns_more)
+      text += say(", but {} with {}; to decide by the time to a quality, use `{}`",
+                  format_result(path, size.mean(report.quality).value_or(0)), plural(size.nodes(), "node"),
+                  report.quality == "test_accuracy" ? "--target" : "/stop_when");
+  return text += ".";
+}
+
+// A further line does not repeat the cautions of the decision.
+std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine& line) {
+  std::vector<Clause> notes = side_effects_of(report, line);
+  notes.insert(notes.begin(), doubt_about_line(report, line));
+  const std::optional<DecisionLine>& own = report.search.decision->own;
+  for (const std::string& caution : line.design.cautions)
+    if (!own || &line == &*own || std::ranges::count(own->design.cautions, caution) == 0) notes.emplace_back(caution);
+  return notes;
+}
+
+config::Value values_of_design(const DecidedDesign& design, const char* file) {
+  config::Value set = config::Value::make_object();
+  for (const config::Override& one : design.set) set.set(config::pointer_of(one.path), one.value);
+  return config::Value::make_object({{"config", file},
+                                     {"nodes", design.nodes},
+                                     {"set", set},
+                                     {"rounds", design.rounds},
+                                     {"time_s", design.time_s},
+                                     {"low", design.interval ? config::Value{design.interval->low} : config::Value{}},
+                                     {"high", design.interval ? config::Value{design.interval->high} : config::Value{}},
+                                     {"seeds", design.seeds},
+                                     {"confirmed", design.is_confirmed},
+                                     {"lost_share", design.lost_share}});
+}
+
+void add_run_command(const std::string& folder, const std::string& file, const std::vector<config::Override>& set,
+                     Findings& findings) {
+  const std::string program =
+      folder.empty() ? std::filesystem::path{program_name()}.filename().string() : program_name();
+  const std::string command = shell_command({program, "run", (std::filesystem::path{folder} / file).string()});
+  findings.add(kCommandTopic, FindingRank::basis, join_clauses({command, set_arguments(set)}, " "));
+}
+
+// Names the first few, the largest size first.
+std::string untried_words(const std::vector<study::Untried>& all) {
+  constexpr std::size_t kMostNamed = 3;
+  std::vector<std::string> names;
+  for (auto one = all.rbegin(); one != all.rend(); ++one) {
+    const std::string name = (one->set.empty() ? "" : name_of_change(one->set) + " at ") + plural(one->nodes, "node");
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  if (names.size() > kMostNamed) {
+    names[kMostNamed] = plural(names.size() - kMostNamed, "other design");
+    names.resize(kMostNamed + 1);
+  }
+  return listed_words(names);
+}
+
+void add_untried(const study::Decision& decision, Findings& findings) {
+  if (!decision.too_slow.empty())
+    findings.add("limit", FindingRank::line, untried_words(decision.too_slow) + " (too slow to simulate)", "untried");
+  if (decision.runs_without_memory > 0)
+    findings.add_warning(
+        "unfinished_study",
+        say("untried for lack of memory: {}. There may be a better answer; use `--resume` with more memory",
+            decision.too_large.empty() ? plural(decision.runs_without_memory, "run") + " of the advice"
+                                       : untried_words(decision.too_large)));
+}
+
+}  // namespace
+
+void add_decision(const ScaleReport& report, const std::string& folder, Findings& findings) {
+  if (report.search.decision == nullptr) return;
+  const study::Decision& decision = *report.search.decision;
+  if (!decision.own)
+    return findings.add("decision", FindingRank::answer,
+                        report.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
+                                            target_words(report), plural(decision.most_rounds, "round"))
+                                      : "No decision: no size or setting that was tried does useful work.");
+  const DecisionLine& line = *decision.own;
+  findings.add({.topic = "decision",
+                .rank = FindingRank::answer,
+                .clause = say("Decision: {}{}.", promise_of_line(report, line), time_as_written(line)),
+                .values = values_of_design(line.design, kDecisionName)},
+               Verbosity::brief);
+  std::vector<Clause> notes = notes_on_line(report, line);
+  notes.insert(notes.begin(), quality_of_decision(report, decision));
+  if (!decision.undecided.empty())
+    notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",
+                        listed_sizes(decision.undecided), plural(decision.most_rounds, "round")));
+  findings.add("decision", FindingRank::basis, join_clauses(notes, " "));
+  add_run_command(folder, kDecisionName, {}, findings);
+}
+
+void add_further_lines(const ScaleReport& report, const std::string& folder, Findings& findings) {
+  if (report.search.decision == nullptr) return;
+  const study::Decision& decision = *report.search.decision;
+  if (const std::optional<DecisionLine>& line = decision.trade_off) {
+    findings.add("trade-off", FindingRank::answer, say("With a trade-off: {}.", promise_of_line(report, *line)));
+    findings.add("trade-off", FindingRank::basis, join_clauses(notes_on_line(report, *line), " "));
+    std::vector<config::Override> set = line->design.set;
+    if (line->design.rounds != report.rounds) set.push_back({{"rounds"}, line->design.rounds});
+    add_run_command(folder, advice_base_name(line->design.nodes), set, findings);
+  }
+  if (const std::optional<DecisionLine>& line = decision.hardware) {
+    findings.add({.topic = "hardware",
+                  .rank = FindingRank::answer,
+                  .clause = say("With more hardware: {}.", promise_of_line(report, *line)),
+                  .values = values_of_design(line->design, kHardwareDecisionName)},
+                 Verbosity::brief);
+    findings.add("hardware", FindingRank::basis, join_clauses(notes_on_line(report, *line), " "));
+    add_run_command(folder, kHardwareDecisionName, {}, findings);
+  }
+  add_untried(decision, findings);
+}
+
+}  // namespace stakemine::report

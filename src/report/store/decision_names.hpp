@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Names the complete configs in which `scale` stores its answer.
+#pragma once
+
+namespace stakemine::report {
+
+inline constexpr const char *kDecisionName = "decision.json", *kHardwareDecisionName = "decision-hardware.json";
+
+}  // namespace stakemine::report

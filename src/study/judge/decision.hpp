@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Holds the result of the race of `scale`, with all that its report words.
+#pragma once
+
+#include "stakemine/study/limit_search.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+inline constexpr std::string_view kStragglerLimit = "stragglers";
+
+/// Holds the means of one size under the seeds of the curve.
+struct CurvePoint {
+  std::uint64_t nodes = 0;
+  double time_s = 0;  ///< of a round, or to the target
+  double round_s = 0, lost_share = 0;
+  double speed_up = 0;  ///< 0 if it is unknown
+};
+
+/// Describes one line of the answer. Its means are those of the promise.
+struct DecisionLine {
+  DecidedDesign design;
+  double wrong_share = 0, idle_share = 0;
+  BeforeAndAfter pay_moved{};
+  std::optional<double> cost{}, quality{};
+  std::uint64_t reached = 0;
+  bool lacks_margin = false;                            ///< its time limits lose work on slower hardware
+  std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
+  std::optional<CurvePoint> as_written{};               ///< the same size without the settings
+  std::vector<CurvePoint> curve{};                      ///< its moves at each size, ascending; empty without moves
+  std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
+};
+
+/// Names a size, or a change at that size, which has not taken part.
+struct Untried {
+  std::uint64_t nodes = 0;
+  std::vector<config::Override> set{};
+};
+
+struct Decision {
+  std::optional<DecisionLine> own{}, hardware{};
+  std::optional<DecisionLine> trade_off{};  ///< it changes the job, or upgrades the weakest machines
+  std::vector<Untried> too_slow{}, too_large{};
+  std::uint64_t runs_without_memory = 0;  ///< of the whole search
+  /// These sizes missed the target, but their runs ended before the promised time.
+  std::vector<std::uint64_t> undecided{};
+  std::uint64_t most_rounds = 0;  ///< that a run had to reach the target
+  /// Without a target: the size with the best model as written, if that is better than the decision's.
+  std::optional<std::uint64_t> learns_more{};
+  /// Names by limit the groups, links or regions of the largest size that cause it.
+  std::map<std::string, std::vector<std::string>> slow_parts{};
+};
+
+}  // namespace stakemine::study

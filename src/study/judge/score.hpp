@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+/// The one score by which `scale` compares sizes and settings. Lower is better.
+#pragma once
+
+#include "study/judge/advice_check.hpp"
+
+#include <span>
+
+namespace stakemine::study {
+
+/// Each changed setting must gain this factor, and so must ten times the nodes.
+inline constexpr double kMovePrice = 1.04;
+/// A further line of the answer must score this many times better than the decision.
+inline constexpr double kGainOfFurtherLine = 1.25;
+
+class Scorer {
+ public:
+  explicit Scorer(const ScaleStudy& study);
+
+  /// Returns the time per assigned work, divided by the tenth power of the useful share. Losing 1 % of the work thus
+  /// costs about 10 %, unless the user's quorum drops it. With a target, it returns the total time over the successes.
+  /// The cost is infinite without runs, useful work or a success.
+  [[nodiscard]] double cost(std::span<const Probe> runs) const;
+  /// Returns the largest factor by which the same machines could lower that cost. It is infinite if it is unknown.
+  [[nodiscard]] double most_gain(std::span<const Probe> runs) const;
+
+  /// Whether these runs have results that a change may have made worse. If not, vetoes() is false.
+  [[nodiscard]] bool may_veto(std::span<const Probe> runs) const;
+  /// Whether a change gives 0.2 points more wrong work, or a worse model. A target measures the quality itself.
+  [[nodiscard]] bool vetoes(std::span<const ProbePair> pairs) const;
+
+  [[nodiscard]] bool has_target() const { return has_target_; }
+
+ private:
+  [[nodiscard]] double wanted_share(const Probe& run) const;
+  [[nodiscard]] double weight_of_loss(std::span<const Probe> runs) const;
+
+  bool has_target_;
+  double quorum_;         // a share, or a count if it is above 1
+  bool loses_otherwise_;  // whether anything but the quorum can drop work
+};
+
+/// Returns the share of the delivered work that is of no use.
+[[nodiscard]] double wrong_share_of(const Probe& run);
+
+/// Returns the mean of a figure over some runs; 0 without any.
+[[nodiscard]] double mean_of_runs(std::span<const Probe> runs,
+                                  const std::function<std::optional<double>(const Probe&)>& figure);
+/// Pairs two lists of runs by their places, as far as both reach.
+[[nodiscard]] std::vector<ProbePair> paired_runs(std::span<const Probe> before, std::span<const Probe> after);
+
+}  // namespace stakemine::study

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/climb.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+namespace stakemine::study {
+namespace {
+
+// Halves the gaps on both sides of a size, on a logarithmic scale.
+std::vector<std::uint64_t> middles_around(std::uint64_t nodes, const std::set<std::uint64_t>& sizes) {
+  constexpr double kLeastGap = 1.5;  // The curve is flat at its peak, so a nearer size is just as good.
+  std::vector<std::uint64_t> middles;
+  const auto own = sizes.find(nodes), end = std::ranges::next(own, 2, sizes.end());
+  for (auto below = std::ranges::prev(own, 1, sizes.begin()); std::next(below) != end; ++below) {
+    const auto low = static_cast<double>(*below), high = static_cast<double>(*std::next(below));
+    const auto middle = static_cast<std::uint64_t>(std::round(with_digits(std::sqrt(low * high), 2)));
+    if (high > kLeastGap * low && !sizes.contains(middle)) middles.push_back(middle);
+  }
+  return middles;
+}
+
+bool fills_slot(const Move& move, MoveSlot slot) {
+  return std::ranges::count(move.slots, slot) > 0;
+}
+
+}  // namespace
+
+Climb::Climb(ScenarioRuns& runs) : runs_(runs) {
+  std::vector<Scenario> as_written;
+  for (const std::uint64_t nodes : runs.study().sizes()) as_written.push_back({nodes});
+  const Screened largest = runs.screen({runs.largest()}), best_written = best_of(largest, as_written);
+  // If a network loses no work, no move brings it to a target that it misses.
+  const bool is_hopeless =
+      runs.scorer().has_target() && std::isinf(largest.cost) && mean_of_runs(largest.runs, &Probe::lost_share) == 0;
+  if (is_hopeless && std::isinf(best_written.cost)) return;
+  Screened plain = is_hopeless ? largest : climb(largest, MoveRole::setting);
+  if (best_written.score < plain.score) plain = climb(best_written, MoveRole::setting);
+  if (const Screened start = with_all_hardware(plain.scenario); kMovePrice * start.cost < plain.cost)
+    climb(start, MoveRole::hardware);
+}
+
+Screened Climb::best_of(Screened best, const std::vector<Screened>& others) {
+  for (const Screened& other : others) {
+    if (std::isfinite(other.score)) seen_.emplace(other.scenario, other);
+    if (other.score < best.score) best = other;
+  }
+  return best;
+}
+
+Screened Climb::best_of(const Screened& best, const std::vector<Scenario>& others) {
+  return best_of(best, map_together(others, [this](const Scenario& one) { return runs_.screen(one); }));
+}
+
+Screened Climb::climb(Screened from, MoveRole role) {
+  for (Scenario before; before != from.scenario;) {
+    before = from.scenario;
+    from = at_best_size(without_idle_moves(with_best_moves(from, role)));
+  }
+  return from;
+}
+
+// All moves are first tried side by side. Those that gain are then added one by one, the best first.
+Screened Climb::with_best_moves(const Screened& from, MoveRole role) {
+  const MoveMenu& menu = runs_.menu(from.scenario.nodes);
+  const std::vector<Screened> tried = map_together(
+      menu.all(), [&](const Move& move) { return move.role <= role ? runs_.try_move(from, move) : Screened{}; });
+  std::vector<std::size_t> gaining;
+  for (std::size_t place = 0; place < tried.size(); ++place)
+    if (tried[place].score < from.score) gaining.push_back(place);
+  std::ranges::stable_sort(gaining, {}, [&](std::size_t place) { return tried[place].score; });
+  Screened best = best_of(from, tried);
+  for (const std::size_t place : gaining) {
+    const Move& move = menu.all()[place];
+    best = best_of(best, std::vector{menu.with(best.scenario, move, tried[place].scenario.moves.at(move.name))});
+  }
+  return best;
+}
+
+Screened Climb::without_idle_moves(Screened from) {
+  for (Scenario before; before != from.scenario;) {
+    before = from.scenario;
+    std::vector<Scenario> fewer;
+    for (const auto& move : before.moves) {
+      Scenario rest = before;
+      rest.moves.erase(move.first);
+      fewer.push_back(runs_.resized(rest, rest.nodes));
+    }
+    from = best_of(from, fewer);
+  }
+  return from;
+}
+
+Screened Climb::at_best_size(const Screened& from) {
+  Screened best = from;
+  std::set<std::uint64_t> sizes{from.scenario.nodes};
+  const auto screen_size = [&](std::uint64_t nodes) { return runs_.screen(runs_.resized(from.scenario, nodes)); };
+  for (std::vector next(runs_.study().sizes().begin(), runs_.study().sizes().end()); !next.empty();) {
+    best = best_of(best, map_together(next, screen_size));
+    if (std::isinf(best.score)) break;
+    // Fewer nodes cannot win if they would need an efficiency above 100 %.
+    const double fewest = static_cast<double>(best.scenario.nodes) / runs_.scorer().most_gain(best.runs) / kMovePrice;
+    do {
+      sizes.insert(next.begin(), next.end());
+      next = middles_around(best.scenario.nodes, sizes);
+    } while (!next.empty() && static_cast<double>(next.back()) < fewest);
+  }
+  return best;
+}
+
+// A tree allows no queue, so it may need another division of the work.
+Screened Climb::with_all_hardware(const Scenario& plain) {
+  std::vector<Scenario> starts;
+  for (const std::uint64_t nodes : std::set{plain.nodes, runs_.largest()}) {
+    const MoveMenu& menu = runs_.menu(nodes);
+    const auto with_all = [&](Scenario scenario, const auto& is_wanted) {
+      for (const Move& move : menu.all())
+        if (is_wanted(move)) scenario = menu.with(scenario, move, move.variants.size() - 1);
+      return scenario;
+    };
+    const auto is_hardware = [](const Move& move) { return move.role == MoveRole::hardware; };
+    const Scenario star = with_all(runs_.resized(plain, nodes), [&](const Move& move) {
+      return move.gives == MoveFeature::hub || (is_hardware(move) && !fills_slot(move, MoveSlot::exchange));
+    });
+    for (const Scenario& one : {star, with_all(star, is_hardware)})
+      starts.insert(starts.end(),
+                    {one, with_all(one, [](const Move& move) { return fills_slot(move, MoveSlot::split); })});
+  }
+  return best_of({}, starts);
+}
+
+std::vector<Screened> Climb::finalists(MoveRole role) const {
+  constexpr std::size_t kFinalists = 5;
+  std::vector<const Screened*> ranked;
+  for (const auto& [scenario, screened] : seen_)
+    if (runs_.menu(scenario.nodes).has_role(scenario, MoveRole::hardware) == (role == MoveRole::hardware))
+      ranked.push_back(&screened);
+  std::ranges::stable_sort(ranked, {}, &Screened::score);
+  std::vector<Screened> field;
+  std::set<Scenario> kinds;
+  bool has_written = false;
+  for (const Screened* const one : ranked) {
+    Scenario kind = one->scenario;
+    for (const Move* const move : runs_.menu(kind.nodes).of(one->scenario))
+      if (!fills_slot(*move, MoveSlot::queue) && !fills_slot(*move, MoveSlot::deadline)) kind.moves.erase(move->name);
+    const bool is_best_written = one->scenario.moves.empty() && !std::exchange(has_written, true);
+    if ((kinds.insert(kind).second && field.size() < kFinalists) || is_best_written) field.push_back(*one);
+  }
+  return field;
+}
+
+}  // namespace stakemine::study

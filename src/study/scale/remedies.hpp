@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Turns a change into an entry of advice.json: it confirms the change, and names its limit and its cautions.
+#pragma once
+
+#include "study/scale/relief_search.hpp"
+#include "study/scale/scenario_runs.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+/// Returns nothing if new seeds reject the change. \param config of the unchanged network.
+[[nodiscard]] std::optional<Remedy> remedy_of_change(Change change, const experiment::ExperimentConfig& config,
+                                                     ChangeJudge& judge, Evidence evidence);
+
+/// Returns the moves of a scenario as one change; nothing unless they achieve an aim under the seeds of the search.
+[[nodiscard]] std::optional<Change> change_of_scenario(ScenarioRuns& runs, const Scenario& scenario);
+/// Does both steps, and keeps the scenario's time limits as they are.
+[[nodiscard]] std::optional<Remedy> remedy_of_scenario(ScenarioRuns& runs, const Scenario& scenario, Evidence evidence);
+
+/// Returns the sentences that say what a change costs besides time, each once.
+[[nodiscard]] std::vector<std::string> cautions_of(const Candidates& change,
+                                                   const experiment::ExperimentConfig& config);
+
+/// Whether the change makes the job larger. More shards of the same length keep more miners busy, but the user's own
+/// job ends no sooner.
+[[nodiscard]] bool grows_job(const Candidates& change);
+
+}  // namespace stakemine::study

@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/scenario_runs.hpp"
+
+#include "stakemine/tasks/task.hpp"
+
+#include "study/runs/random_draws.hpp"
+#include "study/scale/change_judge.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::study {
+namespace {
+
+// A run of the climb and of the race should have at most so many messages.
+constexpr double kMessagesOfScreening = 2e4, kMessagesOfRace = 1e5;
+
+bool may_differ_by_round(const experiment::ExperimentConfig& config) {
+  const auto straggles = [](const experiment::MinerGroup& group) { return !group.slowdown.make()->keeps_speed(); };
+  return config.faults.any() || config.protocol.verification || config.protocol.is_asynchronous() ||
+         std::ranges::any_of(config.miners, straggles);
+}
+
+std::uint64_t rounds_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
+  return std::min(most, std::max(fewest, static_cast<std::uint64_t>(most_messages / std::max(1.0, messages))));
+}
+
+bool has_heartbeats(const experiment::ExperimentConfig& config, const Candidates& change) {
+  const std::vector<std::string> path{"protocol", "dispatch", "heartbeat"};
+  return (config.protocol.dispatch && config.protocol.dispatch->heartbeat) ||
+         std::ranges::count(change, path, &Candidate::path) > 0;
+}
+
+std::vector<config::Override> without_faults(std::vector<config::Override> set) {
+  std::erase_if(set, [](const config::Override& one) { return one.path.front() == "faults"; });
+  set.push_back({{"faults"}, config::Value::make_object()});
+  return set;
+}
+
+// Returns the scenarios that do not merely add moves to another one of the same size.
+std::vector<Untried> simplest_untried(const std::map<Scenario, Untried>& all) {
+  std::vector<Untried> simplest;
+  for (const auto& entry : all) {
+    const auto is_within = [&](const auto& other) {
+      return other.first.nodes == entry.first.nodes && other.first.moves.size() < entry.first.moves.size() &&
+             std::ranges::includes(entry.first.moves, other.first.moves);
+    };
+    if (std::ranges::none_of(all, is_within)) simplest.push_back(entry.second);
+  }
+  return simplest;
+}
+
+}  // namespace
+
+ScenarioRuns::ScenarioRuns(const ScaleStudy& study, Probes& probes, std::uint64_t largest)
+    : study_(study),
+      probes_(probes),
+      scorer_(study),
+      largest_(largest),
+      whole_rounds_(study.base().rounds),
+      screening_rounds_(whole_rounds_),
+      keeps_rounds_(depends_on_rounds(study.base())),
+      rounds_differ_(may_differ_by_round(study.base())) {
+  constexpr std::uint64_t kPatience = 16;
+  const std::optional<Probe> base = probes.run({.nodes = largest});
+  if (!base) return;
+  if (scorer_.has_target() && !keeps_rounds_ && probes.run({largest, 0, with_rounds({}, kPatience * whole_rounds_)}))
+    screening_rounds_ = whole_rounds_ *= kPatience;
+  // The quality of a model, which the veto reads, depends on the rounds too.
+  keeps_rounds_ = keeps_rounds_ || study.base().stop_when || base->measure != experiment::Measure::time;
+  choose_screening(*base);
+  ChangeJudge judge{probes, largest, *base, study.repetitions(largest)};
+  for (const Candidate& limit : of_limit(candidates_of(base_of_size(study, largest)), "time limits"))
+    if (std::optional<Candidate> tuned = judge.tuned(limit)) tuned_.push_back(std::move(*tuned));
+}
+
+// The first round sends a model uncompressed, and the first updates of an asynchronous run are those of the fastest.
+void ScenarioRuns::choose_screening(const Probe& base) {
+  constexpr double kMessagesOfGuidedMiner = 24;
+  constexpr std::uint64_t kFewestUnlikeRounds = 5;
+  const experiment::ExperimentConfig& config = study_.base();
+  const double messages =
+      std::max(base.messages, std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_)));
+  is_dear_ = base.measure != experiment::Measure::time || messages * base.rounds.value_or(1) > kMessagesOfScreening;
+  if (keeps_rounds_ || config.protocol.is_asynchronous()) return;
+  const bool are_alike = !rounds_differ_ && config.task.is<tasks::SyntheticTask>();
+  const std::uint64_t rounds =
+      rounds_within(kMessagesOfScreening, messages, are_alike ? 1 : kFewestUnlikeRounds, whole_rounds_);
+  if (is_like_whole_run(probes_.run({largest_, 0, with_rounds({}, rounds)}), base)) screening_rounds_ = rounds;
+}
+
+std::uint64_t ScenarioRuns::race_rounds(double messages) const {
+  constexpr std::uint64_t kMostTimes = 8;
+  if (keeps_rounds_ || !rounds_differ_ || has_users_code(study_.base())) return whole_rounds_;
+  return rounds_within(kMessagesOfRace, messages, whole_rounds_, kMostTimes * whole_rounds_);
+}
+
+std::vector<config::Override> ScenarioRuns::with_rounds(const Candidates& change, std::uint64_t rounds) const {
+  std::vector<config::Override> set = overrides_of(change);
+  if (rounds != study_.base().rounds) set.push_back({{"rounds"}, rounds});
+  return set;
+}
+
+std::optional<Probe> ScenarioRuns::run_one(const Scenario& scenario, const Candidates& change,
+                                           const ProbeRequest& request) {
+  std::optional<Probe> result = probes_.run(request);
+  if (!result && probes_.has_lacked_memory(request)) too_large_[scenario] = {scenario.nodes, overrides_of(change)};
+  return result;
+}
+
+const MoveMenu& ScenarioRuns::menu(std::uint64_t nodes) {
+  if (menus_.contains(nodes)) return menus_[nodes];
+  const std::optional<Probe> base = run_one({nodes}, {}, {nodes, 0, with_rounds({}, screening_rounds_)});
+  if (!base) return menus_[nodes];
+  const experiment::ExperimentConfig config = base_of_size(study_, nodes);
+  const Candidates reliefs = candidates_of(config);
+  return menus_.try_emplace(nodes, MoveContext{config, *base, reliefs, tuned_, scorer_.has_target()}).first->second;
+}
+
+Scenario ScenarioRuns::resized(Scenario scenario, std::uint64_t nodes) {
+  scenario.nodes = nodes;
+  return menu(nodes).applicable(std::move(scenario));
+}
+
+// A single round is illegal if an epoch has several.
+std::optional<double> ScenarioRuns::round_without_faults(const Scenario& scenario, const Candidates& change) {
+  constexpr double kNoDeadlineS = 1e7;
+  Candidates unlimited = change;
+  std::erase_if(unlimited, is_time_limit);
+  for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
+    std::vector<config::Override> set = without_faults(with_rounds(unlimited, rounds));
+    set.push_back({{"protocol", "deadline"}, kNoDeadlineS});
+    if (const std::optional<Probe> calm = run_one(scenario, unlimited, {scenario.nodes, 0, set}))
+      return calm->round_s < kNoDeadlineS ? calm->round_s : std::nullopt;
+  }
+  return std::nullopt;
+}
+
+std::optional<Candidates> ScenarioRuns::change_of(const Scenario& scenario) {
+  constexpr double kSilencesOfRound = 6;  // With heartbeats, a deadline limits only a silence.
+  Candidates change;
+  std::vector<std::size_t> fitted;
+  for (const Move* const move : menu(scenario.nodes).of(scenario)) {
+    if (move->is_too_slow) {
+      too_slow_[{scenario.nodes, {{move->name, 0}}}] = {scenario.nodes, overrides_of(move->variants.front())};
+      return std::nullopt;
+    }
+    const std::size_t first = change.size();
+    change = change + move->variants[scenario.moves.at(move->name)];
+    if (move->is_fitted && first < change.size()) fitted.push_back(first);
+  }
+  const std::optional<double> round_s = fitted.empty() ? 1 : round_without_faults(scenario, change);
+  if (!round_s) return std::nullopt;
+  const double unit_s = has_heartbeats(study_.base(), change) ? *round_s / kSilencesOfRound : *round_s;
+  for (const std::size_t place : fitted) change[place].target = with_digits(change[place].target * unit_s, 2);
+  for (Candidate& field : change)
+    for (int margin = 0; margin < scenario.margins && is_time_limit(field); ++margin)
+      field.target = with_margin(PlanGoal::least, field.target);
+  return change;
+}
+
+// Only the first seed tells it. A move may add draws, such as the lots among miners that are free at once.
+bool ScenarioRuns::has_random_draws(const Scenario& scenario) {
+  const auto draws = [&](const Scenario& one) {
+    const std::vector<Probe> first = run(one, {0, 1}, screening_rounds_);
+    return !first.empty() && first.front().facts.has_random_draws;
+  };
+  return draws({scenario.nodes}) || draws(scenario);
+}
+
+std::vector<Probe> ScenarioRuns::run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds) {
+  const std::optional<Candidates> change = change_of(scenario);
+  if (!change) return {};
+  const bool is_exact = seeds.end() > 1 && !has_random_draws(scenario);
+  const bool has_one_seed = is_exact || study_.repetitions(scenario.nodes) == 1;
+  std::vector<ProbeRequest> batch;
+  for (std::uint64_t seed = 0; seed < (has_one_seed ? 1 : seeds.count); ++seed)
+    batch.push_back({scenario.nodes, is_exact ? 0 : seeds.first + seed, with_rounds(*change, rounds)});
+  probes_.prepare(batch);
+  std::vector<Probe> runs;
+  for (const ProbeRequest& request : batch) {
+    std::optional<Probe> result = run_one(scenario, *change, request);
+    if (!result || !result->round_s) return {};
+    runs.push_back(std::move(*result));
+  }
+  runs.resize(seeds.count, Probe{runs.front()});
+  return runs;
+}
+
+std::vector<Probe> ScenarioRuns::run_unless_vetoed(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds) {
+  std::vector<Probe> runs = run(scenario, seeds, rounds);
+  if (scorer_.may_veto(runs) && scorer_.vetoes(paired_runs(run({scenario.nodes}, seeds, rounds), runs))) runs.clear();
+  return runs;
+}
+
+Screened ScenarioRuns::screen(const Scenario& scenario, std::uint64_t seeds) {
+  Screened result{scenario, run_unless_vetoed(scenario, {0, seeds}, screening_rounds_)};
+  result.cost = scorer_.cost(result.runs);
+  result.score = result.cost * menu(scenario.nodes).price(scenario);
+  return result;
+}
+
+Screened ScenarioRuns::try_move(const Screened& from, const Move& move, double least_gain) {
+  const bool keeps_machines = move.role != MoveRole::levelling;
+  const bool loses_work = mean_of_runs(from.runs, [](const Probe& run) { return 1 - run.useful_share; }) > 0;
+  if (move.needs_loss && !loses_work) return {};
+  if (!move.is_default && keeps_machines && scorer_.most_gain(from.runs) < least_gain) return {};
+  // Dear runs get a second seed only if the first shows a gain.
+  const auto loses_first_seed = [&](const Scenario& scenario) {
+    const Screened before = screen(from.scenario, 1), after = screen(scenario, 1);
+    return after.runs.empty() || (std::isfinite(before.score) && after.score >= before.score &&
+                                  compare(before.runs.front(), after.runs.front()).gain < kLeastGain);
+  };
+  const auto try_variant = [&](const Candidates& variant) {
+    const auto place = static_cast<std::size_t>(&variant - move.variants.data());
+    const Scenario scenario = menu(from.scenario.nodes).with(from.scenario, move, place);
+    if (!scenario.moves.contains(move.name) || (is_dear_ && loses_first_seed(scenario))) return Screened{};
+    return screen(scenario);
+  };
+  Screened best;
+  for (Screened& one : map_together(move.variants, try_variant))
+    if (best.runs.empty() || (1 + kLeastDifference) * one.score < best.score) best = std::move(one);
+  return best;
+}
+
+// Faults would strike other updates on the slower hardware, and hide the effect of the time limits.
+bool ScenarioRuns::has_margin(const Scenario& scenario) {
+  const Candidates change = change_of(scenario).value_or(Candidates{});
+  if (std::ranges::none_of(change, is_time_limit) || !can_be_slowed(study_.base())) return true;
+  const std::vector<config::Override> set = without_faults(with_rounds(change, screening_rounds_));
+  const auto run_on = [&](Hardware hardware) {
+    const Probe result = probes_.run({scenario.nodes, 0, set, hardware}).value_or(Probe{});
+    return std::vector<ProbePair>{{result, result}};
+  };
+  const auto runs = map_together(std::array{Hardware::as_described, Hardware::slower}, run_on);
+  return kept_share(runs[0], runs[1]) >= 1 - kLossOnSlowerHardware;
+}
+
+void ScenarioRuns::name_untried(Decision& decision) const {
+  decision.too_slow = simplest_untried(too_slow_);
+  decision.too_large = simplest_untried(too_large_);
+  decision.runs_without_memory = probes_.runs_without_memory();
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Simulates and scores the scenarios of a scaling study. Parts of a search (batch/together.hpp) may share one object,
+/// because none of its answers depends on earlier calls.
+#pragma once
+
+#include "study/judge/decision.hpp"
+#include "study/judge/score.hpp"
+#include "study/scale/moves.hpp"
+#include "study/scale/probes.hpp"
+
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace stakemine::study {
+
+/// Holds a scenario with its runs under the seeds of the search.
+struct Screened {
+  Scenario scenario{};
+  std::vector<Probe> runs{};  ///< none if it is illegal, vetoed or untried
+  double cost = INFINITY, score = INFINITY;
+};
+
+class ScenarioRuns {
+ public:
+  /// \param largest the largest size that has a result.
+  ScenarioRuns(const ScaleStudy& study, Probes& probes, std::uint64_t largest);
+
+  /// It is empty for a size that cannot be run.
+  [[nodiscard]] const MoveMenu& menu(std::uint64_t nodes);
+  [[nodiscard]] Scenario resized(Scenario scenario, std::uint64_t nodes);
+  /// Turns the moves into numbers. Returns nothing if a move is too slow to simulate, or a time limit cannot be fitted.
+  [[nodiscard]] std::optional<Candidates> change_of(const Scenario& scenario);
+
+  /// Returns a run for each seed, or none if one fails. If one run can stand for all, it is repeated.
+  [[nodiscard]] std::vector<Probe> run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds);
+  /// Does the same, but also returns none if the results are worse than those of this size as written.
+  [[nodiscard]] std::vector<Probe> run_unless_vetoed(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds);
+  [[nodiscard]] Screened screen(const Scenario& scenario, std::uint64_t seeds = kSearchSeeds);
+  /// Adds each variant of a move, and returns the best result. It has no runs if the move cannot gain `least_gain`.
+  [[nodiscard]] Screened try_move(const Screened& from, const Move& move, double least_gain = kMovePrice);
+  /// Whether the time limits of a scenario lose no further work on slower hardware.
+  [[nodiscard]] bool has_margin(const Scenario& scenario);
+  [[nodiscard]] bool has_random_draws(const Scenario& scenario);
+
+  /// Returns the rounds of a stored decision: the user's, or more to reach a target.
+  [[nodiscard]] std::uint64_t whole_rounds() const { return whole_rounds_; }
+  /// Returns the rounds of a race among scenarios with at most so many messages in a round.
+  [[nodiscard]] std::uint64_t race_rounds(double messages) const;
+
+  /// Lists what could not be simulated.
+  void name_untried(Decision& decision) const;
+
+  [[nodiscard]] const ScaleStudy& study() const { return study_; }
+  [[nodiscard]] Probes& probes() const { return probes_; }
+  [[nodiscard]] const Scorer& scorer() const { return scorer_; }
+  [[nodiscard]] std::uint64_t largest() const { return largest_; }
+
+ private:
+  void choose_screening(const Probe& base);
+  [[nodiscard]] std::vector<config::Override> with_rounds(const Candidates& change, std::uint64_t rounds) const;
+  [[nodiscard]] std::optional<Probe> run_one(const Scenario& scenario, const Candidates& change,
+                                             const ProbeRequest& request);
+  [[nodiscard]] std::optional<double> round_without_faults(const Scenario& scenario, const Candidates& change);
+
+  const ScaleStudy& study_;
+  Probes& probes_;
+  Scorer scorer_;
+  std::uint64_t largest_, whole_rounds_, screening_rounds_;
+  bool keeps_rounds_, rounds_differ_, is_dear_ = false;
+  Candidates tuned_;
+  std::map<std::uint64_t, MoveMenu> menus_;
+  std::map<Scenario, Untried> too_slow_, too_large_;
+};
+
+}  // namespace stakemine::study
