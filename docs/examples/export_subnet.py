@@ -1,5 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Writes the stakes and weights of a Bittensor metagraph as the two tables of a replay (docs/stake/blockchains.md)."""
+"""Writes the stakes and weights of a Bittensor metagraph as the two tables of a replay (docs/stake/blockchains.md).
+
+A validator is included only if it has the chain's permit to validate, and is active. The stake of an inactive validator
+has no influence. A validator's weight for itself is dropped, unless that validator is the subnet's owner. A uid can
+pass to a newly registered node. Weights that were set before this registration are dropped, because they were meant for
+the uid's former holder. The column `validator` holds the validator's row number in `validators.csv`, counted from 0,
+and not its uid. The column `miner` is the uid.
+"""
 
 from pathlib import Path
 from typing import Any

@@ -27,6 +27,14 @@ class FlowerTask:
     flops            the work for a sample in a round; default: PyTorch's count, or else 6 for each parameter
     samples          the number of samples of each miner, for what needs them before the first reply: pay for work and
                      sampling by size. Default: 1 for these; time and weights follow the counts in the replies
+
+    A `ClientApp` may use the Message API or a `client_fn`. A `NumPyClient` needs only `fit`. The `strategy` may come
+    from `flwr.serverapp.strategy` or `flwr.server.strategy`. If you pass a function as `evaluate`, or if the strategy
+    has an `evaluate_fn`, that function evaluates the model, and the clients do not. The function
+    `evaluate(round, arrays)` may take `config` as a third argument. `flops` is the number of operations for one example
+    in one round, summed over all local epochs. If you omit it for a PyTorch app, stakemine counts the operations in an
+    extra training call before the run. Without `samples`, every client trains when it first gets work, even an
+    attacker, because the run needs its number of examples.
     """
 
     node_config: NodeSettings = None  # Tasks that earlier releases pickled have none.

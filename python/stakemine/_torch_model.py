@@ -20,6 +20,17 @@ class TorchModel:
     input_shape  the shape in which the module gets a row, such as (1, 28, 28)
     flops        the work of one row's gradient; default: PyTorch's count, or else 6 for each parameter
     predicts     "classes" or "numbers"; default: what the data and the loss suggest
+
+    The default loss is cross entropy, which needs classes or their probabilities as targets. A regression reports
+    `test_rmse` only if the module predicts the targets themselves, and not their logits or logarithms. The loss gets
+    class indices. Some losses, such as `BCEWithLogitsLoss`, do not accept indices. These losses get floating-point
+    targets with the same shape as the scores. A batch whose targets are all ignored has the loss 0. A loss function
+    that you wrote receives the module's whole output. If both the loss and the config have class weights, the two
+    weights of each class are multiplied.
+
+    A batch of one row has no variance. BatchNorm then normalises with its running statistics, and does not change them.
+    Some modules fail on a single row, or lose the batch dimension through `squeeze()`. Such a module gets a batch with
+    two copies of the row.
     """
 
     def __init__(

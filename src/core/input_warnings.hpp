@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Collects the warnings of the readers of files for the result that depends on these files.
+///
+/// A config keeps the warnings that arose while it was read. Each run puts the config's warnings and its own into
+/// `Summary::warnings`. Listeners (`core/input_notes.hpp`) also receive each warning, so that commands without a result
+/// can show it. The command `inspect` proposes a config for a user's file. A run of that config would not repeat all
+/// warnings of `inspect`, so `inspect` writes the missing ones into the config's `"warnings"`.
 #pragma once
 
 #include <map>

@@ -2,7 +2,7 @@
 /// Finds the smallest change of one rule at which no strategy is profitable.
 ///
 /// 1. The strictest value of a rule is tested against the strategies that are known to gain. While one still gains, a
-///    built-in range grows fourfold, up to its last end (docs/internals/incentives.md).
+///    built-in range grows fourfold, up to its last end (range_ends.hpp).
 /// 2. Bisection finds the mildest value that stops them. A test has up to 256 pairs, or `pairs` for a rule of the
 ///    config.
 /// 3. That value is attacked: first with 512 identities, then by the smallest miner, then by a whole new search. That
@@ -10,6 +10,10 @@
 ///    and the steps begin again.
 /// 4. If no rule is enough within its first range, the study finds the first rule that stops each deviation, if
 ///    necessary with audits of 10 %. It tests these changes together, and adds one more if they are not enough.
+///
+/// A value with which the network stops working does not count as a mitigation. A higher emission is a mitigation only
+/// if cheating stops earning extra tokens. It is not enough that the extra tokens become a smaller percentage of the
+/// pay.
 #pragma once
 
 #include "game/game_study.hpp"

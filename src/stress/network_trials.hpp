@@ -1,5 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Runs a network on threads and checks each run: against its replay on one thread, and against the laws of a round.
+///
+/// In half of the recorded runs, nodes pause at random to provoke races. The test checks the runs with pauses, but does
+/// not measure their speed. If timing can change the result, the test tries several values of `delay_scale`. Some
+/// deadlines then expire while miners are computing. If a history of synchronous rounds is long, the checker reads it
+/// in parts, and skips the checks of totals over the whole run. A recorded run ends early after 4,096 rounds or 12
+/// million events. The end of the test's duration also stops the run, but only after the run has lasted 5 s. An
+/// asynchronous run also ends when its history has a million rows.
 #pragma once
 
 #include "stakemine/stress/stress.hpp"

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Remembers the losses of models on held-out rows. Runs with the same seed often train the same models, for example if
 /// they differ only in their validators or in their rules of pay.
+///
+/// The key is a hash of the model, its parameters and the rows, so no code has to know which config keys affect the
+/// training.
 #pragma once
 
 #include "stakemine/config/family.hpp"

@@ -1,5 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compares runs with rotating leaders with the formulas of docs/trust/leaders.md. Usage: leaders_test.py PROGRAM"""
+"""Compares runs with rotating leaders with formulas. Usage: leaders_test.py PROGRAM
+
+There are V validators with links of bandwidth b and latency L, and n updates of B bits. C is the bandwidth of the hub,
+or of the leader if `"link": "own"` is set. T is the leader's timeout. Sending the aggregate takes L + B * max(1 / b, (V
+- 1) / C). The checks of k validators take L + n * B * max(1 / b, k / C) + n * evaluation_time. If one of V equal
+validators is dead, the mean round is T / V longer.
+"""
 
 import math
 import subprocess

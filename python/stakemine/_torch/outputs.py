@@ -1,5 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Finds the scores of the classes in what a module returns."""
+"""Finds the scores of the classes in what a module returns.
+
+A module may output logits or probabilities. To find out which, the run makes a large change to the module's parameters.
+If the outputs stay between 0 and 1, as after a sigmoid or a softmax, they count as probabilities. The default loss then
+takes their logarithms as logits.
+"""
 
 from __future__ import annotations
 

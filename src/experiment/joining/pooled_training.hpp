@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The training method of the pooled model of /task/compare.
+///
+/// If the training uses Python functions, the batch size is not changed.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"

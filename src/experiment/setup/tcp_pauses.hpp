@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Tells the model of TCP how long the connections of a run pause.
+///
+/// With dynamic scheduling (`dispatch`), the model uses the computing time of each chunk. If only k of n miners are
+/// drawn for each round, a miner waits n / k − 1 rounds on average before it is drawn again. The model adds the usual
+/// duration of these rounds to the idle time.
 #pragma once
 
 #include "stakemine/network/tcp_config.hpp"

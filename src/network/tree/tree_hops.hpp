@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The links between the parents of a tree and their children, and the times of transfers over them.
+///
+/// A *hop* is the connection between a child and its parent. The latency of a hop is the sum of the latencies of its
+/// two endpoints and the latency between their regions. If `tcp` is set, the TCP model applies to the hop too. Hops on
+/// the same level of the tree share the bandwidth of the region borders that they cross.
 #pragma once
 
 #include "stakemine/network/fluid_system.hpp"

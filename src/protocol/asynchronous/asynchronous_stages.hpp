@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Takes a round of an asynchronous run through its stages. Votes are messages like the miners', and share the links
 /// with them. Audits take the coordinator's own time. No round waits for ratings.
+///
+/// An audit compares an update with the correct update, computed on the model that the miner got with its assignment. A
+/// wrong update fills one slot in the buffer that collects the round's updates, but is neither used nor paid. Votes and
+/// audits can delay the end of a round. Meanwhile, miners finish their current work, but get no new work until the
+/// round has ended. Otherwise, updates could pile up faster than they are committed.
+///
+/// The messages needed for ratings share the links with all other messages, and are counted in the traffic of the round
+/// in which they reach the validators.
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Work of an asynchronous run that another miner must repeat: it has timed out, or verification wants a copy. The next
 /// miner that is free takes the oldest piece that it has not had yet, before it gets work of its own.
+///
+/// A copy uses the version of the model from which the original update was computed. Once verification has reached a
+/// decision, the update and its copies together fill one slot in the buffer.
 #pragma once
 
 #include "protocol/asynchronous/pending_updates.hpp"

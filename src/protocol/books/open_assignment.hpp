@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Follows one assignment from the start of its miner's work to its entry in the WorkBook. Whole rounds, chunks and
 /// asynchronous runs all use this code. They differ only in when they send, and in how long they wait.
+///
+/// A miner is not always to blame if a sized chunk is late. The late chunk counts as the miner's downtime only if a
+/// typical miner with the same weight would have finished it in time. A typical miner is one with the median ratio of
+/// speed to weight.
 #pragma once
 
 #include "stakemine/network/tcp_config.hpp"

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Sizes the work that miners get besides their own shards: retries, and copies for verification. With
 /// /protocol/pieces, each miner gets it in proportion to its own share.
+///
+/// Work that does not fit into the deadline waits for the next request. If that work consists of retries, the next
+/// request uses up one of the attempts that `reassign` allows. The round waits for all retries, even if the config sets
+/// a quorum.
 #pragma once
 
 #include "stakemine/protocol/protocol_config.hpp"

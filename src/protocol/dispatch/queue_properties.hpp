@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The properties of each value of /protocol/dispatch/queue. Other code asks for a property, never for the value.
+///
+/// To add a queue, append a value to `QueueOrder`, describe it in dispatch_config.cpp, and give it a `case` here.
+/// Implement the queue's rule: in `ChunkQueues` if it orders the chunks, or in `Scheduler::chunk` if it sets their
+/// sizes. Add the queue to the random cases in `tests/round/round_cases.cpp`, which checks the invariants. Test the
+/// queue's own rule as `tests/round/guided_test.py` does.
 #pragma once
 
 #include "stakemine/core/assert.hpp"

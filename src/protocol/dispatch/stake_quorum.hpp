@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// With a quorum of stake, the coordinator waits until the miners that have responded hold a given share of the stake
 /// of all miners that it has asked.
+///
+/// The quorum uses the stakes of the current round, including delegated stake. In rings and gossip, miners join the
+/// exchange in the order in which they become ready, until together they hold the required share of the stake. If the
+/// deadline passes without the quorum, the round then waits for the retries of all missing shards.
 #pragma once
 
 #include "stakemine/engine/scatter_gather.hpp"

@@ -6,6 +6,19 @@
 ///     protection        a release is made              and charged
 ///     of each update    when a miner computes          when it arrives, with all lost ones that it depends on
 ///     of the sum        when the noise is added to it  at once
+///
+/// Let w be a miner's aggregation weight, n its number of records, C the `clip`, b the `batch_share`, and z the noise
+/// multiplier. With the unit `record`, an update is the sum of the clipped gradients of a batch, divided by b n. With
+/// the unit `miner`, the whole update is clipped. One unit adds at most s to the weighted sum: s = w C / (b n) for a
+/// record, and s = w C for a miner. Miners alone each add noise with the standard deviation z · s. The coordinator adds
+/// z · max s, once, to the sum. With secure aggregation, each miner adds z · max s / √`noise_shares`. In the last two
+/// cases, a miner's own noise multiplier is z · max s / s. `noise_shares` is the number of miners whose parts of the
+/// noise add up to the full noise. This number excludes the miners that may drop out or collude.
+///
+/// With secure aggregation and the compression `quantize`, all miners use the same grid of values. Each miner adds its
+/// noise to its weighted update w u, and then rounds each number up or down to the grid, at random. The range of the
+/// grid covers the largest possible value of w u, plus six standard deviations of a miner's noise. With m miners, a
+/// masked number must have room for the sum of m values, so it takes `bits` + ⌈log₂ m⌉ bits.
 #pragma once
 
 #include "stakemine/core/archive.hpp"

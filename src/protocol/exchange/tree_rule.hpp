@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// An aggregation rule as the parents of a tree apply it, level by level.
+///
+/// The rules `centered_clipping` and `sybil_similarity` keep a state between rounds. Each parent has its own state. The
+/// rule `trust_bootstrapped` needs a trusted update, which the config gives in the key `root`. Every parent knows this
+/// update.
 #pragma once
 
 #include "stakemine/aggregation/aggregator.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Runs a coordinator on real threads, with deadlines and faults (docs/internals/stress.md). This actor stands
+/// Runs a coordinator on real threads, with deadlines and faults (docs/internals/checks.md). This actor stands
 /// between the engine and the coordinator, whose Context it is. Only replies, timers and readings of the clock enter
 /// from outside, so a recording of those replays the run.
 ///
@@ -11,6 +11,11 @@
 /// memory is restored. The next stage begins when they have returned. In asynchronous mode, built-in models compute on
 /// a snapshot, so the model may change meanwhile. Other workloads compute just before it changes, and validators run on
 /// the coordinator's thread.
+///
+/// A custom workload and a validator's rating cannot be stopped. If such a computation is late, its result is discarded
+/// too. However, the coordinator waits for the computation to end before it changes the model. Some Python code must be
+/// called in a fixed order. Such code runs on the coordinator's thread, and the real time that it takes does not count
+/// towards any deadline.
 #pragma once
 
 #include "stakemine/engine/program.hpp"

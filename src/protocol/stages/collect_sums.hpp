@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// With /protocol/accumulate, asks each miner for the sum of its accepted results. Results without a sum are lost and
 /// unpaid. Before a ring, the answers are empty, and only tell who still has results.
+///
+/// If a sum is missing, the miners that verified its results are still paid.
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"

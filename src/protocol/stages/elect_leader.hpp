@@ -2,6 +2,9 @@
 /// Finds the validator that leads the round. Turns follow the stakes. A leader that is down costs a timeout; the next
 /// ones come from a copy of the priorities, so that later turns stay as they are (CometBFT, "Proposer selection").
 /// The one that takes over finishes the term. After the first round of a term, it is drawn by stake.
+///
+/// The setting `attempts` limits both the attempts to vote and the attempts to find a leader. If no leader is found,
+/// the round ends without work.
 #pragma once
 
 #include "stakemine/consensus/proposer_rotation.hpp"

@@ -4,6 +4,10 @@
 ///
 /// With VoteAfter::quorum, each validator gets the aggregate and the updates in one message, so that none waits for
 /// another. The transfers end as soon as a quorum approves.
+///
+/// A validator that has missed an earlier commit has an outdated model, so it first fetches the current model. The
+/// timeout of the vote begins only after the checks. A validator votes against the aggregate if its own check gave a
+/// different result, or if it has not received the aggregate. Otherwise it approves.
 #pragma once
 
 #include "stakemine/consensus/quorum.hpp"

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Gives the coordinator a time for each message (/protocol/message_time). It stands between the engine and all other
 /// transports: a message departs when the coordinator has handled it, and so does a response arrive.
+///
+/// The `deadline` of an assignment begins when the assignment is due to be sent, even if the busy coordinator sends it
+/// later. The history shows the due time as `sent_s`. An update counts as arrived only when the coordinator has handled
+/// it.
 #pragma once
 
 #include "stakemine/core/archive.hpp"

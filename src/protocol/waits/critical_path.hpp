@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Records what each round waits for (waits.csv). A round is a sequence of requests. When one ends, this class finds
 /// the trips that have decided its length, and divides only these into causes.
+///
+/// When the coordinator sends a request to many nodes, the response that arrives last is on the critical path. If the
+/// deadline passes first, a missing response is on the path instead: the one that would have completed the request. In
+/// a tree, the path goes from each parent to the child that responded last. After a crash or a lost message, the rest
+/// of the wait counts as `timeout_s`. So does the time for which a message or an idle miner waits behind a partition or
+/// an outage of the hub. Jitter, other retransmissions, and all retransmissions in a tree or ring count as part of the
+/// transfer.
 #pragma once
 
 #include "stakemine/network/availability.hpp"

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Tests the history and the tables of a run against the laws of a round (docs/internals/checks.md). The checker
 /// shares no code with the protocol. It takes only inputs from there: the config, the drawn miners and their outages.
+///
+/// Durations are compared with the configured speeds only in virtual time. Computing times are checked for the tasks
+/// `synthetic` and `timing`. The time of each transfer is checked for `synthetic`. It is also checked for a `timing`
+/// task that has shards and no compression. For `synthetic` and `timing`, the checker also tests that each update that
+/// was counted as late really was late. This test needs a star network whose links have no TCP, jitter or losses. If a
+/// run is expected to have over five million outages, the checker skips the rules that depend on outages.
+///
+/// Sometimes the tables lack a fact that decides an outcome, such as the moment at which a message was lost. The
+/// checker then accepts both outcomes. For a message that may have waited or been sent again, the exact time of travel
+/// is unknown. The checker then requires only that the path was open for a period at least as long as the path's
+/// latency.
 #pragma once
 
 #include <array>

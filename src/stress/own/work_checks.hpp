@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Looks for mistakes in a user's own work, before its network is stressed.
+///
+/// Each range of shards is computed twice while no other call runs. In C++, it is then computed many times concurrently
+/// with other ranges. The check also starts fresh processes in which the very first calls overlap, to find races in
+/// lazily initialised caches. The checks run in child processes. A timer keeps interrupting these processes, so that
+/// calls overlap even on one core.
 #pragma once
 
 #include "stakemine/stress/stress.hpp"

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Measures the costs of a user's own work on the calling thread.
+///
+/// The total cost of the work can depend on how the shards are divided. For example, if the result is a map of word
+/// counts, many small maps cost more than one large map. `profile` therefore tries several divisions of the shards into
+/// ranges. It measures each division repeatedly, and takes the medians. For any other division, the simulation
+/// interpolates between these measurements.
 #pragma once
 
 #include "stakemine/core/ids.hpp"
