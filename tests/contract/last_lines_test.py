@@ -8,7 +8,7 @@ import sys
 import tempfile
 import unittest
 
-SUMMARY = pathlib.Path(__file__).resolve().parents[2] / "tools/test_summary"
+SUMMARY = pathlib.Path(__file__).resolve().parents[2] / "tools/helpers/test_summary"
 PASSED = '<testcase name="{}" status="run"/>'
 FAILED = '<testcase name="{}" status="fail"/>'
 WITHOUT_TORCH = """<testcase name="{}" status="notrun"><skipped message="SKIP_REGULAR_EXPRESSION_MATCHED"/>
@@ -46,7 +46,7 @@ unittest.main()
 
 
 def result_of_script(all_cases, *arguments, script=SCRIPT):
-    variables = os.environ | {"STAKEMINE_ALL_CASES": all_cases, "PYTHONPATH": str(SUMMARY.parents[1] / "tests/support")}
+    variables = os.environ | {"STAKEMINE_ALL_CASES": all_cases, "PYTHONPATH": str(SUMMARY.parents[2] / "tests/support")}
     command = [sys.executable, "-B", "-c", script, *arguments]
     output = subprocess.check_output(command, env=variables, stderr=subprocess.STDOUT, text=True)
     return f'<testcase name="script" status="run"><system-out>{output}</system-out></testcase>'
@@ -98,7 +98,7 @@ class MissingTools(unittest.TestCase):
 
     def test_a_command_runs_only_with_its_tools(self):
         def run(*tools):
-            command = [SUMMARY.parents[1] / "tests/support/with_tools", build, *tools, "--", "sh", "-c", "exit 5"]
+            command = [SUMMARY.parents[2] / "tests/support/with_tools", build, *tools, "--", "sh", "-c", "exit 5"]
             done = subprocess.run(command, stdout=subprocess.PIPE, text=True)
             return done.returncode, done.stdout
 

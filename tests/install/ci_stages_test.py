@@ -18,11 +18,12 @@ def run_ci(*arguments, failing=""):
     """Returns the status, the verdict of each stage, and the output."""
     with tempfile.TemporaryDirectory() as scratch:
         root = Path(scratch)
-        for folder in (".ci", "tools", "build/tsan", "build/asan-ubsan"):
+        for folder in (".ci", "tools/helpers", "build/tsan", "build/asan-ubsan"):
             (root / folder).mkdir(parents=True)
         for script in (".ci/run", "tools/build_jobs"):
             shutil.copy(ROOT / script, root / script)
-        for tool in ("bootstrap", "conda_check", "debian_node", "lint", "tsan_onetbb", "test", "cmake", "ctest"):
+        scripts = ("bootstrap", "helpers/conda_check", "debian_node", "lint", "tsan_onetbb", "test")
+        for tool in (*scripts, "cmake", "ctest"):
             (root / "tools" / tool).write_text(STAND_IN)
             (root / "tools" / tool).chmod(0o755)
         variables = os.environ | {"PATH": f"{root}/tools:{os.environ['PATH']}", "FAILING": failing}

@@ -8,8 +8,8 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-SCRIPTS = """bootstrap build_jobs build_lock build_steps conda_environment requirements run test
-             wait_for_apt""".split()
+SCRIPTS = """bootstrap build_jobs run test helpers/build_lock helpers/build_steps helpers/conda_environment
+             helpers/requirements helpers/wait_for_apt""".split()
 REAL_COMMANDS = """bash cat cksum cmp cp cut dirname env flock grep ln mkdir mktemp printf realpath rm sed sleep sort
                    tail tee touch tr uname xargs""".split()
 STAND_INS = {
@@ -83,8 +83,9 @@ class NewMachine:
             for name in ("package.json", "package-lock.json"):
                 shutil.copy(ROOT / folder / name, self.source / folder)
         shutil.copy(ROOT / "environment.yml", self.source)
+        (self.source / "tools/helpers").mkdir()
         for name in SCRIPTS:
-            shutil.copy(ROOT / "tools" / name, self.source / "tools")
+            shutil.copy(ROOT / "tools" / name, self.source / "tools" / name)
         for folder in ("bin", "cache", "offers"):
             (self.home / folder).mkdir()
         for name in REAL_COMMANDS:

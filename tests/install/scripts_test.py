@@ -132,7 +132,7 @@ class Scripts(unittest.TestCase):
         self.assertEqual(self.expect(0, RUN).stderr.count("npm"), 0)
 
     def test_a_build_without_a_terminal_prints_its_progress(self):
-        steps = self.machine.source / "tools/build_steps"
+        steps = self.machine.source / "tools/helpers/build_steps"
         self.assertIn("progress_interval_s=60\n", steps.read_text())
         steps.write_text(steps.read_text().replace("progress_interval_s=60\n", "progress_interval_s=1\n"))
         # The compiler stays silent until the script has printed a line.

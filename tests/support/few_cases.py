@@ -21,7 +21,7 @@ def slow(test):
     @functools.wraps(test)
     def run_or_skip(self):
         if few_or_all(not any(test.__name__ in argument for argument in sys.argv), False):
-            print(f"slow test skipped - {test.__qualname__}", flush=True)  # tools/test_summary reads this line.
+            print(f"slow test skipped - {test.__qualname__}", flush=True)  # tools/helpers/test_summary reads this line.
             self.skipTest("slow")
         test(self)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Skips a test that lacks its tool, and says so in a line that tools/test_summary reads."""
+"""Skips a test that lacks its tool, and says so in a line that tools/helpers/test_summary reads."""
 
 import functools
 import importlib.util
