@@ -33,11 +33,14 @@ class HelpLayout final : public CLI::Formatter {
       commands += row(command->get_name(), description.substr(0, description.find('\n')), kCommandColumn);
     }
     return app->get_description() + "\n" + (commands.empty() ? usage : examples(name) + usage + " SUBCOMMAND") + "\n" +
-           section("Positionals", positionals) + commands + section("Options", options) + "\n";
+           section("Positionals", positionals) + commands + section("Options", options) + "\n" +
+           (commands.empty() ? "" : kManual);
   }
 
  private:
   static constexpr std::size_t kOptionColumn = 30, kCommandColumn = 14;
+  static constexpr const char* kManual =
+      "The manual begins at README.md, in the source tree or in share/stakemine of an installation.\n";
 
   static std::string examples(const std::string& name) {
     // The shipped configs have their own tasks, so a program with a custom workload needs another network.
