@@ -87,8 +87,13 @@ const config::ObjectDescription& AllGather::Options::description() {
 }
 
 const config::ObjectDescription& AllReduce::Options::description() {
-  static const auto described = config::Description<Options>("all_reduce", "Miners add up their updates in a ring.")
-                                    .field("handshake", &Options::handshake, kHandshakeText);
+  static const auto described =
+      config::Description<Options>("all_reduce", "Miners add up their updates in a ring.")
+          .field("handshake", &Options::handshake, kHandshakeText)
+          .field("all_to_all", &Options::all_to_all,
+                 "Whether each miner exchanges slices with all others at once, as in hivemind, instead of passing them "
+                 "around the ring. The streams share the links, but TCP's window and the bandwidth between two regions "
+                 "limit each stream separately. Default: false.");
   return described;
 }
 

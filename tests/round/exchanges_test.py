@@ -252,6 +252,42 @@ class CentralData(Case):
         self.assertEqual(last(run(config, exchange="all_gather"), "bytes") - last(run(config), "bytes"), 10 * 8 * 80)
 
 
+class AllToAll(Case):
+    def expect_s(self, exchange_s: float, **fields: object) -> Tables:
+        tables = run(RING | {"exchange": {"type": "all_reduce", "all_to_all": True}}, **fields)
+        self.assertAlmostEqual(last(tables, "duration_s"), 1 + exchange_s, 6)
+        return tables
+
+    def test_the_bytes_of_a_ring_take_two_phases(self) -> None:
+        self.assertEqual(last(self.expect_s(2 * 9.02), "bytes"), last(run(RING), "bytes"))
+        self.expect_s(0, miners=[{}])
+        self.expect_s(3 + 2 * 9.02, miners=ONE_SLOW)
+        self.expect_s(2 * 18.02, miners=[{"count": 3}, {"upload": "4 Mbit/s"}])
+
+    def test_the_number_of_streams_follows_the_size(self) -> None:
+        for count in (2, 4, 12):
+            network = regions((1, count - 1), "1 Gbit/s") | {"bandwidth": "80 kbit/s"}
+            self.expect_s(2 * (1200 / count + 0.02), miners=[{"count": count}], network=network)
+            window = {"initial_window": 400, "max_window": 400, "slow_start": False}
+            self.expect_s(2 * (1200 / count + 0.02), miners=[{"count": count}], network={"link": LINK, "tcp": window})
+
+    def test_all_streams_share_an_uplink(self) -> None:
+        self.expect_s(2 * (4 * 3 + 0.02), network=regions((2, 2), "8 Mbit/s"))
+
+    def test_a_slow_pair_counts_even_if_they_are_no_neighbours(self) -> None:
+        limits = [[None, None, "0.8 Mbit/s", None], *[[None] * 4] * 3]
+        self.expect_s(2 * 30.02, network=regions((1, 1, 1, 1), "1 Gbit/s") | {"bandwidth": limits})
+
+    def test_the_others_start_again_without_a_member(self) -> None:
+        self.expect_s(3 + 2 * 8.02, faults={"churn": [{"groups": ["b"], "from": 4, "effect": "leave"}]})
+        self.expect_s(3 + 9 + 2 * 8.02, faults={"partitions": [{"groups": ["b"], "from": 4}]})
+
+    def test_a_robust_rule_gets_slices_or_whole_updates(self) -> None:
+        task = SHARDS | {"result_size": 12 * MB}  # Its assignments take 10 ms.
+        self.expect_s(0.01 + 2 * 9.02, task=task, aggregation="coordinate_median")
+        self.expect_s(0.01 + 36.02, task=task, aggregation="geometric_median")
+
+
 class SharedLinks(Case):
     def test_a_wait_can_end_early(self) -> None:
         link = {"name": "xy", "from": "x", "to": "y", "bandwidth": "8 Mbit/s", "latency": 0, "sharing": "shared"}

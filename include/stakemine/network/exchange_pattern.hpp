@@ -51,6 +51,8 @@ struct ExchangeCost {
 struct RingRules {
   bool adds_up = true;     ///< true: 2 (n − 1) steps, each with 1 / n of an update; false: n − 1 with a whole one
   bool handshake = false;  ///< whether the sender of a piece waits until the receiver says that it is ready
+  /// Whether each member sends n − 1 pieces at once, one to each other member, instead of one in each step.
+  bool all_to_all = false;
 };
 
 /// The family of the config section "exchange". Immutable; thread-safe.
@@ -111,12 +113,15 @@ class AllReduce final : public ExchangePattern {
  public:
   struct Options {
     std::optional<bool> handshake{};  ///< RingRules::handshake; absent: false
+    /// RingRules::all_to_all; absent: false
+    std::optional<bool> all_to_all{};
     static const config::ObjectDescription& description();
   };
   AllReduce() = default;
   explicit AllReduce(const Options& options) : options_(options) {}
   [[nodiscard]] std::optional<RingRules> ring_rules() const override {
-    return RingRules{.handshake = options_.handshake.value_or(false)};
+    return RingRules{.handshake = options_.handshake.value_or(false),
+                     .all_to_all = options_.all_to_all.value_or(false)};
   }
 
  private:

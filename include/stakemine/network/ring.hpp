@@ -5,6 +5,10 @@
 /// With TCP (tcp.hpp), a link also carries the acknowledgements of the pieces that travel the other way, which divides
 /// its bandwidth by 1.05 (the cross traffic of Velho et al. 2013, doi:10.1145/2517448). Only the first step waits for
 /// slow start, because it opens the window by a whole piece.
+///
+/// With RingRules::all_to_all, each member has a stream to every other member, and n − 1 steps run at once as one
+/// phase. The streams share each link equally, but each has its own TCP window and its own limit between regions. The
+/// first phase begins when all members are ready, and a phase ends when its last piece arrives. The cost is O(n²).
 #pragma once
 
 #include "stakemine/network/exchange_pattern.hpp"

@@ -109,7 +109,9 @@ class SlowParts {
     const network::FaultsConfig& faults = config_.faults;
     network::FaultsConfig among_miners = faults;
     among_miners.hub_outage.clear();
-    if (pattern.sends_slices || among_miners.concern_messages())
+    if (pattern.rules.all_to_all)
+      add("/exchange/all_to_all", "each pair of miners has its own streams", 2 * steps, "pieces", kRemedy);
+    else if (pattern.sends_slices || among_miners.concern_messages())
       add(pattern.sends_slices ? "/aggregation" : "/faults", "each piece of the ring is followed by itself", 2 * steps,
           "pieces", kRemedy);
     else if (config_.report.attack_baselines && needs_.update_bytes > 0 && !all_are_honest(config_))

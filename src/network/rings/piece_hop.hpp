@@ -15,6 +15,11 @@ struct PieceHop {
   [[nodiscard]] double step_s(double bytes) const { return fixed_s + bytes / rate_Bps; }
 };
 
+/// How many pieces each member of a ring of this size sends at the same time.
+[[nodiscard]] constexpr std::uint64_t streams_per_member(std::uint64_t size, RingRules rules) {
+  return rules.all_to_all && size > 1 ? size - 1 : 1;
+}
+
 /// The hop to each member from the one `distance` places before it. \param size of the ring, which decides the size of
 /// a piece.
 [[nodiscard]] std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::uint32_t> members,

@@ -15,6 +15,7 @@ namespace stakemine::network {
 std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::uint32_t> members, std::uint64_t size,
                                  RingRules rules, std::size_t distance) {
   constexpr double kWithAcknowledgements = 1.05;
+  const auto streams = static_cast<double>(streams_per_member(size, rules));
   std::vector<PieceHop> hops;
   hops.reserve(members.size());
   for (std::size_t i = 0; i < members.size(); ++i) {
@@ -23,7 +24,7 @@ std::vector<PieceHop> piece_hops(const Exchange& exchange, std::span<const std::
     const RingHop between = exchange.hops.empty() ? RingHop{.rate_Bps = sender.upload_Bps} : exchange.hops[to];
     const double latency_s = sender.latency_s + receiver.latency_s + between.latency_s;
     PieceHop hop{.fixed_s = rules.handshake ? 2 * latency_s : latency_s,
-                 .rate_Bps = std::min({sender.upload_Bps, receiver.download_Bps, between.rate_Bps}),
+                 .rate_Bps = std::min({sender.upload_Bps / streams, receiver.download_Bps / streams, between.rate_Bps}),
                  .piece_bytes = exchange.bytes[from] / static_cast<double>(rules.adds_up ? size : 1),
                  .departs_s = exchange.ready_s[from]};
     if (const TcpConfig* const tcp = exchange.tcp.config) {
@@ -81,13 +82,32 @@ std::vector<double> gather_times(std::span<const PieceHop> hops) {
   return arrived_s;
 }
 
+// When the members are done, if they begin together and each step or phase waits for its slowest piece.
+double lockstep_end_s(const Exchange& exchange, std::span<const std::uint32_t> members, std::uint64_t size,
+                      RingRules rules) {
+  double departs_s = 0, step_s = 0;
+  for (std::size_t distance = 1; distance <= streams_per_member(members.size(), rules); ++distance) {
+    interruption_point();
+    for (const PieceHop& hop : piece_hops(exchange, members, size, rules, distance)) {
+      departs_s = std::max(departs_s, hop.departs_s);
+      step_s = std::max(step_s, hop.step_s(hop.piece_bytes));
+    }
+  }
+  const std::uint64_t phases = ring_steps(size, rules) / streams_per_member(size, rules);
+  return departs_s + static_cast<double>(phases) * step_s;
+}
+
 void add_cost_of_ring(const Exchange& exchange, std::span<const std::uint32_t> members, RingRules rules,
                       ExchangeCost& cost) {
   const std::size_t count = members.size();
   for (const std::uint32_t miner : members) cost.finish_s[miner] = exchange.ready_s[miner];
   if (count < 2) return;
   const std::vector<PieceHop> hops = piece_hops(exchange, members, count, rules);
-  const std::vector<double> arrived_s = rules.adds_up ? reduce_times(hops) : gather_times(hops);
+  std::vector<double> arrived_s;
+  if (rules.all_to_all)
+    arrived_s.assign(count, lockstep_end_s(exchange, members, count, rules));
+  else
+    arrived_s = rules.adds_up ? reduce_times(hops) : gather_times(hops);
   double all_bytes = 0;
   for (const PieceHop& hop : hops) all_bytes += hop.piece_bytes;
   for (std::size_t i = 0; i < count; ++i) {
@@ -120,12 +140,7 @@ ExchangeCost cost_of_ring(const Exchange& exchange, RingRules rules) {
 
 double estimate_ring_s(const Exchange& sample, std::uint64_t size, RingRules rules) {
   if (size < 2) return sample.ready_s.empty() ? 0 : std::ranges::max(sample.ready_s);
-  double departs_s = 0, step_s = 0;
-  for (const PieceHop& hop : piece_hops(sample, all_members(sample), size, rules)) {
-    departs_s = std::max(departs_s, hop.departs_s);
-    step_s = std::max(step_s, hop.step_s(hop.piece_bytes));
-  }
-  return departs_s + static_cast<double>(ring_steps(size, rules)) * step_s;
+  return lockstep_end_s(sample, all_members(sample), size, rules);
 }
 
 }  // namespace stakemine::network
