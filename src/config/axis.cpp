@@ -172,7 +172,9 @@ const ObjectDescription& LinkedConfig::description() {
 const ObjectDescription& AxisConfig::description() {
   static const auto described =
       Description<AxisConfig>("axis", "A parameter: one field, or several that change together.")
-          .field("name", &AxisConfig::name, "Name in tables and charts. Default: the last part of the pointer.")
+          .field("name", &AxisConfig::name,
+                 "Name in tables and charts. Default: the last part of the pointer, or its whole path if two axes of a "
+                 "sweep would have the same name.")
           .field("pointer", &AxisConfig::pointer, "JSON pointer of the field.")
           .field("values", &AxisConfig::values, "The field's values. null removes the field.")
           .field("range", &AxisConfig::range, "Evenly spaced values, instead of a list.")

@@ -55,6 +55,20 @@ config::AxisConfig as_list(const config::Axis& range) {
   return list;
 }
 
+// Axes such as "/miners/0/count" and "/miners/1/count" have the same default name, so their paths name them instead.
+void name_ambiguous_axes(std::vector<config::AxisConfig>& axes) {
+  const auto pointer_of = [](const config::AxisConfig& axis) {
+    return axis.linked.empty() ? axis.pointer : axis.linked.front().pointer;
+  };
+  std::vector<std::string> names;
+  for (const config::AxisConfig& axis : axes) {
+    const std::vector<std::string> path = config::pointer_tokens(pointer_of(axis));
+    names.push_back(axis.name.empty() && !path.empty() ? path.back() : axis.name);
+  }
+  for (std::size_t i = 0; i < axes.size(); ++i)
+    if (axes[i].name.empty() && std::ranges::count(names, names[i]) > 1) axes[i].name = pointer_of(axes[i]).erase(0, 1);
+}
+
 }  // namespace
 
 Sweep::Sweep(SweepConfig config) : Sweep(config, config::parse_json_file(config.base.path)) {}
@@ -68,6 +82,7 @@ Sweep::Sweep(SweepConfig config, config::Value base, CellMaker make_cell)
   config::refuse_stress_file(base_, config_.base.path);
   if (!config_.set.list.empty()) unchanged_base_ = base_;
   for (const config::Override& change : config_.set.list) config::apply_override(base_, change);
+  name_ambiguous_axes(config_.axes);
   std::set<std::string> names;
   for (std::size_t i = 0; i < config_.axes.size(); ++i) {
     const std::string place = fmt::format("{}: /axes/{}", config_.file, i);
