@@ -66,6 +66,35 @@ class Case(unittest.TestCase):
         return text
 
 
+class PricesOfGroups(Case):
+    def setUp(self):
+        super().setUp()
+        task = {"type": "synthetic", "shards": 3600, "shard_time": 1, "shard_size": 0, "result_size": 0}
+        miners = [{"name": "large", "count": 2, "speed": 5e9, "miner_hour": 3}, {"name": "small", "count": 10}]
+        self.write("network.json", {"rounds": 1, "task": task, "miners": miners, "allocation": {"weighting": "nominal_speed"}})
+
+    def test_each_group_is_billed_at_its_own_price(self):
+        usual = {"/prices/miner_hour": 0.4}
+        for changes, per_hour in [
+            ({}, 6),
+            (usual, 10),
+            (usual | {"/miners/0/miner_hour": 0}, 4),
+            (usual | {"/miners/0/identities": 3}, 22),
+            (usual | {"/miners/0/identities": 3, "/miners/0/machines": "shared"}, 10),
+            (usual | {"/faults/churn": [{"from": 0, "groups": ["large"], "effect": "leave"}]}, 4),
+        ]:
+            with self.subTest(changes):
+                run = self.run_network(changes)
+                self.assertAlmostEqual(run["cost"]["miners"], per_hour * run["virtual_time_s"] / 3600)
+
+    def test_two_axes_without_names_find_the_cheapest_mix(self):
+        axes = [{"pointer": f"/miners/{group}/count", "values": [1, 2, 5, 10]} for group in ("large", "small")]
+        for command in ("plan", "sweep"):
+            for price, large, small in [(0.4, 2, 10), (2, 10, 1)]:
+                text = self.study(command, axes=axes, require=["round_s <= 190 s"], set={"/miners/1/miner_hour": price})
+                self.assertIn(f"`miners/large/count = {large}, miners/small/count = {small}`", text)
+
+
 class Figures(Case):
     def test_the_cost_follows_from_the_prices(self):
         hub = {"bandwidth": 1e10, "upload": 2e10, "servers": 3}

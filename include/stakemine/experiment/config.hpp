@@ -67,6 +67,7 @@ struct MinerGroup {
   Machines machines = Machines::separate;
   std::shared_ptr<const NodeTable> table{};  ///< null: none. Reading copies its columns to the members above
   std::optional<bool> shuffle{};             ///< whether the seed draws its rows from longer lists; absent: it does not
+  std::optional<double> miner_hour{};        ///< price of one machine for an hour; absent: PricesConfig::miner_hour
 
   /// Number of miners, counting each identity. Call only after reading.
   [[nodiscard]] std::uint64_t nodes() const { return count.value_or(0) * identities; }

@@ -92,6 +92,7 @@ void complete(ExperimentConfig& config, config::Reader& reader) {
     if (group.name.empty()) group.name = fmt::format("group{}", index);
     group.count = count_of(group);
     if (group.shuffle.value_or(false)) shuffle_rows(group);
+    if (group.miner_hour && !config.prices) config.prices.emplace();
   }
   if (reader.error_count() == 0) name_miners_in_traces(config);
   fit_servers_to_miners(config);
@@ -251,6 +252,10 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Cost of working on one shard of the mean length, in units of 10^-9 token, such as electricity. It "
                  "reduces the miner's profit, but does not change its balance.",
                  {.range = config::at_least(0)})
+          .field("miner_hour", &MinerGroup::miner_hour,
+                 "Price of one of these miners for an hour, in the cost of the run. Default: /prices/miner_hour."
+                 R"( Example: "miners": [{"count": 2, "miner_hour": 3}, {"count": 8, "miner_hour": 0.4}])",
+                 {.range = config::between(0, 1e15)})
           .field("capacity", &MinerGroup::capacity,
                  "Proven compute of each, in any unit, for the weighting \"collateral\" and the reward \"weight\". An "
                  "owner's identities share it equally. Default: 1.",

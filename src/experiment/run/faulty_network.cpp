@@ -144,10 +144,10 @@ void FaultyNetwork::note_absences(VirtualTime end, std::uint32_t aggregators) co
   }
 }
 
-double FaultyNetwork::absent_s(VirtualTime end) const {
-  double total_s = 0;
+std::vector<double> FaultyNetwork::absent_s(VirtualTime end) const {
+  std::vector<double> total_s(population_.groups.size());
   for (MinerIndex miner = 0; known_ && miner < population_.size(); ++miner)
-    total_s += seconds(known_->time_down(miner, network::WhenDown::leave, {{}, end}));
+    total_s[population_.group[miner]] += seconds(known_->time_down(miner, network::WhenDown::leave, {{}, end}));
   return total_s;
 }
 

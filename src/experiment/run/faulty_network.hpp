@@ -50,8 +50,8 @@ class FaultyNetwork {
   [[nodiscard]] network::Availability* known() { return known_ ? &*known_ : nullptr; }
   /// Null without any faults.
   [[nodiscard]] network::MessageFaults* of_messages() { return messages_ ? &*messages_ : nullptr; }
-  /// The sum of the times for which miners had left, up to `end`.
-  [[nodiscard]] double absent_s(VirtualTime end) const;
+  /// For each group, the sum of the times for which its miners had left, up to `end`.
+  [[nodiscard]] std::vector<double> absent_s(VirtualTime end) const;
   /// Notes the outages that strike without hitting an assignment: miners that leave, and validators and aggregators,
   /// which are on duty all the time. Call it at the end of the run.
   void note_absences(VirtualTime end, std::uint32_t aggregators) const;

@@ -12,6 +12,8 @@
 namespace stakemine::experiment {
 namespace {
 
+constexpr double kSecondsPerHour = 3600;
+
 // An aggregator sends to its children and to its parent. The children of the lowest level are miners.
 double bytes_of_operator(const Summary& summary) {
   const HubUse hub = summary.hub.value_or(HubUse{});
@@ -25,11 +27,17 @@ double bytes_of_operator(const Summary& summary) {
   return bytes;
 }
 
-double machines_of_miners(const ExperimentConfig& config) {
-  std::uint64_t machines = 0;
-  for (const MinerGroup& group : config.miners)
-    machines += group.machines == Machines::shared ? group.count.value_or(0) : group.nodes();
-  return static_cast<double>(machines);
+double cost_of_miners(const ExperimentConfig& config, double hours, std::span<const double> absent_s) {
+  double cost = 0;
+  for (std::size_t index = 0; index < config.miners.size(); ++index) {
+    const MinerGroup& group = config.miners[index];
+    if (group.nodes() == 0) continue;
+    const std::uint64_t machines = group.machines == Machines::shared ? group.count.value_or(0) : group.nodes();
+    const double hours_absent = absent_s[index] / kSecondsPerHour / static_cast<double>(group.nodes());
+    cost += group.miner_hour.value_or(config.prices->miner_hour) * std::max(0.0, hours - hours_absent) *
+            static_cast<double>(machines);
+  }
+  return cost;
 }
 
 }  // namespace
@@ -44,8 +52,8 @@ network::HubConfig hub_of_config(const ExperimentConfig& config) {
   return {};
 }
 
-void report_cost(const ExperimentConfig& config, double absent_s, Summary& summary) {
-  constexpr double kSecondsPerHour = 3600, kGiga = 1e9;
+void report_cost(const ExperimentConfig& config, std::span<const double> absent_s, Summary& summary) {
+  constexpr double kGiga = 1e9;
   if (!config.prices || summary.rounds == 0) return;
   if (config.runtime.clock == Clock::wall) {
     summary.not_modelled.emplace_back("the cost (with the wall clock, links are unlimited)");
@@ -59,10 +67,9 @@ void report_cost(const ExperimentConfig& config, double absent_s, Summary& summa
   const bool uses_hub = !config.exchange.is_direct() || config.validator_count() > 0;
   const double links_bps = (uses_hub ? std::max(hub.from_hub_bps(), hub.to_hub_bps()) : 0) +
                            (tree != nullptr ? aggregators * tree->bandwidth_bps : 0);
-  const double hours_present = std::max(0.0, hours - absent_s / kSecondsPerHour / static_cast<double>(summary.miners));
   CostReport cost{.servers = uses_hub ? prices.server_hour * hours * hub.servers.value_or(1) : 0,
                   .aggregators = prices.aggregator_hour * hours * aggregators,
-                  .miners = prices.miner_hour * hours_present * machines_of_miners(config),
+                  .miners = cost_of_miners(config, hours, absent_s),
                   .bandwidth = prices.gigabit_hour > 0 ? prices.gigabit_hour * hours * (links_bps / kGiga) : 0,
                   .traffic = prices.gigabyte * (bytes_of_operator(summary) / kGiga)};
   cost.total = cost.servers + cost.aggregators + cost.miners + cost.bandwidth + cost.traffic;
