@@ -90,7 +90,7 @@ constexpr std::array kSynonyms{
     Synonyms{"commission", "take fee"},
     Synonyms{"registration_cost", "registrationfee fee burn cost"},
     Synonyms{"prices", "cost costs price pricing"},
-    Synonyms{"miner_hour", "compute perhour"},
+    Synonyms{"miner_hour", "compute perhour price costperhour priceperhour hourlycost hourlyprice hourlyrate"},
     Synonyms{"gigabyte", "egress traffic"},
     Synonyms{"stop_when", "earlystopping stop until target"},
     Synonyms{"share", "fraction ratio percent percentage proportion probability"},

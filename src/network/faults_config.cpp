@@ -105,12 +105,14 @@ const config::ObjectDescription& ChurnConfig::description() {
               "effect", &ChurnConfig::effect,
               "What happens to a miner's work. crash: the miner receives nothing, and its current work is lost. pause: "
               "it continues when it is up again. leave: like crash, but the coordinator knows and gives it no work. A "
-              "validator that has left has no turn and no vote.")
+              "validator that has left has no turn and no vote. A dead machine is a crash, a frozen process is a pause, "
+              "and a killed process leaves, because its connections are closed.")
           .field("share", &ChurnConfig::share, "Share of these miners that is affected.",
                  {.dimension = Dimension::share, .range = {.minimum = 0, .maximum = 1, .open_minimum = true}})
           .field("groups", &ChurnConfig::groups, "Names of groups of miners or validators; all miners if empty.")
           .field("aggregators", &ChurnConfig::aggregators,
-                 "Numbers of aggregators of the exchange \"tree\", from 0. They are down instead of miners.")
+                 "Numbers of aggregators of the exchange \"tree\", from 0, beginning at the lowest level and then by "
+                 "region. They are down instead of miners.")
           .check([](const ChurnConfig& churn, const ReportError& report_error) {
             if (!churn.aggregators) return;
             if (churn.aggregators->empty()) report_error("aggregators", "is empty; expected at least one number");
@@ -148,8 +150,9 @@ const config::ObjectDescription& HubOutageConfig::description() {
 const config::ObjectDescription& FaultsConfig::description() {
   static const auto described =
       Description<FaultsConfig>("faults", "Faults of the network and of miners.")
-          .field("loss", &FaultsConfig::loss, "Messages that are lost."
-                 R"( Example: "faults": {"loss": {"rate": 0.01 /* of whole messages, not of packets */}},)"
+          .field("loss", &FaultsConfig::loss, "Messages that are lost. For packet loss, set retransmit and /network/tcp."
+                 R"( Example: "faults": {"loss": {"rate": 0.01 /* of whole messages, not of packets */,)"
+                 R"( "retransmit": {} /* as TCP does; without it, work is lost */}},)"
                  R"( "protocol": {"deadline": "120 s"})")
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")
           .field("reordering", &FaultsConfig::reordering,

@@ -116,7 +116,9 @@ const config::ObjectDescription& SyntheticTask::Options::description() {
                              kSizeMembers,
                              "Size of a shard in an assignment.",
                              {.dimension = Dimension::size, .range = config::between(0, kMostShardSize_bytes)}})
-          .field("result_size", &Options::result_size_bytes, "Size of an update.",
+          .field("result_size", &Options::result_size_bytes,
+                 "Size of one reply, however many shards it covers. For a result of this size for each shard, set "
+                 "/protocol/dispatch/chunk to 1.",
                  {.dimension = Dimension::size, .range = config::between(0, 1e15)})
           .check(check_synthetic);
   return described;

@@ -267,13 +267,30 @@ class Guesses(Case):
             ({"round_deadline": 60}, "protocol"),
             ({"coordinator": {"timeout": 60}}, "protocol"),
             ({"network": {"link": {"packet_loss": 0.1}}}, "faults"),
-            ({"miners": [{"cost_per_hour": 2}]}, "prices"),
+            ({"miners": [{"cost_per_hour": 2}]}, "miners"),
             ({"miners": [{"gpu": "H100"}]}, "miners"),
             ({"compression": "topk"}, "exchange"),
             ({"mode": "async"}, "protocol"),
         ]:
             with self.subTest(guess):
                 self.assertIn(section, self.fragment_for(**guess))
+
+    def test_the_hint_for_lost_packets_loses_no_work(self):
+        for guess in [{"network": {"link": {"packet_loss": 0.01}}}, {"faults": {"packet_loss_rate": 0.01}}]:
+            with self.subTest(guess):
+                self.on({**STAR, "rounds": 20, "miners": [{"count": 100}], **self.fragment_for(**guess)}, "run")
+                self.assertEqual(self.read("out/summary.json")["lost_share"], 0)
+
+    def test_the_hint_for_the_price_of_a_group_stays_in_the_group(self):
+        for key in ("cost_per_hour", "price", "hourly_rate"):
+            self.assertIn("miner_hour", self.fragment_for(miners=[{key: 2}])["miners"][0])
+
+    def test_the_description_of_result_size_leads_to_a_result_for_each_shard(self):
+        advice = re.search(r"Size of one reply[^/\"]*(/\S+) to (\d+)", self.call("schema"))
+        config = {"rounds": 1, "task": {"type": "synthetic", "shards": 40, "result_size": 1000}, "miners": [{"count": 4}]}
+        for options, replies in [((), 4), (("--set", "=".join(advice.groups())), 40)]:
+            self.on(config, "run", *options)
+            self.assertEqual(self.read("out/summary.json")["hub"]["bytes_to_hub"], 1000 * replies)
 
     def test_a_misplaced_key_gets_no_example_of_another_field(self):
         said = self.on({**STAR, "secure_aggregation": True}, "run", status=2)

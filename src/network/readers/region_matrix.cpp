@@ -18,7 +18,10 @@ const config::ObjectDescription& MatrixFile::description() {
       config::Description<MatrixFile>(
           "matrix_file",
           "A table of values between regions, which are found by name. A missing value takes that of the opposite "
-          "direction. Inside a region, it means no latency and no limit.")
+          "direction. Inside a region, it means no latency and no limit. Names match in any letter case, but with "
+          "different punctuation only if the table has no exact match. An index column, as pandas writes it, may come "
+          "before the sources. Tables often hold a 0 where nothing was measured, so a 0 is ignored if the same two "
+          "regions also have another value. Otherwise a latency of 0 is used, with a warning.")
           .field("path", &MatrixFile::path,
                  "A table with the destinations in its header, and the sources in its first column.",
                  {.required = true})

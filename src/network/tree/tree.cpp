@@ -54,7 +54,8 @@ const config::ObjectDescription& TreeOptions::description() {
                   .relief = config::shortens("time limits")})
           .field("assignment", &TreeOptions::assignment,
                  "blocks: each lowest aggregator serves consecutive miners. round_robin: miners are dealt to them in "
-                 "turn, which spreads a sorted list evenly. Default: blocks.");
+                 "turn, which spreads a sorted list evenly. With blocks of a list that is sorted by stake, the first "
+                 "few aggregators may carry all the traffic. Default: blocks.");
   return described;
 }
 
