@@ -2,6 +2,9 @@
 """Runs sleeping tasks on a Dask cluster on loopback, and predicts their time (docs/reference/validation.md).
 
 Two cases give `message_time` and the latency, and the others are predicted. It prints a Markdown table.
+
+A job is timed from the beginning of its first task to the end of its last. Dask's `worker-saturation` is 1, so that a
+worker holds one task at a time.
 """
 
 import argparse

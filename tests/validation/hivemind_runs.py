@@ -1,87 +1,71 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Predicts 24 measured runs of hivemind on unequal GPUs. Usage: hivemind_runs.py PROGRAM
+"""Predicts 72 measured runs of hivemind with the shipped config "hivemind", and checks docs/reference/validation.md.
 
-Source: Erben, Mayer and Jacobsen, arXiv:2306.03163, setting E. One RTX 8000 trains with 1, 2, 4 or 8 cloud GPUs. The
-rates are from github.com/cirquit/hivemind-multi-cloud at 654cc023 (artifacts/wandb, runs 96 to 152 and 338): the column
-epoch_based_sps without the first epoch, and each GPU's own rate. The order of the runs gives the places of those with
-few T4s. Nothing is fitted."""
+Source: Erben, Mayer and Jacobsen, arXiv:2306.03163, settings A to C, E and F. hivemind_runs.csv is derived from
+github.com/cirquit/hivemind-multi-cloud at 654cc023 (artifacts/wandb): the column epoch_based_sps without the first
+epoch, and each peer's own rate in samples a second. The order of the runs gives the places of those with few T4s.
 
+Only the slowest stream decides the time of the exchange, so two regions stand for any number of them. Nothing is fitted.
+"""
+
+import csv
 import statistics
 import sys
-from collections import defaultdict
 from pathlib import Path
-from typing import NamedTuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "round"))
 
+from published import check_table, read_arguments, shipped
 from whole_run import WholeRun
 
-BATCH, SAMPLE_FLOP, CLOUD_GPUS = 32_768, 1e9, (1, 2, 4, 8)
+BATCH, SAMPLE_FLOP = 32_768, 1e9
+SHIPPED, RING, SPEEDS = "`hivemind`", "without `all_to_all`", "the plain sum of speeds"
+SETS = {
+    "E": "one local GPU and a cloud",
+    "F": "a local server and a cloud",
+    "BC": "equal GPUs on two to four continents",
+    "BCEF": "all of these",
+    "A": "equal GPUs in one zone",
+}
 
 
-class Series(NamedTuple):
-    """Rates are in samples a second."""
-
-    name: str
-    parameters: int
-    local_rate: float
-    cloud_rate: float
-    stream_bps: float  # of one TCP stream to the cloud
-    round_trip_s: float
-    measured_rates: tuple
-
-
-SERIES = (
-    Series("ConvNext, T4, Europe", 197_800_000, 84.5, 36, 450e6, 0.0167, (112.4, 145.2, 207.5, 316.8)),
-    Series("RoBERTa, T4, Europe", 560_100_000, 260, 118, 450e6, 0.0167, (239.2, 287.0, 392.2, 556.7)),
-    Series("ConvNext, T4, US", 197_800_000, 84.5, 36, 60e6, 0.1508, (92.9, 123.3, 183.4, 283.5)),
-    Series("RoBERTa, T4, US", 560_100_000, 260, 118, 60e6, 0.1508, (126.1, 164.2, 214.2, 330.6)),
-    Series("ConvNext, A10, US", 197_800_000, 84.5, 92, 50e6, 0.159, (118.9, 180.3, 253.3, 429.3)),
-    Series("RoBERTa, A10, US", 560_100_000, 260, 251, 50e6, 0.159, (113.0, 141.2, 192.3, 223.7)),
-)
-
-
-def simulated_s(series, gpus, task, protocol):
-    one_way_s = series.round_trip_s / 2
-    config = {
-        "seed": 1,
-        "rounds": 2,
-        "task": {"type": "timing", "parameters": series.parameters, "number_size": "fp16", "step_work": BATCH * SAMPLE_FLOP} | task,
-        "miners": [{"speed": series.local_rate * SAMPLE_FLOP}, {"count": gpus, "speed": series.cloud_rate * SAMPLE_FLOP}],
-        "network": {
-            "type": "regions",
-            "regions": [{"name": "local", "count": 1}, {"name": "cloud", "count": gpus}],
-            "link": {"bandwidth": "6.9 Gbit/s", "latency": "165 us"},
-            "latency": [[0, one_way_s], [one_way_s, 0]],
-            "bandwidth": [[None, series.stream_bps], [series.stream_bps, None]],
-        },
-        "exchange": "all_reduce",
-        "protocol": protocol,
+def errors_of(program, run):
+    first_rate, other_rate, others = float(run["first_rate"]), float(run["other_rate"]), int(run["others"])
+    config = shipped("hivemind")
+    config["task"]["parameters"] = int(run["parameters"])
+    config["miners"][0].update(speed=first_rate * SAMPLE_FLOP)
+    config["miners"][1].update(speed=other_rate * SAMPLE_FLOP, count=others)
+    config["network"].update(latency=float(run["round_trip_ms"]) / 2000, bandwidth=f"{run['slowest_stream_mbit']} Mbit/s")
+    predicted_s = {
+        SHIPPED: WholeRun(program, config).summary["round_s"],
+        RING: WholeRun(program, config | {"exchange": "all_reduce"}).summary["round_s"],
+        SPEEDS: BATCH / (first_rate + others * other_rate),
     }
-    return WholeRun(sys.argv[1], config).summary["round_s"]
-
-
-def predictions_s(series, gpus):
-    return {
-        "sum of speeds": BATCH / (series.local_rate + gpus * series.cloud_rate),
-        "equal parts": simulated_s(series, gpus, {"scaling": "strong"}, {}),
-        "accumulate": simulated_s(series, gpus, {"shards": 1024}, {"dispatch": {"queue": "guided", "backups": 8}, "accumulate": True}),
-    }
+    return {name: time_s / float(run["round_s"]) - 1 for name, time_s in predicted_s.items()}
 
 
 def main():
-    errors = defaultdict(list)
-    for series in SERIES:
-        for gpus, rate in zip(CLOUD_GPUS, series.measured_rates, strict=True):
-            measured_s, predicted = BATCH / rate, predictions_s(series, gpus)
-            print(f"{series.name:21}{gpus} GPUs: measured {measured_s:3.0f} s", *(f"{name} {s:3.0f} s" for name, s in predicted.items()), sep=", ")
-            for name, time_s in predicted.items():
-                for place in ("all", series.name.split()[-1]):
-                    errors[name, place].append(abs(time_s / measured_s - 1))
-    for (name, place), own in sorted(errors.items()):
-        print(f"{name}, {place}: median error {statistics.median(own):.0%}, largest {max(own):.0%}")
-    assert statistics.median(errors["accumulate", "all"]) < 0.2
-    assert max(errors["accumulate", "Europe"]) < 0.25
+    program, update = read_arguments(__doc__)
+    runs = list(csv.DictReader(Path(__file__).with_suffix(".csv").read_text().splitlines()))
+    for run in runs:
+        run.update(errors_of(program, run))
+        print(f"{run['setting']} {run['run']}: measured {run['round_s']} s, error {run[SHIPPED]:+.0%}")
+
+    def errors(settings, method):
+        return [abs(run[method]) for run in runs if run["setting"] in settings]
+
+    lines = [f"| peers (setting) | runs | {SHIPPED} | {RING} | {SPEEDS} |", "| --- | ---: | ---: | ---: | ---: |"]
+    for settings, name in SETS.items():
+        columns = [errors(settings, method) for method in (SHIPPED, RING, SPEEDS)]
+        cells = " | ".join(f"{100 * statistics.median(own):.0f} %, {100 * max(own):.0f} %" for own in columns)
+        lines.append(f"| {name} ({', '.join(settings)}) | {len(columns[0])} | {cells} |")
+    check_table("hivemind", lines, update=update)
+    for settings in ("E", "BCF"):
+        assert statistics.median(errors(settings, SHIPPED)) <= 0.17
+        assert max(errors(settings, SHIPPED)) <= 0.65
+    in_europe = [run for run in runs if run["setting"] == "E" and float(run["round_trip_ms"]) < 20]
+    assert statistics.median(errors("E", RING)) < 0.2
+    assert max(abs(run[RING]) for run in in_europe) < 0.25
 
 
 if __name__ == "__main__":

@@ -2,14 +2,15 @@
 """Predicts scaling curves that others measured on real clusters, and checks the table in docs/reference/validation.md.
 
 In measured_curves.json, a node is one machine, and each config has the computing time of the smallest size. The only
-other fit is that of the link's bandwidth, on the third size.
+other fit is that of the link's bandwidth, on four machines.
+
+pollux_curves.json has further batch sizes of four models, on the cluster and at the sizes of the curve "pollux-bert".
+They are from github.com/petuum/adaptdl at de25dcc9, simulator/traces. The parameter counts are the usual ones.
 """
 
-import argparse
 import csv
 import json
 import math
-import re
 import statistics
 import subprocess
 import sys
@@ -18,11 +19,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
+from published import ROOT, check_table, read_arguments, shipped
+
 TOLERANCE = 0.15
-KNOWN = 3  # The calibration uses this size, counted from 1, and predicts the larger ones.
-NOMINAL, CALIBRATED = "stakemine, nominal bandwidth", "stakemine, calibrated bandwidth"
-LINEAR, LAST = "straight line", "last measured efficiency"
+KNOWN = 4  # The calibration uses the measurement on this many machines, and predicts the larger sizes.
+NOMINAL, CALIBRATED = "a miner is a machine", "a miner is a machine, calibrated"
+GPUS, CALIBRATED_GPUS = "`horovod`", "`horovod`, calibrated"
+LINEAR, LAST, FORMULA = "straight line", "last measured efficiency", "a + b/n"
 STROKES = {NOMINAL: 'stroke="#b85c00" stroke-dasharray="5 3"', CALIBRATED: 'stroke="#2563a8"'}
 
 
@@ -34,52 +37,80 @@ class Curve:
     predicted_s: dict[str, list[float]]
 
     def error(self, method: str, known: int) -> float:
-        """The largest relative error among the sizes that are not known."""
-        pairs = list(zip(self.predicted_s[method], self.measured_s, strict=True))[known:]
-        return max(abs(predicted / measured - 1) for predicted, measured in pairs)
+        """The largest relative error among the sizes above the smallest one and above `known` machines."""
+        sizes = list(zip(self.nodes, self.predicted_s[method], self.measured_s, strict=True))[1:]
+        return max(abs(predicted / measured - 1) for count, predicted, measured in sizes if count > known)
 
 
-def predict(program: Path, given: dict[str, Any], folder: Path) -> Curve:
-    nodes, measured_s = given["nodes"], given["measured_round_s"]
-    (folder / "job.json").write_text(json.dumps(given["config"]))
+def simulate(program: str, config: dict[str, Any], miners: list[int], fit: tuple[int, float] | None = None) -> list[float]:
+    """Returns the round times. `fit` has the miners and the measured time that calibrate the bandwidth."""
+    with tempfile.TemporaryDirectory() as scratch:
+        folder = Path(scratch)
+        (folder / "job.json").write_text(json.dumps(config))
 
-    def call(command: str, *options: str) -> None:
-        words = [str(program), command, "job.json", *options, "--out", command, "--force"]
-        done = subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False)
-        if done.returncode != 0 and (command, done.returncode) != ("plan", 1):  # A plan may find no value.
-            sys.exit(done.stderr)
+        def call(command: str, *options: str) -> None:
+            words = [program, command, "job.json", *options, "--out", command, "--threads=1"]
+            done = subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False)
+            if done.returncode != 0 and (command, done.returncode) != ("plan", 1):  # A plan may find no value.
+                sys.exit(done.stderr)
 
-    def simulated(*options: str) -> list[float]:
-        call("scale", "--nodes", ",".join(map(str, nodes)), "--repetitions=1", "--no-advice", *options)
+        changes = []
+        if fit:
+            measurement = f"--set=/miners/0/count={fit[0]}", f"--require=round_s <= {fit[1]}"
+            call("plan", "--least=/network/link/bandwidth=100Mbit/s,1000Gbit/s", "--seeds=1", *measurement)
+            if found := json.loads((folder / "plan/summary.json").read_text()).get("meets"):
+                changes.append(f"--set=/network/link/bandwidth={found['value']}")
+        call("scale", "--nodes", ",".join(map(str, miners)), "--repetitions=1", "--no-advice", *changes)
         rows = csv.DictReader((folder / "scale/scale.csv").read_text().splitlines())
         return [float(row["round_time_s"]) for row in rows]
 
-    def with_efficiency_of(size: int) -> list[float]:
-        return [measured_s[size] * (nodes[size] / count if given["scaling"] == "strong" else 1) for count in nodes]
 
-    times = {NOMINAL: simulated(), LINEAR: with_efficiency_of(0)}
-    if len(nodes) > KNOWN:
-        measurement = f"--set=/miners/0/count={nodes[KNOWN - 1]}", f"--require=round_s <= {measured_s[KNOWN - 1]}"
-        call("plan", "--least=/network/link/bandwidth=100Mbit/s,1000Gbit/s", "--seeds=1", *measurement)
-        found = json.loads((folder / "plan/summary.json").read_text()).get("meets")
-        times[CALIBRATED] = simulated(f"--set=/network/link/bandwidth={found['value']}") if found else times[NOMINAL]
-        times[LAST] = with_efficiency_of(KNOWN - 1)
+def predict(program: str, given: dict[str, Any]) -> Curve:
+    nodes, measured_s = given["nodes"], given["measured_round_s"]
+    known_s = measured_s[nodes.index(KNOWN)]
+
+    def with_efficiency_of(size: int, time_s: float) -> list[float]:
+        return [time_s * (size / count if given["scaling"] == "strong" else 1) for count in nodes]
+
+    times = {NOMINAL: simulate(program, given["config"], nodes), LINEAR: with_efficiency_of(nodes[0], measured_s[0])}
+    if nodes[-1] > KNOWN:
+        times[CALIBRATED] = simulate(program, given["config"], nodes, (KNOWN, known_s))
+        times[LAST] = with_efficiency_of(KNOWN, known_s)
+        slope = (measured_s[0] - known_s) / (1 / nodes[0] - 1 / KNOWN)
+        times[FORMULA] = [known_s + slope * (1 / count - 1 / KNOWN) for count in nodes]
     return Curve(given["name"], nodes, measured_s, times)
 
 
-def table(curves: list[Curve]) -> str:
-    lines = [
-        "| sizes known | prediction | within 15 % | median error | largest error |",
-        "| ---: | --- | ---: | ---: | ---: |",
-    ]
-    for known, methods in ((1, (NOMINAL, LINEAR)), (KNOWN, (NOMINAL, CALIBRATED, LINEAR, LAST))):
-        for method in methods:
-            errors = [curve.error(method, known) for curve in curves if len(curve.nodes) > known]
-            lines.append(
-                f"| {known} | {method} | {sum(error <= TOLERANCE for error in errors)} of {len(errors)} | "
-                f"{100 * statistics.median(errors):.0f} % | {100 * max(errors):.0f} % |"
-            )
-    return "\n".join(lines)
+def predict_pollux(program: str, cluster: dict[str, Any], given: dict[str, Any]) -> Curve:
+    """Predicts a job on this cluster, whose machines have four GPUs, also with the shipped config."""
+    job = {"task": {"type": "timing", "parameters": given["parameters"], "step_time": given["measured_round_s"][0]}}
+    curve = predict(program, cluster | given | {"config": cluster["config"] | job})
+    config, gpus, known = shipped("horovod") | job, [4 * count for count in curve.nodes], curve.nodes.index(KNOWN)
+    curve.predicted_s[GPUS] = simulate(program, config, gpus)
+    curve.predicted_s[CALIBRATED_GPUS] = simulate(program, config, gpus, (gpus[known], curve.measured_s[known]))
+    return curve
+
+
+def check_horovod(program: str, given: dict[str, Any]) -> None:
+    """The shipped config describes this curve, whose machines have eight GPUs."""
+    times_s = simulate(program, shipped("horovod"), [8 * count for count in given["nodes"]])
+    error = Curve(given["name"], given["nodes"], given["measured_round_s"], {GPUS: times_s}).error(GPUS, 1)
+    print(f"The config horovod predicts {given['name']} within {100 * error:.1f} %.")
+    assert error < 0.05
+
+
+def table(first: list[Curve], further: list[Curve]) -> list[str]:
+    def cell(curves: list[Curve], method: str, known: int) -> str:
+        errors = [curve.error(method, known) for curve in curves if method in curve.predicted_s]
+        if not errors:
+            return "—"
+        held = sum(error <= TOLERANCE for error in errors)
+        return f"{held} of {len(errors)}, {100 * statistics.median(errors):.0f} %, {100 * max(errors):.0f} %"
+
+    lines = ["| sizes known | prediction | the nine curves | 18 further curves |", "| ---: | --- | ---: | ---: |"]
+    for sizes, known, methods in ((1, 1, (NOMINAL, GPUS, LINEAR)), (2, KNOWN, (CALIBRATED, CALIBRATED_GPUS, FORMULA, LAST))):
+        lines += [f"| {sizes} | {name} | {cell(first, name, known)} | {cell(further, name, known)} |" for name in methods]
+    return lines
 
 
 def panel(curve: Curve) -> list[str]:
@@ -121,21 +152,15 @@ def chart(curves: list[Curve]) -> str:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("program", type=Path)
-    parser.add_argument("--update", action="store_true", help="rewrite the table and the chart")
-    arguments = parser.parse_args()
-    measured = json.loads(Path(__file__).with_suffix(".json").read_text())
-    with tempfile.TemporaryDirectory() as folder:
-        curves = [predict(arguments.program.resolve(), given, Path(folder)) for given in measured]
-    print(table(curves))
-    page = DOCS / "reference/validation.md"
-    text, marked = page.read_text(encoding="utf-8"), f"<!-- curves -->\n{table(curves)}\n<!-- /curves -->"
-    if arguments.update:
-        page.write_text(re.sub("(?s)<!-- curves -->.*<!-- /curves -->", marked, text), encoding="utf-8")
-        (DOCS / "pictures/measured-curves.svg").write_text(chart(curves))
-    elif marked not in text:
-        sys.exit(f"{page} has another table. If the program is right, add --update, and check the README's claim.")
+    program, update = read_arguments(__doc__)
+    measured = {given["name"]: given for given in json.loads(Path(__file__).with_suffix(".json").read_text())}
+    pollux = json.loads(Path(__file__).with_name("pollux_curves.json").read_text())
+    check_horovod(program, measured["horovod-resnet101"])
+    curves = [predict(program, given) for given in measured.values()]
+    further = [predict_pollux(program, measured["pollux-bert"], given) for given in pollux]
+    check_table("curves", table(curves, further), update=update)
+    if update:
+        (ROOT / "docs/pictures/measured-curves.svg").write_text(chart(curves))
 
 
 if __name__ == "__main__":

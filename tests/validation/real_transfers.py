@@ -4,6 +4,9 @@
 
 Usage: real_transfers.py STAKEMINE
 
+The miner gets a message, works, and sends a message of the same size. If a case has several miners, they take turns, so
+the measured miner is idle during the rounds of the others. The result is the median time of both transfers in five rounds.
+
 The hub and the miner each get a new network namespace with one TUN device, whose rate `tc` limits. This program delays
 the packets between the two devices, because many kernels lack `netem`. The namespaces have no names and no other links,
 and the kernel removes them when their devices and sockets are closed. Without the right to make them, the status is 77.
