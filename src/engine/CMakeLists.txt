@@ -3,7 +3,7 @@
 stakemine_module(NAME engine
   SOURCES backlog.cpp chunk_depot.cpp crew.cpp event_log.cpp event_queue.cpp exchange.cpp explore.cpp logical_process.cpp lp_table.cpp pool.cpp program.cpp
           scatter_runner.cpp serial_threads.cpp signals.cpp ticker.cpp transport.cpp virtual_lp.cpp virtual_runtime.cpp wall_lp.cpp wall_runtime.cpp
-          wall_relief.cpp wall_timers.cpp workers.cpp request_end.cpp parallel_meter.cpp
+          wall_relief.cpp wall_timers.cpp workers.cpp request_end.cpp parallel_meter.cpp thread_limits.cpp
   DEPENDS core
   LIBRARIES Threads::Threads
   PRIVATE_LIBRARIES TBB::tbb Boost::headers fmt::fmt)

@@ -5,6 +5,7 @@
 #include "stakemine/core/interruption.hpp"
 
 #include "engine/parallel_meter.hpp"
+#include "engine/thread_limits.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -26,7 +27,7 @@ void learn(Crew::Cost& cost, double ns_per_task) {
 }  // namespace
 
 Crew::Crew(unsigned threads, Duration sequential_below)
-    : threads_(threads), sequential_below_(sequential_below), pool_(threads, Pool::Callers::help) {}
+    : threads_(affordable_threads(threads)), sequential_below_(sequential_below), pool_(threads_, Pool::Callers::help) {}
 
 void Crew::run(std::size_t count, const Task& task, const std::function<void()>& beside, Cost& cost) {
   if (count == 0) {

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/pool.hpp"
 
+#include "core/platform/thread_room.hpp"
+#include "engine/thread_limits.hpp"
+
 #include <cstddef>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <utility>
 
 #include <oneapi/tbb/global_control.h>
@@ -15,11 +19,24 @@
 namespace stakemine::engine {
 
 // TBB has one limit of threads for the whole process, by default the number of cores. It must leave room for all pools
-// that exist at the same time: of several limits TBB takes the lowest, so that there is only one, their sum.
+// that exist at the same time: of several limits TBB takes the lowest, so that there is only one, their sum. The pools
+// in which one run helps take turns, so only the largest of them counts.
 class SharedThreads {
  public:
-  explicit SharedThreads(std::size_t count) : count_(count) { change(count); }
-  ~SharedThreads() { change(-count_); }
+  // TBB counts the calling thread.
+  SharedThreads(unsigned threads, Pool::Callers callers)
+      : claim_(callers == Pool::Callers::help ? Claim{thread_of_run(), threads} : Claim{kNoRun, threads + 1}) {
+    // A run on the wall clock cannot go on with fewer threads, and its timers need one more.
+    if (claim_.first == kNoRun && platform::room_for_threads(threads + 1) <= threads) throw OutOfThreads{};
+    const std::lock_guard lock{mutex};
+    claims().insert(claim_);
+    set_limit();
+  }
+  ~SharedThreads() {
+    const std::lock_guard lock{mutex};
+    claims().erase(claims().find(claim_));
+    set_limit();
+  }
   SharedThreads(const SharedThreads&) = delete;
   SharedThreads& operator=(const SharedThreads&) = delete;
 
@@ -33,23 +50,30 @@ class SharedThreads {
 
  private:
   using Limit = oneapi::tbb::global_control;
+  using Claim = std::pair<std::thread::id, std::size_t>;
+  static inline const std::thread::id kNoRun{};
   static inline std::mutex mutex;
 
-  static void change(std::size_t by) {
-    static std::size_t total = 0;
+  static std::multiset<Claim, std::greater<>>& claims() {
+    static auto& all = *new std::multiset<Claim, std::greater<>>;  // A pool may outlive the static variables.
+    return all;
+  }
+
+  static void set_limit() {
     static std::unique_ptr<Limit> limit;
-    const std::lock_guard lock{mutex};
-    total += by;
+    std::size_t total = 0;
+    std::thread::id previous = kNoRun;
+    for (const auto& [run, threads] : claims())
+      if (std::exchange(previous, run) != run || run == kNoRun) total += threads;
     limit = total > 0 ? std::make_unique<Limit>(Limit::max_allowed_parallelism, total) : nullptr;
   }
 
-  std::size_t count_;
+  Claim claim_;
 };
 
 struct Pool::Arena {
-  // TBB counts the calling thread.
   Arena(unsigned threads, Callers callers)
-      : threads_of_process(callers == Callers::help ? threads : threads + 1),
+      : threads_of_process(threads, callers),
         arena(static_cast<int>(threads), callers == Callers::help ? 1 : 0) {}
 
   SharedThreads threads_of_process;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/engine/signals.hpp"
 
+#include "engine/thread_limits.hpp"
+
 #include <chrono>
 #include <csignal>
 #include <optional>
@@ -17,7 +19,7 @@ namespace asio = boost::asio;
 struct InterruptHandler::Waiter {
   explicit Waiter(std::stop_source stop_source) : source(std::move(stop_source)) {
     wait();
-    thread = std::jthread([this] { io.run(); });
+    thread = start_thread([this] { io.run(); });
   }
 
   ~Waiter() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/engine/ticker.hpp"
 
+#include "engine/thread_limits.hpp"
+
 #include <condition_variable>
 #include <mutex>
 #include <stop_token>
@@ -16,7 +18,7 @@ struct Ticker::Service {
 };
 
 Ticker::Ticker(Duration every, std::function<void()> tick) : service_(std::make_unique<Service>()) {
-  service_->thread = std::jthread([&service = *service_, every, tick = std::move(tick)](const std::stop_token& stop) {
+  service_->thread = start_thread([&service = *service_, every, tick = std::move(tick)](const std::stop_token& stop) {
     std::unique_lock lock(service.mutex);
     while (!service.asked_to_stop.wait_for(lock, stop, every, [&stop] { return stop.stop_requested(); })) tick();
   });

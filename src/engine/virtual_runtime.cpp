@@ -6,6 +6,7 @@
 #include "engine/phase_clock.hpp"
 #include "engine/scatter_runner.hpp"
 #include "engine/thread_count.hpp"
+#include "engine/thread_limits.hpp"
 #include "engine/virtual_lp.hpp"
 
 #include <algorithm>
@@ -321,17 +322,7 @@ class VirtualRuntime final : public Runtime {
 
   RunReport run(const Program& program) override {
     RunReport report;
-    std::exception_ptr failure;
-    std::jthread coordinator([&, abandoned = Interruptible::flag()] {
-      const Interruptible as_the_caller{abandoned};
-      try {
-        report = WindowLoop(options_, transport_, delay_, program).run_program();
-      } catch (...) {
-        failure = std::current_exception();
-      }
-    });
-    coordinator.join();
-    if (failure) std::rethrow_exception(failure);
+    on_coordinators_thread([&] { report = WindowLoop(options_, transport_, delay_, program).run_program(); });
     return report;
   }
 

@@ -8,6 +8,7 @@
 #include "engine/ready_list.hpp"
 #include "engine/spin.hpp"
 #include "engine/thread_count.hpp"
+#include "engine/thread_limits.hpp"
 #include "engine/wall_lp.hpp"
 
 #include <atomic>
@@ -461,17 +462,7 @@ class WallRuntime final : public Runtime {
 
   RunReport run(const Program& program) override {
     RunReport report;
-    std::exception_ptr failure;
-    std::jthread coordinator([&, abandoned = Interruptible::flag()] {
-      const Interruptible as_the_caller{abandoned};
-      try {
-        report = WallScheduler<Chaos>(options_, program, chaos_).run_program();
-      } catch (...) {
-        failure = std::current_exception();
-      }
-    });
-    coordinator.join();
-    if (failure) std::rethrow_exception(failure);
+    on_coordinators_thread([&] { report = WallScheduler<Chaos>(options_, program, chaos_).run_program(); });
     return report;
   }
 

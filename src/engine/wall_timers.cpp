@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "engine/wall_timers.hpp"
 
+#include "engine/thread_limits.hpp"
+
 #include <algorithm>
 #include <mutex>
 #include <set>
@@ -110,7 +112,7 @@ void WallTimers::add(const Entry& entry) {
   if (service.stopped) return;
   const bool is_earliest = entry.due < service.head();
   service.insert(entry);
-  if (!service.thread.joinable()) service.thread = std::jthread([&service] { service.io.run(); });
+  if (!service.thread.joinable()) service.thread = start_thread([&service] { service.io.run(); });
   if (is_earliest) asio::post(service.io, [&service] { service.aim(); });
 }
 

@@ -7,6 +7,7 @@
 #include "engine/job_numbers.hpp"
 #include "engine/parallel_meter.hpp"
 #include "engine/thread_count.hpp"
+#include "engine/thread_limits.hpp"
 
 #include <algorithm>
 #include <exception>
@@ -71,9 +72,14 @@ bool run_jobs(std::uint64_t count, unsigned threads, const std::stop_token& stop
   if (ParallelMeter* const meter = ParallelMeter::current()) {
     meter->run(count, [&jobs](std::size_t) { jobs.run_next(); });
   } else {
-    const auto others = std::min<std::uint64_t>(std::max(1U, threads) - 1, count);
+    constexpr unsigned kSmallTeam = 4;  // The checks for data races need so many threads.
+    auto size = static_cast<unsigned>(std::min<std::uint64_t>(threads, count));
+    if (size > kSmallTeam) size = std::max(kSmallTeam, affordable_threads(size));
     std::vector<std::jthread> team;
-    for (std::uint64_t i = 0; i < others; ++i) team.emplace_back([&jobs] { jobs.work(); });
+    try {
+      while (team.size() + 1 < size) team.push_back(start_thread([&jobs] { jobs.work(); }));
+    } catch (const OutOfThreads&) {  // The threads that have started do all jobs.
+    }
     jobs.work();
   }
   return jobs.outcome();

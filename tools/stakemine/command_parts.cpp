@@ -9,11 +9,14 @@
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/terminal.hpp"
 
+#include "engine/thread_limits.hpp"
 #include "report/text/table.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <cmath>
+#include <cstdlib>
 #include <optional>
 #include <utility>
 
@@ -47,9 +50,33 @@ void print_error(const std::exception& error) {
   }
   if (dynamic_cast<const std::bad_alloc*>(&error) != nullptr) {
     std::fputs("stakemine: out of memory\n", stderr);
+  } else if (engine::is_failed_start_of_worker(error)) {
+    std::fprintf(stderr, "stakemine: %s\n", engine::OutOfThreads::kLine);
   } else {
     print_note(std::string{"stakemine: "} + error.what());
   }
+}
+
+// std::filesystem allocates in functions that must not throw, and oneTBB starts threads in such functions. Ending there
+// is as safe for stored results as a kill.
+void explain_termination_at_limits() {
+  static const std::terminate_handler usual = std::set_terminate([] {
+    const bool lacks_memory = errno == ENOMEM;
+    const auto end_with = [](const std::exception& error) {
+      ::flockfile(stderr);  // Several threads may fail at once, and only the first shall print.
+      print_error(error);
+      std::fflush(stderr);
+      std::_Exit(kFailed);
+    };
+    try {
+      if (std::current_exception()) throw;
+    } catch (const std::exception& error) {
+      if (engine::is_failed_start_of_worker(error) || dynamic_cast<const engine::OutOfThreads*>(&error)) end_with(error);
+    } catch (...) {
+    }
+    if (lacks_memory) end_with(std::bad_alloc{});
+    usual();
+  });
 }
 
 std::string shipped_folder() {

@@ -43,6 +43,8 @@ namespace stakemine::tools {
 
 /// Prints the error that ends a command. Allocates no memory for std::bad_alloc.
 void print_error(const std::exception& error);
+/// From now on, a lack of memory or threads ends the program with one line, even where no exception can be caught.
+void explain_termination_at_limits();
 [[nodiscard]] int exit_status_of(const std::exception& error);
 
 /// Parses seconds or a duration with a unit, such as "2 min". \throws UserError that names the option.

@@ -463,15 +463,6 @@ int check_output(int status) {
   return status == kDone ? static_cast<int>(kFailed) : status;
 }
 
-// std::filesystem allocates in functions that must not throw. Ending there is as safe for stored results as a kill.
-void explain_termination_without_memory() {
-  static const std::terminate_handler usual = std::set_terminate([] {
-    if (errno != ENOMEM) usual();
-    std::fputs("stakemine: out of memory\n", stderr);
-    std::_Exit(kFailed);
-  });
-}
-
 }  // namespace
 }  // namespace stakemine::tools
 
@@ -486,7 +477,7 @@ int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_
   // A closed pipe must not end a study halfway, and a limit on file sizes must be reported as a write error.
   std::signal(SIGPIPE, SIG_IGN);
   std::signal(SIGXFSZ, SIG_IGN);
-  tools::explain_termination_without_memory();
+  tools::explain_termination_at_limits();
   const stakemine::InputListener notes{tools::print_input_line};
   try {
     tools::filter_standard_streams();

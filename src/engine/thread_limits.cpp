@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "engine/thread_limits.hpp"
+
+#include "stakemine/core/input_notes.hpp"
+#include "stakemine/core/interruption.hpp"
+#include "stakemine/core/platform.hpp"
+
+#include "core/platform/thread_room.hpp"
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <string_view>
+
+#include <fmt/core.h>
+
+namespace stakemine::engine {
+namespace {
+
+struct ThreadRole {
+  unsigned most_default_threads = 0;
+  bool is_dedicated = false;
+  std::optional<std::thread::id> waiting_thread;
+};
+
+ThreadRole& role_of_thread() {
+  thread_local ThreadRole role;
+  return role;
+}
+
+}  // namespace
+
+// oneTBB throws a plain std::runtime_error.
+bool is_failed_start_of_worker(const std::exception& error) {
+  return std::string_view{error.what()}.starts_with("pthread_create");
+}
+
+unsigned affordable_threads(unsigned threads) {
+  constexpr std::size_t kServiceThreads = 3, kFewThreads = 2;
+  if (threads <= 1) return 1;
+  std::size_t wanted = threads;
+  if (const auto stacks = platform::room_for_stacks()) wanted = std::min(wanted, std::max(kFewThreads, *stacks / 2));
+  const std::size_t room = platform::room_for_threads(2 * wanted + kServiceThreads);
+  const std::size_t allowed = (std::max(room, kServiceThreads + 2) - kServiceThreads) / 2;
+  if (allowed < wanted)
+    note_input("--threads", fmt::format("the system limits threads, so the work goes on as with {}", allowed));
+  return static_cast<unsigned>(allowed);
+}
+
+DefaultThreads::DefaultThreads(unsigned threads)
+    : outer_(std::exchange(role_of_thread().most_default_threads, threads)) {}
+
+DefaultThreads::~DefaultThreads() {
+  role_of_thread().most_default_threads = outer_;
+}
+
+unsigned DefaultThreads::count() {
+  const unsigned cores = platform::usable_cores(), most = role_of_thread().most_default_threads;
+  return most == 0 ? cores : std::min(cores, most);
+}
+
+void dedicate_thread_to_run() {
+  role_of_thread().is_dedicated = true;
+}
+
+void on_coordinators_thread(const std::function<void()>& coordinate) {
+  if (role_of_thread().is_dedicated) return coordinate();
+  std::exception_ptr failure;
+  start_thread([&, abandoned = Interruptible::flag(), caller = thread_of_run()] {
+    role_of_thread().waiting_thread = caller;
+    const Interruptible as_the_caller{abandoned};
+    try {
+      coordinate();
+    } catch (...) {
+      failure = std::current_exception();
+    }
+  }).join();
+  if (failure) std::rethrow_exception(failure);
+}
+
+std::thread::id thread_of_run() {
+  return role_of_thread().waiting_thread.value_or(std::this_thread::get_id());
+}
+
+}  // namespace stakemine::engine

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Keeps the threads of a process within its thread option and within the limits of the system.
+///
+/// Work on N threads has up to N threads of our own, N − 1 that oneTBB keeps, and a few for signals and timers.
+#pragma once
+
+#include <functional>
+#include <stdexcept>
+#include <system_error>
+#include <thread>
+#include <utility>
+
+namespace stakemine::engine {
+
+/// The system has refused a thread. This is no RunError, because a study must not store it as the result of a run.
+class OutOfThreads final : public std::runtime_error {
+ public:
+  static constexpr const char* kLine =
+      "the system allows no further thread; lower --threads, or raise the limit (ulimit -u, ulimit -v or pids.max)";
+  OutOfThreads() : std::runtime_error(kLine) {}
+};
+
+/// Whether oneTBB has failed to start a thread. That can happen if another process takes the last ones.
+[[nodiscard]] bool is_failed_start_of_worker(const std::exception& error);
+
+/// \throws OutOfThreads
+[[nodiscard]] std::jthread start_thread(auto body) try {
+  return std::jthread{std::move(body)};
+} catch (const std::system_error&) {
+  throw OutOfThreads{};
+}
+
+/// Lowers a number of threads ≥ 1 to what the system's limits allow. This must be known in advance, because oneTBB
+/// ends the process if it cannot start a thread.
+[[nodiscard]] unsigned affordable_threads(unsigned threads);
+
+/// While it lives, "one thread per core" means at most `threads` to the calling thread. A value of 0 sets no limit.
+class DefaultThreads {
+ public:
+  explicit DefaultThreads(unsigned threads);
+  DefaultThreads(const DefaultThreads&) = delete;
+  DefaultThreads& operator=(const DefaultThreads&) = delete;
+  ~DefaultThreads();
+
+  [[nodiscard]] static unsigned count();
+
+ private:
+  unsigned outer_;
+};
+
+/// Declares that the calling thread was started for one run, so that it can be the coordinator's thread itself.
+void dedicate_thread_to_run();
+/// Calls `coordinate` on the coordinator's thread, waits for it, and rethrows its exception.
+void on_coordinators_thread(const std::function<void()>& coordinate);
+/// The thread that waits for the calling coordinator; for all other callers, their own thread.
+[[nodiscard]] std::thread::id thread_of_run();
+
+}  // namespace stakemine::engine
