@@ -3,7 +3,7 @@ stakemine_module(NAME core
   SOURCES archive.cpp assert.cpp branched_sum.cpp byte_source.cpp content_hash.cpp digest.cpp error.cpp file_descriptor.cpp nearest_name.cpp owned_folder.cpp printable.cpp radix_sort.cpp random.cpp ranks.cpp tree_sum.cpp versions.cpp
           file_owner.cpp lock_file.cpp math_library.cpp platform/control_groups.cpp platform/free_memory.cpp platform/linux.cpp input_notes.cpp
           platform/code_file.cpp platform/single_heap.cpp special_functions.cpp
-          decimal_share.cpp platform/thread_room.cpp
+          decimal_share.cpp platform/fiber.cpp platform/thread_room.cpp
           platform/busy_time.cpp platform/child_process.cpp platform/crash_catcher.cpp platform/interleaving.cpp
           platform/folder_access.cpp platform/file_access.cpp normal_path.cpp shell_words.cpp
   LIBRARIES fmt::fmt

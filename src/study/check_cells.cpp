@@ -7,6 +7,7 @@
 
 #include "core/out_of_memory.hpp"
 #include "experiment/resources/feature_memory.hpp"
+#include "study/batch/together.hpp"
 #include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 
@@ -52,7 +53,8 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
   const double usable_bytes = usable_memory_bytes();
   std::vector<CellEstimate> cells(study.cell_count());
   std::map<std::uint64_t, std::vector<std::string>> wrong;
-  (void)engine::run_jobs(cells.size(), engine::worker_count(0), {}, [&](std::uint64_t cell) -> std::function<void()> {
+  const unsigned threads = has_shared_queue() ? 1 : engine::worker_count(0);  // Runs are using the other threads.
+  (void)engine::run_jobs(cells.size(), threads, {}, [&](std::uint64_t cell) -> std::function<void()> {
     if (cells.size() >= part.of && !part.contains(cell)) return [] {};
     try {
       const experiment::ExperimentConfig config = study.config(cell);

@@ -14,6 +14,7 @@ namespace {
 
 std::atomic<bool> heaps_grow_in_steps{false};
 constexpr int kHeapStepBytes = 64 << 20;
+constexpr int kLargestInHeapBytes = 32 << 20;  // glibc accepts no more
 
 }  // namespace
 
@@ -25,7 +26,6 @@ void use_single_heap() {
 
 void keep_freed_memory() {
 #ifdef __GLIBC__
-  constexpr int kLargestInHeapBytes = 32 << 20;  // glibc accepts no more
   constexpr int kMostKeptBytes = 256 << 20;
   ::mallopt(M_MMAP_THRESHOLD, kLargestInHeapBytes);
   ::mallopt(M_TRIM_THRESHOLD, kMostKeptBytes);
@@ -43,6 +43,17 @@ void expect_large_arrays() {
 void release_freed_memory() {
 #ifdef __GLIBC__
   ::malloc_trim(0);
+#endif
+}
+
+void limit_kept_memory([[maybe_unused]] double bytes) {
+#ifdef __GLIBC__
+  constexpr int kLeastBytes = 256 << 10;
+  if (bytes >= 2 * kLargestInHeapBytes) return;
+  // Setting one threshold stops glibc from adapting the other, so both are set, in glibc's own ratio.
+  const int kept_bytes = std::max(kLeastBytes, static_cast<int>(bytes));
+  ::mallopt(M_TRIM_THRESHOLD, kept_bytes);
+  ::mallopt(M_MMAP_THRESHOLD, kept_bytes / 2);
 #endif
 }
 

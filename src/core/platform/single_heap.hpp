@@ -21,6 +21,10 @@ void expect_large_arrays();
 /// Returns the freed memory of all heaps to the system. It does nothing without glibc.
 void release_freed_memory();
 
+/// From now on, a heap keeps at most so many freed bytes at its end. In the heaps of further threads,
+/// release_freed_memory() cannot reach these. It does nothing if glibc's own bound is lower.
+void limit_kept_memory(double bytes);
+
 inline constexpr std::size_t kLargeArrayBytes = std::size_t{512} << 10;
 /// Asks for huge pages if they pay for this new array. \param bytes at least kLargeArrayBytes.
 void note_large_array(void* memory, std::size_t bytes) noexcept;

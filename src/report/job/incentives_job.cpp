@@ -8,6 +8,7 @@
 #include "stakemine/report/incentives_report.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "report/job/study_session.hpp"
 #include "report/text/incentives_words.hpp"
@@ -149,6 +150,7 @@ IncentivesJob::IncentivesJob(experiment::ExperimentConfig config, std::optional<
 }
 
 IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
+  const engine::DefaultThreads most_threads{threads_};
   const auto began = std::chrono::steady_clock::now();
   IncentivesJobResult result;
   game::PlayOptions play;

@@ -10,6 +10,7 @@
 #include "stakemine/report/run_directory.hpp"
 
 #include "config/value_like.hpp"
+#include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/identity_text.hpp"
 #include "experiment/run/simulate_as_is.hpp"
@@ -166,6 +167,7 @@ PlanJob::PlanJob(PlanQuestion question, StudyJobOptions options)
       report_{
           .plan = checked_plan(question_), .condition = read_requirement(question_.require, "--require"), .result{}},
       metrics_(metrics_of_conditions(report_)) {
+  const engine::DefaultThreads most_threads{question_.threads.value_or(0)};
   study::PlanConfig& plan = report_.plan;
   plan.first_seed = config_with(plan.from).seed;
   if (const auto prices = config_with(plan.to).prices) report_.currency = prices->currency;
@@ -242,6 +244,7 @@ NamedHash PlanJob::identity_of_network() const {
 }
 
 PlanJobResult PlanJob::run(const std::stop_token& stop) try {
+  const engine::DefaultThreads most_threads{question_.threads.value_or(0)};
   const study::PlanConfig& plan = report_.plan;
   const experiment::ExperimentConfig first = config_with(study::first_values(plan).front());
   const std::string resolved = experiment::resolved_text(first);

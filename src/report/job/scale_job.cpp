@@ -8,6 +8,7 @@
 #include "stakemine/report/wording.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/job/own_figures.hpp"
@@ -153,6 +154,11 @@ void examine_curve(const study::ScaleStudy& study, study::Journal& journal, cons
   study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
 }
 
+// Returns 0 for one thread per core.
+unsigned most_threads_of(const study::ScaleStudy& study) {
+  return std::ranges::min(study.threads()) == 0 ? 0 : std::ranges::max(study.threads());
+}
+
 study::ScaleStudy study_of(experiment::ExperimentConfig config, const study::ScaleOptions& scale,
                            const StudyJobOptions& job) {
   study::ScaleOptions checked = checked_options(scale, config, job);
@@ -164,12 +170,14 @@ study::ScaleStudy study_of(experiment::ExperimentConfig config, const study::Sca
 ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options)
     : options_(std::move(options)),
       study_(study_of(experiment::completed(config), scale, options_)),
-      inputs_(config.files),
-      estimates_(study::check_cells(study_)) {
+      inputs_(config.files) {
+  const engine::DefaultThreads most_threads{most_threads_of(study_)};
+  estimates_ = study::check_cells(study_);
   note_program_of_figures(figures_of_study(std::move(scale.figures), scale.metrics), options_, inputs_);
 }
 
 ScaleJobResult ScaleJob::run(std::stop_token stop) try {
+  const engine::DefaultThreads most_threads{most_threads_of(study_)};
   const experiment::ExperimentConfig& config = study_.base();
   const auto extend = [this](const StudyDirectory& directory, const std::vector<NamedHash>& identity) {
     if (options_.out && options_.start == StudyStart::resume) extend_stored_study(directory, study_, identity);

@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/run_directory.hpp"
 
+#include "engine/thread_limits.hpp"
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/job/own_figures.hpp"
@@ -88,6 +89,7 @@ void SizingJob::collect_files() {
 }
 
 SizingJobResult SizingJob::run(const std::stop_token& stop) try {
+  const engine::DefaultThreads most_threads{how_.threads};
   const study::SweepConfig& definition = sweep_.sweep_config();
   StudySession session{options_,
                        {FolderKind::plan, std::filesystem::path{definition.file}.stem().string() + "-plan", files_},

@@ -10,6 +10,7 @@
 #include "stakemine/report/stored_files.hpp"
 
 #include "core/normal_path.hpp"
+#include "engine/thread_limits.hpp"
 #include "experiment/config/stop_condition.hpp"
 #include "report/answer/designs.hpp"
 #include "report/answer/goal.hpp"
@@ -229,6 +230,7 @@ SweepJob::SweepJob(study::SweepConfig sweep, SweepOptions how, StudyJobOptions o
 }
 
 void SweepJob::check_cells() {
+  const engine::DefaultThreads most_threads{how_.threads};
   if (sweep_.cell_count() > study::kMostTrials / sweep_.sweep_config().repetitions)
     throw UserError(fmt::format(
         "{}: /axes: the grid has more than {} runs; expected fewer values or repetitions, or the command `plan`",
@@ -245,6 +247,7 @@ void SweepJob::check_cells() {
 
 // The base config moves into the study's folder, from where its relative paths would lead elsewhere.
 void SweepJob::make_paths_absolute() {
+  const engine::DefaultThreads most_threads{how_.threads};
   config::InputFiles of_all_parts;
   if (how_.part) (void)study::check_cells(sweep_, &of_all_parts);
   std::vector<NamedHash> files = (how_.part ? of_all_parts : inputs_).hashes();
@@ -309,6 +312,7 @@ bool SweepJob::check_answer(study::Journal& journal, study::StudyOptions trials)
 }
 
 SweepJobResult SweepJob::run(std::stop_token stop) try {
+  const engine::DefaultThreads most_threads{how_.threads};
   const study::SweepConfig& definition = sweep_.sweep_config();
   StudyPlace place{FolderKind::sweep, std::filesystem::path{definition.file}.stem().string(), {}};
   if (options_.out && options_.start == StudyStart::replace) place.files = files_of_cells(sweep_);

@@ -5,20 +5,17 @@
 
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/interruption.hpp"
-#include "stakemine/engine/ticker.hpp"
 #include "stakemine/engine/workers.hpp"
 
+#include "engine/thread_limits.hpp"
 #include "study/batch/run_queue.hpp"
+#include "study/batch/run_threads.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/batch/together.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <condition_variable>
-#include <deque>
 #include <exception>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -30,20 +27,8 @@
 namespace stakemine::study {
 namespace {
 
+using BatchClock = std::chrono::steady_clock;
 constexpr std::chrono::microseconds kShortestPause{20}, kLongestPause{1000};
-
-struct EndedRun {
-  RunGrant grant;
-  std::string result;
-
-  void serialize(Archive& archive) { archive(grant, result); }
-};
-
-EndedRun make_granted_run(const RunBatch& batch, const RunGrant& grant) {
-  Archive result;
-  batch.run(grant, result);
-  return {grant, std::move(result).bytes()};
-}
 
 void store_ended_run(const RunBatch& batch, const EndedRun& run) {
   Archive result{run.result};
@@ -52,23 +37,24 @@ void store_ended_run(const RunBatch& batch, const EndedRun& run) {
 }
 
 // MPI can wait only by spinning. These pauses grow with the wait, so they lengthen it by a few percent at most.
-void sleep_until_true(const std::function<bool()>& is_done) {
-  using std::chrono::steady_clock;
+BatchClock::duration pause_of_wait(BatchClock::time_point began) {
   constexpr int kWaitPerPause = 16;
-  for (const auto began = steady_clock::now(); !is_done();)
-    std::this_thread::sleep_for(std::clamp<steady_clock::duration>((steady_clock::now() - began) / kWaitPerPause,
-                                                                   kShortestPause, kLongestPause));
+  return std::clamp<BatchClock::duration>((BatchClock::now() - began) / kWaitPerPause, kShortestPause, kLongestPause);
 }
 
-// These threads are not oneTBB's. It would count a worker that is busy with a run as available to that run's own pool,
-// so a run on the wall clock would wait for ever for its first thread.
-void on_batch_threads(const RunBatch& batch, const BatchLimits& limits, const std::function<void()>& work) {
-  const auto threads =
-      batch.grow ? limits.threads : static_cast<unsigned>(std::min<std::size_t>(limits.threads, batch.count));
-  (void)engine::run_jobs(threads, threads, {}, [&](std::uint64_t /*thread*/) -> std::function<void()> {
-    work();
-    return [] {};
-  });
+void sleep_until_true(const std::function<bool()>& is_done) {
+  for (const auto began = BatchClock::now(); !is_done();) std::this_thread::sleep_for(pause_of_wait(began));
+}
+
+// A rank looks for messages less often while its cores have work.
+std::optional<EndedRun> next_ended_on_rank(RunThreads& own, BatchClock::time_point idle_since) {
+  return own.next_ended(own.is_idle() ? pause_of_wait(idle_since) : kLongestPause);
+}
+
+RunThreads own_run_threads(const RunBatch& batch, const BatchLimits& limits, const StudyRanks* ranks) {
+  if (ranks == nullptr) return {batch, limits.threads, limits.memory_bytes};
+  const double share_bytes = ranks->machine().memory_bytes / static_cast<double>(ranks->count_on_machine());
+  return {batch, limits.threads, std::min(limits.memory_bytes, share_bytes)};
 }
 
 RankResources own_resources(const BatchLimits& limits, const StudyRanks* ranks) {
@@ -85,19 +71,11 @@ class FirstRank {
         limits_(limits),
         ranks_(ranks),
         rank_count_(ranks != nullptr ? ranks->count() : 1),
-        queue_(needs_of_runs(0, batch.count), resources_of_ranks()) {}
+        queue_(needs_of_runs(0, batch.count), resources_of_ranks()),
+        own_(own_run_threads(batch, limits, ranks)) {}
 
   void run() {
-    serve();
-    {
-      std::optional<engine::Ticker> server;
-      if (ranks_ != nullptr) server.emplace(kLongestPause, [this] { serve(); });
-      on_batch_threads(batch_, limits_, [this] { work(); });
-    }
-    sleep_until_true([this] {
-      serve();
-      return stored_ == queue_.size() || has_given_up();
-    });
+    while (expects_results()) noting_failure(SIZE_MAX, [this] { serve(); });
     if (failure_) std::rethrow_exception(failure_);
     if (stored_ < queue_.size()) throw Interrupted{};
     for (std::size_t rank = 1; rank < rank_count_; ++rank) ranks_->send(rank, "");
@@ -125,49 +103,27 @@ class FirstRank {
     return resources;
   }
 
-  void work() {
-    while (const std::optional<RunGrant> grant = next_own_run()) {
-      noting_failure(grant->index, [&] {
-        EndedRun ended = make_granted_run(batch_, *grant);
-        const std::scoped_lock lock{mutex_};
-        store(0, std::move(ended));
-      });
-      serve();
-    }
-  }
-
-  std::optional<RunGrant> next_own_run() {
-    std::unique_lock lock{mutex_};
-    const auto can_go_on = [this] { return !own_.empty() || !expects_runs() || failure_; };
-    // A wait without a time limit needs a newer C++ library than that of Red Hat 9.
-    while (!can_go_on() && !limits_.stop.stop_requested())
-      changed_.wait_for(lock, limits_.stop, std::chrono::hours{1}, can_go_on);
-    if (own_.empty() || has_given_up()) return std::nullopt;
-    const RunGrant grant = own_.front();
-    own_.pop_front();
-    return grant;
-  }
-
   void serve() {
-    noting_failure(SIZE_MAX, [this] {
-      const std::scoped_lock lock{mutex_};
-      for (std::size_t rank = 1; rank < rank_count_; ++rank) collect_results(rank);
-      hand_out_runs();
-    });
+    for (std::size_t rank = 1; rank < rank_count_; ++rank) noting_failure(SIZE_MAX, [&] { collect_results(rank); });
+    hand_out_runs();
+    if (has_given_up()) own_.drop_waiting_runs();
+    if (!expects_results()) return;
+    std::optional<EndedRun> ended =
+        ranks_ != nullptr ? next_ended_on_rank(own_, last_stored_) : own_.next_ended(std::chrono::seconds{1});
+    if (ended) noting_failure(ended->grant.index, [&] { store(0, std::move(*ended)); });
   }
 
   void noting_failure(std::size_t index, const std::function<void()>& step) try { step(); } catch (...) {
-    const std::scoped_lock lock{mutex_};
     if (!failure_ || index < failed_index_) {
       failure_ = std::current_exception();
       failed_index_ = index;
     }
-    changed_.notify_all();
   }
 
-  // The functions below need the mutex while there are other threads.
   [[nodiscard]] bool may_grow() const { return batch_.grow && ranks_ == nullptr; }
-  [[nodiscard]] bool expects_runs() const { return may_grow() ? stored_ < queue_.size() : queue_.has_waiting_runs(); }
+  [[nodiscard]] bool expects_results() const {
+    return !own_.is_idle() || (stored_ < queue_.size() && !has_given_up());
+  }
   [[nodiscard]] bool has_given_up() const { return failure_ || limits_.stop.stop_requested(); }
 
   void collect_results(std::size_t rank) {
@@ -187,32 +143,31 @@ class FirstRank {
         std::optional<RunGrant> grant = queue_.take(rank);
         if (!grant) continue;
         if (rank == 0) {
-          own_.push_back(*grant);
+          own_.add(*grant);
         } else {
           ranks_->send(rank, packed(*grant));
         }
-        changed_.notify_all();
         goes_on = true;
       }
   }
 
   void store(std::size_t rank, EndedRun ended) {
+    if (ended.failure) std::rethrow_exception(ended.failure);
     store_ended_run(batch_, ended);
+    last_stored_ = BatchClock::now();
     queue_.end(rank, ended.grant);
     ++stored_;
     if (ranks_ != nullptr) ended_.push_back(std::move(ended));
     if (may_grow() && !has_given_up()) queue_.add(needs_of_runs(queue_.size(), batch_.grow()));
-    if (!expects_runs()) changed_.notify_all();
   }
 
   const RunBatch& batch_;
   const BatchLimits& limits_;
   StudyRanks* ranks_;  // may be null
   std::size_t rank_count_;
-  std::mutex mutex_;  // guards the members below, and RunBatch::store
-  std::condition_variable_any changed_;
   RunQueue queue_;
-  std::deque<RunGrant> own_;
+  RunThreads own_;
+  BatchClock::time_point last_stored_ = BatchClock::now();
   std::vector<EndedRun> ended_;  // for the other ranks
   std::size_t stored_ = 0, failed_index_ = 0;
   std::exception_ptr failure_;
@@ -223,30 +178,19 @@ void work_for_first_rank(const RunBatch& batch, const BatchLimits& limits, Study
   RankResources resources = own_resources(limits, &ranks);
   ranks.send(0, packed(count, resources));
 
-  std::mutex receiving;
-  std::atomic<bool> has_ended = false;
-  const auto receive_grant = [&](RunGrant& grant) {
-    const std::scoped_lock lock{receiving};
-    std::optional<std::string> message;
-    sleep_until_true([&] { return has_ended || (message = ranks.receive(0)).has_value(); });
-    if (!message || message->empty()) {
-      has_ended = true;
-      return false;
+  RunThreads own = own_run_threads(batch, limits, &ranks);
+  for (auto last_sent = BatchClock::now();;) {
+    if (const std::optional<std::string> message = ranks.receive(0)) {
+      if (message->empty()) break;
+      RunGrant grant;
+      Archive{*message}(grant);
+      own.add(grant);
+    } else if (std::optional<EndedRun> ended = next_ended_on_rank(own, last_sent)) {
+      if (ended->failure) std::rethrow_exception(ended->failure);
+      ranks.send(0, packed(*ended));
+      last_sent = BatchClock::now();
     }
-    Archive{*message}(grant);
-    return true;
-  };
-  on_batch_threads(batch, limits, [&] {
-    try {
-      for (RunGrant grant; receive_grant(grant);) {
-        EndedRun ended = make_granted_run(batch, grant);
-        ranks.send(0, packed(ended));
-      }
-    } catch (...) {
-      has_ended = true;
-      throw;
-    }
-  });
+  }
 
   std::vector<EndedRun> all;
   copy_from_first_rank(all);
@@ -259,10 +203,11 @@ bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
   if (batch.count == 0) return true;
   if (has_shared_queue()) return join_shared_queue(batch);
   if (!ranks_of_study().is_connected()) return false;
+  const BatchLimits allowed{engine::affordable_threads(limits.threads), limits.memory_bytes, limits.stop};
   if (ranks_of_study().is_first()) {
-    FirstRank{batch, limits, StudyRanks::current()}.run();
+    FirstRank{batch, allowed, StudyRanks::current()}.run();
   } else {
-    work_for_first_rank(batch, limits, *StudyRanks::current());
+    work_for_first_rank(batch, allowed, *StudyRanks::current());
   }
   return true;
 } catch (const Interrupted&) {

@@ -41,6 +41,7 @@ struct RunBatch {
   /// Reads a result. It is called on every rank, one call at a time, in the order in which the runs have ended.
   std::function<void(std::size_t index, Archive& result)> store;
   /// May add runs, and returns the new count. A single process calls it after each call of `store`, but ranks never do.
+  /// All functions except `run` are called on the thread that has called run_batch().
   std::function<std::size_t()> grow{};
 };
 

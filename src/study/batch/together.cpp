@@ -3,71 +3,28 @@
 
 #include "stakemine/core/assert.hpp"
 
-#include <chrono>
-#include <condition_variable>
+#include "core/platform/fiber.hpp"
+
 #include <exception>
 #include <list>
+#include <memory>
 #include <mutex>
+#include <new>
 #include <optional>
-#include <system_error>
-#include <thread>
 
 namespace stakemine::study {
 namespace {
 
-// A function on a thread of its own, which runs only while another thread waits in resume().
-class Coroutine {
- public:
-  explicit Coroutine(const std::function<void()>& body)
-      : thread_([this, body] {
-          await(Turn::inside);
-          body();
-          pass(Turn::ended);
-        }) {}
-
-  // Returns false if the function has ended.
-  bool resume() {
-    pass(Turn::inside);
-    return await(Turn::outside) != Turn::ended;
-  }
-
-  void suspend() {
-    pass(Turn::outside);
-    await(Turn::inside);
-  }
-
- private:
-  enum class Turn : std::uint8_t { outside, inside, ended };
-
-  void pass(Turn turn) {
-    const std::scoped_lock lock{mutex_};
-    turn_ = turn;
-    passed_.notify_one();
-  }
-
-  Turn await(Turn turn) {
-    std::unique_lock lock{mutex_};
-    // A wait without a time limit needs a newer C++ library than that of Red Hat 9.
-    while (turn_ != turn && turn_ != Turn::ended) passed_.wait_for(lock, std::chrono::hours{1});
-    return turn_;
-  }
-
-  std::mutex mutex_;
-  std::condition_variable passed_;
-  Turn turn_ = Turn::outside;
-  std::jthread thread_;
-};
-
 class SharedQueue {
  public:
-  // Null on the threads of runs, so that a run may make a study of its own.
+  // Null outside the parts, so that a run may make a study of its own.
   static SharedQueue*& current() {
     thread_local SharedQueue* of_thread = nullptr;
     return of_thread;
   }
 
   void serve(const BatchLimits& limits, const std::function<void()>& search, const BatchRunner& runner) {
-    start(search, std::nullopt);
+    if (!start(search, std::nullopt)) return search();
     for (wake_parts(); !parts_.empty(); wake_parts()) {
       const bool can_go_on = !is_stopped_ && (failure_ || !runs_.empty());
       STAKEMINE_ASSERT(can_go_on, "parts wait only for runs and for each other");
@@ -86,7 +43,7 @@ class SharedQueue {
         noting_failure(bodies[index]);
         --open;
       };
-      start(body, awake_->priority.value_or(index));
+      if (!start(body, awake_->priority.value_or(index))) body();
     }
     sleep_until([&] { return open == 0; });
     rethrow_failure();
@@ -110,8 +67,8 @@ class SharedQueue {
  private:
   struct SearchPart {
     std::optional<std::size_t> priority;  // absent for the whole search
+    std::unique_ptr<platform::Fiber> fiber;
     std::function<bool()> may_wake = [] { return true; };
-    std::optional<Coroutine> coroutine;
   };
 
   struct QueuedRun {
@@ -120,24 +77,22 @@ class SharedQueue {
     std::size_t* open = nullptr;  // counts the runs of that batch
   };
 
-  void start(const std::function<void()>& body, std::optional<std::size_t> priority) {
-    SearchPart& part = parts_.emplace_back();
-    part.priority = priority;
+  // Returns false if there is no room for a further stack. The caller then does the work itself.
+  bool start(const auto& body, std::optional<std::size_t> priority) {
+    constexpr std::size_t kMostParts = 256;
+    if (parts_.size() >= kMostParts) return false;
     try {
-      part.coroutine.emplace([this, body] {
-        current() = this;
-        noting_failure(body);
-      });
-    } catch (const std::system_error&) {  // The system allows no further thread, so the caller does the work.
-      parts_.pop_back();
-      body();
+      parts_.push_back({priority, std::make_unique<platform::Fiber>([this, body] { noting_failure(body); })});
+    } catch (const std::bad_alloc&) {
+      return false;
     }
+    return true;
   }
 
   void sleep_until(const std::function<bool()>& condition) {
     if (condition()) return;
     awake_->may_wake = condition;
-    awake_->coroutine->suspend();
+    awake_->fiber->suspend();
   }
 
   // Returns when all parts sleep or have ended.
@@ -148,7 +103,9 @@ class SharedQueue {
         continue;
       }
       awake_ = &*part;
-      if (!part->coroutine->resume()) parts_.erase(part);
+      current() = this;
+      if (!part->fiber->resume()) parts_.erase(part);
+      current() = nullptr;
       part = parts_.begin();
     }
   }
@@ -184,7 +141,7 @@ class SharedQueue {
     return all;
   }
 
-  void noting_failure(const std::function<void()>& step) {
+  void noting_failure(const auto& step) {
     try {
       step();
     } catch (...) {

@@ -6,7 +6,7 @@
 ///       combine(tree, quorum);
 ///     });
 ///
-/// The parts are coroutines, and each has a thread as its stack. Only one of them is awake at a time, so a search needs
+/// The parts are fibers on the caller's thread, with small stacks. Only one is awake at a time, so a search needs
 /// no locks. A part that calls run_batch() puts its runs into the queue, and sleeps until these have ended. Parts thus
 /// wake in an order that depends on the machine: each must write its own result, and read none of another part.
 ///

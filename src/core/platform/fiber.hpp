@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <functional>
+#include <memory>
+
+namespace stakemine::platform {
+
+/// A function with a stack of its own, which runs on the caller's thread until it suspends itself. It shares that
+/// thread's `thread_local` variables, and must stay on it.
+class Fiber {
+ public:
+  /// \param body must not throw. It starts in the first resume(). \throws std::bad_alloc
+  explicit Fiber(std::function<void()> body);
+  Fiber(const Fiber&) = delete;
+  Fiber& operator=(const Fiber&) = delete;
+  /// \pre the body has ended, or has not begun.
+  ~Fiber();
+
+  /// Returns true when the body suspends itself, and false when it has ended.
+  bool resume();
+  /// Only the body may call it.
+  void suspend();
+
+ private:
+  class State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace stakemine::platform
