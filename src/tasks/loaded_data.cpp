@@ -9,6 +9,7 @@
 #include "core/input_warnings.hpp"
 #include "tasks/known_losses.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/core.h>
@@ -33,6 +34,8 @@ learning::Dataset LoadedData::load(const config::Choice<learning::DataSource>& s
   if (reader->draws_rows()) return reader->load(request);
   std::unique_lock lock{mutex_};
   Rows& rows = rows_[key_of(source, request)];
+  if (!usable_bytes_ && request.memory_limit_bytes)
+    usable_bytes_ = kShare * std::min(*request.memory_limit_bytes, usable_memory_bytes());
   lock.unlock();
   std::unique_lock reading{rows.reading};
   if (!rows.kept) {

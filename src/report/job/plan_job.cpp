@@ -20,6 +20,7 @@
 #include "report/answer/verdicts.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
+#include "report/job/study_memory.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "study/runs/changes.hpp"
 #include "study/runs/run_view.hpp"
@@ -250,6 +251,7 @@ PlanJobResult PlanJob::run(const std::stop_token& stop) try {
   const std::string resolved = experiment::resolved_text(first);
   study::StudyOptions trials;
   trials.threads = question_.threads.value_or(first.runtime.threads);
+  trials.memory_limit_bytes = memory_limit_of_study(first);
   StudySession session{
       options_,
       {FolderKind::plan, std::filesystem::path{question_.network.file}.stem().string() + "-plan", first.files},

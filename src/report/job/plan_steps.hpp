@@ -7,8 +7,10 @@
 
 #include "report/job/study_session.hpp"
 #include "report/store/library_command.hpp"
+#include "study/batch/lack_of_memory.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace stakemine::report {
 
@@ -21,7 +23,11 @@ inline TrialCallback search_progress(const StudyJobOptions& options, std::uint64
     return usual_runs == 0 ? share : ended / std::max(usual_runs, ended + kRunsAhead);
   };
   show_progress(options, {.what = "", .share = done(static_cast<double>(runs), 0), .begins_part = true});
-  return TrialCallback{[=, &options](const study::TrialRecord& /*record*/, double share) mutable {
+  return TrialCallback{[=, &options, has_warned = false](const study::TrialRecord& record, double share) mutable {
+    if (study::lacks_memory(record) && options.notify && !std::exchange(has_warned, true))
+      options.notify(
+          "warning: runs that lack memory count as failed, which may change the answer; allow more memory, and "
+          "repeat the command with --resume. The first is " + record.failure);
     ++runs;
     show_progress(options, {.what = words + format_count(runs), .share = done(static_cast<double>(runs), share)});
   }};

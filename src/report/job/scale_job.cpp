@@ -13,6 +13,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/scale_extension.hpp"
+#include "report/job/study_memory.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
@@ -127,7 +128,7 @@ study::StudyOptions options_of_curve(const study::ScaleStudy& study, study::Stud
   if (is_timed || trials.keeps_rounds || study::has_users_code(config)) return trials;
   trials.order = study::StudyOptions::Order::first_seeds_alone;
   trials.threads = study.threads().back();
-  trials.memory_limit_bytes = config.runtime.memory_limit_bytes;
+  trials.memory_limit_bytes = memory_limit_of_study(config);
   return trials;
 }
 
@@ -138,7 +139,7 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
   if (!has_users_code) trials.order = study::StudyOptions::Order::concurrent;
   trials.keeps_rounds = false;
   trials.threads = study.threads().back();
-  trials.memory_limit_bytes = study.base().runtime.memory_limit_bytes;
+  trials.memory_limit_bytes = memory_limit_of_study(study.base());
   return trials;
 }
 

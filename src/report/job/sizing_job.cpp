@@ -11,6 +11,7 @@
 #include "report/job/plan_steps.hpp"
 #include "report/job/sizing_report.hpp"
 #include "report/job/stored_base.hpp"
+#include "report/job/study_memory.hpp"
 #include "report/job/work_metric_names.hpp"
 #include "report/text/result_text.hpp"
 #include "tasks/own/started_work.hpp"
@@ -111,6 +112,7 @@ SizingJobResult SizingJob::run(const std::stop_token& stop) try {
   TrialCallback progress = search_progress(options_, journal.records().size(), static_cast<double>(usual));
   study::StudyOptions trials;
   trials.threads = how_.threads;
+  trials.memory_limit_bytes = memory_limit_of_study(sweep_.config(sweep_.valid_cell()));
   trials.stop = stop;
   trials.observer = &progress;
   trials.target_accuracy = definition.target;

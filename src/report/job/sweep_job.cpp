@@ -18,6 +18,7 @@
 #include "report/job/own_figures.hpp"
 #include "report/job/plan_steps.hpp"
 #include "report/job/stored_base.hpp"
+#include "report/job/study_memory.hpp"
 #include "report/job/study_session.hpp"
 #include "report/job/sweep_advice.hpp"
 #include "report/job/sweep_extension.hpp"
@@ -340,6 +341,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
 
   study::StudyOptions trials;
   trials.threads = how_.threads;
+  if (!how_.make_cell) trials.memory_limit_bytes = memory_limit_of_study(sweep_.config(sweep_.valid_cell()));
   trials.stop = std::move(stop);
   trials.target_accuracy = definition.target;
   trials.asks_only_times = definition.keep_runs == study::KeepRuns::none && are_only_times(definition.metrics);
