@@ -15,6 +15,7 @@
 #include "experiment/config/node_table.hpp"
 #include "experiment/setup/listed_nodes.hpp"
 #include "experiment/summary/median_miner.hpp"
+#include "study/old_identity.hpp"
 #include "study/own_work_trials.hpp"
 #include "study/scale/candidates.hpp"
 #include "study/scale/probes.hpp"
@@ -102,6 +103,21 @@ void keep_size_of_records(experiment::ExperimentConfig& config) {
   if (!sizes.empty()) config = with_overrides(config, sizes);
 }
 
+std::vector<NamedHash> identity_of_scale(const ScaleStudy& study, const experiment::ExperimentConfig& base,
+                                         const std::vector<std::uint32_t>& thread_counts) {
+  std::string grid = "nodes";
+  for (const std::uint64_t nodes : study.options().nodes) grid += fmt::format(" {}*{}", nodes, study.repetitions(nodes));
+  grid += "|threads";
+  for (const std::uint32_t threads : thread_counts) grid += fmt::format(" {}", threads);
+  for (const std::string_view name : scale_measure_names()) grid += fmt::format(" {}", name);
+  for (std::uint64_t cell = 0; cell < study.cell_count(); ++cell)
+    if (const std::optional<Limit> limit = study.cell(cell).without) grid += fmt::format("|without {}", name_of(*limit));
+  if (study.options().target_accuracy) grid += fmt::format("|target {}", *study.options().target_accuracy);
+  for (const std::string& name : study.options().metrics) grid += "|metric " + name;
+  const auto hash = [](std::string_view text) { return fmt::format("{:016x}", hash_text(text)); };
+  return {{"nodes, threads and repetitions", hash(grid)}, {"config", hash(experiment::identity_text(base))}};
+}
+
 }  // namespace
 
 void rescale(experiment::ExperimentConfig& config, std::uint64_t nodes) {
@@ -177,16 +193,15 @@ std::uint64_t ScaleStudy::repetitions(std::uint64_t nodes) const {
 }
 
 std::vector<NamedHash> ScaleStudy::identity() const {
-  std::string grid = "nodes";
-  for (const std::uint64_t nodes : options_.nodes) grid += fmt::format(" {}*{}", nodes, repetitions(nodes));
-  grid += "|threads";
-  for (const std::uint32_t threads : options_.threads) grid += fmt::format(" {}", threads);
-  for (const std::string_view name : scale_measure_names()) grid += fmt::format(" {}", name);
-  for (const Limit limit : limits_) grid += fmt::format("|without {}", name_of(limit));
-  if (options_.target_accuracy) grid += fmt::format("|target {}", *options_.target_accuracy);
-  for (const std::string& name : options_.metrics) grid += "|metric " + name;
-  const auto hash = [](std::string_view text) { return fmt::format("{:016x}", hash_text(text)); };
-  return {{"nodes, threads and repetitions", hash(grid)}, {"config", hash(experiment::identity_text(base_))}};
+  experiment::ExperimentConfig base = base_;
+  base.runtime.memory_limit_bytes.reset();
+  if (base.runtime.clock == experiment::Clock::wall) return identity_of_scale(*this, base, options_.threads);
+  base.runtime.threads = 0;  // They change no result, so they count only if the study compares several.
+  return identity_of_scale(*this, base, options_.threads.size() > 1 ? options_.threads : std::vector{0U});
+}
+
+std::vector<NamedHash> identity_with_resources(const ScaleStudy& study) {
+  return identity_of_scale(study, study.base(), study.options().threads);
 }
 
 experiment::ExperimentConfig ScaleStudy::config(std::uint64_t cell) const {

@@ -12,6 +12,7 @@
 #include "config/value_like.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "experiment/config/identity_text.hpp"
+#include "study/old_identity.hpp"
 #include "tasks/own/started_work.hpp"
 
 #include <algorithm>
@@ -67,6 +68,15 @@ void name_ambiguous_axes(std::vector<config::AxisConfig>& axes) {
   }
   for (std::size_t i = 0; i < axes.size(); ++i)
     if (axes[i].name.empty() && std::ranges::count(names, names[i]) > 1) axes[i].name = pointer_of(axes[i]).erase(0, 1);
+}
+
+// The limit changes no result, so a sweep may be resumed with another one.
+config::Value without_memory_limit(config::Value base) {
+  const config::Value* const runtime = base.find("runtime");
+  if (runtime == nullptr || !runtime->is_object()) return base;
+  config::apply_override(base, {{"runtime", "memory_limit"}, {}});
+  if (runtime->object().empty()) config::apply_override(base, {{"runtime"}, {}});
+  return base;
 }
 
 }  // namespace
@@ -166,13 +176,22 @@ std::vector<NamedHash> Sweep::identity() const {
   if (config_.target) grid += fmt::format("|target {}", *config_.target);
   const auto hash = [](const std::string& text) { return fmt::format("{:016x}", hash_text(text)); };
   // The complete configs of made cells have the checksums of what JSON only names.
-  std::string base = config::to_json(base_);
+  std::string base = config::to_json(without_memory_limit(base_));
   const config::BareParameters bare;
-  for (std::uint64_t cell = 0; make_cell_ && cell < cell_count_; ++cell)
-    base += hash(experiment::text_without_bound_arguments(make_cell_(cell)));
+  for (std::uint64_t cell = 0; make_cell_ && cell < cell_count_; ++cell) {
+    experiment::ExperimentConfig made = make_cell_(cell);
+    made.runtime.memory_limit_bytes.reset();
+    base += hash(experiment::text_without_bound_arguments(made));
+  }
   return {{"axes, repetitions and metrics", hash(grid)},
           {"base config", hash(base)},
           {"seed", hash(fmt::format("{}{}", first_seed_, first_seeds_.empty() ? "" : " by axis"))}};
+}
+
+NamedHash base_hash_with_resources(const Sweep& sweep) {
+  config::Value base = sweep.base_document();
+  for (const config::Override& change : sweep.sweep_config().set.list) config::apply_override(base, change);
+  return {"base config", fmt::format("{:016x}", hash_text(config::to_json(base)))};
 }
 
 Trial Sweep::trial(std::uint64_t index) const {

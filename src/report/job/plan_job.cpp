@@ -238,7 +238,8 @@ NamedHash PlanJob::identity_of_network() const {
   std::string text;
   for (const config::Value& end : {report_.plan.from, report_.plan.to}) {
     experiment::ExperimentConfig config = config_with(end);
-    config.runtime.threads = 0;  // They change no result.
+    config.runtime.threads = 0;  // These two change no result.
+    config.runtime.memory_limit_bytes.reset();
     text += experiment::identity_text(config);
   }
   return {"network", fmt::format("{:016x}", hash_text(text))};

@@ -7,6 +7,7 @@
 #include "stakemine/study/journal.hpp"
 
 #include "report/job/study_session.hpp"
+#include "study/old_identity.hpp"
 
 #include <algorithm>
 #include <map>
@@ -35,11 +36,15 @@ std::optional<StoredScale> read_similar_study(const std::filesystem::path& folde
   if (std::error_code ignored; !has_journal(folder) || !is_regular_file(folder / "scale.json", ignored))
     return std::nullopt;
   study::ScaleOptions stored = read_scale_options(folder / "scale.json");
-  if (stored.threads != options.threads || stored.repetitions != options.repetitions ||
+  const bool ignores_threads =
+      config.runtime.clock != experiment::Clock::wall && stored.threads.size() == 1 && options.threads.size() == 1;
+  if ((stored.threads != options.threads && !ignores_threads) || stored.repetitions != options.repetitions ||
       stored.target_accuracy != options.target_accuracy || stored.metrics != options.metrics)
     return std::nullopt;
   StoredScale found{{config, std::move(stored)}, study::Journal::read(folder / kJournalName)};
-  if (!has_all_hashes(found.trials, found.study.identity())) return std::nullopt;
+  if (!has_all_hashes(found.trials, found.study.identity()) &&
+      !has_all_hashes(found.trials, study::identity_with_resources(found.study)))
+    return std::nullopt;
   return found;
 } catch (const UserError&) {
   return std::nullopt;
@@ -48,7 +53,7 @@ std::optional<StoredScale> read_similar_study(const std::filesystem::path& folde
 auto key_of_trial(const study::ScaleStudy& study, std::uint64_t number) {
   const study::Trial trial = study.trial(number);
   const study::ScaleStudy::Cell cell = study.cell(trial.cell);
-  return std::tuple{cell.nodes, cell.threads, cell.without, trial.repetition};
+  return std::tuple{cell.nodes, study.threads().size() > 1 ? cell.threads : 0, cell.without, trial.repetition};
 }
 
 // The runs of the search keep their numbers. Those without a limit count only for the largest size.
@@ -84,7 +89,7 @@ void extend_stored_study(const StudyDirectory& directory, const study::ScaleStud
   std::vector<NamedHash>& head = stored->trials.identity;
   if (!has_all_hashes(stored->trials, std::span{identity}.subspan(1)) || results_version_of(head) != results_version())
     return;
-  std::ranges::replace(head, stored->study.identity().front(), identity.front());
+  head.front() = identity.front();
 
   renumber_trials(*stored, study);
   directory.remove("manifest.json");  // It describes a finished study, and is written again at once.

@@ -10,6 +10,7 @@
 #include "core/normal_path.hpp"
 #include "report/store/findings_name.hpp"
 #include "report/store/stored_summary.hpp"
+#include "study/old_identity.hpp"
 
 #include <algorithm>
 
@@ -85,6 +86,7 @@ study::Sweep read_stored_sweep(const fs::path& definition) {
   for (const NamedHash& part : sweep.identity()) {
     const bool is_base = part.name == "base config";
     const auto known = std::ranges::find(stored, part.name, &NamedHash::name);
+    if (is_base && known != stored.end() && *known == study::base_hash_with_resources(sweep)) continue;
     // read_trials() checks the grid of a sweep.
     if (known != stored.end() && *known != part && (is_base || sweep.sweep_config().has_goal()))
       throw UserError(fmt::format(

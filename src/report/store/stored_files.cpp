@@ -10,6 +10,7 @@
 
 #include "report/store/old_formats.hpp"
 #include "report/store/stored_summary.hpp"
+#include "study/old_identity.hpp"
 
 #include <algorithm>
 #include <map>
@@ -96,6 +97,10 @@ void refuse_study_without_definition(const fs::path& directory) {
 
 study::StoredTrials read_trials(const fs::path& directory, const study::Study& study, std::string_view described_by) {
   const NamedHash trials = study.identity().front();
+  const auto* const scale = dynamic_cast<const study::ScaleStudy*>(&study);
+  const auto is_of_study = [&](const NamedHash& part) {
+    return part == trials || (scale != nullptr && part == study::identity_with_resources(*scale).front());
+  };
   std::optional<std::uint64_t> version;
   const auto read = [&](const fs::path& folder) {
     study::StoredTrials stored = study::Journal::read(folder / kJournalName);
@@ -106,7 +111,7 @@ study::StoredTrials read_trials(const fs::path& directory, const study::Study& s
                       "commands of all parts with this release",
                       directory.string()));
     version = results_version_of(stored.identity);
-    if (!stored.identity.empty() && std::ranges::find(stored.identity, trials) == stored.identity.end())
+    if (!stored.identity.empty() && std::ranges::none_of(stored.identity, is_of_study))
       throw UserError(fmt::format("{}: its {} differ from those of the runs in {}; undo the change",
                                   (directory / described_by).string(), trials.name, (folder / kJournalName).string()));
     return stored;
