@@ -2,6 +2,7 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/commands.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/core/free_memory.hpp"
 #include "stakemine/engine/signals.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/config.hpp"
@@ -13,6 +14,7 @@
 #include "stakemine/report/stored_run.hpp"
 #include "stakemine/report/tables.hpp"
 #include "stakemine/report/wording.hpp"
+#include "stakemine/study/estimate.hpp"
 #include "stakemine/terminal.hpp"
 
 #include "core/platform/single_heap.hpp"
@@ -174,6 +176,13 @@ int run_and_print(const RunArguments& arguments, experiment::ExperimentConfig ne
   return done.directory == done.target ? kDone : kFailed;
 }
 
+// Each thread's heap may keep freed memory, and grows in steps of 64 MB.
+bool has_room_for_heaps(const experiment::ExperimentConfig& config, unsigned threads) {
+  constexpr double kHeapBytes = 64 << 20;
+  const double bytes = 2 * study::estimate(config).memory_bytes + threads * kHeapBytes;
+  return bytes <= usable_memory_bytes() && bytes <= config.runtime.memory_limit_bytes.value_or(bytes);
+}
+
 void prepare_heaps(const experiment::ExperimentConfig& config) {
   constexpr std::uint64_t kLargeRunMiners = 15'000, kSingleHeapMiners = 50'000;
   const unsigned threads = engine::worker_count(config.runtime.threads);
@@ -181,8 +190,9 @@ void prepare_heaps(const experiment::ExperimentConfig& config) {
   // Two threads hardly wait for one heap, unless their loops allocate often.
   const bool allocates_often = config.task.name() == "own" || config.exchange.pattern.name() == "tree" ||
                                config.runtime.clock == experiment::Clock::wall;
-  if (threads > (is_large ? 2 : 1)) return;
-  if (threads == 1 || (config.miner_count() >= kSingleHeapMiners && !allocates_often)) platform::use_single_heap();
+  if ((threads > 1 && !is_large) || (threads > 2 && !has_room_for_heaps(config, threads))) return;
+  if (threads == 1 || (threads == 2 && config.miner_count() >= kSingleHeapMiners && !allocates_often))
+    platform::use_single_heap();
   platform::keep_freed_memory();
   if (is_large) platform::expect_large_arrays();
 }
