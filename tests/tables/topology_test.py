@@ -32,7 +32,7 @@ class Topologies(InFolder):
                     self.assertAlmostEqual(self.summary()["round_s"], 5.018, 3)
         self.assertEqual([round(n / 1e7) for n in column_of("run/links.csv", "bytes_back", int)], [2, 1])
         self.assertAlmostEqual(column_of("run/links.csv", "busy_share", float)[1], 2 / 5.018, 3)
-        self.assertIn('island\\", full for 39.9 % of the time', Path("run/findings.json").read_text())
+        self.assertIn('island\\", mean use 39.9 % forward', Path("run/findings.json").read_text())
 
     def test_one_note_has_the_defaults_and_what_cannot_be_reached(self):
         Path("net").write_text("a b 2\nb a 2\nb c 3\nx y 1\n")

@@ -3,7 +3,7 @@
 'use strict';
 
 const kLinkLoads = [{name: 'no traffic', colour: 'soft', width: 0.5, symbol: 'rect'},
-                    {name: 'full for less than 5 % of the run', colour: 'run', width: 1.5, symbol: 'rect'},
+                    {name: 'mean use below 5 %', colour: 'run', width: 1.5, symbol: 'rect'},
                     {name: '5 % to 25 %', colour: 'third', width: 3, symbol: 'rect'},
                     {name: '25 % or more', colour: 'bad', width: 4.5, symbol: 'rect'}];
 
@@ -83,5 +83,5 @@ function addGraph() {
     caption: 'The busiest links', rows: graph.links.slice(0, kListed), columns: [
       {head: 'Link', cell: (link) => link.name},
       {head: 'Traffic', number: true, cell: (link) => bytes(link.bytes_forward + link.bytes_back)},
-      {head: 'Full', number: true, cell: (link) => percent(link.busy_share)}]})));
+      {head: 'Mean use', number: true, cell: (link) => percent(link.busy_share)}]})));
 }
