@@ -16,7 +16,9 @@ from typing import Any
 
 from ._added import added_code
 from ._paths import full_path
-from ._state.code_hash import MARK, VERSION
+from ._state.code_hash import VERSION
+
+_HashesByVersion = Callable[[int], dict[str, str]]
 
 _MOST_NAMED = 3
 _PRESENT = "your "  # The names of code that may not have been used begin with it.
@@ -34,7 +36,7 @@ def _hashes(objects: Mapping[str, Any], version: int = VERSION) -> dict[str, str
 
 
 def _marked(hashes: dict[str, str], version: int) -> dict[str, str]:
-    return hashes if version == 1 else {name: MARK + digest for name, digest in hashes.items()}
+    return hashes if version == 1 else {name: f"{version}:{digest}" for name, digest in hashes.items()}
 
 
 def _hashes_of_present(members: Mapping[str, Any], inputs: Collection[str], version: int) -> dict[str, str]:
@@ -76,11 +78,12 @@ def _by_name(lines: Sequence[str]) -> dict[str, str]:
     return {name: digest for digest, _, name in (line.partition(" ") for line in lines)}
 
 
-def _upgraded(lines: list[str] | None, now: Mapping[str, str], old: Callable[[], dict[str, str]]) -> list[str] | None:
-    """Gives each part its current hash if it is unchanged by version 1. `old` computes the hashes of that version."""
-    if lines is None or any(line.startswith(MARK) for line in lines):
+def _upgraded(lines: list[str] | None, now: Mapping[str, str], old: _HashesByVersion) -> list[str] | None:
+    """Gives each part its current hash if it is unchanged by the stored version, whose hashes `old` computes."""
+    version = next((one for one in range(2, VERSION + 1) for line in lines or () if line.startswith(f"{one}:")), 1)
+    if lines is None or version == VERSION:
         return lines
-    stored, by_old_hash = _by_name(lines), old()
+    stored, by_old_hash = _by_name(lines), old(version)
     unchanged = {name: digest for name, digest in now.items() if stored.get(name) == by_old_hash.get(name)}
     # Code that is not present now cannot get a current hash, and its old one would later look like a change.
     absent = {name for name in stored if name.startswith(_PRESENT) and name not in now and stored[name] != _MIXED}
@@ -110,13 +113,13 @@ def _warn_of_changes(folder: str, stored: Sequence[str] | None, now: Mapping[str
 
 def check_for_script(inputs: Collection[str]) -> Callable[[bytes, bool], tuple[list[str], list[str]]]:
     """Hashes the code before `main` runs any. The result gives the lines for a folder's manifest, and the warnings."""
-    now, old = (_hashes_of_present(added_code(), inputs, version) for version in (VERSION, 1))
-    return functools.partial(_check_folder, now, old)
+    hashes = {version: _hashes_of_present(added_code(), inputs, version) for version in range(1, VERSION + 1)}
+    return functools.partial(_check_folder, hashes[VERSION], hashes.__getitem__)
 
 
-def _check_folder(now: dict[str, str], old: dict[str, str], out: bytes, resumes: bool) -> tuple[list[str], list[str]]:
+def _check_folder(now: dict[str, str], old: _HashesByVersion, out: bytes, resumes: bool) -> tuple[list[str], list[str]]:
     folder = full_path(out)
-    stored = _upgraded(_stored_lines(folder), now, lambda: old) if resumes else None
+    stored = _upgraded(_stored_lines(folder), now, old) if resumes else None
     lines, problem = _compare(folder, stored, now)
     has_modules = any(name.startswith(f"{_PRESENT}module ") for name in now)
     if resumes and stored is None and has_modules and has_checkpoints(folder):
@@ -138,7 +141,7 @@ def checked(objects: Mapping[str, Any], out: Any, start: str, task: Any = None) 
         yield []
         return
     folder, now = full_path(out), _hashes(objects)
-    stored = _upgraded(_stored_lines(folder), now, lambda: _hashes(objects, 1)) if start == "resume" else None
+    stored = _upgraded(_stored_lines(folder), now, lambda old: _hashes(objects, old)) if start == "resume" else None
     was_killed = start == "resume" and stored is None and has_checkpoints(folder)
     lines = _warn_of_changes(folder, stored, now)
     if was_killed and task is None and any(not name.startswith(_PRESENT) for name in now):

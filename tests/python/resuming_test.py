@@ -30,6 +30,17 @@ class Level(enum.Enum):
 def reward(r):
     return r.shards * Settings.boost + Settings.floor + Settings.Inner.steps[0] + Level.HIGH.value
 """
+FUNCTIONS = """
+import functools, math, numpy
+from numpy import amax as pick
+class Slotted:
+    __slots__ = ("factor", "unset")
+AVERAGE, ROUNDED, ROOT, SLOTTED = numpy.mean, math.floor, numpy.sqrt, Slotted()
+SPREAD, KIND, DTYPE, SLOTTED.factor = functools.partial(numpy.std, ddof=0), numpy.float32, numpy.dtype("int32"), 7
+def reward(r, total=numpy.sum):
+    x = r.shards.astype(DTYPE).astype(KIND)
+    return ROOT(x) * SLOTTED.factor + ROUNDED(AVERAGE(x) + SPREAD(x) + pick(x) + total(x))
+"""
 
 
 def with_rule(text):
@@ -46,8 +57,8 @@ def warnings_of_study(folder, text):
     return "".join(str(one.message) for one in caught if "a change of" in str(one.message))
 
 
-def store_with_old_hashes(folder, text=RULE):
-    with mock.patch.object(_resuming, "_hashes", functools.partial(_resuming._hashes, version=1)):
+def store_with_old_hashes(folder, text=RULE, version=1):
+    with mock.patch.object(_resuming, "_hashes", functools.partial(_resuming._hashes, version=version)):
         warnings_of_study(folder, text)
 
 
@@ -71,6 +82,24 @@ class Resuming(unittest.TestCase):
                 self.assertEqual([warnings_of_study(folder, CLASSES) for _ in range(2)], ["", ""])
                 self.assertIn(f"a change of `{part}` at", warnings_of_study(folder, changed))
                 self.assertEqual(_resuming._hashes(with_rule(changed), 1), _resuming._hashes(with_rule(CLASSES), 1))
+
+    def test_functions_and_types_are_compared_by_name(self):
+        for old, new, part in (
+            ("mean", "median", "`AVERAGE`"),
+            ("floor", "ceil", "`ROUNDED`"),
+            ("sqrt", "cbrt", "`ROOT`"),
+            ("std", "var", "`SPREAD`"),
+            ("ddof=0", "ddof=1", "`SPREAD`"),
+            ("amax", "amin", "`pick`"),
+            ("sum", "ptp", "the code"),
+            ("float32", "float64", "`KIND`"),
+            ("int32", "int64", "`DTYPE`"),
+            ("7", "8", "`SLOTTED`"),
+        ):
+            with self.subTest(old), tempfile.TemporaryDirectory() as folder:
+                store_with_old_hashes(folder, FUNCTIONS, version=2)
+                self.assertEqual([warnings_of_study(folder, FUNCTIONS) for _ in range(2)], ["", ""])
+                self.assertIn(f"a change of {part} at", warnings_of_study(folder, FUNCTIONS.replace(old, new)))
 
     def test_an_unchanged_older_study_gets_the_new_hashes(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -6,6 +6,7 @@ from __future__ import annotations
 import enum
 import functools
 import hashlib
+import inspect
 import numbers
 import os
 import types
@@ -47,8 +48,10 @@ def _parts_of(value: Any, version: int) -> Iterator[tuple[str, Any]]:
     is_ours = source.package_of(type(value)) == "stakemine"
     reach = Reach(attributes.values() if is_ours or isinstance(value, types.ModuleType) else [value])
     yield "the code", sorted({repr(_code_of(function, version)) for function in reach.functions})
-    for name, setting in (*attributes.items(), *reach.variables):
-        if (plain := _plain(setting, _DEEPEST, version)) is not None:
+    more = _hidden_attributes_of(value) if version > 2 else {}
+    for name, setting in (*attributes.items(), *more.items(), *reach.variables):
+        is_in_code = isinstance(setting, types.FunctionType) and setting.__name__ == name and setting in reach.functions
+        if not is_in_code and (plain := _plain(setting, _DEEPEST, version)) is not None:
             yield f"`{name}`", plain
 
 
@@ -66,6 +69,24 @@ def _attributes_of(value: Any) -> dict[str, Any]:
         return {"arguments": value.args, **value.keywords}
     value = value.__self__ if isinstance(value, types.MethodType) else value
     return _attributes_in([*_own_bases(type(value)), value])
+
+
+def _hidden_attributes_of(value: Any) -> dict[str, Any]:
+    """Returns the attributes that are not in the object's `__dict__`."""
+    if isinstance(value, functools.partial):
+        return {"func": value.func}
+    value = value.__self__ if isinstance(value, types.MethodType) else value
+    members = _attributes_in(_own_bases(type(value)))
+    return {name: getattr(value, name, None) for name, one in members.items() if inspect.ismemberdescriptor(one)}
+
+
+def _name_of(value: Any) -> str | None:
+    """Names a function or a class, as pickle does. The user's module is left out, since it may be `__main__`."""
+    if isinstance(value, (type, types.FunctionType)) and source.is_own(value):
+        return value.__qualname__
+    if isinstance(value, (type, numpy.ufunc)) or (callable(value) and inspect.isroutine(value)):
+        return f"{getattr(value, '__module__', '')}.{getattr(value, '__qualname__', getattr(value, '__name__', ''))}"
+    return None
 
 
 def _own_bases(kind: type) -> list[type]:
@@ -88,6 +109,19 @@ def _settings_of_class(kind: type, depth: int, version: int) -> Any:
 
 def _plain(value: Any, depth: int, version: int) -> Any:
     """What is equal in each process that runs the same script; None for all else."""
+    content = _content_of(value, depth, version)
+    if version < 3 or isinstance(value, _PLAIN):
+        return content
+    if isinstance(value, numpy.dtype):
+        return str(value)
+    if name := _name_of(value):
+        return name, content
+    if depth > 0 and (hidden := _hidden_attributes_of(value)):
+        return type(value).__name__, _content_of(_attributes_of(value) | hidden, depth, version)
+    return content
+
+
+def _content_of(value: Any, depth: int, version: int) -> Any:
     if isinstance(value, _PLAIN):
         return value
     if isinstance(value, numpy.ndarray) and not value.dtype.hasobject:
