@@ -15,6 +15,7 @@ else()
 endif()
 include(GNUInstallDirs)
 include(StakemineOptions)
+include(StakemineJobPool)
 include(StakemineModule)
 include(StakemineLibraries)
 

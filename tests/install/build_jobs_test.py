@@ -53,6 +53,14 @@ class BuildJobs(unittest.TestCase):
         job = {"memory.max": 4 * GB, "memory.current": GB // 2}
         self.assertEqual(jobs(64, 500, "0::/job/step", job=job, job_step={"memory.max": "max"}), 2)
 
+    def test_the_limit_that_throttles_counts(self):
+        self.assertEqual(jobs(64, 500, "0::/job", job={"memory.max": "max", "memory.high": 4 * GB}), 2)
+
+    def test_the_pool_follows_the_memory_unless_the_user_asks_for_more(self):
+        for level, high_gb, depth in (("", 1, 1), ("", 30, 20), (1, 4, 2), (6, 4, 6)):
+            script = f'CMAKE_BUILD_PARALLEL_LEVEL={level} pool_depth "$TOP" "$compiler_bytes"'
+            self.assertEqual(int(on_machine(script, 64, 500, _={"memory.high": high_gb * GB}).stdout), depth)
+
     def test_cached_files_count_as_free(self):
         used = {"memory.max": 8 * GB, "memory.current": 6 * GB}
         self.assertEqual(jobs(64, 500, "0::/job", job=used), 1)

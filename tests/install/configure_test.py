@@ -51,6 +51,13 @@ class Configure(unittest.TestCase):
             folder = ROOT / "src" / module
             self.assertCountEqual([file for file in compiled if folder in file.parents], folder.rglob("*.cpp"))
 
+    def test_all_compilers_share_a_pool_beside_those_of_the_user(self):
+        self.configure("-DBUILD_TESTING=OFF", "-DCMAKE_JOB_POOLS=mine=1")
+        rules = (self.folder / "build/CMakeFiles/rules.ninja").read_text()
+        self.assertCountEqual(re.findall(r"pool (\w+)\n +depth = [1-9]", rules), ["mine", "stakemine_compilers"])
+        steps = (self.folder / "build/build.ninja").read_text().split("\nbuild ")
+        self.assertEqual({"pool = stakemine_compilers" in step for step in steps if ": CXX_COMPILER" in step}, {True})
+
     def test_large_units_have_a_limit_too(self):
         self.configure("-DBUILD_TESTING=OFF", "-DSTAKEMINE_LARGE_UNITS=ON")
         largest = max(sum(source.stat().st_size for source in sources) for sources in self.units().values())
