@@ -20,11 +20,12 @@ endif()
 set(slow_scripts dask_test figures_test privacy_laws_test studies_test)
 
 set(environment "PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..;PYTHONDONTWRITEBYTECODE=1")
-file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)  # Examples write files, and both versions may run at once.
 file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py ${PROJECT_SOURCE_DIR}/python/examples/*.py)
 foreach(script IN LISTS scripts)
   get_filename_component(name ${script} NAME_WE)
-  add_test(NAME python.${name} COMMAND ${Python_EXECUTABLE} ${script})
+  set(folder ${CMAKE_CURRENT_BINARY_DIR}/folders/${name})  # Examples write files, and all scripts may run at once.
+  file(MAKE_DIRECTORY ${folder} ${folder}-numpy2)
+  add_test(NAME python.${name} COMMAND ${Python_EXECUTABLE} ${script} WORKING_DIRECTORY ${folder})
   # Not every machine has each package that the examples use.
   set_tests_properties(python.${name} PROPERTIES TIMEOUT 300 SKIP_REGULAR_EXPRESSION "No module named '(numpy|pandas|matplotlib|torch|cloudpickle)';skipped: "
     ENVIRONMENT "${environment}")
@@ -34,7 +35,7 @@ foreach(script IN LISTS scripts)
       set(label long)
     endif()
     add_test(NAME python.numpy2.${name} COMMAND ${STAKEMINE_NUMPY2_PYTHON} ${script} CONFIGURATIONS ${label}
-      WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/numpy2)
+      WORKING_DIRECTORY ${folder}-numpy2)
     set_tests_properties(python.numpy2.${name} PROPERTIES LABELS "${label}" TIMEOUT 300
       SKIP_REGULAR_EXPRESSION "No module named '(torch|cloudpickle)';skipped: "
       ENVIRONMENT "${environment};PYTHONNOUSERSITE=1;STAKEMINE_EXPECTED_NUMPY=2")

@@ -4,6 +4,7 @@
 #include "stakemine/experiment/simulate.hpp"
 
 #include "support/few_cases.hpp"
+#include "support/scratch_path.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -38,7 +39,7 @@ std::string behavior_json(const std::string& attack) {
 }
 
 // Sorts the rows by label and distributes them to the miners like the reference.
-std::string sorted_data() {
+std::string sorted_data(const test::ScratchPath& scratch) {
   std::ifstream in{kRoot / "configs/data/digits.csv"};
   std::string header, line;
   std::getline(in, header);
@@ -62,9 +63,7 @@ std::string sorted_data() {
   out << header << '\n';
   for (std::size_t row = 0; row < lines.size(); ++row)
     out << lines[row].substr(0, lines[row].rfind(',') + 1) << owner[row] << '\n';
-  const auto path = std::filesystem::path{testing::TempDir()} / "digits_sorted_by_label.csv";
-  std::ofstream{path} << out.str();
-  return path.string();
+  return scratch.write("digits_sorted_by_label.csv", out.str()).string();
 }
 
 RunResult run(const json& expected, const std::string& data, const char* threads) {
@@ -85,7 +84,8 @@ RunResult run(const json& expected, const std::string& data, const char* threads
 }
 
 TEST(RobustLearningReference, AgreesForEveryRuleAndAttack) {
-  const std::string dealt = (kRoot / "configs/data/digits.csv").string(), sorted = sorted_data();
+  const test::ScratchPath scratch;
+  const std::string dealt = (kRoot / "configs/data/digits.csv").string(), sorted = sorted_data(scratch);
   std::ifstream file{kRoot / "tests/vectors/byzantine_digits.json"};
   const json cases = json::parse(file);
   ASSERT_GE(cases.size(), 2U * 7U * 7U) << "too few cases, even without those that depend on a tie";
