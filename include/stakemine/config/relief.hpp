@@ -15,7 +15,7 @@ struct Relief {
     rises,          ///< a larger value never does harm, such as a bandwidth
     falls,          ///< a smaller value never does harm, such as a latency
     shortens,       ///< a time limit: a shorter one saves time, but one that is too short loses work
-    catches_up,     ///< rises to the typical value of the best group, such as a speed
+    catches_up,     ///< rises to the value of the median miner, such as a speed
     one_per_miner,  ///< rises to the number of miners
     becomes,        ///< takes `value`, which switches an option off
     loses_element,  ///< a list: each element can be removed, and the fields inside it need no relief

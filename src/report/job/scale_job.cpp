@@ -166,6 +166,14 @@ study::ScaleStudy study_of(experiment::ExperimentConfig config, const study::Sca
   return {std::move(config), std::move(checked)};
 }
 
+// A folder below the working directory gets its relative path.
+std::string short_path_of(const StudyDirectory& directory) {
+  std::error_code ignored;
+  const std::filesystem::path relative = directory.path().lexically_relative(std::filesystem::current_path(ignored));
+  const bool is_plain = !relative.empty() && *relative.begin() != ".." && !relative.string().starts_with('-');
+  return is_plain ? relative.string() : directory.path().string();
+}
+
 }  // namespace
 
 ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options)
@@ -215,7 +223,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   if (has_curve && !result.report.is_in_real_time) {
     examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
     result.report = make_scale_report(study_, session.journal().records());
-    if (const std::string text = advice_text(result.report, session.directory().path().string());
+    if (const std::string text = advice_text(result.report, short_path_of(session.directory()));
         options_.found && !text.empty())
       options_.found(text);
   }

@@ -41,7 +41,8 @@ double Scorer::cost(std::span<const Probe> runs) const {
 }
 
 double Scorer::most_gain(std::span<const Probe> runs) const {
-  if (has_target_ || std::isinf(cost(runs))) return INFINITY;
+  // Lost updates may cost any number of further rounds to a target.
+  if (std::isinf(cost(runs)) || (has_target_ && mean_of_runs(runs, &Probe::lost_share) > 0)) return INFINITY;
   const double efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
   return efficiency > 0 ? weight_of_loss(runs) / efficiency : INFINITY;
 }

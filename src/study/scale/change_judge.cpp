@@ -228,7 +228,8 @@ bool ChangeJudge::keeps_gain(const Candidates& change, Remedy& remedy) {
 std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experiment::ExperimentConfig& config,
                                              Evidence evidence) {
   constexpr double kAffordableRun = 1e6;  // miners times rounds
-  const bool is_dear = seeds_ == 1 || static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
+  const bool is_dear = seeds_ == 1 || evidence == Evidence::new_seeds ||
+                       static_cast<double>(nodes_) * base_.rounds.value_or(1) > kAffordableRun;
   const JudgeRules rules{.tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(config),
                          .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
                          .is_at_boundary = false};

@@ -10,7 +10,7 @@ namespace {
 
 // Halves the gaps on both sides of a size, on a logarithmic scale.
 std::vector<std::uint64_t> middles_around(std::uint64_t nodes, const std::set<std::uint64_t>& sizes) {
-  constexpr double kLeastGap = 1.5;  // The curve is flat at its peak, so a nearer size is just as good.
+  constexpr double kLeastGap = 2;  // The curve is flat at its peak, so a nearer size is just as good.
   std::vector<std::uint64_t> middles;
   const auto own = sizes.find(nodes), end = std::ranges::next(own, 2, sizes.end());
   for (auto below = std::ranges::prev(own, 1, sizes.begin()); std::next(below) != end; ++below) {
@@ -35,8 +35,9 @@ Climb::Climb(ScenarioRuns& runs) : runs_(runs) {
   const bool is_hopeless =
       runs.scorer().has_target() && std::isinf(largest.cost) && mean_of_runs(largest.runs, &Probe::lost_share) == 0;
   if (is_hopeless && std::isinf(best_written.cost)) return;
-  Screened plain = is_hopeless ? largest : climb(largest, MoveRole::setting);
-  if (best_written.score < plain.score) plain = climb(best_written, MoveRole::setting);
+  // The moves that relieve an overloaded size may be the wrong start for a smaller one.
+  Screened plain = climb(best_written, MoveRole::setting);
+  if (!is_hopeless) plain = best_of(plain, std::vector{climb(largest, MoveRole::setting)});
   if (const Screened start = with_all_hardware(plain.scenario); kMovePrice * start.cost < plain.cost)
     climb(start, MoveRole::hardware);
 }
@@ -61,21 +62,16 @@ Screened Climb::climb(Screened from, MoveRole role) {
   return from;
 }
 
-// All moves are first tried side by side. Those that gain are then added one by one, the best first.
+// All moves are first tried side by side. Those that gain are then added one by one, in the order of the menu.
 Screened Climb::with_best_moves(const Screened& from, MoveRole role) {
   const MoveMenu& menu = runs_.menu(from.scenario.nodes);
   const std::vector<Screened> tried = map_together(
       menu.all(), [&](const Move& move) { return move.role <= role ? runs_.try_move(from, move) : Screened{}; });
-  std::vector<std::size_t> gaining;
+  Screened best = from;
   for (std::size_t place = 0; place < tried.size(); ++place)
-    if (tried[place].score < from.score) gaining.push_back(place);
-  std::ranges::stable_sort(gaining, {}, [&](std::size_t place) { return tried[place].score; });
-  Screened best = best_of(from, tried);
-  for (const std::size_t place : gaining) {
-    const Move& move = menu.all()[place];
-    best = best_of(best, std::vector{menu.with(best.scenario, move, tried[place].scenario.moves.at(move.name))});
-  }
-  return best;
+    if (const Move& move = menu.all()[place]; tried[place].score < from.score)
+      best = best_of(best, std::vector{menu.with(best.scenario, move, tried[place].scenario.moves.at(move.name))});
+  return best_of(best, tried);
 }
 
 Screened Climb::without_idle_moves(Screened from) {
@@ -99,12 +95,12 @@ Screened Climb::at_best_size(const Screened& from) {
   for (std::vector next(runs_.study().sizes().begin(), runs_.study().sizes().end()); !next.empty();) {
     best = best_of(best, map_together(next, screen_size));
     if (std::isinf(best.score)) break;
-    // Fewer nodes cannot win if they would need an efficiency above 100 %.
+    // Fewer nodes cannot win if they would need an efficiency above 100 %, unless they need fewer rounds to a target.
     const double fewest = static_cast<double>(best.scenario.nodes) / runs_.scorer().most_gain(best.runs) / kMovePrice;
     do {
       sizes.insert(next.begin(), next.end());
       next = middles_around(best.scenario.nodes, sizes);
-    } while (!next.empty() && static_cast<double>(next.back()) < fewest);
+    } while (!next.empty() && !runs_.scorer().has_target() && static_cast<double>(next.back()) < fewest);
   }
   return best;
 }
@@ -114,6 +110,7 @@ Screened Climb::with_all_hardware(const Scenario& plain) {
   std::vector<Scenario> starts;
   for (const std::uint64_t nodes : std::set{plain.nodes, runs_.largest()}) {
     const MoveMenu& menu = runs_.menu(nodes);
+    if (runs_.scorer().most_gain(runs_.screen(runs_.resized(plain, nodes)).runs) < kGainOfFurtherLine) continue;
     const auto with_all = [&](Scenario scenario, const auto& is_wanted) {
       for (const Move& move : menu.all())
         if (is_wanted(move)) scenario = menu.with(scenario, move, move.variants.size() - 1);

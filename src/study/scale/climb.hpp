@@ -11,7 +11,8 @@ namespace stakemine::study {
 
 class Climb {
  public:
-  /// Climbs from the largest size as written. One limit can hide another, so it then climbs again from all hardware.
+  /// Climbs from the best and the largest size as written. One limit can hide another, so it then climbs again from all
+  /// hardware.
   explicit Climb(ScenarioRuns& runs);
 
   /// Returns the best few scenarios that differ in size, queue or deadline, the best first. For MoveRole::setting, the

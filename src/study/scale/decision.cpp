@@ -87,21 +87,22 @@ class DecisionSearch {
     return winner;
   }
 
-  // Adds to a winner the best move that does not race, at its own size or at the largest.
+  // Finds the best of the moves that do not race, alone or added to those of a winner.
   std::optional<Scenario> best_trade_off(const Winner& winner) {
     if (std::isinf(winner.cost)) return std::nullopt;
     Screened best;
-    for (const std::uint64_t nodes : std::set{winner.scenario.nodes, runs_.largest()}) {
-      const Screened from = runs_.screen(runs_.resized(winner.scenario, nodes));
+    const double wanted_cost = runs_.screen(winner.scenario).cost / kGainOfFurtherLine;
+    for (const Scenario& start :
+         std::set{winner.scenario, runs_.resized(winner.scenario, runs_.largest()), Scenario{runs_.largest()}}) {
+      const Screened from = runs_.screen(start);
       const auto try_move = [&](const Move& move) {
         const bool applies = move.role > MoveRole::hardware && std::isfinite(from.cost);
-        return applies ? runs_.try_move(from, move, kGainOfFurtherLine) : Screened{};
+        return applies ? runs_.try_move(from, move, from.cost / wanted_cost) : Screened{};
       };
-      for (const Screened& one : map_together(runs_.menu(nodes).all(), try_move))
+      for (const Screened& one : map_together(runs_.menu(start.nodes).all(), try_move))
         if (one.score < best.score) best = one;
     }
-    if (!(kGainOfFurtherLine * best.cost < runs_.screen(winner.scenario).cost)) return std::nullopt;
-    return best.scenario;
+    return best.cost < wanted_cost ? std::optional{best.scenario} : std::nullopt;
   }
 
   std::optional<CurvePoint> point_of(const Scenario& scenario) {
@@ -178,8 +179,9 @@ class DecisionSearch {
 
   std::map<std::uint64_t, std::vector<Remedy>> remedies_of(const Winner& own, const Winner& hardware) {
     std::vector<Scenario> scenarios;
-    for (const Winner* const winner : {&own, &hardware})
-      for (const std::uint64_t nodes : study_.sizes()) scenarios.push_back(runs_.resized(winner->scenario, nodes));
+    for (const std::uint64_t nodes : study_.sizes())
+      scenarios.push_back(runs_.resized(own.scenario.moves.empty() ? hardware.scenario : own.scenario, nodes));
+    scenarios.push_back(runs_.resized(hardware.scenario, runs_.largest()));
     if (const std::optional<Scenario> with_all = best_trade_off(hardware)) scenarios.push_back(*with_all);
     const std::vector<std::optional<Remedy>> remedies = map_together(scenarios, [&](const Scenario& one) {
       const bool is_main = one.nodes == runs_.largest() || one == own.scenario || one == hardware.scenario;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the moves that change how results travel: servers, shared links, trees, rings and compression.
+#include "stakemine/config/description.hpp"
 #include "stakemine/network/tree.hpp"
 
+#include "study/judge/score.hpp"
 #include "study/scale/graph_candidates.hpp"
 #include "study/scale/relief_search.hpp"
 #include "study/scale/scaled_values.hpp"
@@ -46,6 +48,20 @@ std::uint64_t near_power_of_nodes(const MoveContext& context, double power) {
   return static_cast<std::uint64_t>(std::round(round_number(step_at_most(1.1 * value))));
 }
 
+// The keys of the present exchange would be illegal in another one.
+Candidates other_exchange(const MoveContext& context, const config::FieldOptions& field, const char* type) {
+  Candidates change = settings(field, {{"/exchange/type", type}});
+  if (context.is_legal(change)) return change;
+  const config::ObjectDescription& description = decltype(context.config.exchange)::description();
+  config::ValueBuilder builder;
+  description.write(&context.config.exchange, builder);
+  const config::Value present = builder.take();
+  for (const config::Entry& entry : present.object())
+    if (description.find(entry.key) == nullptr)
+      change = change + settings(field, {{"/exchange/" + entry.key, config::Value{}}});
+  return change;
+}
+
 Candidates tree_shape(const std::string& key, config::Value value) {
   static const config::FieldOptions kShape{.relief = config::becomes("", "the shape of the tree")};
   return settings(kShape, {{"/exchange/" + key, std::move(value)}});
@@ -84,9 +100,8 @@ void add_new_tree(const MoveContext& context, Moves& moves) {
                    config::becomes("", "the ring", "Further machines act as trusted coordinator and aggregators.")};
   const bool is_hub = context.config.exchange.is_hub();
   const std::string link = quantity_word(link_of_new_aggregators(context), config::Dimension::bandwidth);
-  const Candidates tree =
-      settings(is_hub ? kForHub : kForRing, {{"/exchange/type", "tree"}, {"/exchange/bandwidth", link}}) +
-      miners_in_turn(context.config);
+  const Candidates tree = other_exchange(context, is_hub ? kForHub : kForRing, "tree") + tree_shape("bandwidth", link) +
+                          miners_in_turn(context.config);
   if (!context.is_legal(tree)) return;
   const auto with_aggregators = [&](double power) {
     return tree + tree_shape("aggregators", near_power_of_nodes(context, power));
@@ -100,7 +115,12 @@ void add_new_tree(const MoveContext& context, Moves& moves) {
       .role = MoveRole::hardware,
       .gives = MoveFeature::tree};
   if (is_hub) move.relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
-  moves.push_back(std::move(move));
+  // Further levels need many more machines, so they must gain as much as a further line of the answer.
+  Move deep = move;
+  deep.name = "deep tree";
+  deep.variants = {tree + tree_shape("fan_in", std::max<std::uint64_t>(2, near_power_of_nodes(context, 0.25)))};
+  deep.steps += std::log(kGainOfFurtherLine) / std::log(kMovePrice);
+  moves.insert(moves.end(), {deep, move});
 }
 
 // Another shape is a setting if it needs no further aggregators.
@@ -126,14 +146,15 @@ void add_tree_shapes(const MoveContext& context, const network::TreeOptions& tre
 }
 
 // A ring leaves the sum with the miners, so it suits only those that train a model themselves.
-void add_ring(const experiment::ExperimentConfig& config, Moves& moves) {
+void add_ring(const MoveContext& context, Moves& moves) {
+  const experiment::ExperimentConfig& config = context.config;
   static const config::FieldOptions kRing{
       .relief = config::becomes("", name_of(Limit::hub),
                                 "Miners must reach and trust each other, and one that fails breaks the ring.")};
   // Pieces in a ring take no `message_time`, so the ring would gain that for nothing.
   if (config.protocol.message_time_s > 0 || !(config.task.make()->miners_hold_data() || has_sharded_batch(config)))
     return;
-  const Candidates ring = settings(kRing, {{"/exchange/type", "all_reduce"}});
+  const Candidates ring = other_exchange(context, kRing, "all_reduce");
   moves.push_back({.name = "ring",
                    .variants = {ring, has_sharded_batch(config) ? ring + accumulation(config) : Candidates{}},
                    .slots = {MoveSlot::exchange, MoveSlot::servers},
@@ -142,12 +163,12 @@ void add_ring(const experiment::ExperimentConfig& config, Moves& moves) {
 }
 
 // The steps of a direct exchange grow with its members, and the slowest link delays each of them.
-Move through_coordinator() {
+Move through_coordinator(const MoveContext& context) {
   static const config::FieldOptions kHub{
       .relief =
           config::becomes("", "the ring", "The coordinator then combines all updates, over its link `/network/hub`.")};
   return {.name = "hub",
-          .variants = {settings(kHub, {{"/exchange/type", "hub"}})},
+          .variants = {other_exchange(context, kHub, "hub")},
           .slots = {MoveSlot::exchange},
           .gives = MoveFeature::hub};
 }
@@ -186,9 +207,9 @@ void add_exchange_moves(const MoveContext& context, Moves& moves) {
   // Any other rule would give other results in a tree or a ring.
   if (config.aggregation.make()->is_weighted_mean()) {
     const bool is_direct = config.exchange.is_direct() && !config.exchange.is_gossip();
-    if (is_direct) moves.push_back(through_coordinator());
+    if (is_direct) moves.push_back(through_coordinator(context));
     if (config.exchange.is_hub() || is_direct) add_new_tree(context, moves);
-    if (config.exchange.is_hub() || (is_direct && !config.exchange.is_all_reduce())) add_ring(config, moves);
+    if (config.exchange.is_hub() || (is_direct && !config.exchange.is_all_reduce())) add_ring(context, moves);
   }
   moves.push_back(compression(context));
 }

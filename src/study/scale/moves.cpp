@@ -75,7 +75,8 @@ Scenario MoveMenu::applicable(Scenario scenario) const {
 
 double MoveMenu::price(const Scenario& scenario) const {
   double steps = std::log10(static_cast<double>(scenario.nodes));
-  for (const Move* const move : of(scenario)) steps += move->is_default ? -1 : 1;
+  for (const Move* const move : of(scenario))
+    steps += move->steps + static_cast<double>(scenario.moves.at(move->name)) / 2;
   return std::pow(kMovePrice, steps);
 }
 

@@ -36,9 +36,10 @@ struct Move {
   MoveFeature needs = MoveFeature::none, gives = MoveFeature::none;
   std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
   bool is_fitted = false;                    ///< its time limits are multiples of a round without faults
-  bool is_default = false;                   ///< scenarios without it pay the price of a move
-  bool needs_loss = false;                   ///< it can only help a network that loses work
-  bool is_too_slow = false;                  ///< to simulate at this size
+  /// It must gain so many times kMovePrice, and each later variant half a step more. A default has -1.
+  double steps = 1;
+  bool needs_loss = false;   ///< it can only help a network that loses work
+  bool is_too_slow = false;  ///< to simulate at this size
 };
 using Moves = std::vector<Move>;
 

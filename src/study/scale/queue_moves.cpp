@@ -11,8 +11,6 @@
 namespace stakemine::study {
 namespace {
 
-constexpr std::string_view kChunkCaution = "Work and pay then follow the machines, and each chunk returns a result.";
-
 // On links that both directions share, the cost of simulating a message grows with the number of miners.
 double affordable_chunks(const experiment::ExperimentConfig& config) {
   constexpr double kMostOfRun = 5e6, kMostOfRound = 2e5, kOnSharedLinks = 1e8;
@@ -44,13 +42,16 @@ class QueueMoves {
       if (factor > 1) add_queue("factor 1", {tuning("factor", 1)}, 0).relieves = overhead_;
     } else {
       const Candidates guided = guided_queue() + backups() + protection_;
-      add_queue("guided", {guided, guided + tuning("factor", 1)}, guided_chunks);
+      add_queue(
+          "guided",
+          {guided, guided + tuning("factor", 1), rules_.prefetch == 0 ? guided + tuning("prefetch", 1) : Candidates{}},
+          guided_chunks);
       if (!config_.protocol.accumulate)
         add_queue("guided with sums", {guided + accumulation(config_)}, guided_chunks).role = role_of_sums();
     }
     add_queue("one chunk", {fixed_chunks(1)}, 0).relieves = config_.protocol.dispatch ? overhead_ : imbalance_;
     const double chunks = context_.base.shards / chunk_for_turns(4);
-    const bool affords_more = 4 * chunks <= affordable_chunks(config_);
+    const bool affords_more = config_.protocol.dispatch && 4 * chunks <= affordable_chunks(config_);
     add_queue("fixed chunks", {fixed_chunks(4), affords_more ? fixed_chunks(16) : Candidates{}}, chunks).relieves =
         chunk_for_turns(4) > static_cast<double>(rules_.chunk) && config_.protocol.dispatch ? overhead_ : imbalance_;
   }
@@ -65,7 +66,8 @@ class QueueMoves {
     if (!rules_.per_core && std::ranges::any_of(config_.miners, [](const auto& group) { return group.cores > 1; }))
       add("per core", {settings(kPerCore, {{"/protocol/dispatch/per_core", true}})}, {});
     if (rules_.prefetch == 0)
-      add("prefetch", {tuning("prefetch", 1), tuning("prefetch", 4)}, {name_of(Limit::latency), name_of(Limit::links)});
+      add("prefetch", {tuning("prefetch", 1), config_.protocol.dispatch ? tuning("prefetch", 4) : Candidates{}},
+          {name_of(Limit::latency), name_of(Limit::links)});
     add("backups", {backups()}, {"slow miners", "faults"});
     if (!config_.protocol.dispatch) return;
     if (!rules_.steal) add("steal", {tuning("steal", true)}, imbalance_);
@@ -127,7 +129,7 @@ class QueueMoves {
   }
 
   [[nodiscard]] Candidates guided_queue() const {
-    static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit, kChunkCaution)};
+    static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit)};
     Candidates change = settings(kQueue, {{"/protocol/dispatch/queue", "guided"}});
     if (rules_.chunk > 1) change = change + tuning("chunk", 1);
     if (!rules_.steal) change = change + tuning("steal", true);
@@ -144,7 +146,7 @@ class QueueMoves {
   }
 
   [[nodiscard]] Candidates fixed_chunks(double turns) const {
-    static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work", kChunkCaution)};
+    static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work")};
     const auto chunk = static_cast<std::uint64_t>(chunk_for_turns(turns));
     if (config_.protocol.dispatch && !is_guided_ && chunk == rules_.chunk) return {};
     Candidates change = settings(kChunk, {{"/protocol/dispatch/chunk", chunk}});

@@ -35,12 +35,13 @@ Candidates time_limit_in_rounds(std::string_view pointer, double rounds) {
 // default under faults, because a rare crash may be in none of the runs.
 Move fitted_deadline(const MoveContext& context, const Candidates& retries) {
   const protocol::ProtocolConfig& protocol = context.config.protocol;
-  return {.name = "fitted deadline",
-          .variants = {time_limit_in_rounds("/protocol/deadline", 1.5) + retries,
-                       time_limit_in_rounds("/protocol/deadline", 4) + retries},
-          .slots = {MoveSlot::deadline},
-          .is_fitted = true,
-          .is_default = context.config.faults.can_lose() && !(protocol.dispatch && protocol.dispatch->heartbeat)};
+  return {
+      .name = "fitted deadline",
+      .variants = {time_limit_in_rounds("/protocol/deadline", 1.5) + retries,
+                   time_limit_in_rounds("/protocol/deadline", 4) + retries},
+      .slots = {MoveSlot::deadline},
+      .is_fitted = true,
+      .steps = context.config.faults.can_lose() && !(protocol.dispatch && protocol.dispatch->heartbeat) ? -1.0 : 1.0};
 }
 
 void add_other_time_limits(const MoveContext& context, const Candidates& retries, Moves& moves) {

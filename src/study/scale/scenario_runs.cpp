@@ -204,9 +204,10 @@ Screened ScenarioRuns::try_move(const Screened& from, const Move& move, double l
   const bool keeps_machines = move.role != MoveRole::levelling;
   const bool loses_work = mean_of_runs(from.runs, [](const Probe& run) { return 1 - run.useful_share; }) > 0;
   if (move.needs_loss && !loses_work) return {};
-  if (!move.is_default && keeps_machines && scorer_.most_gain(from.runs) < least_gain) return {};
-  // Dear runs get a second seed only if the first shows a gain.
+  if (move.steps > 0 && keeps_machines && scorer_.most_gain(from.runs) < least_gain) return {};
+  // A variant gets a second seed only if the first shows a gain. One crash may hide that in a small network as written.
   const auto loses_first_seed = [&](const Scenario& scenario) {
+    if (from.scenario.moves.empty() && rounds_differ_ && !is_dear_) return false;
     const Screened before = screen(from.scenario, 1), after = screen(scenario, 1);
     return after.runs.empty() || (std::isfinite(before.score) && after.score >= before.score &&
                                   compare(before.runs.front(), after.runs.front()).gain < kLeastGain);
@@ -214,12 +215,12 @@ Screened ScenarioRuns::try_move(const Screened& from, const Move& move, double l
   const auto try_variant = [&](const Candidates& variant) {
     const auto place = static_cast<std::size_t>(&variant - move.variants.data());
     const Scenario scenario = menu(from.scenario.nodes).with(from.scenario, move, place);
-    if (!scenario.moves.contains(move.name) || (is_dear_ && loses_first_seed(scenario))) return Screened{};
+    if (!scenario.moves.contains(move.name) || loses_first_seed(scenario)) return Screened{};
     return screen(scenario);
   };
   Screened best;
   for (Screened& one : map_together(move.variants, try_variant))
-    if (best.runs.empty() || (1 + kLeastDifference) * one.score < best.score) best = std::move(one);
+    if (best.runs.empty() || one.score < best.score) best = std::move(one);
   return best;
 }
 

@@ -20,8 +20,7 @@ using experiment::ExperimentConfig;
 
 Candidates work_by_speed(const ExperimentConfig& config) {
   static const config::FieldOptions kDesign{
-      .relief = config::becomes("", name_of(Limit::speed),
-                                "Work and pay then follow the machines, and the coordinator must know their speeds.")};
+      .relief = config::becomes("", name_of(Limit::speed), "The coordinator must know the miners' speeds.")};
   static const config::FieldOptions kNoPolicy{.relief = config::becomes("", kMismatchLimit)};
   const stake::AllocationConfig allocation = config.allocation_or_default();
   if (config.task.make()->miners_hold_data()) return {};
