@@ -121,9 +121,7 @@ class FirstRank {
   }
 
   [[nodiscard]] bool may_grow() const { return batch_.grow && ranks_ == nullptr; }
-  [[nodiscard]] bool expects_results() const {
-    return !own_.is_idle() || (stored_ < queue_.size() && !has_given_up());
-  }
+  [[nodiscard]] bool expects_results() const { return !own_.is_idle() || (stored_ < queue_.size() && !has_given_up()); }
   [[nodiscard]] bool has_given_up() const { return failure_ || limits_.stop.stop_requested(); }
 
   void collect_results(std::size_t rank) {

@@ -18,43 +18,57 @@ std::optional<EndedRun> RunThreads::next_ended(std::chrono::nanoseconds patience
     if (running_.empty()) throw;
   }
   std::unique_lock lock{mutex_};
-  if (!run_ended_.wait_for(lock, patience, [this] { return std::ranges::any_of(running_, &Running::has_ended); }))
+  if (!run_ended_.wait_for(lock, patience, [this] { return std::ranges::any_of(running_, &Worker::has_ended); }))
     return std::nullopt;
-  const auto ended = std::ranges::find_if(running_, &Running::has_ended);
+  const auto ended = std::ranges::find_if(running_, &Worker::has_ended);
   lock.unlock();
   EndedRun run = std::move(ended->run);
-  running_.erase(ended);
+  idle_.splice(idle_.begin(), running_, ended);
   return run;
 }
 
 void RunThreads::start(const RunGrant& grant) {
-  std::list<Running> added(1);  // It joins the others only if its thread starts.
-  Running& running = added.front();
-  running.run.grant = grant;
-  running.memory_bytes = batch_.needs(grant.index).memory_bytes;
-  make_room_for(running.memory_bytes);
+  if (is_memory_scarce_ || grant.threads > 1) idle_.clear();
+  if (idle_.empty()) idle_.emplace_front();
+  Worker& worker = idle_.front();
+  worker.run = {grant};
+  worker.memory_bytes = batch_.needs(grant.index).memory_bytes;
+  make_room_for(worker.memory_bytes);
+  std::unique_lock lock{mutex_};
+  worker.has_ended = false;
+  lock.unlock();
   if (threads_ == 1 && StudyRanks::current() == nullptr) {
-    make(running);
+    make(worker);
+  } else if (worker.thread.joinable()) {
+    worker.has_next_run.notify_one();
   } else {
-    running.thread = engine::start_thread([this, &running] {
-      engine::dedicate_thread_to_run();
-      make(running);
-    });
+    worker.thread = engine::start_thread([this, &worker](const std::stop_token& stop) { serve(worker, stop); });
   }
-  running_.splice(running_.end(), added);
+  running_.splice(running_.end(), idle_, idle_.begin());
 }
 
-void RunThreads::make(Running& running) {
+void RunThreads::serve(Worker& worker, const std::stop_token& stop) {
+  engine::dedicate_thread_to_run();
+  while (!stop.stop_requested()) {
+    std::unique_lock lock{mutex_};
+    // A wait without a time limit needs a newer C++ library than that of Red Hat 9.
+    if (!worker.has_next_run.wait_for(lock, stop, std::chrono::hours{1}, [&] { return !worker.has_ended; })) continue;
+    lock.unlock();
+    make(worker);
+  }
+}
+
+void RunThreads::make(Worker& worker) {
   try {
-    const engine::DefaultThreads granted{running.run.grant.threads};
+    const engine::DefaultThreads granted{worker.run.grant.threads};
     Archive result;
-    batch_.run(running.run.grant, result);
-    running.run.result = std::move(result).bytes();
+    batch_.run(worker.run.grant, result);
+    worker.run.result = std::move(result).bytes();
   } catch (...) {
-    running.run.failure = std::current_exception();
+    worker.run.failure = std::current_exception();
   }
   std::unique_lock lock{mutex_};
-  running.has_ended = true;
+  worker.has_ended = true;
   lock.unlock();
   run_ended_.notify_one();
 }
@@ -64,7 +78,7 @@ void RunThreads::make_room_for(double bytes) {
   const double bytes_of_heap = kKeptShare * memory_bytes_ / (2 * threads_);  // oneTBB's threads have heaps too.
   if (bytes > bytes_of_heap && !std::exchange(is_memory_scarce_, true)) platform::limit_kept_memory(bytes_of_heap);
   if (!is_memory_scarce_) return;
-  for (const Running& other : running_) bytes += other.memory_bytes;
+  for (const Worker& other : running_) bytes += other.memory_bytes;
   if (platform::resident_memory_bytes().value_or(0) + bytes > memory_bytes_) platform::release_freed_memory();
 }
 

@@ -24,10 +24,9 @@ struct EndedRun {
   void serialize(Archive& archive) { archive(grant, result); }
 };
 
-/// Each run gets a new thread, which is also its coordinator's. So stacks and `thread_local` buffers exist only for
-/// running runs, and the next thread takes over the heap of the last one. The threads are not oneTBB's, which would
-/// count a busy worker as available to the run's own pool. A single process with one thread makes the runs on the
-/// caller's thread.
+/// Each run has a thread, which is also its coordinator's. The threads are not oneTBB's, which would count a busy
+/// worker as available to the run's own pool. They start on demand. Idle ones end if a run needs several threads, or if
+/// their `thread_local` buffers would hold scarce memory. A single process with one thread uses the caller's.
 ///
 /// RunQueue counts only the memory of running runs, but each thread's heap also keeps what earlier runs have freed. If
 /// that could exceed the limit, freed memory is returned to the system before a run starts.
@@ -47,14 +46,16 @@ class RunThreads {
   [[nodiscard]] std::optional<EndedRun> next_ended(std::chrono::nanoseconds patience);
 
  private:
-  struct Running {
+  struct Worker {
     EndedRun run;
     double memory_bytes = 0;
     bool has_ended = false;
+    std::condition_variable_any has_next_run{};
     std::jthread thread{};
   };
   void start(const RunGrant& grant);
-  void make(Running& running);
+  void serve(Worker& worker, const std::stop_token& stop);
+  void make(Worker& worker);
   void make_room_for(double bytes);
 
   const RunBatch& batch_;
@@ -62,9 +63,9 @@ class RunThreads {
   double memory_bytes_;
   bool is_memory_scarce_ = false;
   std::deque<RunGrant> waiting_;
-  std::mutex mutex_;  // guards Running::has_ended
+  std::mutex mutex_;  // guards Worker::has_ended
   std::condition_variable run_ended_;
-  std::list<Running> running_;  // is declared last, because its threads use the other members
+  std::list<Worker> running_, idle_;  // are declared last, because their threads use the other members
 };
 
 }  // namespace stakemine::study
