@@ -4,6 +4,8 @@
 #include "core/platform/thread_room.hpp"
 #include "engine/thread_limits.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <mutex>
@@ -48,6 +50,8 @@ class SharedThreads {
     return arena;
   }
 
+  static inline std::atomic<bool> keeps_limit = false;
+
  private:
   using Limit = oneapi::tbb::global_control;
   using Claim = std::pair<std::thread::id, std::size_t>;
@@ -60,16 +64,23 @@ class SharedThreads {
   }
 
   static void set_limit() {
-    static std::unique_ptr<Limit> limit;
+    static auto& limit = *new std::unique_ptr<Limit>;  // Lifting it at the exit would start threads.
+    static std::size_t highest = 0;
     std::size_t total = 0;
     std::thread::id previous = kNoRun;
     for (const auto& [run, threads] : claims())
       if (std::exchange(previous, run) != run || run == kNoRun) total += threads;
+    highest = std::max(highest, total);
+    if (total == 0 && keeps_limit && highest > 1) total = highest;
     limit = total > 0 ? std::make_unique<Limit>(Limit::max_allowed_parallelism, total) : nullptr;
   }
 
   Claim claim_;
 };
+
+void keep_limit_of_workers() {
+  SharedThreads::keeps_limit = true;
+}
 
 struct Pool::Arena {
   Arena(unsigned threads, Callers callers)

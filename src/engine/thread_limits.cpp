@@ -42,6 +42,7 @@ unsigned affordable_threads(unsigned threads) {
   if (const auto stacks = platform::room_for_stacks()) wanted = std::min(wanted, std::max(kFewThreads, *stacks / 2));
   const std::size_t room = platform::room_for_threads(2 * wanted + kServiceThreads);
   const std::size_t allowed = (std::max(room, kServiceThreads + 2) - kServiceThreads) / 2;
+  if (allowed < threads) keep_limit_of_workers();
   if (allowed < wanted)
     note_input("--threads", fmt::format("the system limits threads, so the work goes on as with {}", allowed));
   return static_cast<unsigned>(allowed);

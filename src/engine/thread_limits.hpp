@@ -34,6 +34,10 @@ class OutOfThreads final : public std::runtime_error {
 /// ends the process if it cannot start a thread.
 [[nodiscard]] unsigned affordable_threads(unsigned threads);
 
+/// From now on, oneTBB's limit of threads also holds between runs. Otherwise it starts up to one thread per core for
+/// pools that have just ended. This affects all users of oneTBB in the process, so a library does it only in need.
+void keep_limit_of_workers();
+
 /// While it lives, "one thread per core" means at most `threads` to the calling thread. A value of 0 sets no limit.
 class DefaultThreads {
  public:
@@ -48,7 +52,7 @@ class DefaultThreads {
   unsigned outer_;
 };
 
-/// Declares that the calling thread was started for one run, so that it can be the coordinator's thread itself.
+/// Declares that the calling thread was started only for runs, so that it can be their coordinator's thread itself.
 void dedicate_thread_to_run();
 /// Calls `coordinate` on the coordinator's thread, waits for it, and rethrows its exception.
 void on_coordinators_thread(const std::function<void()>& coordinate);

@@ -91,9 +91,8 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
   findings.add("tree", line, run.labelled("tree/", {"aggregators", "levels"}));
   if (run.number("graph/links/0/busy_share") > 0.0)
     findings.add("links", line,
-                 say(R"("{}", mean use {} forward and {} back)",
-                     config::shown_text(summary.graph->links.front().name), run.at("graph/links/0/busy_forward"),
-                     run.at("graph/links/0/busy_back")),
+                 say(R"("{}", mean use {} forward and {} back)", config::shown_text(summary.graph->links.front().name),
+                     run.at("graph/links/0/busy_forward"), run.at("graph/links/0/busy_back")),
                  "busiest link");
   findings.add("traffic", detail, run.labelled("", {"messages", "bytes", "lost_messages"}, {"faults/late_messages"}));
   findings.add("work", detail, run.labelled("", {"work/total", "compute_utilisation"}, {"work/largest_deviation"}));

@@ -27,7 +27,8 @@ inline TrialCallback search_progress(const StudyJobOptions& options, std::uint64
     if (study::lacks_memory(record) && options.notify && !std::exchange(has_warned, true))
       options.notify(
           "warning: runs that lack memory count as failed, which may change the answer; allow more memory, and "
-          "repeat the command with --resume. The first is " + record.failure);
+          "repeat the command with --resume. The first is " +
+          record.failure);
     ++runs;
     show_progress(options, {.what = words + format_count(runs), .share = done(static_cast<double>(runs), share)});
   }};

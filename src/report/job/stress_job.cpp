@@ -4,6 +4,7 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/ids.hpp"
+#include "stakemine/core/platform.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/report/closing_summary.hpp"
@@ -13,8 +14,10 @@
 #include "stakemine/study/scale.hpp"
 
 #include "core/platform/crash_catcher.hpp"
+#include "core/platform/thread_room.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "engine/thread_limits.hpp"
 #include "experiment/config/config_notes.hpp"
 #include "experiment/run/wall_run.hpp"
 #include "experiment/summary/default_notes.hpp"
@@ -383,12 +386,14 @@ StressJob::StressJob(const ConfigInput& input, StressJobOptions options) : state
   state.subject = subject_of(input, options);
   if (options.nodes.empty()) options.nodes = {state.subject->nodes()};
   if (options.threads.empty()) options.threads = {state.subject->threads()};
+  const engine::DefaultThreads most_threads{static_cast<unsigned>(options.threads.front())};
+  (void)platform::room_for_threads(0);  // Later calls then count the threads of the watchdogs too.
   if (!options.notify) options.notify = [](const std::string&) {};
   for (const std::string& limit : options.limits) state.limits.emplace_back(limit);
   state.result.config = state.subject->resolved();
   state.result.report = state.subject->empty_report();
   state.result.report.chaos_seed = options.chaos_seed;
-  state.result.report.cores = engine::worker_count(0);
+  state.result.report.cores = platform::usable_cores();
   // This finds an impossible size before the first test runs.
   for (const std::uint64_t count : options.nodes)
     state.subject->resize(count, static_cast<std::uint32_t>(options.threads.front()));

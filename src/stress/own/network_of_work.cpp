@@ -100,7 +100,8 @@ StressCell run_until_exception(NetworkStress network, StressOptions options, std
   task.notice_fault = [&](const std::exception& fault) {
     if (has_thrown.exchange(true)) return;
     if (is_lack_of_memory(fault)) lack_of_memory = fault.what();
-    mistake = "A run of the network ended, because " + std::string{fault.what()} + note_on_exception(network.config.task);
+    mistake =
+        "A run of the network ended, because " + std::string{fault.what()} + note_on_exception(network.config.task);
     stop.request_stop();
   };
   network.config.task = tasks::OwnWorkTask::choose(std::move(task));
