@@ -15,6 +15,11 @@ add_test(NAME Guards.Limits COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/limit
 add_test(NAME Guards.ReadBack COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/read_back_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Guards.ReadBack PROPERTIES TIMEOUT 600)
 add_test(NAME Guards.PlainOutput COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/plain_output_test.py $<TARGET_FILE:stakemine>)
+add_library(imitated_server MODULE ${PROJECT_SOURCE_DIR}/tests/support/imitated_server.cpp)
+target_link_libraries(imitated_server PRIVATE stakemine::options ${CMAKE_DL_LIBS})
+add_test(NAME Guards.Containers COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Guards.Containers PROPERTIES TIMEOUT 600
+  ENVIRONMENT "STAKEMINE_IMITATIONS=$<TARGET_FILE:imitated_server>:$<TARGET_FILE:imitated_system>")
 set(extremes python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extreme_numbers_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Guards.ExtremeNumbers COMMAND ${extremes})
 set_tests_properties(Guards.Limits Guards.ExtremeNumbers PROPERTIES TIMEOUT 600)

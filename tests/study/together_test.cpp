@@ -9,6 +9,8 @@
 #include <chrono>
 #include <latch>
 #include <map>
+#include <numeric>
+#include <stdexcept>
 #include <thread>
 
 #include <gtest/gtest.h>
@@ -31,6 +33,26 @@ TEST(OneQueue, LetsAPartGoOnBesideALongRun) {
     for (int step = 0; step < 3; ++step) EXPECT_TRUE(make_runs(1, [&] { steps.count_down(); }));
   };
   with_one_queue({2, 100, {}}, [&] { together({[&] { EXPECT_TRUE(make_runs(1, [&] { steps.wait(); })); }, chain}); });
+}
+
+// There are more parts than stacks, and each sleeps while it handles an exception of its own.
+TEST(OneQueue, KeepsManyPartsApartOnTheCallersThread) {
+  std::vector<int> numbers(300);
+  std::iota(numbers.begin(), numbers.end(), 0);
+  const auto rethrown = [caller = std::this_thread::get_id()](int number) {
+    try {
+      try {
+        throw std::runtime_error{std::to_string(number)};
+      } catch (const std::runtime_error&) {
+        EXPECT_TRUE(make_runs(1, [] {}));
+        EXPECT_EQ(std::this_thread::get_id(), caller);
+        throw;
+      }
+    } catch (const std::runtime_error& error) {
+      return std::stoi(error.what());
+    }
+  };
+  with_one_queue({2, 100, {}}, [&] { EXPECT_EQ(map_together(numbers, rethrown), numbers); });
 }
 
 TEST(OneQueue, StartsTheRunsOfTheEarlierPartFirst) {
