@@ -155,6 +155,8 @@ class BothFrontEnds(InFolder):
         opened = self.check("scale")
         self.assertEqual(opened.runs["nodes"].unique().tolist(), [4, 8, 100])
         self.assertEqual(opened.advice, json.loads(pathlib.Path("whole/advice.json").read_text()))
+        decided = json.loads(pathlib.Path("whole", opened.decision["config"]).read_text())
+        self.assertEqual(opened.decision["nodes"], sum(group["count"] for group in decided["miners"]))
 
     @slow
     def test_incentives(self):

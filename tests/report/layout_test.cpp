@@ -88,13 +88,13 @@ std::string name_of_assignments(const std::vector<std::string>& assignments) {
 TEST(ChangeName, IsShort) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
       {{"/network/hub/servers=10", "/exchange/type=tree", "/exchange/bandwidth=1Gbit/s", "/exchange/aggregators=50"},
-       "10 parameter servers + tree of 50 aggregators"},
+       "10 parameter servers + 50 aggregators"},
       {{"/allocation/type=dhondt"}, "D'Hondt rounding"},
       {{"/allocation/weighting=measured_speed"}, "work by speed"},
       {{"/allocation/weighting=equal", "/allocation/speed=nominal"}, "work by speed"},
       {{"/task/shards=20000", "/task/shard_work=1Mflop", "/task/shard_size=1kB"}, "finer shards"},
       {{"/task/shards=20000"}, "20,000 shards"},
-      {{"/protocol/quorum=0.95"}, "quorum of 95 %"},
+      {{"/protocol/quorum=0.95"}, "a quorum of 95 %"},
       {{"/miners/0/download=500Mbit/s"}, "download of 500 Mbit/s"},
       {{"/miners/0/download/value=500Mbit/s"}, "faster downloads"},
       {{"/miners/0/latency=1ms", "/network/latency/0/1=2ms"}, "lower latency"},
@@ -109,7 +109,7 @@ TEST(Layout, NumbersTheRowsAndPutsTheirCommandsBelow) {
       .topic = "limit",
       .text = {},
       .heads = {"option", "gain", "change"},
-      .rows = {{"10 parameter servers + tree of 50 aggregators", "12×", "--set /servers=10 --set /tree/aggregators=50"},
+      .rows = {{"10 parameter servers + 50 aggregators", "12×", "--set /servers=10 --set /tree/aggregators=50"},
                {"10 parameter servers", "6.9×", "--set /servers=10"}},
       .has_commands = true,
       .words = {"option"}};

@@ -396,24 +396,24 @@ class Scale(Case):
         miners = [{"count": 40, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.05}}]
         text, advice = self.scale(miners=miners, protocol={"deadline": "10 s"})
         self.assertRegex(text, r"2\.\d× 11.1 s 60.0 % → 0 %")
-        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "15s"}, 0))
+        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "17s"}, 0))  # 1.5 rounds
 
     def test_an_advice_that_ends_a_large_loss_comes_first(self):
         _, advice = self.scale(faults={"loss": {"rate": 0.2}}, protocol={"deadline": "300 s"})
-        self.assertEqual(advice["set"], {"/faults/loss/retransmit": {}})
+        self.assertEqual((advice["set"]["/faults/loss/retransmit"], advice["lost_share"]), ({}, 0))
 
     def test_a_loss_that_stays_is_not_the_price_of_the_advice(self):
         miners = [{"count": 30, "background": 0.5}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertRegex(text, r"50.0 % computing .* 1 no background load [\d.]+× 10.1 s .* lost work 50.0 %\.")
+        self.assertRegex(text, r"50.0 % computing .* 1 no background load 40 [\d.]+× 10.1 s 50.0 % [^→]")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]
         link = {"link": {"bandwidth": "1 Gbit/s"}}
-        text, advice = self.scale(network={"type": "regions", "regions": regions, "latency": "10 ms"} | link)
-        self.assertIn("Bottleneck at 40 nodes: the regions' links", text)
-        self.assertEqual(list(advice["set"]), ["/network/regions/1/uplink"])
+        text, _ = self.scale(network={"type": "regions", "regions": regions, "latency": "10 ms"} | link)
+        self.assertIn("Bottleneck at 40 nodes: the regions' links, in b ", text)
+        self.assertIn(["/network/regions/1/uplink"], [list(one["set"]) for one in self.read("scale/advice.json")])
         designs = {one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]}
         self.assertEqual(designs, {"the regions' links"})
 

@@ -43,16 +43,18 @@ class Case(StudyCase):
 class Decisions(Case):
     def test_the_decision_names_the_best_size_of_the_advised_design(self):
         said = self.on(STAR, "scale", "--nodes", "25,100,400")
-        self.assertIn("Fastest of these sizes: 100 nodes, 32 s", said)
-        self.assertEqual([row["as written"] for row in self.table("decision")], ["68 s", "32 s", "68 s"])
-        promised, rest = re.search(r"Decision: 400 nodes, ([\d.]+) s a round, with option 1: (.*)", said).groups()
-        self.on(STAR, "run", "--set", "/miners/0/count=400", *re.findall(r"--set|/\S+=\S+", rest))
-        self.assertAlmostEqual(self.read("out/summary.json")["round_s"] / float(promised), 1, delta=0.01)
+        self.assertIn("Decision: 100 nodes, 32 s a round, as written. stakemine run out/decision.json Bottleneck", said)
+        self.assertIn("With more hardware: 400 nodes", said)
+        self.assertNotIn("Fastest of these sizes", said)
+        self.assertIn("Fastest of these sizes: 100 nodes, 32 s", self.text("out/findings.json"))
+        self.assertTrue(self.page_data("out")["answer"].startswith("Decision: 100 nodes"))
+        self.call("run", "out/decision-hardware.json", "--out", "run")
+        self.assertAlmostEqual(self.read("run/summary.json")["round_s"], self.decided("hardware")["time_s"])
 
     def test_a_larger_job_is_no_reason_for_more_nodes(self):
         config = {**STAR, "task": {**STAR["task"], "shards": 30, "shard_time": "100 s", "result_size": 0},
                   "protocol": {"dispatch": {}}}
-        self.assertIn("Decision: 30 nodes as written", self.on(config, "scale", "--nodes", "10,30,100"))
+        self.assertIn("Decision: 30 nodes, 100 s a round, as written", self.on(config, "scale", "--nodes", "10,30,100"))
 
     def test_a_smaller_size_wins_with_its_own_option(self):
         config = {
@@ -63,9 +65,11 @@ class Decisions(Case):
             "faults": {"loss": {"rate": 0.005}, "churn": [{"type": "exponential", "up": "2 h", "down": "10 min"}]},
             "protocol": {"deadline": 300, "reassign": 1},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "100,1000"), r"Decision: 100 nodes, 10\d s a round, with option 2")
+        self.on(config, "scale", "--nodes", "100,1000", "--repetitions=1")
+        self.assertLess(self.decided()["nodes"], 1000)  # Their results alone need 80 s.
+        self.assertLess(self.decided()["time_s"], 80)
 
-    def test_the_option_of_a_smaller_size_is_tried_on_a_larger_one(self):
+    def test_an_overloaded_size_does_not_mislead_the_search(self):
         config = {
             "rounds": 3,
             "task": {**CRASHES["task"], "shards": 2000},
@@ -73,9 +77,12 @@ class Decisions(Case):
             "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
             "protocol": {"deadline": "25 s"},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "100,400"), r"Decision: 400 nodes, 9\.0\d s a round, with coord")
+        self.on(config, "scale", "--nodes", "100,400")
+        # With equal work, a round takes 2,000 s / n + 0.08 s · n, which is at least 25.3 s.
+        self.assertLess(self.decided()["time_s"], 1.15 * 25.3)
+        self.assertEqual((self.decided()["lost_share"], self.decided("hardware")["nodes"]), (0, 400))
 
-    def test_a_slower_decision_completes_the_job_and_names_the_faster_choice(self):
+    def test_the_decision_completes_the_job(self):
         config = {
             **STAR,
             "task": {**STAR["task"], "shards": 500, "result_size": "1 GB"},
@@ -84,19 +91,21 @@ class Decisions(Case):
             "protocol": {"deadline": "200 s"},
         }
         said = self.on(config, "scale", "--nodes", "5,50")
-        self.assertIn("Faster, but does less of the job: 5 nodes, 160 s a round (20.0 % of the work is lost)", said)
-        self.assertIn("Decision: 16 nodes, 255 s a round, with reassigning lost work: --set /protocol/reassign=1", said)
-        self.on({**config, "miners": [{"count": 13}, {"name": "bad", "count": 3}]}, "run", "--set", "/protocol/reassign=1")
-        summary = self.read("out/summary.json")
-        self.assertEqual((summary["lost_share"], round(summary["round_s"])), (0, 255))
+        self.assertRegex(said, r"retries.* \(as written: 200 s, losing \d")
+        self.call("run", "out/decision.json", "--out", "run")
+        summary = self.read("run/summary.json")
+        self.assertEqual((summary["lost_share"], summary["rounds"]), (0, 2))
+        self.assertAlmostEqual(summary["round_s"] / self.decided()["time_s"], 1, delta=0.05)
         said = self.on(config, "scale", "--nodes", "5,50", "--repetitions", "1")
-        self.assertIn("with reassigning lost work (not confirmed)", said)
+        self.assertIn("Not confirmed: it rests on one seed", said)
+        self.assertIsNone(self.decided()["low"])
 
-    def test_a_first_option_with_a_smaller_gain_is_explained(self):
+    def test_a_weak_group_is_named_and_its_upgrade_is_no_decision(self):
         said = self.on({**STAR, "miners": [{"count": 9}, {"count": 1, "bandwidth": "1 Mbit/s"}]}, "scale", "--nodes", "400")
-        self.assertIn("Option 1 gains less than option 2, but upgrades only the weakest part.", said)
+        self.assertRegex(said, "links, in `group1` .* With a trade-off: .* --set /miners/1/bandwidth=")
+        self.assertNotIn("/miners/1/bandwidth", self.decided()["set"])
 
-    def test_the_best_confirmed_option_leads_if_a_faster_one_is_not_confirmed(self):
+    def test_the_decision_leads_the_advice(self):
         config = {
             **FAST_LINKS,
             "task": {"type": "synthetic", "shards": 800, "shard_time": "1 s"},
@@ -104,8 +113,9 @@ class Decisions(Case):
             "faults": {"churn": [{"type": "exponential", "up": "300 s", "down": "30 s"}]},
             "protocol": {"deadline": "30 s"},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "80,240"), r"Decision: 240 nodes, [34]\.\d+ s a round")
-        self.assertFalse(max(self.read("out/advice.json"), key=lambda one: one["times_as_fast"])["confirmed"])
+        self.assertRegex(self.on(config, "scale", "--nodes", "80,240"), r"Decision: 240 nodes, [34]\.\d+ s ± ")
+        first = self.read("out/advice.json")[0]
+        self.assertEqual((first["set"], first["adds_hardware"]), (self.decided()["set"], False))
 
     def test_a_promise_that_depends_on_the_seeds_says_so(self):
         config = {
@@ -113,7 +123,8 @@ class Decisions(Case):
             "task": {"type": "synthetic", "shards": 500, "shard_time": {"type": "lognormal", "median": "1 s", "sigma": 1}},
             "miners": [{"slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 10}}],
         }
-        self.assertIn("20.2 s under new seeds, 37.5 s under those of the curve", self.on(config, "scale", "--nodes", "400"))
+        self.assertRegex(self.on(config, "scale", "--nodes", "400"), r"Decision: 400 nodes, \d+ s ± \d s a round")
+        self.assertEqual(self.decided()["seeds"], 20)
 
     def test_the_decision_counts_and_states_lost_work(self):
         config = {
@@ -125,14 +136,14 @@ class Decisions(Case):
             "protocol": {"deadline": "15 s", "reassign": 1},
         }
         said = self.on(config, "scale", "--nodes", "60,160")
-        self.assertIn("Better still: 98 nodes, 1.34× that throughput", said)
-        self.assertIn("Decision: 98 nodes, 22.2 s a round (0.2 % of the work is lost), with 2 parameter servers + equal", said)
-        self.assertEqual(self.table("decision")[1]["lost work"], "77.7 % → 14.8 %")
+        self.assertRegex(said, r"as written: 30 s, losing \d\d")
+        self.assertLess(self.decided()["lost_share"], 0.002)
 
-    def test_an_option_that_gives_attackers_fewer_shards_excludes_no_faster_choice(self):
+    def test_a_decision_under_attack_keeps_the_accuracy(self):
         quickstart = Path(__file__).resolve().parents[2] / "configs/quickstart.json"
-        said = self.call("scale", str(quickstart), "--nodes", "10,10000", "--out", "out")
-        self.assertIn("Decision: 10 nodes, 12.2 ms a round", said)
+        said = self.call("scale", str(quickstart), "--nodes", "10,100", "--out", "out")
+        self.assertRegex(said, r"Decision: .* Accuracy 9\d")
+        self.assertTrue(any("latency" in one["limit"] for one in self.read("out/advice.json")))
 
     def test_the_decision_states_a_round_time_that_differs_in_longer_runs(self):
         config = {
@@ -142,7 +153,7 @@ class Decisions(Case):
             "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
             "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 10}},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "300"), r"Decision: 300 nodes, .* \(2\d\d ms in longer runs\)")
+        self.assertRegex(self.on(config, "scale", "--nodes", "300"), r"a round \(40\d ms in longer runs\), as written")
 
     def test_the_decision_keeps_the_quorum_of_the_user(self):
         config = {
@@ -153,16 +164,17 @@ class Decisions(Case):
             "protocol": {"quorum": 0.8},
         }
         said = self.on(config, "scale", "--nodes", "100,400")
-        advice, decision = self.text("out/advice.json"), said.partition("Decision:")[2]
+        advice, decision = self.text("out/advice.json"), self.decided()["set"]
         self.assertIn("/protocol/quorum", advice)
-        self.assertIn("of the work is lost), with option", decision)
+        self.assertIn("20.0 % of the work is lost", said)
         self.assertNotIn("/protocol/quorum", decision)
 
     def test_a_lower_latency_between_regions_has_its_price(self):
         regions = [{"name": "eu", "share": 0.5}, {"name": "us", "share": 0.5}]
         network = {"type": "regions", "hub": {"region": "eu"}, "regions": regions, "latency": [[0, 0.5], [0.5, 0]]}
         task = {**STAR["task"], "shards": 8, "shard_time": "10 ms", "result_size": 0}
-        self.assertIn("must move closer", self.on({**STAR, "task": task, "network": network}, "scale", "--nodes", "8"))
+        said = self.on({**STAR, "task": task, "network": network}, "scale", "--nodes", "8", "--verbose")
+        self.assertIn("must move closer", said)
 
     def test_only_the_first_seed_of_a_size_runs_alone(self):
         self.on(STAR, "scale", "--nodes", "25,100", "--no-advice", "--repetitions", "3", "--threads", "2")
@@ -170,7 +182,8 @@ class Decisions(Case):
 
     def test_the_search_turns_sums_off(self):
         sums = ["--set", "/protocol/accumulate=true", "--set", "/task/result_size=1kB"]
-        self.assertIn("/protocol/accumulate=false", self.on(CRASHES, "scale", "--nodes", "30", *sums))
+        self.on(CRASHES, "scale", "--nodes", "30", *sums)
+        self.assertIs(self.decided()["set"]["/protocol/accumulate"], False)
 
     def test_crashes_under_the_first_seed_hide_no_option(self):
         config = {
@@ -192,7 +205,7 @@ class Decisions(Case):
             "network": {"tcp": {}, "hub": {"bandwidth": "10 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": 0.01}},
         }
         self.on(config, "scale", "--nodes", "256")
-        first = self.read("out/advice.json")[0]
+        first = next(one for one in self.read("out/advice.json") if "/exchange/download_compression" in one["set"])
         self.assertTrue(first["confirmed"])
         self.assertEqual(first["times_as_fast"], first["long_run_gain"])
         self.assertLessEqual(first["low"], first["times_as_fast"])

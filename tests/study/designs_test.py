@@ -28,12 +28,11 @@ class Designs(StudyCase):
         # A round takes 1,000 s / n + n · 0.4 s, which is least for 50 nodes: 40 s.
         task = {"type": "synthetic", "shards": 10000, "shard_time": 0.1, "shard_size": 0, "result_size": "50 MB"}
         text = self.scale("1,4,16,200", task=task, miners=[{"count": 1}])
-        self.assertIn("Fastest of these sizes: 16 nodes", text)
-        nodes, round_s = re.search(r"Better still: (\d+) nodes, ([\d.]+) s", text).groups()
-        self.assertAlmostEqual(int(nodes), 50, delta=2)
+        nodes, round_s = re.search(r"Decision: (\d+) nodes, ([\d.]+) s", text).groups()
+        self.assertAlmostEqual(float(round_s), 1000 / int(nodes) + 0.4 * int(nodes), delta=0.1)
         self.assertAlmostEqual(float(round_s), 40, delta=0.5)
         self.assertEqual({row["nodes"] for row in self.rows("out/scale.csv")}, {"1", "4", "16", "200"})
-        self.assertNotIn("Better still", self.scale("1,4,50,200", task=task, miners=[{"count": 1}]))
+        self.assertIn("Decision: 50 nodes", self.scale("1,4,50,200", task=task, miners=[{"count": 1}]))
 
     def test_only_a_possible_bottleneck_gets_all_seeds(self) -> None:
         self.scale("8", task=LARGE_BATCH)

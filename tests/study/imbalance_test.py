@@ -119,8 +119,7 @@ class Advice(Case):
         miners = {"count": 100, "stake": {"type": "uniform", "minimum": 10, "maximum": 100}, "speed": BY_STAKE}
         config = network(100, miners, shard_work="500 Gflop", shard_size="50 kB")
         self.assertIn("load imbalance from rounding", self.scale(config, "100"))
-        first = self.advice()[0]
-        self.assertIn("/task/shards", first["set"])
+        first = next(one for one in self.advice() if "/task/shards" in one["set"])
         self.assertAlmostEqual(self.replayed(first)["useful_flop"], 3 * 100 * 500e9, delta=1e3)
 
     def test_work_by_speed_has_its_own_caveat(self):
@@ -143,7 +142,7 @@ class Advice(Case):
     def test_a_weak_group_gets_the_speed_that_its_stake_promises(self):
         weak = {"count": 10, "stake": PARETO, "speed": {**BY_STAKE, "value": "300 Mflop/s"}}
         self.scale(network(20000, weak, {"count": 30, "stake": PARETO, "speed": BY_STAKE}), "40")
-        self.assertEqual(self.advice()[0]["set"], {"/miners/0/speed/value": "1Gflop/s"})
+        self.assertIn({"/miners/0/speed/value": "1Gflop/s"}, [one["set"] for one in self.advice()])
 
     def test_delegation_makes_stakes_unequal(self):
         config = network(1000, {"name": "pool", "count": 2, "stake": 100}, {"count": 8, "stake": 100})

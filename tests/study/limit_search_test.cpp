@@ -7,6 +7,7 @@
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "study/runs/changes.hpp"
 #include "support/scratch_path.hpp"
 
 #include <algorithm>
@@ -66,32 +67,31 @@ struct Found {
   std::size_t runs = 0;
 };
 
-// The first remedy is of the first kind that doubles the speed, or else has the largest gain.
-void expect_ranking(const std::vector<Remedy>& remedies) {
-  const auto gain_of = [](const Remedy& one) { return std::max(one.before / one.after, one.after / one.before); };
-  for (const Remedy& other : remedies) {
-    const Remedy& first = remedies.front();
-    if (!first.factor) return;
-    if (config::pointer_of(other.set.front().path) == "/task/shards") continue;
-    if (other.lost_share > first.lost_share) continue;  // Changes that lose no work come first.
-    if (gain_of(first) < 2 || other.kind == first.kind) {
-      EXPECT_LE(gain_of(other), gain_of(first));
-    } else if (other.kind < first.kind) {
-      EXPECT_LT(gain_of(other), 2);
-    }
-  }
+// The decision's remedy comes first, and changes no machine.
+void expect_ranking(const LimitSearch& search) {
+  if (!search.decided) return;
+  const std::vector<Remedy>& remedies = search.sizes.front().remedies;
+  const auto decided = std::ranges::find(remedies, text_of_changes(search.decided->set),
+                                         [](const Remedy& one) { return text_of_changes(one.set); });
+  if (decided == remedies.end()) return;
+  EXPECT_EQ(decided, remedies.begin());
+  EXPECT_FALSE(decided->adds_hardware);
 }
 
-Found find(const ScaleStudy& study) {
+// Takes the first remedy as the best, or the first one of this kind.
+Found find(const ScaleStudy& study, std::optional<AdviceKind> kind = {}) {
   Journal journal = Journal::in_memory();
   Found found;
-  found.size = search(study, journal).sizes.front();
+  const LimitSearch whole = search(study, journal);
+  found.size = whole.sizes.front();
   found.runs = journal.records().size();
   EXPECT_TRUE(found.size.is_complete);
   for (const Remedy& remedy : found.size.remedies) expect_replay(study, found.size.nodes, remedy);
-  expect_ranking(found.size.remedies);
-  if (found.size.remedies.empty()) return found;
-  found.best = found.size.remedies.front();
+  expect_ranking(whole);
+  const std::vector<Remedy>& remedies = found.size.remedies;
+  const auto best = kind ? std::ranges::find(remedies, kind, &Remedy::kind) : remedies.begin();
+  if (best == remedies.end()) return found;
+  found.best = *best;
   for (const config::Override& change : found.best.set) found.fields.push_back(config::pointer_of(change.path));
   found.factor = found.best.factor.value_or(SpeedFactor{0}).value;
   return found;
@@ -117,8 +117,9 @@ std::vector<std::string> texts_of(const Found& found) {
   return texts;
 }
 
-void expect_limit(const std::vector<std::string>& sets, const std::string& field, double factor) {
-  const Found found = find(study_of(sets));
+void expect_limit(const std::vector<std::string>& sets, const std::string& field, double factor,
+                  AdviceKind kind = AdviceKind::level) {
+  const Found found = find(study_of(sets), kind);
   EXPECT_THAT(found.fields, ElementsAre(field));
   EXPECT_NEAR(found.factor, factor, 0.08 * factor) << field;
 }
@@ -140,7 +141,8 @@ TEST(LimitSearch, OffersServersBeforeAFasterHub) {
 
 TEST(LimitSearch, BringsTheWorstGroupToTheLevelOfTheOthers) {
   const Found found = find(study_of({R"(/miners=[{"count": 4, "background": 0.5}, {"count": 6, "background": 0.95},
-                                                 {"count": 10, "background": 0.5}])"}));
+                                                 {"count": 10, "background": 0.5}])"}),
+                           AdviceKind::level);
   EXPECT_EQ(text_of(found.best), "/miners/1/background=0.5");
   EXPECT_EQ(found.best.kind, AdviceKind::level);
   EXPECT_NEAR(found.best.round_s.value_or(BeforeAndAfter{}).before, 80.03, 0.01);
@@ -149,7 +151,8 @@ TEST(LimitSearch, BringsTheWorstGroupToTheLevelOfTheOthers) {
 
 TEST(LimitSearch, DoesNotTakeOneFastMinerForTheLevelOfAll) {
   const Found found = find(study_of({R"(/miners=[{"count": 1, "speed": "1 Tflop/s"}, {"count": 19}])"}));
-  EXPECT_EQ(text_of(found.best), "/miners/1/speed=10Gflop/s");
+  EXPECT_THAT(text_of(found.best), HasSubstr("nominal_speed"));
+  EXPECT_THAT(texts_of(found), Not(Contains(HasSubstr("/miners"))));
 }
 
 constexpr const char* kLargeModel = R"(/task={"type": "timing", "parameters": 25000000, "step_time": "1 s"})";
@@ -158,11 +161,11 @@ TEST(LimitSearch, CombinesChangesOfTheDesign) {
   // A message takes 8 s on a miner's link, and all of them 16 s on the hub's.
   const Found found = find(study_of({kLargeModel, "/rounds=10", "/network/hub/bandwidth=1 Gbit/s",
                                      "/network/link/bandwidth=100 Mbit/s", "/aggregation=trimmed_mean"}));
-  EXPECT_THAT(found.fields,
-              UnorderedElementsAre("/exchange/compression", "/exchange/download_compression", "/network/hub/servers"));
-  EXPECT_EQ(found.best.kind, AdviceKind::design);
+  const Remedy& both = found.size.remedies.at(1);
+  EXPECT_THAT(text_of(both), testing::ContainsRegex("/hub/servers.*/compression.*/download_compression"));
+  EXPECT_EQ(both.kind, AdviceKind::design);
   // With 8 bits, a message takes 2 s. The first model is whole.
-  EXPECT_NEAR(found.factor, 33 / (1 + 4 + 0.6), 0.05);
+  EXPECT_NEAR(both.before / both.after, 33 / (1 + 4 + 0.6), 0.05);
 }
 
 TEST(LimitSearch, OffersNoChangeOfTheDesignThatLearnsLess) {
@@ -192,11 +195,13 @@ TEST(LimitSearch, FindsTheUploadOfAGroup) {
 }
 
 TEST(LimitSearch, FindsJitter) {
-  expect_limit({"/network/link/jitter=10 s"}, "/network/link/jitter", 24 / 6.03);
+  expect_limit({"/network/link/jitter=10 s"}, "/network/link/jitter", 24 / 6.03, AdviceKind::purchase);
 }
 
-TEST(LimitSearch, FindsASlowMajority) {
-  expect_limit({R"(/miners=[{"count": 2}, {"count": 18, "speed": "100 Mflop/s"}])"}, "/miners/1/speed", 40 / 4.03);
+TEST(LimitSearch, DoesNotReplaceASlowMajority) {
+  const Found found = find(study_of({R"(/miners=[{"count": 2}, {"count": 18, "speed": "100 Mflop/s"}])"}));
+  EXPECT_THAT(texts_of(found), Not(Contains(HasSubstr("/miners"))));
+  EXPECT_NEAR(found.factor, 40.0 / 22, 0.05);  // The fast miners get 22 shards, and the slow ones two.
 }
 
 TEST(LimitSearch, FindsTheEvaluationOfValidators) {
@@ -229,10 +234,11 @@ TEST(LimitSearch, PrefersAShorterDeadlineToANetworkWithoutLosses) {
 
 TEST(LimitSearch, CutsOffAtMostATenthOfTheWork) {
   const Found few =
-      find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "100 Mflop/s"}])", "/protocol/deadline=41 s"}));
+      find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "speed": "100 Mflop/s"}])", "/protocol/deadline=41 s"}),
+           AdviceKind::level);
   EXPECT_THAT(few.fields, ElementsAre("/miners/1/speed"));
   EXPECT_THAT(texts_of(few), Contains("/protocol/quorum=0.95"));
-  EXPECT_THAT(texts_of(few), Not(Contains(HasSubstr("deadline"))));
+  for (const Remedy& remedy : few.size.remedies) EXPECT_LE(remedy.lost_share, 0.1) << text_of(remedy);
   const Found whale = find(study_of({R"(/miners=[{"count": 19}, {"count": 1, "stake": 19}])"}));
   EXPECT_THAT(texts_of(whale), Not(Contains(HasSubstr("quorum"))));
 }
@@ -258,16 +264,18 @@ TEST(LimitSearch, CallsAFaultABottleneckAndNoAdvice) {
 
 TEST(LimitSearch, NamesTwoLimitsThatHideEachOther) {
   // Twenty links of 1 Mbit/s carry as much as the hub.
-  const Found found = find(study_of({"/network/hub/bandwidth=20 Mbit/s", "/network/link/bandwidth=1 Mbit/s"}));
+  const Found found =
+      find(study_of({"/network/hub/bandwidth=20 Mbit/s", "/network/link/bandwidth=1 Mbit/s"}), AdviceKind::purchase);
   EXPECT_THAT(found.fields, UnorderedElementsAre("/network/hub/bandwidth", "/network/link/bandwidth"));
   EXPECT_NEAR(found.factor, 12.3 / 4.85, 0.05) << "with ten times the capacities, a tenth of the 8.3 s stays";
 }
 
 TEST(LimitSearch, TellsTheShareOfLatencyInARing) {
   const Found found = find(study_of({R"(/task={"type": "timing", "parameters": 1000, "step_time": "1 s"})",
-                                     "/exchange=all_reduce", "/network/link/latency=120 ms"}));
-  EXPECT_THAT(text_of(found.best), HasSubstr("/exchange/type=tree"));
-  const Remedy& purchase = found.size.remedies.at(1);
+                                     "/exchange=all_reduce", "/network/link/latency=120 ms"}),
+                           AdviceKind::purchase);
+  EXPECT_THAT(texts_of(found), Contains(HasSubstr("/exchange/type=tree")));
+  const Remedy& purchase = found.best;
   EXPECT_THAT(purchase.limits, ElementsAre("latency"));
   EXPECT_NEAR(purchase.time_share.value_or(0), 0.9, 0.02);
 }
@@ -279,7 +287,8 @@ TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
     links += fmt::format(R"({}{{"name": "l{}", "from": "hub", "to": "n{}", "bandwidth": "2 Mbit/s"}})",
                          k == 0 ? "" : ",", k, k);
   const Found found =
-      find(study_of({"/network/type=graph", "/network/nodes=[" + nodes + "]", "/network/links=[" + links + "]"}));
+      find(study_of({"/network/type=graph", "/network/nodes=[" + nodes + "]", "/network/links=[" + links + "]"}),
+           AdviceKind::purchase);
   EXPECT_THAT(found.fields, ElementsAre("/network/links/137/bandwidth"));
   EXPECT_LT(found.runs, 30U);
 }
@@ -331,14 +340,15 @@ TEST(LimitSearch, AdvisesNothingIfTheTrainingDiverges) {
   EXPECT_THAT(found.size.remedies, IsEmpty());
 }
 
-TEST(LimitSearch, NamesTheLimitAtEachSize) {
+TEST(LimitSearch, ListsTheWinningMovesOnlyWhereTheyGain) {
   // Latency takes 8 s of each round, and the hub 80 ms for each miner.
   const ScaleStudy study = study_of({"/network/hub/bandwidth=100 Mbit/s", "/network/link/latency=4 s"}, {10, 1000});
   Journal journal = Journal::in_memory();
   const LimitSearch found = search(study, journal);
   ASSERT_EQ(found.sizes.size(), 2U);
   EXPECT_THAT(found.sizes[0].remedies.at(0).limits, ElementsAre("the coordinator's link"));
-  EXPECT_THAT(found.sizes[1].remedies.at(0).limits, ElementsAre("latency"));
+  EXPECT_THAT(found.sizes[1].remedies, IsEmpty());
+  EXPECT_EQ(found.with_hardware.value_or(DecidedDesign{}).nodes, 1000U);
 }
 
 TEST(LimitSearch, FindsTheWindowOfTcp) {
@@ -351,7 +361,8 @@ TEST(LimitSearch, FindsALimitInATableOfRegions) {
   const std::string table = folder.write("rates.csv", "from,far\nnear,0.5\n").string();
   const Found found =
       find(study_of({"/network/type=regions", R"(/network/regions=[{"name": "near"}, {"name": "far", "share": 1}])",
-                     "/network/latency=1 ms", "/network/bandwidth/path=" + table, "/network/bandwidth/unit=Mbit/s"}));
+                     "/network/latency=1 ms", "/network/bandwidth/path=" + table, "/network/bandwidth/unit=Mbit/s"}),
+           AdviceKind::purchase);
   EXPECT_THAT(found.fields, ElementsAre("/network/bandwidth"));
 }
 

@@ -173,7 +173,7 @@ class Scaling(LongRunCase):
             "faults": {"churn": [{"type": "exponential", "up": 20000, "down": 10000}]},
             "protocol": {"deadline": "6 s"},
         }
-        self.assertIn("in longer runs round time", self.study("scale", network, "--nodes=20"))
+        self.assertIn("s in longer runs), with", self.study("scale", network, "--nodes=20"))
         servers = next(one for one in self.read("out/advice.json") if list(one["set"]) == ["/network/hub/servers"])
         self.assertFalse(servers["confirmed"])
         self.assertEqual(servers["mean_lost_share_before"], 1)

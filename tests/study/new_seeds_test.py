@@ -74,7 +74,7 @@ class Advice(Case):
         firsts = {one["nodes"]: one for one in reversed(self.advice(JOB | {"miners": [{"stake": PARETO}]}, "8,16"))}
         for one in (firsts[8], firsts[16]):
             before, after = (
-                self.replay(f"out/{one['base']}", x, "round_s", 2, one["new_seeds"]) for x in ({}, one["set"])
+                self.replay(f"out/{one['base']}", x, "round_s", 3, one["new_seeds"]) for x in ({}, one["set"])
             )
             self.assertAlmostEqual(one["times_as_fast"], geometric_mean(before) / geometric_mean(after))
 
@@ -93,7 +93,7 @@ class Advice(Case):
         churn = [{"type": "weibull", "up": "5 h", "down": "5 min", "up_shape": 10, "effect": "leave"}]
         task = TASK | {"shards": 200, "shard_time": "4 h"}
         advice = self.advice(JOB | {"task": task, "faults": {"churn": churn}, "protocol": {"dispatch": {}}}, "50")
-        [retries] = [one for one in advice[:2] if one["set"] == {"/protocol/reassign": 3}]
+        [retries] = [one for one in advice[:2] if one["set"] == {"/protocol/reassign": 8}]
         self.assertLess(retries["mean_lost_share_after"], retries["mean_lost_share_before"] / 2)
 
     def test_work_by_speed_alone_is_one_change(self):

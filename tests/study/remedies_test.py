@@ -16,7 +16,8 @@ QUEUE = "/protocol/dispatch/queue"
 class Remedies(StudyCase):
     def advice(self, changes: dict, seeds: int = 1) -> list[dict]:
         self.write("network.json", JOB | changes)
-        self.printed = self.call("scale", "network.json", "--nodes=17", f"--repetitions={seeds}", "--out=out", "--force")
+        words = ("--nodes=17", f"--repetitions={seeds}", "--verbose", "--out=out", "--force")
+        self.printed = self.call("scale", "network.json", *words)
         return self.read("out/advice.json")
 
     def test_lost_messages_are_sent_again(self) -> None:
@@ -26,14 +27,14 @@ class Remedies(StudyCase):
         [again] = [one for one in advice if one["set"] == {"/faults/loss/retransmit": {}}]
         self.assertEqual(again["mean_lost_share_after"], 0)
         self.assertAlmostEqual(again["mean_round_s_after"], 10.5, delta=0.5)
-        shown = self.table("limit")[0]["round time"]
+        shown = self.table("sizes", rank="detail")[0]["round time"]
         self.assertAlmostEqual(float(shown.split()[0]), advice[0]["mean_round_s_after"], delta=0.06)
 
     def test_the_work_of_a_dead_miner_is_shared(self) -> None:
         advice = self.advice({"faults": {"churn": [{"type": "window", "groups": ["whale"]}]}, "protocol": {"deadline": 13}})
         self.assertFalse(any("/faults/churn" in one["set"] for one in advice))
         self.assertLess(advice[0]["lost_share"], 0.05, "a quorum is faster, but leaves a fifth of the work lost")
-        [guided] = [one for one in advice if one["set"].get(QUEUE) == "guided" and one["lost_share"] == 0]
+        guided = next(one for one in advice if one["set"].get(QUEUE) == "guided" and one["lost_share"] == 0)
         self.assertLess(guided["round_s_after"], 1.25 * 1000 / 80)
         self.assertEqual([one["lost_share"] for one in advice if "/protocol/pieces" in one["set"]], [0])
 

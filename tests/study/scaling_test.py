@@ -90,7 +90,7 @@ class Curve(Case):
     def test_lost_work_is_reassigned_if_that_is_quick(self):
         # The round waits 10 s for the deadline in any case, and the lost half of the work takes 0.1 s.
         lost = BUSY | {"protocol": {"deadline": 10}, "miners": [{"count": 50}, {"count": 50, "speed": 1}]}
-        self.assertIn("/protocol/reassign=1", self.scale(lost, "100", "--verbose"))
+        self.assertIn("/protocol/reassign=8", self.scale(lost, "100", "--verbose"))
 
     def test_a_fixed_job_names_its_fastest_size(self):
         text = self.scale(BUSY, "10,100,1000", "--no-advice")
@@ -140,14 +140,13 @@ class Curve(Case):
 
     def test_the_answer_fits_a_terminal(self):
         words = [PROGRAM, "scale", "star-scaling", "--nodes", "4,8,16,64", "--rounds", "2"]
-        for columns, most_lines in ((100, 33), (80, 38)):
+        for columns, most_lines in ((100, 24), (80, 24)):
             env = os.environ | {"COLUMNS": str(columns)}
             done = subprocess.run(words, cwd=self.folder, env=env, capture_output=True, text=True, check=True)
             lines = done.stdout.splitlines()
             self.assertLessEqual(len(lines), most_lines)
             self.assertLessEqual(max(map(len, lines)), columns)
-        self.assertEqual(re.findall(r"^  (\d)  \S.* [\d.]+× ", done.stdout, re.MULTILINE), ["1", "2", "3"])
-        self.assertEqual(re.findall(r"^  (\d)  --set /", done.stdout, re.MULTILINE), ["1", "2", "3"])
+        self.assertIn("  stakemine run runs/star-scaling-scale-2/decision.json", lines)
 
     def test_real_times_have_their_spread(self):
         network = BUSY | {"protocol": {}}
@@ -177,7 +176,8 @@ class Learning(Case):
 
     def test_a_target_ranks_the_sizes(self):
         network = LEARNING | {"network": {"link": {"latency": 0.2}}}
-        text = self.scale(network, "2,50", "--target", "0.9")
+        text = self.scale(network, "2,50", "--target", "0.9", "--verbose")
+        self.assertIn("Decision: 2 nodes", text)
         self.assertIn("Shortest time to 90 %: 2 nodes", text)
         self.assertIn("(the best of these sizes)", text)
         self.assertEqual(self.curve("time to 90 %")[1], "not reached")
@@ -219,18 +219,20 @@ class Advice(Case):
     def test_the_gain_of_a_row_is_that_of_its_advice(self):
         miners = [{"count": 20, "stake": {"type": "pareto", "minimum": 1, "alpha": 1}}]
         self.scale(JOB | {"rounds": 1, "miners": miners}, "20", "--repetitions", "3")
-        gain = float(self.table("limit")[0]["gain"].partition("×")[0])
+        gain = float(self.table("sizes", rank="detail")[0]["gain"].partition("×")[0])
         self.assertAlmostEqual(gain, self.read("out/advice.json")[0]["times_as_fast"], delta=0.1)
 
-    def test_a_deadline_that_fewer_nodes_miss_says_so(self):
+    def test_a_deadline_follows_the_size(self):
         lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": {"loss": {"rate": 0.02}}}
-        text = self.scale(JOB | lossy, "5,10,100")
-        self.assertRegex(text, r"/protocol/deadline=.* All of the work is lost with 10 nodes")
+        self.scale(JOB | lossy, "5,10,100")
+        firsts = {one["nodes"]: one for one in reversed(self.read("out/advice.json"))}
+        self.assertNotEqual(*(firsts[nodes]["set"]["/protocol/deadline"] for nodes in (10, 100)))
+        self.assertEqual(firsts[10]["lost_share"], 0)
 
     def test_a_larger_job_is_not_the_first_advice(self):
         self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")
         first = self.read("out/advice.json")[0]["set"]
-        self.assertEqual((first["/task/shards"], first["/task/shard_work"]), (1000, "100Mflop"))  # the same 100 Gflop
+        self.assertEqual((first["/task/shards"], first["/task/shard_work"]), (10000, "10Mflop"))  # the same 100 Gflop
 
     def test_miners_that_return_get_probes(self):
         protocol = {"dispatch": {"probe": False}, "reassign": 16, "deadline": "1.5 s"}
@@ -252,17 +254,17 @@ class Causes(Case):
         self.assertEqual(self.curve("longest wait"), ["computing", "coordinator's link"])
 
     def test_too_few_shards_are_named(self):
-        text = self.scale(JOB | {"rounds": 1, "miners": [{"cores": 4}]}, "5,200")
+        text = self.scale(JOB | {"rounds": 1, "miners": [{"cores": 4}]}, "5,200", "--verbose")
         self.assertRegex(text, "only 100 shards for 800 cores.*finer shards.*More shards are a larger job")
 
     def test_equal_miners_that_end_unevenly_get_small_chunks(self):
         lengths = {"shards": 400, "shard_work": {"type": "lognormal", "median": "30 Gflop", "sigma": 0.7}}
         network = JOB | {"rounds": 1, "miners": [{}]}
         self.scale(network | {"task": JOB["task"] | lengths}, "20")
-        self.assertIn("/protocol/dispatch/chunk=", self.table("limit")[0]["change"])
+        self.assertIn("/protocol/dispatch/chunk=", self.table("sizes", rank="detail")[0]["change"])
         protocol = {"dispatch": {"queue": "shared", "chunk": 25}}
         self.scale(network | {"protocol": protocol}, "20", "--force")
-        self.assertRegex(self.table("limit")[0]["change"], "queue=guided --set /protocol/dispatch/chunk=1 ")
+        self.assertRegex(self.table("sizes", rank="detail")[0]["change"], "queue=guided --set /protocol/dispatch/chunk=1 ")
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}
@@ -319,7 +321,7 @@ class Designs(Case):
     def test_a_flat_tree_gets_another_level(self):
         tree = {"type": "tree", "aggregators": 2, "bandwidth": "1 Gbit/s"}
         sets = self.advised(MODEL | {"task": MODEL["task"] | {"step_time": 0.1}, "exchange": tree}, "256")
-        self.assertLessEqual({"/exchange/aggregators", "/exchange/fan_in"}, set(sets[0]))
+        self.assertIn({"/exchange/aggregators", "/exchange/fan_in"}, map(set, sets))
 
     def test_lost_work_is_reassigned_after_a_shorter_deadline(self):
         lossy = {"rounds": 2, "miners": [{}], "protocol": {"deadline": 100}, "faults": {"loss": {"rate": 0.1}}}
@@ -330,18 +332,18 @@ class Designs(Case):
 
     def test_a_long_ring_gets_a_tree(self):
         links = {"link": {"latency": "50 ms", "bandwidth": "1 Gbit/s"}}
-        first = self.advised(MODEL | {"exchange": "all_reduce", "network": links}, "300")[0]
-        self.assertEqual((first["/exchange/type"], first["/exchange/bandwidth"]), ("tree", "1Gbit/s"))
+        sets = self.advised(MODEL | {"exchange": "all_reduce", "network": links}, "300")
+        self.assertEqual({one["/exchange/bandwidth"] for one in sets if "tree" in one.values()}, {"1Gbit/s"})
 
     def test_chunks_are_fetched_ahead_over_slow_links(self):
         task = JOB["task"] | {"shard_size": "12.5 MB"}
         network = JOB | {"rounds": 1, "task": task, "miners": [{}], "protocol": {"dispatch": {}}}
-        self.assertIn({"/protocol/dispatch/prefetch": 1}, self.advised(network, "2"))
+        self.assertEqual(list(self.advised(network, "2")[0]), ["/protocol/dispatch/prefetch"])
 
-    def test_faster_miners_raise_the_charted_speed_up(self):
-        self.scale(MODEL | {"miners": [{"background": 0.5}]}, "2")
+    def test_the_chart_has_the_speed_up_of_the_decision(self):
+        self.scale(MODEL, "300")
         advised = self.page_data("out")["advised"][0]
-        self.assertAlmostEqual(advised["speed_up"], 2 * 10 / advised["round_s"])
+        self.assertAlmostEqual(advised["speed_up"], 300 * 10 / advised["round_s"])
 
 
 class EqualMiners(Case):

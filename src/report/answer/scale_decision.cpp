@@ -12,6 +12,7 @@
 #include "report/store/program_name.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/decision.hpp"
+#include "study/judge/figure_estimate.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -60,7 +61,7 @@ Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
 }
 
 std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLine& line) {
-  constexpr double kManyIdle = 0.25, kNotableRise = 0.05, kLeastShown = 1e-9;
+  constexpr double kManyIdle = 0.25, kMuchPay = 0.05, kLeastShown = 1e-9;
   std::vector<Clause> notes;
   if (line.design.lost_share > 0 || line.long_run_loss)
     notes.push_back(say("{} of the work is lost{}.", format_percent(line.design.lost_share),
@@ -68,7 +69,7 @@ std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLin
   if (line.wrong_share > kLeastShown)
     notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
   if (line.idle_share >= kManyIdle) notes.push_back(say("{} of the miners are idle.", format_percent(line.idle_share)));
-  if (line.pay_moved.after > line.pay_moved.before + kNotableRise)
+  if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
   if (line.cost)
     notes.push_back(
@@ -166,6 +167,7 @@ void add_decision(const ScaleReport& report, const std::string& folder, Findings
                Verbosity::brief);
   std::vector<Clause> notes = notes_on_line(report, line);
   notes.insert(notes.begin(), quality_of_decision(report, decision));
+  if (decision.has_quorum) notes.emplace_back("Work that your quorum drops does not count against a design.");
   if (!decision.undecided.empty())
     notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",
                         listed_sizes(decision.undecided), plural(decision.most_rounds, "round")));

@@ -49,6 +49,7 @@ struct Decision {
   std::uint64_t runs_without_memory = 0;  ///< of the whole search
   /// These sizes missed the target, but their runs ended before the promised time.
   std::vector<std::uint64_t> undecided{};
+  bool has_quorum = false;        ///< the config as written drops work on purpose
   std::uint64_t most_rounds = 0;  ///< that a run had to reach the target
   /// Without a target: the size with the best model as written, if that is better than the decision's.
   std::optional<std::uint64_t> learns_more{};

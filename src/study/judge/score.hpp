@@ -30,6 +30,7 @@ class Scorer {
   [[nodiscard]] bool vetoes(std::span<const ProbePair> pairs) const;
 
   [[nodiscard]] bool has_target() const { return has_target_; }
+  [[nodiscard]] bool has_quorum() const { return quorum_ != 1; }
 
  private:
   [[nodiscard]] double wanted_share(const Probe& run) const;

@@ -16,7 +16,7 @@ std::vector<std::uint64_t> middles_around(std::uint64_t nodes, const std::set<st
   for (auto below = std::ranges::prev(own, 1, sizes.begin()); std::next(below) != end; ++below) {
     const auto low = static_cast<double>(*below), high = static_cast<double>(*std::next(below));
     const auto middle = static_cast<std::uint64_t>(std::round(with_digits(std::sqrt(low * high), 2)));
-    if (high > kLeastGap * low && !sizes.contains(middle)) middles.push_back(middle);
+    if (high >= kLeastGap * low && !sizes.contains(middle)) middles.push_back(middle);
   }
   return middles;
 }
@@ -105,7 +105,7 @@ Screened Climb::at_best_size(const Screened& from) {
   return best;
 }
 
-// A tree allows no queue, so it may need another division of the work.
+// Servers may pay only with a queue. A tree allows none, so it may need another division of the work.
 Screened Climb::with_all_hardware(const Scenario& plain) {
   std::vector<Scenario> starts;
   for (const std::uint64_t nodes : std::set{plain.nodes, runs_.largest()}) {
@@ -120,6 +120,9 @@ Screened Climb::with_all_hardware(const Scenario& plain) {
     const Scenario star = with_all(runs_.resized(plain, nodes), [&](const Move& move) {
       return move.gives == MoveFeature::hub || (is_hardware(move) && !fills_slot(move, MoveSlot::exchange));
     });
+    if (const auto queue = std::ranges::find(menu.all(), MoveFeature::queue, &Move::gives);
+        queue != menu.all().end() && queue->role == MoveRole::setting)
+      starts.push_back(menu.with(star, *queue, 0));
     for (const Scenario& one : {star, with_all(star, is_hardware)})
       starts.insert(starts.end(),
                     {one, with_all(one, [](const Move& move) { return fills_slot(move, MoveSlot::split); })});

@@ -41,6 +41,7 @@ class DecisionSearch {
     Decision& decision = found.decision;
     together({[&] { decision.own = line_of(own); }, [&] { decision.hardware = line_of(hardware); },
               [&] { decision.trade_off = line_of(trade_off); }, [&] { found.remedies = remedies_of(own, hardware); }});
+    decision.has_quorum = scorer_.has_quorum();
     decision.most_rounds = runs_.whole_rounds();
     if (!decision.own) return found;
     decision.undecided = stopped_early(own);

@@ -193,11 +193,22 @@ std::vector<Probe> ScenarioRuns::run_unless_vetoed(const Scenario& scenario, See
   return runs;
 }
 
-Screened ScenarioRuns::screen(const Scenario& scenario, std::uint64_t seeds) {
-  Screened result{scenario, run_unless_vetoed(scenario, {0, seeds}, screening_rounds_)};
+Screened ScenarioRuns::screen(const Scenario& scenario) {
+  Screened result{scenario, run_unless_vetoed(scenario, {0, kSearchSeeds}, screening_rounds_)};
   result.cost = scorer_.cost(result.runs);
   result.score = result.cost * menu(scenario.nodes).price(scenario);
   return result;
+}
+
+// The first seed must show a gain. In a small network, one crash or straggler can hide that gain.
+bool ScenarioRuns::deserves_second_seed(const Scenario& from, const Scenario& changed) {
+  if (rounds_differ_ && !is_dear_) return true;
+  const std::vector<Probe> before = run(from, {0, 1}, screening_rounds_),
+                           after = run(changed, {0, 1}, screening_rounds_);
+  if (after.empty() || std::isinf(scorer_.cost(before))) return !after.empty();
+  const MoveMenu& moves = menu(from.nodes);
+  return moves.price(changed) * scorer_.cost(after) < moves.price(from) * scorer_.cost(before) ||
+         compare(before.front(), after.front()).gain >= kLeastGain;
 }
 
 Screened ScenarioRuns::try_move(const Screened& from, const Move& move, double least_gain) {
@@ -205,17 +216,10 @@ Screened ScenarioRuns::try_move(const Screened& from, const Move& move, double l
   const bool loses_work = mean_of_runs(from.runs, [](const Probe& run) { return 1 - run.useful_share; }) > 0;
   if (move.needs_loss && !loses_work) return {};
   if (move.steps > 0 && keeps_machines && scorer_.most_gain(from.runs) < least_gain) return {};
-  // A variant gets a second seed only if the first shows a gain. One crash may hide that in a small network as written.
-  const auto loses_first_seed = [&](const Scenario& scenario) {
-    if (from.scenario.moves.empty() && rounds_differ_ && !is_dear_) return false;
-    const Screened before = screen(from.scenario, 1), after = screen(scenario, 1);
-    return after.runs.empty() || (std::isfinite(before.score) && after.score >= before.score &&
-                                  compare(before.runs.front(), after.runs.front()).gain < kLeastGain);
-  };
   const auto try_variant = [&](const Candidates& variant) {
     const auto place = static_cast<std::size_t>(&variant - move.variants.data());
     const Scenario scenario = menu(from.scenario.nodes).with(from.scenario, move, place);
-    if (!scenario.moves.contains(move.name) || loses_first_seed(scenario)) return Screened{};
+    if (!scenario.moves.contains(move.name) || !deserves_second_seed(from.scenario, scenario)) return Screened{};
     return screen(scenario);
   };
   Screened best;

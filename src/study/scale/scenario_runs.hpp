@@ -36,7 +36,7 @@ class ScenarioRuns {
   [[nodiscard]] std::vector<Probe> run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds);
   /// Does the same, but also returns none if the results are worse than those of this size as written.
   [[nodiscard]] std::vector<Probe> run_unless_vetoed(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds);
-  [[nodiscard]] Screened screen(const Scenario& scenario, std::uint64_t seeds = kSearchSeeds);
+  [[nodiscard]] Screened screen(const Scenario& scenario);
   /// Adds each variant of a move, and returns the best result. It has no runs if the move cannot gain `least_gain`.
   [[nodiscard]] Screened try_move(const Screened& from, const Move& move, double least_gain = kMovePrice);
   /// Whether the time limits of a scenario lose no further work on slower hardware.
@@ -58,6 +58,7 @@ class ScenarioRuns {
 
  private:
   void choose_screening(const Probe& base);
+  [[nodiscard]] bool deserves_second_seed(const Scenario& from, const Scenario& changed);
   [[nodiscard]] std::vector<config::Override> with_rounds(const Candidates& change, std::uint64_t rounds) const;
   [[nodiscard]] std::optional<Probe> run_one(const Scenario& scenario, const Candidates& change,
                                              const ProbeRequest& request);
