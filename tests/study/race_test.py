@@ -41,6 +41,7 @@ class Race(StudyCase):
         self.write("stakes.csv", "stake\n" + "".join(f"{row + 1}\n" for row in range(20)))
         miners = [{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"}}]
         said = self.scale(FLEET | {"miners": miners}, "5,20", out="my study")
+        self.assertIn("30 s a round, with equal work", said)
         file = shlex.split(said.partition("stakemine run ")[2].partition(" Bottleneck")[0])[0]
         words = [PROGRAM, "run", self.folder / file, "--out", self.folder / "run"]
         subprocess.run(words, cwd=self.folder.parent, capture_output=True, check=True)
@@ -73,10 +74,10 @@ class Race(StudyCase):
     def test_a_size_that_needs_more_rounds_is_no_loser(self):
         said = self.scale(TRAINING, "2,50", "--target=0.9", "--repetitions=1", "--no-advice")
         self.assertIn("undecided against 50 nodes (use more `--rounds`)", said)
-        self.scale(TRAINING, "50", "--target=0.9", "--repetitions=1", "--rounds=30")
+        self.scale(TRAINING, "50", "--target=0.9", "--repetitions=1")
         summary = self.replay()
         self.assertTrue(summary["stop_when"]["reached"])
-        self.assertGreater(summary["rounds"], 30)
+        self.assertGreater(summary["rounds"], TRAINING["rounds"])
 
     def test_a_target_out_of_reach_gets_no_decision(self):
         said = self.scale(TRAINING, "50", "--target=1", "--repetitions=1", "--rounds=1")

@@ -152,7 +152,10 @@ void add_split_moves(const MoveContext& context, Moves& moves) {
       timing != nullptr && !timing->shards && timing->scaling == tasks::Scaling::strong)
     moves.push_back(first_shards(config));
   if (config.task.make()->miners_hold_data()) return;
-  const Candidates by_speed = work_by_speed(config), dhondt = dhondt_rule(config);
+  Candidates by_speed = work_by_speed(config);
+  if (by_speed.empty() && std::ranges::count(limits_of(config), Limit::stake) > 0)
+    by_speed = of_limit(context.reliefs, name_of(Limit::stake));  // Equal machines need equal work.
+  const Candidates dhondt = dhondt_rule(config);
   moves.push_back({"D'Hondt's rule", {dhondt}, {MoveSlot::split}});
   if (!by_speed.empty()) moves.push_back({"work by speed", {by_speed, by_speed + dhondt}, {MoveSlot::split}});
   if (has_sharded_batch(config)) moves.push_back(fewer_shards(config));
