@@ -139,13 +139,17 @@ std::vector<Screened> Climb::finalists(MoveRole role) const {
   std::ranges::stable_sort(ranked, {}, &Screened::score);
   std::vector<Screened> field;
   std::set<Scenario> kinds;
-  bool has_written = false;
+  bool has_written = false, has_queue = false;
   for (const Screened* const one : ranked) {
+    const std::vector<const Move*> moves = runs_.menu(one->scenario.nodes).of(one->scenario);
     Scenario kind = one->scenario;
-    for (const Move* const move : runs_.menu(kind.nodes).of(one->scenario))
+    for (const Move* const move : moves)
       if (!fills_slot(*move, MoveSlot::queue) && !fills_slot(*move, MoveSlot::deadline)) kind.moves.erase(move->name);
-    const bool is_best_written = one->scenario.moves.empty() && !std::exchange(has_written, true);
-    if ((kinds.insert(kind).second && field.size() < kFinalists) || is_best_written) field.push_back(*one);
+    const bool is_best_written = moves.empty() && !std::exchange(has_written, true);
+    const bool is_best_queue =
+        std::ranges::count(moves, MoveFeature::queue, &Move::gives) > 0 && !std::exchange(has_queue, true);
+    if ((kinds.insert(kind).second && field.size() < kFinalists) || is_best_written || is_best_queue)
+      field.push_back(*one);
   }
   return field;
 }

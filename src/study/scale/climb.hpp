@@ -16,7 +16,8 @@ class Climb {
   explicit Climb(ScenarioRuns& runs);
 
   /// Returns the best few scenarios that differ in size, queue or deadline, the best first. For MoveRole::setting, the
-  /// best size as written is always among them. \param role whether they add hardware.
+  /// best size as written is always among them. So is the best queue, whose gain short runs without a crash would hide.
+  /// \param role whether they add hardware.
   [[nodiscard]] std::vector<Screened> finalists(MoveRole role) const;
 
  private:

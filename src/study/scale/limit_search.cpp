@@ -89,7 +89,7 @@ class StudySearch {
       return probes_.of_curve(size.nodes).value_or(Probe{}).time_to_target_s.has_value();
     });
     SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
-    ScenarioRuns runs{study_, probes_, largest->nodes};
+    ScenarioRuns runs{study_, probes_, main.nodes};
     DecisionWithAdvice found;
     SizeAdvice advice;
     together({[&] { found = decide(runs); }, [&] { advice = advise_size(runs, main.nodes); }, [this] { diagnose(); }});

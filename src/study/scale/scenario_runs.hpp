@@ -23,7 +23,7 @@ struct Screened {
 
 class ScenarioRuns {
  public:
-  /// \param largest the largest size that has a result.
+  /// \param largest the largest size that has a result, or that reaches the target in the config's own rounds.
   ScenarioRuns(const ScaleStudy& study, Probes& probes, std::uint64_t largest);
 
   /// It is empty for a size that cannot be run.
