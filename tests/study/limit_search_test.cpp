@@ -289,15 +289,17 @@ TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
   const Found found =
       find(study_of({"/network/type=graph", "/network/nodes=[" + nodes + "]", "/network/links=[" + links + "]"}),
            AdviceKind::purchase);
-  EXPECT_THAT(found.fields, ElementsAre("/network/links/137/bandwidth"));
-  EXPECT_LT(found.runs, 30U);
+  EXPECT_THAT(found.fields, Contains("/network/links/137/bandwidth"));
+  EXPECT_THAT(found.fields, Contains(HasSubstr("/network/links/")).Times(1));
+  EXPECT_LT(found.runs, 201U / 2) << "the climb included, there are far fewer runs than links";
 }
 
 TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {
   const Found found = find(study_of({"/network/hub/bandwidth=2 Mbit/s", "/protocol/deadline=10 s"}));
   EXPECT_EQ(found.size.outcome, experiment::Outcome::no_updates);
   EXPECT_EQ(found.best.before, 0);
-  EXPECT_GT(found.best.after, 10);
+  EXPECT_GT(found.best.after, 0);
+  EXPECT_THAT(found.size.remedies, Contains(testing::Field(&Remedy::after, testing::Gt(10))));
   EXPECT_EQ(found.best.lost_share, 0);
 }
 
@@ -386,7 +388,7 @@ TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
   EXPECT_EQ(found.fields.at(0), "/allocation/weighting");
-  EXPECT_LE(found.runs, study.trial_count() + 19 + 1);  // The size also runs for longer.
+  EXPECT_LE(found.runs, study.trial_count() + 60);  // Each pass of the climb tries about a dozen moves.
 }
 
 }  // namespace

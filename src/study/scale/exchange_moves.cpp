@@ -29,16 +29,12 @@ void add_servers(const MoveContext& context, Moves& moves) {
   }
 }
 
-// Makes the narrowest of the links that many miners share ten times as fast, or all of them.
+// Makes the shared links that limit the config as written ten times as fast, or all of them.
 Move faster_shared_links(const MoveContext& context) {
-  Candidates links = within_factor(of_limit(context.reliefs, name_of(Limit::links)), kLargestPurchase);
-  std::erase_if(links, [](const Candidate& one) { return limit_of_link(one) == Limit::links; });
-  Candidates narrowest = links;
-  if (!links.empty()) {
-    const double least_bps = std::ranges::min_element(links, {}, &Candidate::current)->current;
-    std::erase_if(narrowest, [&](const Candidate& one) { return one.current > least_bps; });
-  }
-  return {.name = "shared links", .variants = {narrowest, links}, .role = MoveRole::hardware};
+  return {.name = "shared links",
+          .variants = {within_factor(shared_links_among(context.tuned), kLargestPurchase),
+                       within_factor(shared_links_among(context.reliefs), kLargestPurchase)},
+          .role = MoveRole::hardware};
 }
 
 // Returns a round number near nodes^power. In a tree of two levels, the square root gives every parent equally many

@@ -51,6 +51,12 @@ Limit limit_of_link(const Candidate& candidate) {
   return path[1] == "links" || path[1] == "topology" ? Limit::graph : Limit::regions;
 }
 
+Candidates shared_links_among(const Candidates& candidates) {
+  Candidates links = of_limit(candidates, name_of(Limit::links));
+  std::erase_if(links, [](const Candidate& one) { return limit_of_link(one) == Limit::links; });
+  return links;
+}
+
 std::string name_of_links(Limit limit, const Candidates& candidates, const experiment::ExperimentConfig& config) {
   const auto* const typed = config.network.options_as<network::Graph::Options>();
   if (limit != Limit::graph || typed == nullptr || std::ranges::count(candidates, limit, limit_of_link) != 1)

@@ -20,6 +20,9 @@ void state_bounds_of_topology(experiment::ExperimentConfig& config);
 /// Limit::links, graph or regions, for a candidate whose relief names the nodes' links.
 [[nodiscard]] Limit limit_of_link(const Candidate& candidate);
 
+/// Returns the candidates for the bandwidths that many miners share: those of regions, and of a graph.
+[[nodiscard]] Candidates shared_links_among(const Candidates& candidates);
+
 /// The name of that limit; or such as `the link "cable"`, if the candidates change only one link of a graph.
 [[nodiscard]] std::string name_of_links(Limit limit, const Candidates& candidates,
                                         const experiment::ExperimentConfig& config);

@@ -56,7 +56,7 @@ struct MoveContext {
   const experiment::ExperimentConfig& config;
   const Probe& base;          ///< a run as written
   const Candidates& reliefs;  ///< candidates_of() the config
-  const Candidates& tuned;    ///< the time limits that ChangeJudge::tuned() has found for the largest size
+  const Candidates& tuned;    ///< the tuned time limits of the largest size, and the shared links that limit it
   bool has_target = false;
 
   [[nodiscard]] bool is_legal(const Candidates& change) const;

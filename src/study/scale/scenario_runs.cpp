@@ -4,7 +4,8 @@
 #include "stakemine/tasks/task.hpp"
 
 #include "study/runs/random_draws.hpp"
-#include "study/scale/change_judge.hpp"
+#include "study/scale/graph_candidates.hpp"
+#include "study/scale/relief_search.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -70,7 +71,11 @@ ScenarioRuns::ScenarioRuns(const ScaleStudy& study, Probes& probes, std::uint64_
   keeps_rounds_ = keeps_rounds_ || study.base().stop_when || base->measure != experiment::Measure::time;
   choose_screening(*base);
   ChangeJudge judge{probes, largest, *base, study.repetitions(largest)};
-  for (const Candidate& limit : of_limit(candidates_of(base_of_size(study, largest)), "time limits"))
+  const experiment::ExperimentConfig config = base_of_size(study, largest);
+  const Candidates reliefs = candidates_of(config);
+  if (const Candidates links = shared_links_among(reliefs); !links.empty() && judge.gain(links) >= kLeastGain)
+    tuned_ = ReliefSearch{config, judge}.smallest(links, kLargestPurchase).complete;
+  for (const Candidate& limit : of_limit(reliefs, "time limits"))
     if (std::optional<Candidate> tuned = judge.tuned(limit)) tuned_.push_back(std::move(*tuned));
 }
 
