@@ -238,14 +238,14 @@ ScaleReport scale_report(const std::string& miners) {
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
 TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
   const ScaleReport report = scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])");
-  EXPECT_THAT(answer_of(report).text, ContainsRegex(R"(10 nodes: 10.2 s.*Bottleneck.*unequal stake \(9.6×)"));
-  EXPECT_THAT(findings_of(report).texts({FindingRank::line}),
-              testing::Contains(ContainsRegex("gain 9.6×.*/allocation/weighting=equal")));
+  EXPECT_THAT(answer_of(report).text, ContainsRegex(R"(as written: 10.2 s.*Bottleneck.*unequal stake \(9.6×)"));
+  EXPECT_THAT(findings_of(report).texts({FindingRank::detail}),
+              testing::Contains(ContainsRegex("option equal work.*gain 9.6×.*/allocation/weighting=equal")));
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {
   EXPECT_EQ(answer_of(scale_report(R"([{"count": 10, "speed": "100 Mflop/s"}])")).text,
-            "Round time at 10 nodes: 10.1 s.");
+            "Decision: 10 nodes, 10.1 s a round, as written.");
 }
 
 TEST(FormatEstimate, NeverSuggestsANegativeTime) {

@@ -109,7 +109,7 @@ TEST(Layout, NumbersTheRowsAndPutsTheirCommandsBelow) {
       .topic = "limit",
       .text = {},
       .heads = {"option", "gain", "change"},
-      .rows = {{"10 parameter servers + 50 aggregators", "12×", "--set /servers=10 --set /tree/aggregators=50"},
+      .rows = {{"10 parameter servers + tree of 50 aggregators", "12×", "--set /servers=10 --set /tree/aggregators=50"},
                {"10 parameter servers", "6.9×", "--set /servers=10"}},
       .has_commands = true,
       .words = {"option"}};

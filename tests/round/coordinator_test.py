@@ -240,18 +240,18 @@ class Studies(unittest.TestCase):
     def test_scale_finds_the_fastest_size_and_advises_a_tree(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 1000, "shard_work": 1e7}}
         text = said("scale", "--nodes", "25,100,500", "--repetitions", "1", protocol={"message_time": 0.001}, **fields)
-        for words in ("nodes: the coordinator's time per message", "/exchange/type=tree", "Fastest of these sizes: 100 nodes"):
+        for words in ("nodes: the coordinator's time per message", "aggregators", "Decision: 100 nodes"):
             self.assertIn(words, text)
 
     def test_scale_advises_larger_chunks(self) -> None:
         fields = {"miners": [{}], "task": TASK | {"shards": 640}, "protocol": STEALING | {"message_time": 1}}
-        text = said("scale", "--nodes", "10", "--repetitions", "1", **fields)
-        self.assertRegex(text, "Bottleneck.*time per message.* 1 chunks of .* 1 --set /protocol/dispatch/chunk=")
+        text = said("scale", "--nodes", "10", "--repetitions", "1", "--verbose", **fields)
+        self.assertRegex(text, "Bottleneck.*time per message.* chunks of .* --set /protocol/dispatch/chunk=")
 
     def test_scale_advises_stealing_with_its_price(self) -> None:
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
-        text = said("scale", "--nodes", "20", "--repetitions", "1", miners=miners, task=TASK | {"shards": 400})
-        self.assertRegex(text, "Bottleneck.* chunks of .*--set /protocol/dispatch/chunk=.*pay not by stake")
+        text = said("scale", "--nodes", "20", "--repetitions=1", "--verbose", miners=miners, task=TASK | {"shards": 400})
+        self.assertRegex(text, "Bottleneck.* chunks of .*pay not.*--set /protocol/dispatch/chunk=")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}

@@ -258,7 +258,7 @@ class Answers(unittest.TestCase):
         self.assertNotIn(b"Lowest", said)
 
     def scale(self, task: dict, nodes: str) -> str:
-        ended = Command("scale", task, "--nodes", nodes, "--repetitions", "1", protocol=SHARED)
+        ended = Command("scale", task, "--nodes", nodes, "--repetitions", "1", "--verbose", protocol=SHARED)
         self.assertEqual(ended.status, 0, ended.said)
         return ended.said
 

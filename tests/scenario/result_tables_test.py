@@ -85,7 +85,7 @@ class Results(unittest.TestCase):
         printed = self.call(f"{line} --out {out}{'.html' if is_page else ''}")
         page = (self.folder / (f"{out}.html" if is_page else f"{out}/report.html")).read_text(encoding="utf-8")
         result = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])["result"]
-        for shown in result["text"].splitlines()[1:]:
+        for shown in result["text"].replace("  stakemine run ", f"  stakemine run {out}/").splitlines()[1:]:
             self.assertIn(" ".join(shown.split()), " ".join(printed.split()))
         return result["parts"]
 
@@ -205,7 +205,7 @@ class Results(unittest.TestCase):
     def test_a_farm_with_evictions_is_advised_backups_and_is_not_in_step(self):
         self.write(FARM)
         shown = json.dumps(self.parts("scale net.json --nodes 128"))
-        self.assertIn("/protocol/dispatch/backups=1", shown)
+        self.assertIn("/protocol/dispatch/backups=4", shown)
         self.assertNotIn("in step", shown)
 
     def test_scale_names_a_group_that_a_size_lacks(self):

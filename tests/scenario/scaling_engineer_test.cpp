@@ -67,7 +67,7 @@ TEST_F(ScalingEngineer, RemovesOneBottleneckAfterTheOtherAndGetsWhatWasPromised)
 TEST_F(ScalingEngineer, GetsTheFactorOfTheLimitsTableByPastingThePrintedChange) {
   changes_.emplace_back("/allocation/weighting=equal");
   const std::string answer = scale("slow");
-  const std::size_t begin = answer.find("--set /network/hub/bandwidth") + 6;
+  const std::size_t begin = answer.rfind("--set /network/hub/bandwidth") + 6;
   changes_.push_back(answer.substr(begin, answer.find(' ', begin) - begin));
   EXPECT_THAT(changes_.back(), StartsWith("/network/hub/bandwidth="));
   scale("fast");

@@ -75,7 +75,8 @@ TEST_F(Scale, WritesTablesAndPage) {
   EXPECT_THAT(
       names_in(folder_ / "s"),
       testing::ElementsAre("advice-base-10.json", "advice-base-100.json", "advice-base-1000.json",
-                           "advice-base-30.json", "advice.json", "conclusions.json", "config.json", "findings.json",
+                           "advice-base-30.json", "advice.json", "conclusions.json", "config.json", "decision.json",
+                           "findings.json",
                            "fits.csv", "limits.csv", "manifest.json", "report.html", "scale.csv", "scale.json",
                            "summary.csv", "times.csv", "times_fits.csv", "times_summary.csv", "trials.journal"));
   const auto rows = rows_of(folder_ / "s" / "scale.csv");

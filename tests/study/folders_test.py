@@ -88,7 +88,7 @@ class Folders(StudyCase):
             for _ in ("from the tables", "from the page"):
                 self.call("report", release)
                 data = self.page_data(release)
-                self.assertEqual(self.table("limit", release)[0]["change"], f"--set /network/link/latency={latency}")
+                self.assertEqual(self.table("sizes", release)[0]["change"], f"--set /network/link/latency={latency}")
                 self.assertFalse(data["notice"])
 
     def test_earlier_sweeps_keep_their_page_without_their_base(self):

@@ -93,8 +93,9 @@ class Advice(Case):
         churn = [{"type": "weibull", "up": "5 h", "down": "5 min", "up_shape": 10, "effect": "leave"}]
         task = TASK | {"shards": 200, "shard_time": "4 h"}
         advice = self.advice(JOB | {"task": task, "faults": {"churn": churn}, "protocol": {"dispatch": {}}}, "50")
-        [retries] = [one for one in advice[:2] if one["set"] == {"/protocol/reassign": 8}]
+        [retries] = [one for one in advice if one["set"] == {"/protocol/reassign": 8}]
         self.assertLess(retries["mean_lost_share_after"], retries["mean_lost_share_before"] / 2)
+        self.assertIn("/protocol/reassign", advice[0]["set"])
 
     def test_work_by_speed_alone_is_one_change(self):
         miners = [{"count": 8, "speed": 1e13, "stake": 1000}, {"count": 40, "speed": 5e11, "stake": 200}]

@@ -261,10 +261,10 @@ class Causes(Case):
         lengths = {"shards": 400, "shard_work": {"type": "lognormal", "median": "30 Gflop", "sigma": 0.7}}
         network = JOB | {"rounds": 1, "miners": [{}]}
         self.scale(network | {"task": JOB["task"] | lengths}, "20")
-        self.assertIn("/protocol/dispatch/chunk=", self.table("sizes", rank="detail")[0]["change"])
+        self.assertIn("/protocol/dispatch/chunk", self.text("out/advice.json"))
         protocol = {"dispatch": {"queue": "shared", "chunk": 25}}
         self.scale(network | {"protocol": protocol}, "20", "--force")
-        self.assertRegex(self.table("sizes", rank="detail")[0]["change"], "queue=guided --set /protocol/dispatch/chunk=1 ")
+        self.assertIn("queue=guided --set /protocol/dispatch/chunk=1 ", self.text("out/findings.json"))
 
     def test_a_short_asynchronous_run_is_told_enough_rounds(self):
         network = MODEL | {"rounds": 30, "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 2}}}

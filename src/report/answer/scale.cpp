@@ -180,7 +180,9 @@ void add_changes(const ScaleReport& report, Findings& findings) {
   if (!report.search.is_complete())
     findings.add_warning("unfinished_study", "the search was interrupted, so there is no decision yet");
   const std::vector<SizedRemedy> rows = study::ranked_remedies(report.search);
-  findings.add(advice_table(report, rows), FindingRank::detail);
+  // The finished studies of early releases have only this table in place of a decision.
+  const bool is_only_answer = report.search.is_complete() && report.search.decision == nullptr;
+  findings.add(advice_table(report, rows), is_only_answer ? FindingRank::line : FindingRank::detail);
   for (std::size_t row = 0; row < rows.size(); ++row)
     findings.add("limit", FindingRank::detail, rows[row].remedy->caution, fmt::format("option {}", row + 1));
 }

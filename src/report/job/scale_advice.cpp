@@ -124,6 +124,7 @@ std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const
   std::vector<NamedHash> files;
   std::vector<Advice> advice;
   std::set<std::uint64_t> sizes;
+  if (search.decision != nullptr) sizes.insert(study.sizes().begin(), study.sizes().end());
   for (const auto& [nodes, remedy] : study::ranked_remedies(search)) {
     advice.push_back(advice_for(nodes, *remedy));
     sizes.insert(nodes);

@@ -51,7 +51,7 @@ class QueueMoves {
     }
     add_queue("one chunk", {fixed_chunks(1)}, 0).relieves = config_.protocol.dispatch ? overhead_ : imbalance_;
     const double chunks = context_.base.shards / chunk_for_turns(4);
-    const bool affords_more = config_.protocol.dispatch && 4 * chunks <= affordable_chunks(config_);
+    const bool affords_more = 4 * chunks <= affordable_chunks(config_);
     add_queue("fixed chunks", {fixed_chunks(4), affords_more ? fixed_chunks(16) : Candidates{}}, chunks).relieves =
         chunk_for_turns(4) > static_cast<double>(rules_.chunk) && config_.protocol.dispatch ? overhead_ : imbalance_;
   }
