@@ -390,7 +390,7 @@ class Results(unittest.TestCase):
     def test_advice_names_the_field_of_a_distribution(self):
         latency = {"type": "lognormal", "median": "10 s", "sigma": 0.1}
         self.write(PLAIN | {"network": {"link": {"latency": latency}}})
-        self.assertIn("median latency of", self.call("scale net.json --nodes 6 --repetitions 2", "120"))
+        self.assertIn("median latency of", self.call("scale net.json --nodes 6 --repetitions 2 --verbose", "120"))
 
     def drawn_page(self, line):
         """The command's page after its scripts have run, without them."""

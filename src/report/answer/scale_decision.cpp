@@ -124,11 +124,12 @@ void add_run_command(const std::string& folder, const std::string& file, const s
 }
 
 // Names the first few, the largest size first.
-std::string untried_words(const std::vector<study::Untried>& all) {
+std::string untried_words(std::vector<study::Untried> all) {
   constexpr std::size_t kMostNamed = 3;
   std::vector<std::string> names;
-  for (auto one = all.rbegin(); one != all.rend(); ++one) {
-    const std::string name = (one->set.empty() ? "" : name_of_change(one->set) + " at ") + plural(one->nodes, "node");
+  std::ranges::reverse(all);
+  for (const auto& [nodes, set] : all) {
+    const std::string name = (set.empty() ? "" : name_of_change(set) + " at ") + plural(nodes, "node");
     if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
   if (names.size() > kMostNamed) {

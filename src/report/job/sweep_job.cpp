@@ -198,6 +198,15 @@ std::vector<study::TrialRecord> records_of_all_parts(const study::Sweep& sweep, 
   }
 }
 
+// A skipped cell is no failure.
+std::vector<study::TrialRecord> failed_records(const study::Sweep& sweep, const study::Journal& journal) {
+  std::vector<study::TrialRecord> failed = records_of_grid(sweep, journal);
+  std::erase_if(failed, [&](const study::TrialRecord& record) {
+    return record.failure.empty() || sweep.skips(sweep.trial(record.trial).cell);
+  });
+  return failed;
+}
+
 }  // namespace
 
 std::vector<std::string> usual_metrics() {
@@ -358,11 +367,7 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
       study::run_study(sweep_, estimates_, session.journal(), trials) && check_answer(session.journal(), trials);
   session.end_work(trials.stop);
 
-  std::vector<study::TrialRecord> failed = records_of_grid(sweep_, session.journal());
-  std::erase_if(failed, [this](const study::TrialRecord& record) {
-    return record.failure.empty() || sweep_.skips(sweep_.trial(record.trial).cell);
-  });
-  note_failures(failed, how_.part ? "" : ": see failures.csv", result);
+  note_failures(failed_records(sweep_, session.journal()), how_.part ? "" : ": see failures.csv", result);
   if (!how_.part && study::ranks_of_study().is_first()) {
     if (definition.base.path.empty()) sweep_.set_base_file(kOwnBase);  // The page's commands need a name.
     result.report = make_sweep_report(sweep_, metrics_.names(), session.journal().records());

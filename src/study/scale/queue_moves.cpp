@@ -51,8 +51,8 @@ class QueueMoves {
     }
     add_queue("one chunk", {fixed_chunks(1)}, 0).relieves = config_.protocol.dispatch ? overhead_ : imbalance_;
     const double chunks = context_.base.shards / chunk_for_turns(4);
-    const bool affords_more = 4 * chunks <= affordable_chunks(config_);
-    add_queue("fixed chunks", {fixed_chunks(4), affords_more ? fixed_chunks(16) : Candidates{}}, chunks).relieves =
+    const bool affords_more = context_.base.shards / chunk_for_turns(32) <= affordable_chunks(config_);
+    add_queue("fixed chunks", {fixed_chunks(4), affords_more ? fixed_chunks(32) : Candidates{}}, chunks).relieves =
         chunk_for_turns(4) > static_cast<double>(rules_.chunk) && config_.protocol.dispatch ? overhead_ : imbalance_;
   }
 

@@ -74,19 +74,15 @@ std::vector<Change> levellings_and_purchases(const experiment::ExperimentConfig&
   return kept;
 }
 
-// Queues are dear to confirm and gain alike, so only the best two of them are kept.
 std::vector<Change> single_moves(ScenarioRuns& runs, std::uint64_t nodes) {
   const Screened written = runs.screen({nodes});
-  const MoveMenu& menu = runs.menu(nodes);
-  std::vector<Screened> tried = map_together(menu.all(), [&](const Move& move) {
-    return move.role == MoveRole::levelling ? Screened{} : runs.try_move(written, move);
-  });
-  std::ranges::stable_sort(tried, {}, &Screened::score);
+  const auto alone = [&](const Move& move) -> std::optional<Change> {
+    if (move.role == MoveRole::levelling) return std::nullopt;
+    return change_of_scenario(runs, runs.try_move(written, move).scenario);
+  };
   std::vector<Change> changes;
-  for (int queues = 0; const Screened& one : tried)
-    if (std::optional<Change> change = change_of_scenario(runs, one.scenario);
-        change && (menu.of(one.scenario).front()->gives != MoveFeature::queue || ++queues <= 2))
-      changes.push_back(std::move(*change));
+  for (std::optional<Change>& change : map_together(runs.menu(nodes).all(), alone))
+    if (change) changes.push_back(std::move(*change));
   return changes;
 }
 
