@@ -252,7 +252,7 @@ class Studies(unittest.TestCase):
         miners = [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]
         text = said("scale", "--nodes", "20", "--repetitions=1", "--verbose", miners=miners, task=TASK | {"shards": 400})
         self.assertRegex(text, "Bottleneck.* chunks of .*--set /protocol/dispatch/chunk=")
-        self.assertRegex(text, "pay not.*by stake")
+        self.assertRegex(text, r"not by stake .* 0 % → 1\d")
 
     def test_an_identity_brings_a_place_in_the_queue(self) -> None:
         game = {"deviations": [{"name": "splitting", "group": "c", "set": {"/identities": 3}}]}
