@@ -15,7 +15,7 @@ struct PieceHop {
   [[nodiscard]] double step_s(double bytes) const { return fixed_s + bytes / rate_Bps; }
 };
 
-/// How many pieces each member of a ring of this size sends at the same time.
+/// Returns how many pieces each member of a ring of this size sends at the same time.
 [[nodiscard]] constexpr std::uint64_t streams_per_member(std::uint64_t size, RingRules rules) {
   return rules.all_to_all && size > 1 ? size - 1 : 1;
 }
