@@ -114,21 +114,35 @@ const config::Family<PreAggregator>& PreAggregator::family() {
   using config::member;
   static const config::Family<PreAggregator> all{
       "pre_aggregation",
-      "Steps that change updates before the rule combines them.",
+      "Steps that change updates before the rule combines them. The weights of the updates add up to W, of which F is "
+      "assumed to be hostile.",
       {
-          member<NearestNeighborMixing, PreAggregator>("nearest_neighbor_mixing",
-                                                       "Replaces each update by the mean of the updates nearest to it.",
-                                                       "Allouah et al. 2023, arXiv:2302.01772"),
-          member<Bucketing, PreAggregator>("bucketing", "Averages small groups of updates, in random order.",
-                                           "Karimireddy et al. 2022, arXiv:2006.09365"),
-          member<NormClipping, PreAggregator>("norm_clipping", "Shortens updates that are longer than a radius.",
-                                              "Sun et al. 2019, arXiv:1911.07963"),
+          member<NearestNeighborMixing, PreAggregator>(
+              "nearest_neighbor_mixing",
+              "Replaces each update by the mean of the updates nearest to it. The mean includes the update itself, and "
+              "has a total weight of W − F. Use: It helps if honest updates differ much, and 2F < W.",
+              "Allouah et al. 2023, arXiv:2302.01772"),
+          member<Bucketing, PreAggregator>(
+              "bucketing",
+              "Averages small groups of updates, in random order. For n updates, the rule gets the mean update and the "
+              "mean weight of each of the ⌈n / `size`⌉ buckets. Use: It helps if honest updates differ much, and 2F < "
+              "W. But a hostile update spoils its bucket.",
+              "Karimireddy et al. 2022, arXiv:2006.09365"),
+          member<NormClipping, PreAggregator>(
+              "norm_clipping",
+              "Shortens updates that are longer than a radius. Use: It helps if a reasonable length is known.",
+              "Sun et al. 2019, arXiv:1911.07963"),
           member<AdaptiveNormClipping, PreAggregator>(
               "adaptive_norm_clipping",
-              "Shortens the longest updates to the next length; the assumed hostile weight determines how many.",
+              "Shortens the longest updates to the next length; the assumed hostile weight determines how many. It "
+              "selects the longest updates, up to a total weight of ⌊(2F/W)(W − F)⌋, and clips them to the length of "
+              "the longest remaining update. Use: It helps if no reasonable length is known.",
               "Allouah et al. 2024, arXiv:2405.14432"),
-          member<BestRated, PreAggregator>("best_rated", "Keeps the updates of the miners that validators rate best.",
-                                           "Lidin et al. 2025, arXiv:2505.21684"),
+          member<BestRated, PreAggregator>(
+              "best_rated",
+              "Keeps the updates of the miners that validators rate best. `byzantine_share` then refers to the kept "
+              "updates. Use: It helps if validators rate well.",
+              "Lidin et al. 2025, arXiv:2505.21684"),
       }};
   return all;
 }

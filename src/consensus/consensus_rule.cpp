@@ -92,7 +92,16 @@ const config::ObjectDescription& YumaRule::Options::description() {
   static const auto described =
       config::Description<Self>("yuma_consensus",
                                 "Ratings above the stake-weighted median are cut and pay miners; bonds pay validators.")
-          .field("variant", &Self::variant, "How bonds are stored and paid.")
+          .field("variant", &Self::variant,
+                 "How bonds are stored and paid. Validator i has the voting power A_i and the dividend D_i, and miner "
+                 "j has the incentive I_j. The bond b_ij follows the bond weight w_ij, and a is "
+                 "`bonds_moving_average`. yuma2: The bonds become b_ij ← a b_ij/Σ_k b_kj + (1 − a) A_i w_ij/Σ_k A_k "
+                 "w_kj. They are normalised by column, and stored relative to the largest bond in the column. The "
+                 "dividend is D_i ∝ Σ_j b_ij I_j. Effect: A validator's share of the bonds in a miner changes by at "
+                 "most 1 − a in each epoch. In the long run, a validator that copies ratings earns as much as the "
+                 "others. yuma3: The bonds become b ← min(1, (1 − r) b + r w), with the rate r = 1 − a. The dividend "
+                 "is D_i ∝ A_i Σ_j (b_ij/Σ_k b_kj) I_j (subtensor 2025). Effect: Validators with small stakes get "
+                 "bonds too. A validator that copies ratings with a lag loses more than under `yuma2`.")
           .field("rounds_per_epoch", &Self::rounds_per_epoch,
                  "In the last round of each epoch, validators rate each miner's latest update of the epoch, and the "
                  "emission is paid.",
@@ -102,25 +111,39 @@ const config::ObjectDescription& YumaRule::Options::description() {
                  "the miner's work in the epoch.")
           .field("kappa", &Self::kappa, "Share of the stake that must support a rating.",
                  {.range = config::between(0, 1)})
-          .field("bonds_penalty", &Self::bonds_penalty, "How much of the ratings' cut applies to bonds.",
+          .field("bonds_penalty", &Self::bonds_penalty,
+                 "How much of the ratings' cut applies to bonds. Effect: With 1, the part of a rating above the median "
+                 "earns no bonds, even if the validator really is the first to recognise a good miner.",
                  {.range = config::between(0, 1)})
           .field("bonds_moving_average", &Self::bonds_moving_average, "Weight of the old bond in each update.",
                  {.range = config::between(0, 1)})
-          .field("liquid_alpha", &Self::liquid_alpha, "For yuma3: an individual rate for each bond.")
-          .field("arithmetic", &Self::arithmetic, "Double precision, or the chain's integers.")
+          .field("liquid_alpha", &Self::liquid_alpha,
+                 "For yuma3: an individual rate for each bond. The rate is low + (high − low) / (1 + exp(−steepness (δ "
+                 "− ½))). With the miner's consensus rating C, δ is w − C if w ≥ b, and otherwise b − w, clamped to "
+                 "[0, 1]. The option is unused if all C are 0 (subtensor 2024). Effect: If C falls, the bonds in that "
+                 "miner shrink faster than without this option. The option does not help if ratings hardly change.")
+          .field("arithmetic", &Self::arithmetic,
+                 "float: Double precision, which is faster. fixed: The integer arithmetic of Bittensor's chain, which "
+                 "reproduces published epochs exactly, on every machine.")
           .field("permits", &Self::permits,
-                 "Number of validators with voting power, those with the most stake. Default: all.",
+                 "Number of validators with voting power, those with the most stake. Default: all. Among equal stakes, "
+                 "the validator with the lower index comes first. Validators without a permit lose their bonds. A "
+                 "validator without stake never has a permit. Effect: Permits limit the cost of computing an epoch. "
+                 "They exclude small validators, which therefore gain by pooling their stakes.",
                  {.range = config::at_least(1)})
           .field("activity_cutoff", &Self::activity_cutoff,
                  "Number of epochs without ratings in time after which a validator loses its voting power. Default: "
-                 "never.",
+                 "never. The validator keeps its bonds, and regains its power when it rates again. Effect: The ratings "
+                 "of validators that have left stop counting.",
                  {.range = config::between(0, 1e12)})
           .field("rating_epochs", &Self::rating_epochs,
                  "For validators with a \"sample\": number of epochs in which a rating counts, unless the validator "
                  "rates the miner again. Default: no limit.",
                  {.range = config::between(1, 1e12)})
           .field("commit_reveal_epochs", &Self::commit_reveal_epochs,
-                 "Number of additional epochs for which ratings stay hidden from copiers.",
+                 "Number of additional epochs for which ratings stay hidden from copiers. With the value r, a "
+                 "`weight_copier` with the `lag` L sees the consensus of max(L, 1 + r) epochs ago (subtensor 2024). "
+                 "Effect: The delay hurts copiers only if the miners' quality changes.",
                  {.range = config::between(0, 1000)})
           .field("rating_deadline", &Self::rating_deadline_s,
                  "Time limit for ratings; for late validators the previous ratings count. Default: wait for all.",

@@ -31,7 +31,12 @@ const config::ObjectDescription& FeeConfig::description() {
 
 const config::ObjectDescription& SlashingConfig::description() {
   static const auto described =
-      Description<SlashingConfig>("slashing", "Penalties of offences, as shares of the offender's stake.")
+      Description<SlashingConfig>(
+          "slashing",
+          "Penalties of offences, as shares of the offender's stake. An offence with the share f takes ⌊s · min(1, f + "
+          "c)⌋ of the remaining stake s, delegated stake included. Here c is the correlated penalty. The rule follows "
+          "Ethereum's consensus specifications (Bellatrix 2022). Strength: At a detection rate p, it deters offences "
+          "that gain less than f·s·p. Weakness: It does not reach offenders that have withdrawn their stake.")
           .field("invalid_result", &SlashingConfig::invalid_result, "For an update with entries that are not finite.",
                  {.range = config::between(0, 1)})
           .field("wrong_result", &SlashingConfig::wrong_result,
@@ -55,10 +60,17 @@ const config::ObjectDescription& SlashingConfig::description() {
                  "The reward \"weight\" then pays it nothing.",
                  {.dimension = config::Dimension::share, .range = config::between(0, 1)})
           .field("correlated", &SlashingConfig::correlated,
-                 "An additional penalty that grows with the stake of all recent offenders.")
+                 "An additional penalty that grows with the stake of all recent offenders. It is `correlation` · W/T, "
+                 "where T is the total stake. W is the stake of all offenders in the last `window` rounds, counting "
+                 "each offender once. Ethereum has a correlation of 3 and a window of 8192 epochs, and collects this "
+                 "penalty later. Strength: It deters large attacks: offenders with the share x of the stake lose about "
+                 "`correlation` · x² of the total stake. Weakness: An attack can be spread over more than the window. "
+                 "Many simultaneous honest mistakes are punished like an attack.")
           .field("jail_rounds", &SlashingConfig::jail_rounds,
                  "Number of rounds after an offence in which the offender's stake counts as 0: no work, no votes, no "
-                 "pay by stake.")
+                 "pay by stake. The round of the offence is still paid. The rule follows `x/slashing` of the Cosmos "
+                 "SDK. Strength: It protects against offenders that continue, and against temporary faults. Weakness: "
+                 "An offence may be profitable despite the jail. Delegators are punished too.")
           .field("jail_absent", &SlashingConfig::jail_absent,
                  "Whether downtime and missed votes bring jail even if their penalties are 0. Default: false.")
           .field("to", &SlashingConfig::to, "Destination of slashed stake.")
@@ -146,12 +158,15 @@ const config::ObjectDescription& IncentivesConfig::description() {
                  "at once.",
                  {.range = config::between(0, 1e12)})
           .field("fee", &IncentivesConfig::fee, "A fee that the network keeps of every payment. Default: no fee.")
-          .field("slashing", &IncentivesConfig::slashing, "Penalties of offences. Default: none."
+          .field("slashing", &IncentivesConfig::slashing,
+                 "Penalties of offences. Default: none."
                  R"( Example: "incentives": {"slashing": {"wrong_result": 0.1}},)"
                  R"( "protocol": {"verification": {"type": "audit", "probability": 0.1}})")
           .field("unbonding_rounds", &IncentivesConfig::unbonding_rounds,
-                 "Number of rounds until withdrawn stake is free; until then it can be slashed for offences "
-                 "that began before the withdrawal.")
+                 "Number of rounds until withdrawn stake is free; until then it can be slashed for offences that began "
+                 "before the withdrawal. Withdrawn stake immediately stops counting for weights and pay. The rule "
+                 "follows `x/staking` of the Cosmos SDK. Strength: An offender cannot escape by withdrawing between "
+                 "offence and slash. Weakness: It misses offences that are detected only after the delay.")
           .field("withdrawals", &IncentivesConfig::withdrawals, "Withdrawals of stake: which group, when and how much.")
           .field("delegation", &IncentivesConfig::delegation,
                  "Delegation of stake to miners or validators. With \"compound\", delegators' earnings become "

@@ -11,12 +11,25 @@ const config::Family<Reputation>& Reputation::family() {
       "reputation",
       "Scores nodes by the verified updates of their past.",
       {
-          member<MovingAverageReputation, Reputation>("moving_average", "An exponential moving average of outcomes.",
-                                                      "exponential smoothing: Brown 1956"),
-          member<BetaReputation, Reputation>("beta", "A cautious estimate of the share of valid outcomes.",
-                                             "Jøsang and Ismail 2002"),
-          member<ConsecutiveReputation, Reputation>("consecutive", "The number of valid outcomes in a row.",
-                                                    "Anderson 2020"),
+          member<MovingAverageReputation, Reputation>(
+              "moving_average",
+              "An exponential moving average of outcomes. Each check adds `rate` · (outcome − score) to the score, "
+              "where the outcome is 1 for a passed check and 0 for a failed one. A newcomer has the score `initial`. "
+              "Weakness: A failed check lowers the score by at most `rate`. A cheat gains much by taking a new "
+              "identity.",
+              "exponential smoothing: Brown 1956"),
+          member<BetaReputation, Reputation>(
+              "beta",
+              "A cautious estimate of the share of valid outcomes. The score is the lower `quantile` of Beta(g + 1, b "
+              "+ 1), for g passed and b failed checks. After k further checks, an old check has the weight `memory`^k. "
+              "A newcomer has the score `quantile`. Weakness: It tolerates a steady mixture of good and bad work. "
+              "Honest newcomers start low.",
+              "Jøsang and Ismail 2002"),
+          member<ConsecutiveReputation, Reputation>(
+              "consecutive",
+              "The number of valid outcomes in a row. For this streak, the score is min(streak, `needed`) / `needed`. "
+              "A newcomer has the score 0. Weakness: An attacker can build up a full streak before each wrong update.",
+              "Anderson 2020"),
       }};
   return all;
 }

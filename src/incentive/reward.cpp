@@ -83,20 +83,42 @@ const config::Family<RewardRule>& RewardRule::family() {
       "reward",
       "Divides an emission among the nodes.",
       {
-          member<WorkReward, RewardRule>("work", "In proportion to accepted shards.", "proof of useful work"),
-          member<StakeReward, RewardRule>("stake", "In proportion to the stake.", "proof of stake"),
+          member<WorkReward, RewardRule>(
+              "work",
+              "In proportion to accepted shards. These are the shards with the outcome `counted`. Strength: Idle "
+              "miners earn nothing. Weakness: Bad work is paid unless it is detected.",
+              "proof of useful work"),
+          member<StakeReward, RewardRule>(
+              "stake",
+              "In proportion to the stake. Stake counts as 0 in jail. Strength: Sybils gain nothing. Weakness: "
+              "Idleness and bad work are paid, and inequality lasts.",
+              "proof of stake"),
           member<WorkTimesQualityReward, RewardRule>(
               "work_times_quality",
-              "In proportion to accepted shards times the similarity of the update to the aggregate.",
+              "In proportion to accepted shards times the similarity of the update to the aggregate. Each round adds "
+              "shards · max(0, cos(update, aggregate)). Strength: It protects against noise and sign flips. Weakness: "
+              "Copied updates are paid, and a wrong aggregate misleads the rule.",
               "quality: Xu et al. 2021, \"Gradient driven rewards\""),
-          member<ContributionReward, RewardRule>("contribution",
-                                                 "In proportion to each update's measured contribution to the model.",
-                                                 "Shapley 1953; Ghorbani and Zou 2019, \"Data Shapley\""),
-          member<ConsensusReward, RewardRule>("consensus",
-                                              "As the validators' consensus decides, to miners and validators.",
-                                              "Opentensor Foundation 2022, \"Yuma consensus\""),
+          member<ContributionReward, RewardRule>(
+              "contribution",
+              "In proportion to each update's measured contribution to the model. A miner's contributions are added up "
+              "over the rounds, and a negative sum counts as 0. Strength: Updates that do not help earn nothing. "
+              "Weakness: Miners can overfit the held-out rows. Estimates are noisy if there are few `permutations`.",
+              "Shapley 1953; Ghorbani and Zou 2019, \"Data Shapley\""),
+          member<ConsensusReward, RewardRule>(
+              "consensus",
+              "As the validators' consensus decides, to miners and validators. They get Yuma's incentives and "
+              "dividends. Strength: It withstands a minority of the validators' stake. Weakness: It does not withstand "
+              "a majority, or copied ratings.",
+              "Opentensor Foundation 2022, \"Yuma consensus\""),
           member<WeightReward, RewardRule>(
-              "weight", "In proportion to the weight; pay for unconfirmed capacity and that of offenders is withheld.",
+              "weight",
+              "In proportion to the weight; pay for unconfirmed capacity and that of offenders is withheld. Of the "
+              "emission E, a miner gets ⌊E · w/Σw · min(1, `confirmed`/`capacity`)⌋. Here w is its weight from the "
+              "allocation's weighting over the rounds of the epoch, ignoring speeds and reputations. A miner with any "
+              "offence in the epoch gets nothing, even without `slashing`. The key `unpaid` says where the rest goes. "
+              "Strength: It protects against offences, and against computing power that checks have not confirmed. "
+              "Weakness: It pays miners that are given no work, such as those that have left.",
               "Gonka 2025, keeper/bitcoin_rewards.go"),
       }};
   return all;

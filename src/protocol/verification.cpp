@@ -37,21 +37,49 @@ const config::Family<Verification>& Verification::family() {
   using config::member;
   static const config::Family<Verification> all{
       "verification",
-      "How the coordinator finds out whether updates were computed correctly.",
+      "How the coordinator finds out whether updates were computed correctly. In the formulas, s is the share of wrong "
+      "updates.",
       {
-          member<AuditVerification, Verification>("audit", "The coordinator recomputes randomly chosen updates.",
-                                                  "Sarmenta 2002, DOI 10.1016/S0167-739X(01)00077-2"),
-          member<MajorityVerification, Verification>("majority",
-                                                     "Further miners compute each update until a majority agrees.",
-                                                     "Lamport, Shostak, Pease 1982"),
+          member<AuditVerification, Verification>(
+              "audit",
+              "The coordinator recomputes randomly chosen updates. With the `probability` p, the share of wrong "
+              "updates among the accepted ones is (1 − p) s / (1 − p s). Strength: It catches all attackers, even if "
+              "they collude. If an offence costs the fraction f of the stake, k wrong updates cost about the fraction "
+              "k p f. Weakness: Wrong updates pass if they are not audited.",
+              "Sarmenta 2002, DOI 10.1016/S0167-739X(01)00077-2"),
+          member<MajorityVerification, Verification>(
+              "majority",
+              "Further miners compute each update until a majority agrees. They compute up to r results (`copies`), "
+              "until more than a · r of them agree, where a is `agreement`. The additional work is at least ⌊a r⌋ "
+              "times the original work. Strength: It catches independent attackers. Weakness: Colluders can form a "
+              "majority in one vote, which for r = 3 has the probability 3s² − 2s³. Honest updates are then found "
+              "wrong.",
+              "Lamport, Shostak, Pease 1982"),
           member<AdaptiveVerification, Verification>(
-              "adaptive", "Further miners recompute the updates of miners that have not passed enough checks.",
+              "adaptive",
+              "Further miners recompute the updates of miners that have not passed enough checks. A miner is trusted "
+              "once it has passed `needed` checks in a row. If a trusted miner has passed N checks in a row, its "
+              "update is accepted unchecked with probability 1 − 1/N. Checkers recompute every other update until "
+              "`quorum` results agree. Strength: It saves needless checks: the additional work falls as 1/N. Weakness: "
+              "It misses `intermittent` attackers, and two colluding newcomers.",
               "Anderson 2020, BOINC"),
           member<CredibilityVerification, Verification>(
-              "credibility", "Further miners compute each update until it is credible enough, given their records.",
+              "credibility",
+              "Further miners compute each update until it is credible enough, given their records. For each result, "
+              "the coordinator estimates the probability that it is correct (see `protocol/verification.hpp`). If no "
+              "result reaches the `threshold`, the shards are lost. With probability `spot_checks`, the coordinator "
+              "audits the update itself, instead of asking checkers. Strength: It keeps the error rate at or below 1 − "
+              "`threshold`. Weakness: It fails with more faulty miners than `faulty_share`, and with attackers that "
+              "stay honest until they are trusted.",
               "Sarmenta 2002, DOI 10.1016/S0167-739X(01)00077-2"),
           member<OverlapVerification, Verification>(
-              "overlap", "An update is wrong if it shares too many non-zero positions with an earlier one.",
+              "overlap",
+              "An update is wrong if it shares too many non-zero positions with an earlier one. The number of shared "
+              "positions is divided by the number of non-zero values in the update that has more of them, and compared "
+              "with `threshold`. A forged update always counts as later than an honest one. In other pairs, the update "
+              "with the higher index counts as later. The rule needs the compression `top_k`. Strength: It catches "
+              "miners that copy others' updates, whoever holds the data. Weakness: It misses other attacks, and "
+              "similar honest updates are found wrong.",
               "Templar, github.com/one-covenant/templar"),
       }};
   return all;

@@ -72,29 +72,62 @@ const config::Family<Apportionment>& Apportionment::family() {
   using Base = Apportionment;
   static const config::Family<Apportionment> all{
       "allocation",
-      "Rules that divide shards among miners by weight.",
+      "Rules that divide shards among miners by weight. In the formulas, K is the number of shards, w is a miner's "
+      "weight, and S is the sum of all weights. The miner's quota is q = K·w/S, and it has received a shards so far. A "
+      "rule stays within quota if every miner gets either ⌊q⌋ or ⌈q⌉ shards. A rule is monotone if no miner ever loses "
+      "a shard when K grows.",
       {
           member<Systematic, Base>(
               "systematic",
-              "Systematic sampling in random order with one random offset: within quota, and equal to it on average.",
+              "Systematic sampling in random order with one random offset: within quota, and equal to it on average. "
+              "Miner i gets ⌊c_i + U⌋ − ⌊c_{i−1} + U⌋, where c is the running sum of the quotas. U is drawn uniformly "
+              "from [0, 1) in each round. Properties: It stays within quota, but is not monotone. Splitting a stake "
+              "gains nothing on average.",
               "Grimmett 2004, Stochastic apportionment"),
           member<LargestRemainder, Base>(
-              "largest_remainder", "Each miner's quota rounded down; the remaining shards go to the largest fractions.",
+              "largest_remainder",
+              "Each miner's quota rounded down; the remaining shards go to the largest fractions. Properties: It stays "
+              "within quota, but is not monotone. Splitting a stake can gain or lose.",
               "Hamilton 1792; Balinski and Young 2001, Fair Representation"),
-          member<Droop, Base>("droop", "Largest remainders of the Droop quota.",
+          member<Droop, Base>("droop",
+                              "Largest remainders of the Droop quota. A miner gets ⌊w/Q⌋, with Q = ⌊S/(K+1)⌋ + 1. The "
+                              "rest go to the largest w mod Q, repeatedly. Properties: It can exceed the quota, and is "
+                              "not monotone. Splitting a stake can gain or lose.",
                               "Droop 1881, On methods of electing representatives"),
-          member<Webster, Base>("webster", "Divisor rule that rounds quotients to the nearest (Sainte-Laguë).",
-                                "Webster 1832; Sainte-Laguë 1910"),
-          member<Dhondt, Base>("dhondt", "Divisor rule that rounds quotients down (Jefferson); favours large weights.",
+          member<Webster, Base>(
+              "webster",
+              "Divisor rule that rounds quotients to the nearest (Sainte-Laguë). The next shard goes to the largest "
+              "w/(2a + 1), which favours neither large nor small stakes. Properties: It is monotone, and nearly always "
+              "within quota. Splitting a stake gains if each part has a quota of just over half a shard.",
+              "Webster 1832; Sainte-Laguë 1910"),
+          member<Dhondt, Base>("dhondt",
+                               "Divisor rule that rounds quotients down (Jefferson); favours large weights. The next "
+                               "shard goes to the largest w/(a + 1). Properties: It is monotone, and never gives less "
+                               "than ⌊q⌋. Splitting a stake never gains, but merging can.",
                                "Jefferson 1792; D'Hondt 1882"),
-          member<HuntingtonHill, Base>("huntington_hill", "Divisor rule that rounds at the geometric mean.",
-                                       "Huntington 1928, The apportionment of representatives in Congress"),
-          member<Adams, Base>("adams", "Divisor rule that rounds quotients up; favours small weights.",
-                              "Adams 1832; Balinski and Young 2001, Fair Representation"),
-          member<Dean, Base>("dean", "Divisor rule that rounds at the harmonic mean.",
-                             "Dean 1832; Balinski and Young 2001, Fair Representation"),
-          member<QuotaMethod, Base>("quota_method", "D'Hondt's rule among the miners below their upper quota.",
-                                    "Balinski and Young 1975, The quota method of apportionment"),
+          member<HuntingtonHill, Base>(
+              "huntington_hill",
+              "Divisor rule that rounds at the geometric mean. The next shard goes to the largest w/√(a(a + 1)). This "
+              "makes the miners' shards per stake as equal as possible, compared by ratios. Properties: It is "
+              "monotone, but not within quota. Splitting a stake can gain or lose.",
+              "Huntington 1928, The apportionment of representatives in Congress"),
+          member<Adams, Base>(
+              "adams",
+              "Divisor rule that rounds quotients up; favours small weights. The next shard goes to the largest w/a. "
+              "Properties: It is monotone, and never gives more than ⌈q⌉. Splitting a stake gains.",
+              "Adams 1832; Balinski and Young 2001, Fair Representation"),
+          member<Dean, Base>(
+              "dean",
+              "Divisor rule that rounds at the harmonic mean. The next shard goes to the largest w(a + ½)/(a(a + 1)). "
+              "This makes the miners' stake per shard as equal as possible, compared by differences. Properties: It is "
+              "monotone, but not within quota. Splitting a stake can gain or lose.",
+              "Dean 1832; Balinski and Young 2001, Fair Representation"),
+          member<QuotaMethod, Base>(
+              "quota_method",
+              "D'Hondt's rule among the miners below their upper quota. Shard t goes to the largest w/(a + 1) among "
+              "the miners with a < t·w/S. The rule is slow, because it assigns the shards one at a time. Properties: "
+              "It is monotone and within quota. Splitting a stake can gain or lose.",
+              "Balinski and Young 1975, The quota method of apportionment"),
       }};
   return all;
 }

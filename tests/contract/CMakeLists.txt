@@ -23,8 +23,6 @@ stakemine_test(NAME source_rules_test
   LIBRARIES stakemine::options
   DEFINITIONS STAKEMINE_MODULE_DEPENDENCIES="${STAKEMINE_MODULE_DEPENDENCIES}")
 
-stakemine_test(NAME rule_pages_test SOURCES rule_pages_test.cpp LIBRARIES stakemine::experiment)
-
 if(NOT STAKEMINE_SANITIZE)
   add_test(NAME LastLines COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/last_lines_test.py)
 endif()

@@ -201,12 +201,13 @@ const config::ObjectDescription& MinerGroup::description() {
               "Number of miners. Default: the number of explicit or CSV values, or 1. Groups may be empty if at least "
               "one miner remains.",
               {.range = config::between(0, static_cast<double>(kMaximumMiners))})
-          .field(
-              "identities", &MinerGroup::identities,
-              "Number of identities of each owner (Sybils). Each identity is a miner with an equal part of the owner's "
-              "stake and capacity."
-                 R"( Example: "miners": [{"count": 9}, {"count": 1, "identities": 5}])",
-              {.range = config::between(1, 1e6)})
+          .field("identities", &MinerGroup::identities,
+                 "Number of identities of each owner (Sybils). Each identity is a miner with an equal part of the "
+                 "owner's stake and capacity. The owner's training rows are divided equally too. Effect: Any rule that "
+                 "favours small miners rewards this split (Douceur 2002, \"The Sybil attack\"). Pairs of runs, with "
+                 "and without the split, measure the gain and report it under `splitting`. The other groups are the "
+                 "same in both runs. Example: \"miners\": [{\"count\": 9}, {\"count\": 1, \"identities\": 5}]",
+                 {.range = config::between(1, 1e6)})
           .field("machines", &MinerGroup::machines,
                  "separate: each identity has a machine and a link of its own. shared: the identities of an owner get "
                  "equal parts of its speed and bandwidth.")
@@ -222,7 +223,8 @@ const config::ObjectDescription& MinerGroup::description() {
                  "Stake of each, in tokens. Default: 1. If miners hold the data and a group has this field, updates "
                  "count by stake.",
                  {.range = config::at_least(0)})
-          .field("speed", &MinerGroup::speed, "Computing speed of each core."
+          .field("speed", &MinerGroup::speed,
+                 "Computing speed of each core."
                  R"( Example: "miners": [{"speed": "300 Tflop/s" /* no GPU is known by name */}])",
                  hardware(Dimension::speed, config::catches_up("slow miners")))
           .field("cores", &MinerGroup::cores,
@@ -230,15 +232,15 @@ const config::ObjectDescription& MinerGroup::description() {
                  {.range = config::between(1, 1e6), .relief = config::catches_up("slow miners")})
           .field("background", &MinerGroup::background, "Share of each core that other programs use.",
                  {.range = config::between(0, 0.999), .relief = config::becomes("0", "slow miners")})
-          .field("slowdown", &MinerGroup::slowdown, "Random slowdown factor per round (stragglers)."
+          .field("slowdown", &MinerGroup::slowdown,
+                 "Random slowdown factor per round (stragglers)."
                  R"( Example: "miners": [{"slowdown": {"type": "share_of_rounds", "share": 0.1, "factor": 5}}])",
                  {.relief = config::becomes("none", "slow miners")})
           .field("latency", &MinerGroup::latency,
                  "Latency of each miner's link. Default: as the network model defines.",
                  {.dimension = Dimension::duration, .range = config::at_least(0), .relief = config::falls("latency")})
           .field("bandwidth", &MinerGroup::bandwidth,
-                 "Bandwidth of each miner's link. Default: as the network model defines.",
-                 kLink)
+                 "Bandwidth of each miner's link. Default: as the network model defines.", kLink)
           .field("upload", &MinerGroup::upload,
                  "Bandwidth of each miner's link from the miner. Default: bandwidth, or as the network model defines.",
                  kLink)
@@ -266,7 +268,10 @@ const config::ObjectDescription& MinerGroup::description() {
                  {.range = config::between(0, 1e18)})
           .field("whitewash", &MinerGroup::whitewash,
                  "Whether a miner takes a new identity when verification finds its update wrong. It keeps its stake, "
-                 "minus the registration cost, and starts with the reputation of a new miner.")
+                 "minus the registration cost, and starts with the reputation of a new miner. Its ratings and Yuma "
+                 "bonds are reset too, but a jailed miner stays in jail. Effect: Whitewashing is unprofitable if "
+                 "newcomers start with a score of 0, or if a new identity costs more than the miner gains by erasing "
+                 "its history (Friedman and Resnick 2001).")
           .check(check_group);
   return described;
 }

@@ -52,13 +52,19 @@ const config::ObjectDescription& ContributionOptions::description() {
       config::Description<ContributionOptions>("contribution",
                                                "In proportion to each update's measured contribution to the model.")
           .field("method", &ContributionOptions::method,
-                 "shapley: the mean marginal contribution over random orders. leave_one_out: the loss without this "
-                 "update. "
-                 "gradient_similarity: the cosine with the aggregate, which needs no held-out rows.")
+                 "shapley: The value that an update adds to the updates before it in a random order, averaged over "
+                 "`permutations` orders (Shapley 1953; Castro, Gómez and Tejada 2009). For n updates, it takes "
+                 "`permutations` · n evaluations. Weakness: A miner that copies an update takes part of its author's "
+                 "pay. leave_one_out: The value of all updates, minus their value without this update (Cook 1977). It "
+                 "takes n + 1 evaluations. Weakness: Two equal updates both get 0. gradient_similarity: The cosine of "
+                 "the update and the aggregate, or 0 if either is 0 (Xu et al. 2021). It needs no evaluations and no "
+                 "held-out rows. Weakness: Copied updates score well. An update in the aggregate's direction scores 1, "
+                 "whatever its length.")
           .field("permutations", &ContributionOptions::permutations, "For shapley: number of random orders per round.",
                  {.range = config::between(2, 1e6)})
           .field("truncation", &ContributionOptions::truncation,
-                 "For shapley: an order is cut off when the remaining gain is below this share of the total gain.",
+                 "For shapley: an order is cut off when the remaining gain is below this share of the total gain. This "
+                 "causes a bias, which the standard error in miners.csv does not include.",
                  {.range = config::between(0, 1)})
           .check([](const ContributionOptions& options, const config::ReportError& report_error) {
             if (options.method == ContributionMethod::shapley) return;
