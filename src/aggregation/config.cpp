@@ -59,12 +59,14 @@ const config::ObjectDescription& AggregationConfig::description() {
           .field("byzantine_weight", &AggregationConfig::byzantine_weight,
                  "Total weight of updates assumed to be hostile, in the unit of the weights. Default: byzantine_share.",
                  {.range = config::at_least(0)})
-          .field(
-              "byzantine_share", &AggregationConfig::byzantine_share,
-              "Share of the total weight assumed to be hostile; replaces byzantine_weight. Default in a run: 20 %, or "
-              "less where the rule tolerates less, if the rule or a step of `pre` uses it; in a request of `calc`: "
-              "0.",
-              {.dimension = config::Dimension::share, .range = config::half_open_range(0, 1)})
+          .field("byzantine_share", &AggregationConfig::byzantine_share,
+                 "Share of the total weight assumed to be hostile; replaces byzantine_weight. Default in a run: 20 %, "
+                 "or less where the rule tolerates less, if the rule or a step of `pre` uses it; in a request of "
+                 "`calc`: 0. For `bulyan` with n updates, the lower default is (n − 3)/4n. The rule `minimum_diameter` "
+                 "searches through subsets of the updates, so its default is the largest share for which this search "
+                 "is still affordable. With the step `bucketing`, one attacker spoils a whole bucket. If "
+                 "`trimmed_mean` follows this step, the default is therefore at most 40 % divided by `size`.",
+                 {.dimension = config::Dimension::share, .range = config::half_open_range(0, 1)})
           .field("pre", &AggregationConfig::pre,
                  "Steps that change the updates before the rule combines them, in this order.")
           .field("weighting", &AggregationConfig::weighting,

@@ -29,8 +29,13 @@ const Family<Distribution>& Distribution::family() {
           member<Empirical, Distribution>("empirical", "Values of a column of a CSV file, drawn with replacement.",
                                           "Efron 1979, doi:10.1214/aos/1176344552"),
           member<CsvColumn, Distribution>("csv", "A column of a CSV file, one row for each node.", "RFC 4180"),
-          member<ByStake, Distribution>("by_stake", "A miner's speed, bandwidth or capacity follows its stake.",
-                                        "the premise of the Stake Mine algorithm"),
+          member<ByStake, Distribution>(
+              "by_stake",
+              "A miner's speed, bandwidth or capacity follows its stake. An owner with the stake s gets `value` · (s / "
+              "`at_stake`)^`exponent` · e^(`sigma` · Z), where Z is a standard normal draw. It works for a miner "
+              "group's `speed`, `bandwidth`, `upload`, `download` and `capacity`. These values depend only on the "
+              "owner's initial stake. Delegation, registration costs, slashing and rewards do not change them.",
+              "the premise of the Stake Mine algorithm"),
       }};
   return all;
 }

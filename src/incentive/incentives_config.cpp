@@ -144,7 +144,8 @@ const config::ObjectDescription& IncentivesConfig::description() {
                  "Money that is created in each epoch, in units of 10^-9 token."
                  R"( Example: "incentives": {"emission_per_epoch": 100000000000 /* 100 tokens */})")
           .field("emission_schedule", &IncentivesConfig::emission_schedule,
-                 "Factor of the emission in each epoch. Its options count epochs instead of rounds.")
+                 "Factor of the emission in each epoch. Its options count epochs instead of rounds. Epoch k emits "
+                 "⌊emission_per_epoch · factor(k)⌋.")
           .field("rounds_per_epoch", &IncentivesConfig::rounds_per_epoch,
                  "Number of rounds per epoch; rewards are paid at the end of an epoch. Default: 1. A consensus has its "
                  "own epochs.",
@@ -155,7 +156,7 @@ const config::ObjectDescription& IncentivesConfig::description() {
                  "Whether payments become stake at once; amounts below one unit of stake remain as balance.")
           .field("vesting_epochs", &IncentivesConfig::vesting_epochs,
                  "Pay is locked, and released in this many equal parts at the ends of the next epochs. 0: it is free "
-                 "at once.",
+                 "at once. Locked pay counts as reward and profit, and is never slashed.",
                  {.range = config::between(0, 1e12)})
           .field("fee", &IncentivesConfig::fee, "A fee that the network keeps of every payment. Default: no fee.")
           .field("slashing", &IncentivesConfig::slashing,

@@ -84,29 +84,38 @@ const config::ObjectDescription& LearningTaskConfig::description() {
   using Self = LearningTaskConfig;
   static const auto described =
       config::Description<Self>("learning_task", "Miners train a model together.")
-          .field("data", &Self::data, "The source of the training and test rows."
+          .field("data", &Self::data,
+                 "The source of the training and test rows."
                  R"( Example: "task": {"type": "learning", "data": {"type": "csv", "path": "table.csv", "label":)"
                  R"( "outcome"} /* or "make_blobs" */, "placement": {"type": "column", "column": "site"} /* or )"
-                 R"("iid" */, "training": {"type": "federated_averaging", "learning_rate": 0.1}})", {.required = true})
+                 R"("iid" */, "training": {"type": "federated_averaging", "learning_rate": 0.1}})",
+                 {.required = true})
           .field("placement", &Self::placement, "Which miners hold the training rows.")
           .field("model", &Self::model, "The model that is trained.")
           .field("training", &Self::training,
                  "The training method: how miners compute updates and how the coordinator applies them.")
           .field("precision", &Self::precision,
-                 "The floating-point type of features, parameters and updates, and of the miners' arithmetic.")
+                 "The floating-point type of features, parameters and updates, and of the miners' arithmetic. With "
+                 "float32, a number takes 4 bytes in a message. The coordinator keeps double precision.")
           .field("evaluation", &Self::evaluation,
                  "Saves real time, and does not change what is learned. Default: all rows after each round.")
-          .field("positive_class", &Self::positive_class,
-                 "The class that is to be found. With a list, or with more than two classes in the data, the task has "
-                 "two classes: these and all others. Default: that of start_from; else the larger of two numbers, or "
-                 "the rarer class in the training rows.")
+          .field(
+              "positive_class", &Self::positive_class,
+              "The class that is to be found. With a list, or with more than two classes in the data, the task has two "
+              "classes: these and all others. Default: that of start_from; else the larger of two numbers, or the "
+              "rarer class in the training rows. Several positive labels form one class, such as \"1 or 2\", and "
+              "several other labels form the class \"other\". Scores, class_weights and `predict` use these names.")
           .field("threshold", &Self::threshold,
                  "For two classes: a row is positive if its score is at least this. Default: the class with the higher "
-                 "score is predicted.",
+                 "score is predicted. Accuracies, scores, model.json and `predict` all use the threshold.",
                  {.dimension = config::Dimension::share})
           .field("class_weights", &Self::class_weights,
                  "How much the loss of a row counts, by its class; 1 for classes that are not named. balanced: rows / "
-                 "(classes x rows of the class).",
+                 "(classes x rows of the class). This gives all classes the same total weight, so the model then "
+                 "overestimates the probability of a rare class. Class weights apply to gradients, to train_loss and "
+                 "to validators' losses, but not to test scores. If updates are weighted by their numbers of rows, a "
+                 "row with the weight 3 counts as three rows there too. A batch's loss is divided by the mean weight "
+                 "of all the miner's rows, so the weights have their full effect even with a batch_size of 1.",
                  {.range = config::between(1e-6, 1e6)})
           .field("start_from", &Self::start_from,
                  "A trained model, which gives the first parameters, the preparation of the features and the positive "

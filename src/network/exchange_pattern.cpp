@@ -111,8 +111,12 @@ const config::Family<ExchangePattern>& ExchangePattern::family() {
               "Sarfi et al. 2025, arXiv:2508.15706"),
           member<AllReduce, ExchangePattern>("all_reduce", "Miners add up their updates in a ring.",
                                              "Patarasuk and Yuan 2009, doi:10.1016/j.jpdc.2008.09.002"),
-          member<Gossip, ExchangePattern>("gossip", "Miners average their models in groups.",
-                                          "Ryabinin et al. 2021, arXiv:2103.03239"),
+          member<Gossip, ExchangePattern>(
+              "gossip",
+              "Miners average their models in groups. Models are averaged whole and uncompressed, and an absent miner "
+              "keeps its own model. Attacks apply to the attacker's update, which here is the difference between its "
+              "model after and before training.",
+              "Ryabinin et al. 2021, arXiv:2103.03239"),
           member<TreeExchange, ExchangePattern>(
               "tree", "Aggregators between the coordinator and the miners pass the model on, and combine updates.",
               "Bonawitz et al. 2019, arXiv:1902.01046, section 4.4"),

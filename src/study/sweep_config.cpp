@@ -72,8 +72,13 @@ const config::ObjectDescription& MetricConfig::description() {
           .field("name", &MetricConfig::name, "Name in tables and charts. Default: the field or the column.")
           .field("field", &MetricConfig::field,
                  "A number of summary.json, such as test_accuracy, or the JSON pointer of a nested one, such as "
-                 "/rewards/gini.")
-          .field("column", &MetricConfig::column, "A column of rounds.csv, instead of a field.")
+                 "/rewards/gini. wall_time_s is not allowed. A pointer can select an element of a list by name, as in "
+                 "\"/compare/miners/Hospital A/together\". If the name is a number, such as 7, write name=7, because a "
+                 "plain 7 is read as an index.")
+          .field("column", &MetricConfig::column,
+                 "A column of rounds.csv, instead of a field. For test_loss and test_auc, the name alone is enough as "
+                 "a metric. test_auc is recorded before the last round only if there are two classes and one of them "
+                 "is rare.")
           .field("round", &MetricConfig::round, "The round in which the column is read. Default: the last round.",
                  {.range = config::at_least(1)})
           .check([](const MetricConfig& metric, const ReportError& report_error) {
@@ -91,7 +96,9 @@ const config::ObjectDescription& SweepConfig::description() {
                  "A short description of the question that the sweep answers.")
           .field("base", &SweepConfig::base,
                  "The config that all cells are based on: a file, or the name of a shipped config.", {.required = true})
-          .field("set", &SweepConfig::set, "Changes of the base config in all cells. null removes a field.")
+          .field("set", &SweepConfig::set,
+                 "Changes of the base config in all cells. null removes a field. To change the base config from the "
+                 "command line, replace this key, as in --set '/set={\"/rounds\": 5}'.")
           .field("axes", &SweepConfig::axes,
                  "The parameters of the sweep. The grid has all combinations of their values.", {.required = true})
           .field("repetitions", &SweepConfig::repetitions,
@@ -105,7 +112,8 @@ const config::ObjectDescription& SweepConfig::description() {
                  "at least one metric is required.")
           .field("require", &SweepConfig::require,
                  "Conditions that the means of a design must meet, such as \"round_s <= 60 s\". Each has a number of "
-                 "summary.json, <= or >=, and a limit.")
+                 "summary.json, <= or >=, and a limit. The config's currency may follow a limit on cost, as in "
+                 "\"cost/total <= 5 EUR\".")
           .field(
               "least", &SweepConfig::least,
               "A number of summary.json, such as /cost/per_round. The answer is the design that meets the conditions "

@@ -38,10 +38,13 @@ config::Description<T>&& describe_local_descent(config::Description<T>&& descrip
                               {.range = config::above(0)})
       .template field<config::Choice<Schedule>>("schedule", &T::schedule,
                                                 "Factor of the miners' learning rate in each round.")
-      .template field<ClientCount>("clients_per_round", &T::clients_per_round,
-                                   "Number of miners that take part in a round, drawn from those that hold rows. A "
-                                   "share is one of the miners that are present, rounded up. Default: all.",
-                                   {.range = config::at_least(1)})
+      .template field<ClientCount>(
+          "clients_per_round", &T::clients_per_round,
+          "Number of miners that take part in a round, drawn from those that hold rows. A share is one of the miners "
+          "that are present, rounded up. Default: all. If the coordinator holds the data, it divides all shards among "
+          "these miners by their stake, and can audit their updates. In asynchronous mode, this is the number of "
+          "miners that work at the same time, and all miners take turns.",
+          {.range = config::at_least(1)})
       .template field<config::Choice<ClientSampling>>("client_sampling", &T::client_sampling,
                                                       "How the clients of a round are drawn.")
       .template field<std::optional<DrawMethod>>(

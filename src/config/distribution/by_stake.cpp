@@ -20,7 +20,8 @@ const ObjectDescription& ByStake::Options::description() {
                  {.range = at_least(0)})
           .field("sigma", &Options::sigma, "Scatter between owners: the standard deviation of the logarithm.",
                  {.range = at_least(0)})
-          .field("minimum", &Options::minimum, "Smallest value of an owner.",
+          .field("minimum", &Options::minimum,
+                 "Smallest value of an owner. A speed or bandwidth of 0 is refused, so set this if a stake may be 0.",
                  {.dimension = Dimension::inherited, .range = at_least(0)});
   return described;
 }

@@ -210,7 +210,7 @@ const config::ObjectDescription& MinerGroup::description() {
                  {.range = config::between(1, 1e6)})
           .field("machines", &MinerGroup::machines,
                  "separate: each identity has a machine and a link of its own. shared: the identities of an owner get "
-                 "equal parts of its speed and bandwidth.")
+                 "equal parts of its speed and bandwidth. If one identity is idle, the others cannot use its part.")
           .field("share", &MinerGroup::share,
                  "Share of the rows of the CSV file with the stakes, drawn at random. Groups that read the same column "
                  "divide its rows; one of them may have neither \"share\" nor \"count\" and gets the rest.",
@@ -302,7 +302,8 @@ const config::ObjectDescription& RuntimeConfig::description() {
           .field("mailbox", &RuntimeConfig::mailbox, "Limits of mailboxes. Wall clock only.")
           .field("delay_scale", &RuntimeConfig::delay_scale,
                  "Wall clock only: the real seconds for each second of a miner's link and computing, and of deadlines "
-                 "and outages. The hub's link has no effect. 0: no delays; deadlines and outages are real seconds.",
+                 "and outages. The hub's link has no effect. 0: no delays; deadlines and outages are real seconds. It "
+                 "also multiplies message_time, and the delays that faults add.",
                  {.range = config::between(0, 1e6)})
           .field("scale_rating_deadline", &RuntimeConfig::scale_rating_deadline,
                  "Wall clock only: whether delay_scale also applies to rating_deadline. Default: it does not.");
@@ -342,10 +343,11 @@ const config::ObjectDescription& ExperimentConfig::description() {
           .field("seed", &ExperimentConfig::seed, "Seed of all random numbers.")
           .field("rounds", &ExperimentConfig::rounds, "Number of rounds.",
                  {.range = config::between(1, 1e12), .required = true})
-          .field(
-              "stop_when", &ExperimentConfig::stop_when,
-              "A condition on a column of rounds.csv, such as \"test_accuracy >= 0.95\". The run ends after the first "
-              "round that meets it, or after all rounds.")
+          .field("stop_when", &ExperimentConfig::stop_when,
+                 "A condition on a column of rounds.csv, such as \"test_accuracy >= 0.95\". The run ends after the "
+                 "first round that meets it, or after all rounds. The operators are <, <=, >= and >, and the value may "
+                 "have a unit. Baselines run for as many rounds as the main run did. Sweeps count the runs that never "
+                 "meet the condition. The commands `incentives` and `stress` ignore it.")
           .field("task", &ExperimentConfig::task, "The task on which the miners work.", {.required = true})
           .field(
               "miners", &ExperimentConfig::miners,
@@ -359,7 +361,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "How validators' ratings determine rewards, and how they vote. Default: no consensus."
                  R"( Example: "validators": [{"count": 4}], "consensus": "quorum")")
           .field("network", &ExperimentConfig::network, "The network model, which determines how long messages take.")
-          .field("faults", &ExperimentConfig::faults, "Faults of the network and the miners. Default: none."
+          .field("faults", &ExperimentConfig::faults,
+                 "Faults of the network and the miners. Default: none."
                  R"( Example: "faults": {"churn": [{"type": "exponential", "up": "1 h", "down": "30 s"}]}, )"
                  R"("protocol": {"deadline": "120 s"})")
           .field("protocol", &ExperimentConfig::protocol,
@@ -367,11 +370,13 @@ const config::ObjectDescription& ExperimentConfig::description() {
                  "waits for all of them.")
           .field("exchange", &ExperimentConfig::exchange,
                  "How updates travel, and how they are compressed. Default: uncompressed, to the coordinator.")
-          .field("allocation", &ExperimentConfig::allocation,
-                 "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "
-                 "miners hold the data."
-                 R"( Example: "allocation": {/* by stake, but */ "weighting": {"type": "capped", "maximum_share": 0.1}})")
-          .field("aggregation", &ExperimentConfig::aggregation, "How updates are combined."
+          .field(
+              "allocation", &ExperimentConfig::allocation,
+              "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "
+              "miners hold the data."
+              R"( Example: "allocation": {/* by stake, but */ "weighting": {"type": "capped", "maximum_share": 0.1}})")
+          .field("aggregation", &ExperimentConfig::aggregation,
+                 "How updates are combined."
                  R"( Example: "aggregation": {"type": "trimmed_mean", "byzantine_share": 0.2})")
           .field("privacy", &ExperimentConfig::privacy,
                  "Limits what the coordinator or a reader of the model learns about the miners' data. Default: nothing "

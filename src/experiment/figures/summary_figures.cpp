@@ -200,9 +200,11 @@ void add_attack_figures(FigureTable& table) {
           {"loss_damage", "loss added by the attack", signed_number, lower, plain, no_gain,
            "Training loss minus that without attackers."},
           {"targeted_success_rate", "success of the attack", share, lower, plain, no_gain,
-           "Share of the targeted rows that are predicted as the attackers want."},
+           "Share of the targeted rows that are predicted as the attackers want. These are test rows, and the model's "
+           "ordinary errors can also count. Of several data-poisoning attacks, only the first is covered."},
           {"rejected_share", "rejected attacks", share, higher, steady, no_gain,
-           "Share of the attackers' updates that the rule did not use."},
+           "Share of the attackers' updates that the rule did not use. It is not reported if the rule is a median, or "
+           "if a step before the rule mixes the updates."},
           {"honest_rejected_share", "rejected honest updates", share, lower, steady, no_gain,
            "The same for all other updates."},
           {"let_through", "effect on the aggregate", signed_percent, lower, plain, no_gain,

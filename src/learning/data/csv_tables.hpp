@@ -55,21 +55,27 @@ config::Description<T>&& describe_csv_fields(config::Description<T>&& descriptio
   return describe_field_format(
       describe_preparation(
           std::move(description)
-              .template field<std::string>("label", &T::label,
-                                           "The column to predict: any text, each distinct value is a class; a number "
-                                           "if the model predicts numbers.",
-                                           {.required = true})
+              .template field<std::string>(
+                  "label", &T::label,
+                  "The column to predict: any text, each distinct value is a class; a number if the model predicts "
+                  "numbers. Classes are sorted by their labels. If all labels are numbers, they are compared as "
+                  "numbers, so \"1\" and \"1.0\" are one class.",
+                  {.required = true})
               .template field<std::optional<std::string>>("split_column", &T::split_column,
                                                           "The column that marks test rows with 1, true or test.")
               .template field<std::optional<std::string>>(
                   "group_column", &T::group_column,
                   "The column that names the patient, or another group of rows. All rows of a group fall on one side "
-                  "of the split, \"test_share\" counts groups, and intervals resample groups.")
+                  "of the split, \"test_share\" counts groups, and intervals resample groups. Rows with the same value "
+                  "form one group, even if they come from different files. \"stratify\" needs one class for each "
+                  "group, and uses the rarest class of the group's rows. If a column assigns the rows to miners, each "
+                  "miner keeps at least one group for training.")
               .template field<Names>("ignore", &T::ignore, "Columns that are not used."))
           .template field<Names>("text_columns", &T::text_columns,
                                  "Columns of texts, such as \"sex\". Each distinct text of the training rows becomes a "
-                                 "feature that is 1 or 0.")
-          .template field<Names>("date_columns", &T::date_columns, "Columns of dates. They become numbers of days.")
+                                 "feature that is 1 or 0. Any other text is encoded as all zeros.")
+          .template field<Names>("date_columns", &T::date_columns,
+                                 "Columns of dates. They become numbers of days since 1970-01-01.")
           .template field<MissingValues>(
               "missing", &T::missing,
               "What happens if a value is missing: an error, the row is left out, or the value is filled. A "

@@ -60,14 +60,21 @@ Split split_by_share(const Dataset& data, const Preparation& preparation, std::u
 const config::Family<DataSource>& DataSource::family() {
   static const config::Family<DataSource> all{
       "data",
-      "The source of the rows.",
-      {config::member<CsvSource, DataSource>("csv", "A CSV file with a header, one labelled row per record.",
-                                             "RFC 4180 (Shafranovich 2005)"),
+      "The source of the rows. The sources whose names begin with `make_` generate the same data as scikit-learn 1.2 "
+      "does for the same arguments and `random_state`. Features may differ in the last bits, because BLAS has its own "
+      "order of summation. Other arguments, such as `weights` and `flip_y`, keep their defaults.",
+      {config::member<CsvSource, DataSource>(
+           "csv",
+           "A CSV file with a header, one labelled row per record. Every column is a feature, except the label, the "
+           "`split_column`, the `group_column`, the column that assigns rows to miners, and the columns in `ignore`.",
+           "RFC 4180 (Shafranovich 2005)"),
        config::member<MakeClassificationSource, DataSource>(
            "make_classification", "Gaussian clusters around the corners of a hypercube; equal to scikit-learn's.",
            "Guyon 2003, Design of experiments for the NIPS 2003 variable selection benchmark; scikit-learn 1.2"),
        config::member<LibsvmSource, DataSource>(
-           "libsvm", "A LIBSVM file: a label, then index:value for the numbers that are not 0.",
+           "libsvm",
+           "A LIBSVM file: a label, then index:value for the numbers that are not 0. The file may be compressed with "
+           "gzip. Indices must ascend, and `qid:` is skipped.",
            "Chang and Lin 2011, LIBSVM: a library for support vector machines"),
        config::member<IdxSource, DataSource>("idx", "IDX files with images and labels, as MNIST's; also compressed.",
                                              "LeCun, Cortes and Burges, The MNIST database; RFC 1952"),
@@ -76,8 +83,10 @@ const config::Family<DataSource>& DataSource::family() {
            "scikit-learn 1.2"),
        config::member<MakeBlobsSource, DataSource>(
            "make_blobs", "Gaussian blobs, one per class; equal to scikit-learn's.", "scikit-learn 1.2"),
-       config::member<CsvFilesSource, DataSource>("csv_files", "Several CSV files, such as one for each hospital.",
-                                                  "RFC 4180 (Shafranovich 2005)")}};
+       config::member<CsvFilesSource, DataSource>(
+           "csv_files",
+           "Several CSV files, such as one for each hospital. The order of the columns may differ from file to file.",
+           "RFC 4180 (Shafranovich 2005)")}};
   return all;
 }
 

@@ -97,7 +97,11 @@ const config::ObjectDescription& LibsvmSource::Options::description() {
                      {.range = config::between(0, 1)})
               .field("storage", &Self::storage,
                      "How rows are stored: all numbers, or only those that the file lists. Default: sparse if the file "
-                     "lists at most one number in four, the model reads sparse rows and standardize is off."))
+                     "lists at most one number in four, the model reads sparse rows and standardize is off. The "
+                     "trained model is the same, up to rounding. Sparse storage needs a linear model. `standardize` "
+                     "must be off, because subtracting the mean would make nearly all zeros non-zero; `divide_by` and "
+                     "`log1p` keep the zeros. Parameters and updates stay dense. With c classes, a sparse row with v "
+                     "values costs 4 · c · (v + 1) flop of simulated work; the 1 stands for the bias."))
           .check(check_first_lines)
           .check([](const Self& options, const config::ReportError& report_error) {
             if (options.storage == Storage::sparse && options.standardize)

@@ -31,16 +31,21 @@ const config::Family<Model>& Model::family() {
   static const config::Family<Model> all{
       "model",
       "The model that is trained.",
-      {config::member<SoftmaxRegression, Model>("softmax_regression",
-                                                "Multinomial logistic regression, also for two classes.",
-                                                "Bishop 2006, Pattern Recognition and Machine Learning, 4.3.4"),
-       config::member<LinearRegression, Model>("linear_regression", "Least squares; ridge regression with l2 > 0.",
+      {config::member<SoftmaxRegression, Model>(
+           "softmax_regression",
+           "Multinomial logistic regression, also for two classes. For the features x, the probabilities are p = "
+           "softmax(x·W + b). The loss for the label y is −ln p_y.",
+           "Bishop 2006, Pattern Recognition and Machine Learning, 4.3.4"),
+       config::member<LinearRegression, Model>("linear_regression",
+                                               "Least squares; ridge regression with l2 > 0. The loss of a row is ½ "
+                                               "(x·w + b − y)², and the error is reported as `test_rmse`.",
                                                "Hoerl and Kennard 1970, Ridge regression; Bishop 2006, 3.1"),
        config::member<LinearSvm, Model>("linear_svm",
                                         "Linear support vector machines, one per class against all others.",
                                         "Cortes and Vapnik 1995; Fan et al. 2008, LIBLINEAR"),
        config::member<MultilayerPerceptron, Model>("multilayer_perceptron",
-                                                   "Fully connected hidden layers with a softmax output.",
+                                                   "Fully connected hidden layers with a softmax output. The initial "
+                                                   "weights follow He et al. 2015, and Glorot and Bengio 2010.",
                                                    "Rumelhart, Hinton and Williams 1986; Bishop 2006, chapter 5")}};
   return all;
 }

@@ -71,7 +71,11 @@ const config::ObjectDescription& ColumnPlacement::Options::description() {
       config::Description<Options>("column_placement", "A column of the data determines which miner holds a row.")
           .field("column", &Options::column,
                  "The column, which is then not a feature. A miner or group that is named like a value gets its rows. "
-                 "The other values go to the other miners in ascending order.",
+                 "The other values go to the other miners in ascending order. Names are matched regardless of letter "
+                 "case and additional words: the miner \"mercy\" gets the rows of \"Mercy General\", unless the match "
+                 "is ambiguous. If the column has fewer values than there are miners, no rows go to attackers that "
+                 "need no data. Reports use the values as the miners' names, and miners.csv has the final model's "
+                 "scores on each miner's test rows.",
                  {.required = true});
   return described;
 }

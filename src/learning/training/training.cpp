@@ -20,12 +20,16 @@ const config::Family<Training>& Training::family() {
            "Chu et al. 2006, Map-reduce for machine learning on multicore"),
        config::member<FederatedAveraging, Training>(
            "federated_averaging",
-           "Each miner descends on its own rows and sends the difference to the coordinator's model.",
+           "Each miner descends on its own rows and sends the difference to the coordinator's model. If the miners use "
+           "AdamW and the coordinator uses `nesterov`, the method is DiLoCo (Douillard et al. 2023).",
            "McMahan et al. 2017, arXiv:1602.05629; Reddi et al. 2021, arXiv:2003.00295; Li et al. 2020, "
            "arXiv:1812.06127"),
        config::member<Scaffold, Training>(
            "scaffold",
-           "Local descent, corrected by the difference between a miner's own gradient and that of all miners.",
+           "Local descent, corrected by the difference between a miner's own gradient and that of all miners. The data "
+           "for the correction travel too, so a miner sends and receives 2p numbers for a model with p parameters. The "
+           "aggregation rule treats these numbers as one vector. Privacy, compression, robust rules and asynchronous "
+           "mode can make the correction inaccurate. The run then warns.",
            "Karimireddy et al. 2020, SCAFFOLD: stochastic controlled averaging for federated learning")}};
   return all;
 }
