@@ -3,6 +3,7 @@
 #include "stakemine/config/schema.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include <fmt/core.h>
 
@@ -57,10 +58,34 @@ std::string field_row(const ObjectDescription& description, const Field& field) 
   return fmt::format("| `{}` | {} | {} | {} |\n", field.name(), cell(type), cell(default_text), cell(field.text()));
 }
 
+constexpr const char* kFieldTableHead = "| key | value | default | meaning |\n| --- | --- | --- | --- |\n";
+
 std::string field_table(const ObjectDescription& description) {
-  std::string text = "| key | value | default | meaning |\n| --- | --- | --- | --- |\n";
+  std::string text = kFieldTableHead;
   for (const auto& field : description.fields())
     if (!field->options().is_deprecated) text += field_row(description, *field);
+  return text;
+}
+
+// Lists the options of a member. An optional key that an earlier member of the family has explained is only named.
+// \param first_member_of_row the rows that this family has printed so far; it receives the new ones.
+std::string member_options_text(const MemberInfo& member, std::map<std::string, std::string>& first_member_of_row) {
+  std::string rows;
+  std::map<std::string, std::string> shared_keys_of_member;
+  for (const auto& field : member.options->fields()) {
+    if (field->options().is_deprecated) continue;
+    const std::string row = field_row(*member.options, *field);
+    const auto [first, is_new] = first_member_of_row.try_emplace(row, member.name);
+    if (is_new || field->options().required) {
+      rows += row;
+    } else {
+      std::string& keys = shared_keys_of_member[first->second];
+      keys += fmt::format("{}`{}`", keys.empty() ? "" : ", ", field->name());
+    }
+  }
+  std::string text = rows.empty() ? "" : kFieldTableHead + rows + "\n";
+  for (const auto& [name, keys] : shared_keys_of_member)
+    text += fmt::format("Keys as in `{}` above: {}.\n\n", name, keys);
   return text;
 }
 
@@ -86,12 +111,12 @@ std::string reference_page(const ObjectDescription& root, const std::string& tit
   }
   for (const FamilyBase* family : parts.families) {
     text += fmt::format("## family {}\n\n{}\n\n", family->name(), family->summary());
+    std::map<std::string, std::string> first_member_of_row;
     for (std::size_t index = 0; index < family->size(); ++index) {
       const MemberInfo& member = family->info(index);
       text += fmt::format("### `{}`\n\n{}\n", member.name, member.summary);
       if (member.source != "—") text += fmt::format("Source: {}.\n", member.source);
-      text += "\n";
-      if (!member.options->fields().empty()) text += field_table(*member.options) + "\n";
+      text += "\n" + member_options_text(member, first_member_of_row);
     }
   }
   return text;

@@ -164,6 +164,8 @@ TEST(List, ShowsFamiliesWithSummariesAndSources) {
   const Outcome one = run_program({"list", "aggregation"});
   EXPECT_EQ(one.status, 0);
   EXPECT_THAT(one.out, testing::Not(HasSubstr("pareto")));
+  EXPECT_THAT(one.out, HasSubstr("Weakness: "));
+  EXPECT_THAT(all.out, testing::Not(HasSubstr("Weakness: ")));
   const Outcome none = run_program({"list", "agregation"});
   EXPECT_EQ(none.status, 2);
   EXPECT_THAT(none.err, HasSubstr("did you mean \"aggregation\"?"));
@@ -176,6 +178,13 @@ TEST(Explain, DistinguishesGivenAndDefaultValues) {
   EXPECT_THAT(outcome.out, HasSubstr("/miners/1/behavior/type = \"sign_flip\"\n"));
   EXPECT_THAT(outcome.out, HasSubstr("/task/model/bias = true  (default)\n"));
   EXPECT_THAT(outcome.out, HasSubstr("/network/link/latency/type = \"lognormal\"\n"));
+}
+
+TEST(Schema, ReferenceExplainsASharedKeyOnce) {
+  const std::string page = run_program({"schema", "--markdown"}).out;
+  EXPECT_THAT(page, HasSubstr("| `checkers` |"));
+  EXPECT_EQ(page.find("| `checkers` |"), page.rfind("| `checkers` |"));
+  EXPECT_THAT(page, HasSubstr("Keys as in `majority` above: `checkers`."));
 }
 
 TEST(Schema, KnowsEveryKeyOfTheShippedConfigs) {

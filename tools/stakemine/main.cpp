@@ -340,7 +340,7 @@ void add_explain(CLI::App& app, ExplainArguments& explain) {
 void add_list(CLI::App& app, ListArguments& list) {
   app.add_subcommand("list", "List the rules, behaviours and models that a config can choose, with their sources.")
       ->add_option("family", list.family,
-                   "List only this family, such as aggregation; or \"configs\", which come with the program")
+                   "Explain only this family, such as aggregation; or \"configs\", which come with the program")
       ->type_name("FAMILY");
 }
 

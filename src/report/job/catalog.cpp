@@ -45,13 +45,19 @@ std::string config_list_text(const std::vector<config::ShippedConfig>& configs) 
   return text;
 }
 
-std::string family_list_text(const config::FamilyBase& family) {
+enum class ListedText { first_sentence, whole };
+
+std::string family_list_text(const config::FamilyBase& family, ListedText listed) {
+  const auto shown = [listed](const std::string& description) {
+    const std::size_t stop = description.find(". ");
+    return listed == ListedText::whole || stop == std::string::npos ? description : description.substr(0, stop + 1);
+  };
   std::size_t width = 0;
   for (const std::string_view member : family.names()) width = std::max(width, member.size());
-  std::string text = fmt::format("{} — {}\n", family.name(), family.summary());
+  std::string text = fmt::format("{} — {}\n", family.name(), shown(family.summary()));
   for (std::size_t index = 0; index < family.size(); ++index) {
     const config::MemberInfo& member = family.info(index);
-    text += fmt::format("  {:<{}}  {}{}\n", member.name, width, member.summary,
+    text += fmt::format("  {:<{}}  {}{}\n", member.name, width, shown(member.summary),
                         member.source == "—" ? "" : fmt::format(" [{}]", member.source));
   }
   return text + "\n";
@@ -156,7 +162,8 @@ std::string list_text(const std::string& name, const std::string& folder) {
   if (name == kConfigList) return config_list_text(shipped_configs(folder));
   if (name == kResultList) return results_reference();
   std::string text;
-  for (const config::FamilyBase* family : families(name)) text += family_list_text(*family);
+  const ListedText listed = name.empty() ? ListedText::first_sentence : ListedText::whole;
+  for (const config::FamilyBase* family : families(name)) text += family_list_text(*family, listed);
   return text;
 }
 
