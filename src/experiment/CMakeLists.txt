@@ -18,6 +18,7 @@ stakemine_module(NAME experiment
     config/identity_text.cpp
     config/listed_values.cpp
     config/prices.cpp
+    config/runtime_config.cpp
     config/validator_config.cpp
     config/work_of_configs.cpp
     figures/column_figures.cpp

@@ -80,7 +80,8 @@ const config::ObjectDescription& SlashingConfig::description() {
                                      slashing.correlated.correlation;
             if (slashing.jail_absent.value_or(false) && slashing.jail_rounds == 0)
               report_error("jail_absent", R"(has no effect without a jail; set "jail_rounds" above 0)");
-            else if (penalties == 0 && slashing.jail_rounds == 0 && slashing.missed_share == SlashingConfig{}.missed_share)
+            else if (penalties == 0 && slashing.jail_rounds == 0 &&
+                     slashing.missed_share == SlashingConfig{}.missed_share)
               report_error("", "has no effect; set a penalty above 0 for at least one offence");
           });
   return described;
