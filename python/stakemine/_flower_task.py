@@ -35,6 +35,9 @@ class FlowerTask:
     in one round, summed over all local epochs. If you omit it for a PyTorch app, stakemine counts the operations in an
     extra training call before the run. Without `samples`, every client trains when it first gets work, even an
     attacker, because the run needs its number of examples.
+
+    If you have overridden the strategy's `configure_evaluate` or `aggregate_evaluate`, the clients evaluate in addition
+    to the server. A metric that the strategy has combined replaces the clients' mean of the same name.
     """
 
     node_config: NodeSettings = None  # Tasks that earlier releases pickled have none.

@@ -28,6 +28,8 @@ class TorchModel:
     that you wrote receives the module's whole output. If both the loss and the config have class weights, the two
     weights of each class are multiplied.
 
+    The run uses the module's trainable parameters, in the order of `module.parameters()`. Tied parameters count once.
+
     A batch of one row has no variance. BatchNorm then normalises with its running statistics, and does not change them.
     Some modules fail on a single row, or lose the batch dimension through `squeeze()`. Such a module gets a batch with
     two copies of the row.

@@ -22,6 +22,7 @@ InputListeners& input_listeners() {
   return listeners;
 }
 
+// Files are read in many places, so a thread-local scope collects their warnings.
 InputWarnings*& innermost_warnings() {
   thread_local InputWarnings* innermost = nullptr;
   return innermost;
