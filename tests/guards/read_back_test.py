@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Every command reads back what a run has written. Usage: read_back_test.py PROGRAM"""
+"""Every command reads back what a run has written. Usage: read_back_test.py PROGRAM
+
+`run` and `report` make a run's page with one function, `render_report`. `read_run_directory` must therefore restore all
+that the page shows.
+"""
 
 import http.client
 import json

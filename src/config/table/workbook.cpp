@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+// Workbooks are read with minizip and Expat, not with liborcus. Debian 12's liborcus 0.17.2 holds each unpacked part of
+// a workbook's zip archive in memory and does not limit the nesting of tags, so a small file can take hundreds of
+// megabytes. That library also reads no cells from workbooks that openpyxl has written, or that have backslashes in the
+// names of their parts. Finally, it is missing from conda-forge.
 #include "config/table/workbook.hpp"
 
 #include "stakemine/config/cell_text.hpp"

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+// Printed answers, sweeps, pages and the hub all rely on this table and on judge(). However, the script of a page may
+// use headings that differ from the table's labels. A run's printed result looks up each figure by its path in
+// summary.json, so printed and stored values always agree.
 #include "experiment/figures/figures.hpp"
 
 #include "stakemine/core/assert.hpp"

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+// The text of a warning is examined for only three purposes: to classify the warnings of old journals, to find the
+// origin of a warning about the input, and to avoid printing a warning twice. Warnings leave advice to simulations,
+// because a setting that helps one network can make another four times as slow.
 #include "experiment/summary/warning_kinds.hpp"
 
 #include "stakemine/core/assert.hpp"

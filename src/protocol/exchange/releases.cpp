@@ -51,6 +51,8 @@ ReleaseDraws Releases::draws_of(MinerIndex miner) const {
   return ReleaseDraws::of(setup_.seed, miner, round_, Round{publications_} + 1);
 }
 
+// Charging at the end of the round would be too late: by then, stages may have removed updates that the coordinator has
+// already seen.
 void Releases::deliver_update(MinerIndex miner) {
   const bool is_timely = setup_.is_asynchronous || made_in_[miner] == round_;
   STAKEMINE_ASSERT(is_timely, "an update arrives in the round in which it was made");

@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+// The protocol needs no special code for this workload. Verification and payment treat a result's hash like any other
+// update, and measured costs arrive through the ordinary flops(). Results are folded from left to right, so they are
+// bit-identical for any number of threads and ranks.
 #include "tasks/own/merging_workload.hpp"
 
 #include "stakemine/core/digest.hpp"

@@ -38,6 +38,8 @@ ChosenWork::~ChosenWork() {
   chosen_scope = before_;
 }
 
+// The workload is registered process-wide, because sweeps and plans read configs in many places. Once a config has been
+// read, the config itself holds the workload, so no run depends on the registration.
 WorkScope::WorkScope(std::shared_ptr<const ShardCode> code) : code_(std::move(code)) {
   const std::scoped_lock lock{open_scopes().mutex};
   open_scopes().list.push_back(this);
