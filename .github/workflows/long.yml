@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Runs the long tests each week, on random configs that no earlier run has drawn. .ci/run keeps its fixed seeds.
+# `cmake --preset release -DSTAKEMINE_LONG_SEED=SEED` selects the configs of a seed again.
 name: long
 on:
   schedule:

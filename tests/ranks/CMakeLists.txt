@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Runs on several ranks, under Open MPI's mpirun.
+# STAKEMINE_RANK_DELAYS=SEED adds random delays to the messages between the ranks.
 if(NOT TARGET stakemine_mpi)
   if(NOT STAKEMINE_SANITIZE)
     stakemine_add_skipped_test(Ranks "needs Open MPI (Debian: libopenmpi-dev)")

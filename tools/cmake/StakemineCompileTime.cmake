@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Keeps the first build short: the targets form groups with equal options, and each group parses its usual headers once.
+# A header that declares config options needs to include only config/family.hpp and config/forward.hpp.
 # tests/bench/first_result_bench measures the effect.
 
 # stakemine_compile_group(NAME name TARGETS target… [OPTIONS option…] HEADERS header…)
