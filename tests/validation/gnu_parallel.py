@@ -3,6 +3,7 @@
 
 docs/reference/validation.md has the results.
 
+The config leaves out the time that GNU parallel needs to start itself and each task.
 The script prints a Markdown table, and fails if an error is above 5 %.
 """
 
