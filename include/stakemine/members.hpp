@@ -7,6 +7,16 @@
 ///     }
 ///
 /// Also include the header of the family, and config/description.hpp if the member has options.
+///
+/// You can also put a member into a config without adding it to its family. Its options may then hold values that JSON
+/// cannot, such as a pointer to your data:
+///
+///     static const auto root = config::member<Root, stake::Weighting>("root", "A root of the stake.", "");
+///     network.allocation.emplace().weighting = {root, std::make_shared<Root::Options>(Root::Options{.degree = 3})};
+///
+/// The object `root` must outlive the config. The config keeps this member when `edit_config`, a baseline or a study
+/// changes other values. However, a program that reads the run's stored `config.json` must first register a member of
+/// the same name with `add_member`.
 #pragma once
 
 #include "stakemine/config/family.hpp"

@@ -36,6 +36,12 @@ class FlowerTask:
     extra training call before the run. Without `samples`, every client trains when it first gets work, even an
     attacker, because the run needs its number of examples.
 
+    A strategy's `fraction_train` or `fraction_fit` sets the number of clients in a round, unless the config has
+    `clients_per_round`. The simulator selects these clients at random. `fraction_evaluate=0` turns the clients'
+    evaluation off. With any other value, all clients evaluate, unless you have written `configure_evaluate`. All
+    clients get the shared model and Flower's training config. The strategy may add values to that config, such as
+    FedProx's `proximal-mu`. A strategy that sends any other records to the clients is refused.
+
     If you have overridden the strategy's `configure_evaluate` or `aggregate_evaluate`, the clients evaluate in addition
     to the server. A metric that the strategy has combined replaces the clients' mean of the same name.
     """
