@@ -15,5 +15,5 @@ stakemine_module(NAME study
           scale/exchange_moves.cpp scale/graph_candidates.cpp scale/levelling.cpp scale/limit_search.cpp
           scale/limit_trials.cpp scale/moves.cpp scale/probes.cpp scale/queue_moves.cpp scale/recovery_moves.cpp
           scale/relief_search.cpp scale/remedies.cpp scale/scaled_values.cpp scale/scenario_runs.cpp
-          scale/size_search.cpp scale/split_moves.cpp
+          scale/size_search.cpp scale/split_moves.cpp scale/winners.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -1,42 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decision.hpp"
 
-#include "study/judge/race.hpp"
-#include "study/scale/climb.hpp"
 #include "study/scale/remedies.hpp"
+#include "study/scale/winners.hpp"
 
 #include <algorithm>
 #include <cmath>
-#include <set>
 #include <utility>
 
 namespace stakemine::study {
 namespace {
-
-// The race and the promise use seeds that lie this far behind those of the curve.
-constexpr std::uint64_t kSeedsOfRace = 1000, kSeedsOfPromise = 2000;
-
-struct Winner {
-  Scenario scenario{};
-  Promise promise{};
-  double cost = INFINITY;  // is infinite if there is no winner
-};
 
 class DecisionSearch {
  public:
   explicit DecisionSearch(ScenarioRuns& runs) : runs_(runs), study_(runs.study()), scorer_(runs.scorer()) {}
 
   DecisionWithAdvice run() {
-    const Climb climb{runs_};
-    Winner own, hardware, trade_off;
-    together({[&] {
-                own = winner_of(climb.finalists(MoveRole::setting));
-                if (const std::optional<Scenario> changed = best_trade_off(own)) trade_off = promised(*changed);
-              },
-              [&] { hardware = winner_of(climb.finalists(MoveRole::hardware)); }});
-    for (Winner* const further : {&hardware, &trade_off})
-      if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
-
+    const Winners winners = choose_winners(runs_);
+    const Winner &own = winners.own, &hardware = winners.hardware, &trade_off = winners.trade_off;
     DecisionWithAdvice found;
     Decision& decision = found.decision;
     together({[&] { decision.own = line_of(own); }, [&] { decision.hardware = line_of(hardware); },
@@ -51,59 +32,8 @@ class DecisionSearch {
   }
 
  private:
-  [[nodiscard]] SeedRange seeds_from(std::uint64_t offset, std::uint64_t count) const {
-    return {study_.options().repetitions.value_or(0) + offset, count};
-  }
-
   [[nodiscard]] std::vector<Probe> under_seeds_of_curve(const Scenario& scenario) {
     return runs_.run(scenario, {0, study_.repetitions(scenario.nodes)}, runs_.whole_rounds());
-  }
-
-  Winner winner_of(const std::vector<Screened>& finalists) {
-    double messages = 0;
-    for (const Screened& one : finalists) messages = std::max(messages, one.runs.front().messages);
-    const std::uint64_t rounds = runs_.race_rounds(messages);
-    std::vector<Entrant> field;
-    field.reserve(finalists.size());
-    for (const Screened& one : finalists)
-      field.push_back({runs_.menu(one.scenario.nodes).price(one.scenario), one.runs, [&](std::uint64_t seeds) {
-                         return runs_.run_unless_vetoed(one.scenario, seeds_from(kSeedsOfRace, seeds), rounds);
-                       }});
-    Winner winner;
-    if (const std::optional<std::size_t> place = race(field, scorer_)) winner = promised(finalists[*place].scenario);
-    // A late veto or a failed run may leave no winner. The config as written needs no evidence.
-    for (const Screened& one : finalists)
-      if (std::isinf(winner.cost) && one.scenario.moves.empty()) winner = promised(one.scenario);
-    return winner;
-  }
-
-  Winner promised(Scenario scenario) {
-    constexpr int kMostMargins = 4;
-    while (scenario.margins < kMostMargins && !runs_.has_margin(scenario)) ++scenario.margins;
-    const auto run = [&](std::uint64_t seeds) {
-      return runs_.run(scenario, seeds_from(kSeedsOfPromise, seeds), runs_.whole_rounds());
-    };
-    Winner winner{scenario, measure_promise(run, study_.repetitions(scenario.nodes), scorer_)};
-    winner.cost = scorer_.cost(winner.promise.runs);
-    return winner;
-  }
-
-  // Finds the best of the moves that do not race, alone or added to those of a winner.
-  std::optional<Scenario> best_trade_off(const Winner& winner) {
-    if (std::isinf(winner.cost)) return std::nullopt;
-    Screened best;
-    const double wanted_cost = runs_.screen(winner.scenario).cost / kGainOfFurtherLine;
-    for (const Scenario& start :
-         std::set{winner.scenario, runs_.resized(winner.scenario, runs_.largest()), Scenario{runs_.largest()}}) {
-      const Screened from = runs_.screen(start);
-      const auto try_move = [&](const Move& move) {
-        const bool applies = move.role > MoveRole::hardware && std::isfinite(from.cost);
-        return applies ? runs_.try_move(from, move, from.cost / wanted_cost) : Screened{};
-      };
-      for (const Screened& one : map_together(runs_.menu(start.nodes).all(), try_move))
-        if (one.score < best.score) best = one;
-    }
-    return best.cost < wanted_cost ? std::optional{best.scenario} : std::nullopt;
   }
 
   std::optional<CurvePoint> point_of(const Scenario& scenario) {
@@ -183,7 +113,7 @@ class DecisionSearch {
     for (const std::uint64_t nodes : study_.sizes())
       scenarios.push_back(runs_.resized(own.scenario.moves.empty() ? hardware.scenario : own.scenario, nodes));
     scenarios.push_back(runs_.resized(hardware.scenario, runs_.largest()));
-    if (const std::optional<Scenario> with_all = best_trade_off(hardware)) scenarios.push_back(*with_all);
+    if (const std::optional<Scenario> with_all = best_trade_off(runs_, hardware)) scenarios.push_back(*with_all);
     const std::vector<std::optional<Remedy>> remedies = map_together(scenarios, [&](const Scenario& one) {
       const bool is_main = one.nodes == runs_.largest() || one == own.scenario || one == hardware.scenario;
       return remedy_of_scenario(runs_, one, is_main ? Evidence::longer_runs : Evidence::new_seeds);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Finds the size and the settings with which `scale` ends: it climbs (climb.hpp), lets the finalists race, and
-/// measures the winners (judge/race.hpp).
+/// Describes the winners of `scale` (winners.hpp) by their curves, their longer runs and their entries in advice.json.
 #pragma once
 
 #include "study/scale/scenario_runs.hpp"

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/winners.hpp"
+
+#include "study/scale/climb.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <set>
+
+namespace stakemine::study {
+namespace {
+
+// The race and the promise use seeds that lie this far behind those of the curve.
+constexpr std::uint64_t kSeedsOfRace = 1000, kSeedsOfPromise = 2000;
+
+SeedRange seeds_from(const ScenarioRuns& runs, std::uint64_t offset, std::uint64_t count) {
+  return {runs.study().options().repetitions.value_or(0) + offset, count};
+}
+
+Winner promised(ScenarioRuns& runs, Scenario scenario) {
+  constexpr int kMostMargins = 4;
+  while (scenario.margins < kMostMargins && !runs.has_margin(scenario)) ++scenario.margins;
+  const auto run = [&](std::uint64_t seeds) {
+    return runs.run(scenario, seeds_from(runs, kSeedsOfPromise, seeds), runs.whole_rounds());
+  };
+  Winner winner{scenario, measure_promise(run, runs.study().repetitions(scenario.nodes), runs.scorer())};
+  winner.cost = runs.scorer().cost(winner.promise.runs);
+  return winner;
+}
+
+Winner winner_of(ScenarioRuns& runs, const std::vector<Screened>& finalists) {
+  double messages = 0;
+  for (const Screened& one : finalists) messages = std::max(messages, one.runs.front().messages);
+  const std::uint64_t rounds = runs.race_rounds(messages);
+  std::vector<Entrant> field;
+  field.reserve(finalists.size());
+  for (const Screened& one : finalists)
+    field.push_back({runs.menu(one.scenario.nodes).price(one.scenario), one.runs, [&](std::uint64_t seeds) {
+                       return runs.run_unless_vetoed(one.scenario, seeds_from(runs, kSeedsOfRace, seeds), rounds);
+                     }});
+  Winner winner;
+  if (const std::optional<std::size_t> place = race(field, runs.scorer()))
+    winner = promised(runs, finalists[*place].scenario);
+  // A late veto or a failed run may leave no winner. The config as written needs no evidence.
+  for (const Screened& one : finalists)
+    if (std::isinf(winner.cost) && one.scenario.moves.empty()) winner = promised(runs, one.scenario);
+  return winner;
+}
+
+}  // namespace
+
+std::optional<Scenario> best_trade_off(ScenarioRuns& runs, const Winner& winner) {
+  if (std::isinf(winner.cost)) return std::nullopt;
+  Screened best;
+  const double wanted_cost = runs.screen(winner.scenario).cost / kGainOfFurtherLine;
+  for (const Scenario& start :
+       std::set{winner.scenario, runs.resized(winner.scenario, runs.largest()), Scenario{runs.largest()}}) {
+    const Screened from = runs.screen(start);
+    const auto try_move = [&](const Move& move) {
+      const bool applies = move.role > MoveRole::hardware && std::isfinite(from.cost);
+      return applies ? runs.try_move(from, move, from.cost / wanted_cost) : Screened{};
+    };
+    for (const Screened& one : map_together(runs.menu(start.nodes).all(), try_move))
+      if (one.score < best.score) best = one;
+  }
+  return best.cost < wanted_cost ? std::optional{best.scenario} : std::nullopt;
+}
+
+Winners choose_winners(ScenarioRuns& runs) {
+  const Climb climb{runs};
+  Winner own, hardware, trade_off;
+  together({[&] {
+              own = winner_of(runs, climb.finalists(MoveRole::setting));
+              if (const std::optional<Scenario> changed = best_trade_off(runs, own))
+                trade_off = promised(runs, *changed);
+            },
+            [&] { hardware = winner_of(runs, climb.finalists(MoveRole::hardware)); }});
+  for (Winner* const further : {&hardware, &trade_off})
+    if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
+  return {own, hardware, trade_off};
+}
+
+}  // namespace stakemine::study
