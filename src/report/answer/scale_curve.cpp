@@ -41,10 +41,9 @@ ScaleSizes all_sizes(const ScaleReport& report) {
 
 // Such as "8, 32 and 128 nodes".
 std::string nodes_of(const ScaleSizes& sizes) {
-  std::vector<std::string> counts;
-  for (const ScaleSize& size : sizes)
-    counts.push_back(&size == &sizes.back() ? plural(size.nodes(), "node") : format_count(size.nodes()));
-  return listed_words(counts);
+  std::vector<std::uint64_t> counts(sizes.size());
+  std::ranges::transform(sizes, counts.begin(), &ScaleSize::nodes);
+  return listed_sizes(counts);
 }
 
 std::vector<RowRuns> runs_of_sizes(const ScaleSizes& sizes) {
@@ -477,6 +476,14 @@ Findings long_run_findings(const ScaleReport& report) {
     findings.add("curve", FindingRank::answer, say("After longer runs: {}", verdict));
   }
   return findings;
+}
+
+std::string listed_sizes(const std::vector<std::uint64_t>& sizes) {
+  std::vector<std::string> counts;
+  counts.reserve(sizes.size());
+  for (const std::uint64_t& nodes : sizes)
+    counts.push_back(&nodes == &sizes.back() ? plural(nodes, "node") : format_count(nodes));
+  return listed_words(counts);
 }
 
 }  // namespace stakemine::report

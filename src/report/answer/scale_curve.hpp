@@ -68,4 +68,7 @@ enum class CurveStage : std::uint8_t {
 /// Appends the decision, the bottleneck and the advice. \param folder as in scale_decision.hpp.
 [[nodiscard]] Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder = {});
 
+/// Returns a text such as "10, 100 and 1,000 nodes".
+[[nodiscard]] std::string listed_sizes(const std::vector<std::uint64_t>& sizes);
+
 }  // namespace stakemine::report

@@ -25,13 +25,6 @@ namespace {
 using study::DecidedDesign;
 using study::DecisionLine;
 
-std::string listed_sizes(const std::vector<std::uint64_t>& sizes) {
-  std::vector<std::string> counts(sizes.size());
-  std::ranges::transform(sizes, counts.begin(), [](std::uint64_t nodes) { return format_count(nodes); });
-  counts.back() = plural(sizes.back(), "node");
-  return listed_words(counts);
-}
-
 // The promise is the first time in the sentence.
 Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
   const DecidedDesign& design = line.design;
