@@ -37,6 +37,14 @@ await runTests({
     assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 390);
   },
 
+  'the figures of a scaling study keep their names'() {
+    const miners = [{count: 8}, {count: 2, speed: '10 Gflop/s'}];
+    writeFileSync(join(folder, 'fleet.json'), JSON.stringify({rounds: 1, task: {type: 'synthetic', shards: 600, shard_work: '1 Gflop'}, miners}));
+    stakemine('scale', 'fleet.json', '--nodes', '10,20', '--out', 'fleet');
+    stakemine('report', 'fleet', '--figures', 'designs');
+    for (const name of ['round-time', 'speed-up']) assert.match(read(`designs/${name}-with-the-advice.csv`), /^decision,20,/m);
+  },
+
   'only figures of an earlier export are replaced'() {
     const file = 'again/accuracy-on-test-rows.csv';
     stakemine('report', ...rules, '--figures', 'again');

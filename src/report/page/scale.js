@@ -79,6 +79,7 @@ function addAdvisedCharts(id) {
 const reachesTarget = (i) => network.time_to_target_s.count[i] > 0 && network.time_to_target_s.count[i] === network.round_time_s.count[i];
 
 // The decided settings are drawn at every size. A larger mark shows the promise, which has other seeds.
+// The titles are also the names of exported figures, so they equal those of addAdvisedCharts().
 function addDecision() {
   const id = addPart('decision', 'The decision beside the config as written');
   const lines = [['decision', data.decision, 'good', 'rect'], ['with more hardware', data.hardware, 'third', 'triangle']].filter(([, line]) => line);
@@ -88,10 +89,10 @@ function addDecision() {
     ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y, low, high}]}));
   const measure = data.target ? 'time_to_target_s' : 'round_time_s';
   const written = {name: 'as written', colour: 'run', points: withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null}))};
-  addNodeChart(id, {title: data.target ? 'Time to the target of each design' : 'Round time of each design', measure, key: [written, ...promises],
+  addNodeChart(id, {title: data.target ? 'Time to the target with the advice' : 'Round time with the advice', measure, key: [written, ...promises],
     gist: 'A diamond marks the decided size, with its time on new seeds. The lines have the seeds of the table.', series: [...promises, written, ...curves('time_s')]});
   if (data.target || !speedUps.length || !curves('speed_up').length) return;
-  addNodeChart(id, {title: 'Speed-up of each design', measure: 'speed_up', gist: 'Chunks, deadlines and aggregators follow the size.',
+  addNodeChart(id, {title: 'Speed-up with the advice', measure: 'speed_up', gist: 'Chunks, deadlines and aggregators follow the size.',
     series: [{...written, points: speedUps}, ...curves('speed_up')]});
 }
 
