@@ -17,6 +17,8 @@
 namespace stakemine::engine {
 namespace {
 
+constexpr unsigned kServiceThreads = 3;
+
 struct ThreadRole {
   unsigned most_default_threads = 0;
   bool is_dedicated = false;
@@ -36,16 +38,22 @@ bool is_failed_start_of_worker(const std::exception& error) {
 }
 
 unsigned affordable_threads(unsigned threads) {
-  constexpr std::size_t kServiceThreads = 3, kFewThreads = 2;
+  constexpr std::size_t kFewThreads = 2;
   if (threads <= 1) return 1;
   std::size_t wanted = threads;
   if (const auto stacks = platform::room_for_stacks()) wanted = std::min(wanted, std::max(kFewThreads, *stacks / 2));
   const std::size_t room = platform::room_for_threads(2 * wanted + kServiceThreads);
-  const std::size_t allowed = (std::max(room, kServiceThreads + 2) - kServiceThreads) / 2;
+  const std::size_t allowed = (std::max<std::size_t>(room, kServiceThreads + 2) - kServiceThreads) / 2;
   if (allowed < threads) keep_limit_of_workers();
   if (allowed < wanted)
     note_input("--threads", fmt::format("the system limits threads, so the work goes on as with {}", allowed));
   return static_cast<unsigned>(allowed);
+}
+
+// Such a run has a coordinator, a worker and a thread for its timers.
+unsigned most_runs_on_wall_clock(unsigned threads) {
+  constexpr unsigned kThreadsOfRun = 3, kSpareThreads = 8;
+  return std::min(threads, (2 * threads + kSpareThreads - kServiceThreads) / kThreadsOfRun);
 }
 
 DefaultThreads::DefaultThreads(unsigned threads)

@@ -34,6 +34,9 @@ class OutOfThreads final : public std::runtime_error {
 /// ends the process if it cannot start a thread.
 [[nodiscard]] unsigned affordable_threads(unsigned threads);
 
+/// Returns how many runs on the wall clock may overlap, so that the process has at most 2 · `threads` + 8 threads.
+[[nodiscard]] unsigned most_runs_on_wall_clock(unsigned threads);
+
 /// From now on, oneTBB's limit of threads also holds between runs. Otherwise it starts up to one thread per core for
 /// pools that have just ended. This affects all users of oneTBB in the process, so a library does it only in need.
 void keep_limit_of_workers();

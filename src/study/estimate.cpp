@@ -28,7 +28,7 @@ double plain_assignments_of_round(const experiment::ExperimentConfig& config) {
 
 CellEstimate estimate(const experiment::ExperimentConfig& config) {
   const tasks::TaskNeeds task = config.task.make()->needs();
-  CellEstimate cell;
+  CellEstimate cell{.uses_wall_clock = config.runtime.clock == experiment::Clock::wall};
   for (const tasks::MemoryNeed& need : experiment::memory_needs(config, task)) cell.memory_bytes += need.bytes;
   double data_bytes = 0;
   for (const tasks::MemoryNeed& need : task.data) data_bytes += need.bytes;

@@ -11,6 +11,7 @@
 #include "stakemine/tasks/loaded_data.hpp"
 
 #include "core/out_of_memory.hpp"
+#include "engine/thread_limits.hpp"
 #include "experiment/run/simulate_as_is.hpp"
 #include "experiment/summary/chance_faults.hpp"
 #include "experiment/summary/key_figures.hpp"
@@ -59,7 +60,7 @@ class StudyLoop {
         journal_(journal),
         options_(options),
         workers_(batch_threads(options.threads)),
-        memory_bytes_(options.memory_limit_bytes.value_or(usable_memory_bytes())),
+        memory_bytes_(options.memory_limit_bytes ? *options.memory_limit_bytes : usable_memory_bytes()),
         data_(data),
         numbers_(numbers) {
     STAKEMINE_ASSERT(estimates.size() == study.cell_count());
@@ -77,12 +78,18 @@ class StudyLoop {
                                serialize_record(*record, result);
                              },
                          .store = [&](std::size_t place, Archive& result) { store(pending[place], result); }};
-    const bool is_complete = run_batch(batch, {workers_, memory_bytes_, options_.stop});
+    const bool is_complete = run_batch(batch, {threads_of_batch(), memory_bytes_, options_.stop});
     journal_.sync();
     return is_complete;
   }
 
  private:
+  [[nodiscard]] unsigned threads_of_batch() const {
+    const bool shares_wall_clock = options_.order == StudyOptions::Order::concurrent &&
+                                   std::ranges::any_of(estimates_, &CellEstimate::uses_wall_clock);
+    return shares_wall_clock ? engine::most_runs_on_wall_clock(workers_) : workers_;
+  }
+
   std::vector<std::uint64_t> pending_trials() {
     const std::vector<bool> finished = journal_.finished(study_.trial_count());
     std::vector<std::uint64_t> pending;

@@ -61,6 +61,14 @@ class Containers(ProgramTest):
                 self.on_server(64, *words, "--threads", str(threads))
                 self.assertIn(self.threads, range(1, 2 * threads + 9))
 
+    def test_threads_of_a_sweep_on_the_wall_clock_follow_the_option(self):
+        task = {"type": "synthetic", "shards": 4, "shard_time": "100 ms"}
+        self.write("network.json", {"rounds": 2, "task": task, "miners": [{"count": 4}], "runtime": {"clock": "wall"}})
+        for threads in (5, 16):
+            with self.subTest(threads):
+                self.on_server(64, *self.studies[1], "--threads", str(threads))
+                self.assertIn(self.threads, range(1, 2 * threads + 9))
+
     def test_work_goes_on_with_fewer_threads(self):
         limits = ({"threads": 6}, {"threads": 32}, {"ulimit": resource.RLIMIT_AS}, {"ulimit": resource.RLIMIT_DATA})
         for words in (*self.studies, RUN):

@@ -12,6 +12,7 @@ struct CellEstimate {
   double memory_bytes = 0;  ///< upper estimate (memory.hpp)
   double seconds = 0;       ///< as if it were a plain star; it only orders runs, and is never shown
   std::string slow_part{};  ///< says why the run will be slow; empty if nothing is known
+  bool uses_wall_clock = false;
 };
 
 /// Determines the size of the data without loading it. \throws UserError if that is impossible.

@@ -230,7 +230,8 @@ MemoryBudget check_memory_of_rank(const ExperimentConfig& config, const tasks::T
       "80 % of the free memory" + (on_machine > 1 ? fmt::format(", shared by {} ranks", on_machine) : "");
   MemoryBudget budget{
       .bound_bytes = total_bytes(with_reserve(needs, config, of_task)),
-      .limit_bytes = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes() / static_cast<double>(on_machine)),
+      .limit_bytes = config.runtime.memory_limit_bytes ? *config.runtime.memory_limit_bytes
+                                                       : usable_memory_bytes() / static_cast<double>(on_machine),
       .origin = config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : free};
   if (total_bytes(needs) <= budget.limit_bytes) return budget;
   const auto& largest = *std::ranges::max_element(needs, {}, &tasks::MemoryNeed::bytes);

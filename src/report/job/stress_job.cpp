@@ -405,6 +405,7 @@ StressJob::~StressJob() = default;
 
 StressJobResult StressJob::run(const std::stop_token& stop) {
   State& state = *state_;
+  const engine::DefaultThreads most_threads{static_cast<unsigned>(std::ranges::max(state.options.threads))};
   StressJobResult& result = state.result;
   result.manifest = begin_manifest(state.options.command_line);
   state.subject->end_process = [&state](stress::StressCell failed) { state.end_process(std::move(failed)); };
@@ -415,7 +416,7 @@ StressJobResult StressJob::run(const std::stop_token& stop) {
 }
 
 std::string stress_table_legend() {
-  return plural(engine::worker_count(0), "core") +
+  return plural(platform::usable_cores(), "core") +
          "; \"-\": not measured; p50, p99: real time until the engine delivers a message;\n"
          "deepest: most messages in a mailbox; moves: of actors between threads\n";
 }
