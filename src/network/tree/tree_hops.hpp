@@ -4,6 +4,11 @@
 /// A *hop* is the connection between a child and its parent. The latency of a hop is the sum of the latencies of its
 /// two endpoints and the latency between their regions. If `tcp` is set, the TCP model applies to the hop too. Hops on
 /// the same level of the tree share the bandwidth of the region borders that they cross.
+///
+/// Loss, duplicates, reordering and jitter act on every hop. If an entry of `windows` names groups of miners, it acts
+/// only between these miners and their aggregators, and so does a partition of `groups`. A partition of `regions` acts
+/// between the lowest aggregators of a region and their parents, so the work inside the region goes on. An outage of
+/// the hub acts between the coordinator and its direct children.
 #pragma once
 
 #include "stakemine/network/fluid_system.hpp"

@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Computes how the pieces of one attempt travel around a ring, if no member goes down.
+///
+/// A ring connects the miners in the order of their indices, but keeps the miners of each region together.
+/// stages/reduce_updates.hpp says how a broken ring starts again. The updates of the members that it leaves out are
+/// `lost`. In `gossip`, a miner that misses the exchange discards its training of that round.
+///
+/// Validators are not part of the ring. After the exchange, the updates to be rated travel through the hub to the
+/// validators. The votes also travel through the hub. Miners that hold their own data continue to compute while the
+/// validators rate and vote.
 #pragma once
 
 #include "protocol/exchange/ring_pattern.hpp"

@@ -3,6 +3,13 @@
 /// unpaid. Before a ring, the answers are empty, and only tell who still has results.
 ///
 /// If a sum is missing, the miners that verified its results are still paid.
+///
+/// If the round has a quorum, the receipts (books/held_results.hpp) count towards it.
+///
+/// In a tree, aggregators relay receipts, and combine sums. With verification, they combine sums only if the
+/// aggregation rule is a plain `mean`.
+///
+/// With `all_reduce`, the miners that still hold results form the ring. The other miners download the next model.
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Puts the shards of a round into queues, from which the Dispatcher hands them out in chunks (/protocol/dispatch). It
 /// takes the place of collect_updates, and fills the columns of that stage.
+///
+/// With allocation by reputation, a miner that has failed a check may not steal, unless no other miner is left.
 #pragma once
 
 #include "stakemine/protocol/round_stage.hpp"
