@@ -12,6 +12,8 @@
 /// checker then accepts both outcomes. For a message that may have waited or been sent again, the exact time of travel
 /// is unknown. The checker then requires only that the path was open for a period at least as long as the path's
 /// latency.
+///
+/// The checker uses the drawn miners, shards, slowdowns and outages, and does not test the draws themselves.
 #pragma once
 
 #include <array>
