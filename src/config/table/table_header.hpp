@@ -1,5 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds the header among the first records of a table, and names the columns.
+///
+/// Some programs, such as R, begin each row with a name that has no field in the header. So if every row has one field
+/// more than the header, the first field is the row's name. In a comma-separated file, a decimal comma as in `3,5` also
+/// produces an extra field, so row names must be unique there. Even then, the reader warns or refuses the file if two
+/// neighbouring fields look like one number that was split at its decimal comma.
+///
+/// A line that begins with "#" is skipped if it is above the header. If the file has no other header, that line is
+/// itself the header. Directly below the header, such a row may describe the columns, as `#types,text,number` does. It
+/// is skipped, with a note, if none of its fields is a number, the rows below it contain numbers, and none of the first
+/// rows of data begins with "#". commented_rows.hpp has the rules for other rows.
 #pragma once
 
 #include "config/table/table_layout.hpp"
