@@ -24,6 +24,8 @@ class Arrays:
     y      integers [n] are the indices of classes; other targets go to the loss of a TorchModel as they are
     test   the pair (x, y) of the test rows; default: there are none
     miner  [n] names the holder of each row: the miner with that name, or else miners in the order of the names
+
+    Under binary cross entropy, targets that are all 0 or 1 are read as class indices whatever their type.
     """
 
     def __init__(self, x: Any, y: Any, *, test: tuple[Any, Any] | None = None, miner: Any = None) -> None:

@@ -44,6 +44,26 @@ class FlowerTask:
 
     If you have overridden the strategy's `configure_evaluate` or `aggregate_evaluate`, the clients evaluate in addition
     to the server. A metric that the strategy has combined replaces the clients' mean of the same name.
+
+    If you pass the clients as a list of `NumPyClient` objects, they have no Flower context. Checkpoints then store the
+    attributes of these objects, unless the run uses workers. If a client reports that it has used 0 examples, the run
+    ignores its reply.
+
+    Counters are scalar integers among a model's floating-point arrays, such as BatchNorm's count of batches. If updates
+    are compressed or clipped (`clip`), the run drops the clients' changes to counters, and warns. These changes are
+    large, and would otherwise dominate the update. Without compression or clipping, counters are part of the update. A
+    rule that measures the update's norm then includes the counters.
+
+    You can give a strategy your own function for combining metrics, as `evaluate_metrics_aggr_fn` or
+    `evaluate_metrics_aggregation_fn`. Each result of this function becomes a column in the table of rounds.
+
+    Some strategies save each model that they aggregate. The baselines run after the main run, so the last saved model
+    would be that of a baseline. To prevent this, stakemine calls the strategy once more after the baselines, and lets
+    it aggregate the main run's last round again.
+
+    A strategy returns the next model, and keeps its state between all calls and in checkpoints. As in Flower, the
+    strategy's changes to the dict `train_config` persist, so `config["lr"] *= 0.5` lowers the rate for all later
+    rounds.
     """
 
     node_config: NodeSettings = None  # Tasks that earlier releases pickled have none.

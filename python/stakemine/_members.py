@@ -44,6 +44,12 @@ def add_member(
     The function's parameters after the first, or those of the constructor, become options. A class is constructed for
     each run, and that of a behaviour for each miner. The first line of the docstring is the summary in `list`. A later
     rule of the same name replaces this one.
+
+    An option has the type of its default: a number, a `bool`, a `str`, or a list of these. Annotate the parameter with
+    `int` to allow only whole numbers. If the rule is a class, its options are the parameters of its constructor. If it
+    is an object, they are the constructor's parameters `x` that it stores as `self.x`. A parameter does not become an
+    option if its default has an unsupported type, such as an array. Nor does it become an option if its name is already
+    a key of the rule's config section. A list may have up to 100 entries.
     """
     if not isinstance(family, str) or usual_key(family) not in _PLACES:
         raise ConfigError([f"add_member: {family!r} is not legal; expected {', '.join(map(repr, _PLACES))}"])
@@ -71,6 +77,9 @@ def main(arguments: Sequence[str] | None = None) -> NoReturn:
     """Gives a script all commands of `stakemine`, with the members that it has added, and exits with their status.
 
     arguments  such as ["run", "network.json"]; default: those of the script
+
+    An exception in a rule ends the run with a one-line message and exit status 1. The finished rounds are stored, but
+    `--resume` does not continue the run. `--resume` also refuses to continue if the script has changed.
     """
     from ._state.reach import Reach
 

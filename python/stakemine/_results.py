@@ -98,6 +98,10 @@ class Sweep(Study):
     summary  a DataFrame with a row for each cell and measure: the number of runs, their mean, median and standard
              deviation, and Student's 95 % interval of the mean, from `low` to `high`. `estimate`, `estimate_low`
              and `estimate_high` are what tables and pages show: for a rate, total work over total time.
+
+    The column of an axis is named after the last part of its JSON pointer, such as `count` for `/miners/0/count`. For a
+    metric that is a share, the interval from `low` to `high` can reach below 0 or above 1. `tables["summary"]` clips
+    each interval to the possible range of the metric.
     """
 
     _TABLES = ("sweep", "summary", "times", "failures")

@@ -71,6 +71,8 @@ def predict(
     threshold   for two classes: the positive one is predicted from this score on; default: as the model says
     format      of a file, as for `inspect`
     date_order  default: as the rows show
+
+    Class labels are returned as strings, except labels that are all whole numbers, and `True` and `False`.
     """
     import pandas
 

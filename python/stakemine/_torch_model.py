@@ -33,6 +33,16 @@ class TorchModel:
     A batch of one row has no variance. BatchNorm then normalises with its running statistics, and does not change them.
     Some modules fail on a single row, or lose the batch dimension through `squeeze()`. Such a module gets a batch with
     two copies of the row.
+
+    With two classes, a classifier may return only the score of the second class.
+
+    Before the run, one training step on the copy is compared with a step of plain PyTorch on the original. If the
+    results differ, the run refuses the module. A loss that has parameters of its own is refused too, unless it is an
+    attribute of the module.
+
+    At the end, the run evaluates `run.model` on the test rows with plain PyTorch, and warns if these scores differ from
+    the reported ones. The scores differ if a module stores learned values somewhere other than in its parameters and
+    buffers.
     """
 
     def __init__(
