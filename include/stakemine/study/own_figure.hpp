@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// A figure of your own, which a study computes for each run and shows like a built-in one.
+///
+/// To use a figure in only one study, put it into the member `figures` of SweepOptions, ScaleOptions, SizingOptions or
+/// PlanQuestion. If a figure throws an exception, its run counts as failed.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Compares results or states of a user's own work, and tells rounding from a real difference.
+///
+/// The relative tolerance is the number of shards times the machine epsilon, but at least 1e-9 and at most 2 %. If the
+/// result contains a `float`, the tolerance is at least 1e-3.
 #pragma once
 
 #include "stakemine/config/value.hpp"

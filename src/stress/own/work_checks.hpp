@@ -5,6 +5,9 @@
 /// with other ranges. The check also starts fresh processes in which the very first calls overlap, to find races in
 /// lazily initialised caches. The checks run in child processes. A timer keeps interrupting these processes, so that
 /// calls overlap even on one core.
+///
+/// A workload that depends on threads of the user's program is checked in the main process. Its crash then ends the
+/// process, even if that program has started the test through StressJob.
 #pragma once
 
 #include "stakemine/stress/stress.hpp"
