@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the members of a group that deviate.
+///
+/// In the printed names, "member 9" has the index 9 in its group, counted from 0, and "rank 3 by stake" has the third
+/// largest stake.
 #pragma once
 
 #include "stakemine/core/random.hpp"

@@ -8,6 +8,9 @@
 /// A validator that has missed an earlier commit has an outdated model, so it first fetches the current model. The
 /// timeout of the vote begins only after the checks. A validator votes against the aggregate if its own check gave a
 /// different result, or if it has not received the aggregate. Otherwise it approves.
+///
+/// All validators get the aggregate, so that each has the current model when its own turn comes. Each update that a
+/// validator checks costs it `evaluation_time` and `evaluation_cost`.
 #pragma once
 
 #include "stakemine/consensus/quorum.hpp"
