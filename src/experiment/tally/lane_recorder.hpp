@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Chooses the miners that get a lane, and makes their lanes from the records of a round.
+///
+/// In a tree, an aggregator may stop a miner's work early. The miner's bar is nevertheless drawn up to the moment when
+/// the coordinator stops waiting for responses.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"
