@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Aggregators stand between the coordinator and the miners (docs/internals/round.md). The miners are level 0.
+// Aggregators stand between the coordinator and the miners (docs/network/trees-and-rings.md). The miners are level 0.
 #include "round/reference/reference.hpp"
 
 namespace reference {
