@@ -3,13 +3,13 @@
 
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
-#include "stakemine/core/free_memory.hpp"
 #include "stakemine/core/interruption.hpp"
 #include "stakemine/core/platform.hpp"
 #include "stakemine/experiment/simulate.hpp"
 #include "stakemine/study/journal.hpp"
 #include "stakemine/tasks/loaded_data.hpp"
 
+#include "core/memory_limit.hpp"
 #include "core/out_of_memory.hpp"
 #include "engine/thread_limits.hpp"
 #include "experiment/run/simulate_as_is.hpp"
@@ -54,15 +54,15 @@ void watch_memory_of_work(experiment::ExperimentConfig& config, bool& has_run_ou
 class StudyLoop {
  public:
   StudyLoop(const Study& study, const std::vector<CellEstimate>& estimates, Journal& journal,
-            const StudyOptions& options, tasks::LoadedData& data, std::span<const std::uint64_t> numbers = {})
+            const StudyOptions& options, tasks::LoadedData& data, const SearchStep& step = {})
       : study_(study),
         estimates_(estimates),
         journal_(journal),
         options_(options),
         workers_(batch_threads(options.threads)),
-        memory_bytes_(options.memory_limit_bytes ? *options.memory_limit_bytes : usable_memory_bytes()),
+        memory_bytes_(limit_or_usable_bytes(options.memory_limit_bytes)),
         data_(data),
-        numbers_(numbers) {
+        step_(step) {
     STAKEMINE_ASSERT(estimates.size() == study.cell_count());
   }
 
@@ -119,7 +119,7 @@ class StudyLoop {
   RunNeeds needs_of(std::uint64_t trial) const {
     const std::uint64_t cell = study_.trial(trial).cell;
     RunNeeds needs{.memory_bytes = estimates_[cell].memory_bytes};
-    if (!numbers_.empty()) needs.number = numbers_[trial];
+    if (!step_.numbers.empty()) needs.number = step_.numbers[trial];
     if (options_.order == StudyOptions::Order::concurrent) return needs;
     if (options_.order == StudyOptions::Order::first_seeds_alone && study_.trial(trial).repetition > 0 && workers_ > 1) {
       needs.priority = study_.cell_count() - cell;  // The last cell is the largest.
@@ -179,7 +179,8 @@ class StudyLoop {
                                               .target_accuracy = options_.target_accuracy,
                                               .inputs = options_.inputs,
                                               .data = is_measured ? nullptr : &data_,
-                                              .strikes = &strikes});
+                                              .strikes = &strikes,
+                                              .estimates_tcp = step_.estimates_tcp});
       record.cost.wall_s = std::chrono::duration<double>(SteadyClock::now() - began).count();
       if (meter) {
         record.cost.cpu_s = meter->cpu_s();
@@ -228,7 +229,7 @@ class StudyLoop {
   unsigned workers_;
   double memory_bytes_;
   tasks::LoadedData& data_;
-  std::span<const std::uint64_t> numbers_;
+  SearchStep step_;
   double work_s_ = 0, done_s_ = 0;
 };
 
@@ -259,10 +260,10 @@ bool run_study(const Study& study, const std::vector<CellEstimate>& estimates, J
   return StudyLoop{study, estimates, journal, options, data}.run();
 }
 
-bool run_search_step(const Study& step, const std::vector<CellEstimate>& estimates, const StudyOptions& options,
-                     tasks::LoadedData& data, std::span<const std::uint64_t> numbers) {
+bool run_search_step(const Study& runs, const std::vector<CellEstimate>& estimates, const StudyOptions& options,
+                     tasks::LoadedData& data, const SearchStep& step) {
   Journal unstored = Journal::in_memory();
-  return StudyLoop{step, estimates, unstored, options, data, numbers}.run();
+  return StudyLoop{runs, estimates, unstored, options, data, step}.run();
 }
 
 }  // namespace stakemine::study

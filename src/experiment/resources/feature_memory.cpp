@@ -7,6 +7,7 @@
 #include "stakemine/network/regions.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
+#include "core/memory_limit.hpp"
 #include "core/out_of_memory.hpp"
 #include "experiment/config/usable_cores.hpp"
 #include "experiment/run/network_run.hpp"
@@ -111,7 +112,7 @@ void check_pieces(const Network& network, const protocol::Workload& workload) {
       protocol::largest_piece(config.protocol, rule.get(), network.population.stake.units, workload.shards());
   const double update_bytes = sizeof(double) * static_cast<double>(workload.update_size());
   const double bytes = static_cast<double>(pieces) * rule->most_updates() * (kChunkBytes + 2 * update_bytes);
-  if (const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes()); bytes > limit)
+  if (const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes); bytes > limit)
     throw OutOfMemory<UserError>(fmt::format(
         "{}: /protocol/pieces: with {} pieces in a round, the run would need about {} of memory, and {} may be used; "
         "choose fewer shards or copies",
@@ -179,7 +180,7 @@ void check_chunks(const Network& network, const protocol::Workload& workload) {
   const std::uint64_t chunks = protocol::most_chunks(config.protocol, workload.shards(), config.miner_count());
   const double bytes =
       chunk_bytes(config, workload.shards(), sizeof(double) * static_cast<double>(workload.update_size()), 1);
-  const double limit = config.runtime.memory_limit_bytes.value_or(usable_memory_bytes());
+  const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes);
   if (bytes <= limit && most_open_chunks(config, workload.shards()) < 0x1p32) return;
   const bool sizes_chunks = protocol::queue_of(config.protocol).sizes_chunks;
   throw OutOfMemory<UserError>(fmt::format(

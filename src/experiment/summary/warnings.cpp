@@ -14,7 +14,6 @@
 #include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
-#include "experiment/summary/tcp_effect.hpp"
 #include "experiment/summary/training_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/as_model_workload.hpp"
@@ -261,7 +260,6 @@ Warnings find_warnings(const Network& network, const NetworkRun& run, const prot
   add_idle_partitions(network, warnings);
   add_warning(warnings, "long_retry", retry_after_outage(network.config.protocol, run));
   add_approximation_warnings(network, run, workload, warnings);
-  add_warning(warnings, "tcp", missing_tcp_warning(network, run, workload));
   return warnings;
 }
 

@@ -91,7 +91,7 @@ bool SearchRuns::simulate(std::span<const RunRequest> requests, std::vector<Cell
     // These runs are not timed, so they need no warming up, which a short estimate would cause.
     for (CellEstimate& estimate : estimates) estimate.seconds = 1;
   }
-  return run_search_step(batch, estimates, options, data_, numbers);
+  return run_search_step(batch, estimates, options, data_, {numbers, simulator_.estimates_tcp});
 }
 
 void SearchRuns::check(std::span<const RunRequest> requests, config::InputFiles& inputs) {

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -36,10 +37,13 @@ template <class Enum>
 /// the records of those that fail say why.
 [[nodiscard]] std::vector<CellEstimate> estimate_cells(const Study& study);
 
+struct SearchStep {
+  std::span<const std::uint64_t> numbers{};  ///< [trials] in the search's journal
+  bool estimates_tcp = true;                 ///< as in experiment::SimulateOptions
+};
+
 /// As run_study(), for one step of a search. Only the observer gets the records. \param data is shared by all steps.
-/// \param numbers [trials] in the search's journal.
-[[nodiscard]] bool run_search_step(const Study& step, const std::vector<CellEstimate>& estimates,
-                                   const StudyOptions& options, tasks::LoadedData& data,
-                                   std::span<const std::uint64_t> numbers);
+[[nodiscard]] bool run_search_step(const Study& runs, const std::vector<CellEstimate>& estimates,
+                                   const StudyOptions& options, tasks::LoadedData& data, const SearchStep& step);
 
 }  // namespace stakemine::study
