@@ -68,8 +68,10 @@ unsigned DefaultThreads::count() {
   return most == 0 ? cores : std::min(cores, most);
 }
 
-void dedicate_thread_to_run() {
-  role_of_thread().is_dedicated = true;
+DedicatedThread::DedicatedThread() : outer_(std::exchange(role_of_thread().is_dedicated, true)) {}
+
+DedicatedThread::~DedicatedThread() {
+  role_of_thread().is_dedicated = outer_;
 }
 
 void on_coordinators_thread(const std::function<void()>& coordinate) {

@@ -55,8 +55,19 @@ class DefaultThreads {
   unsigned outer_;
 };
 
-/// Declares that the calling thread was started only for runs, so that it can be their coordinator's thread itself.
-void dedicate_thread_to_run();
+/// While it lives, the calling thread is itself the coordinator's thread of its runs. That spares each run a new thread
+/// with cold caches. A user's code must never run on the user's own thread in this way.
+class DedicatedThread {
+ public:
+  DedicatedThread();
+  DedicatedThread(const DedicatedThread&) = delete;
+  DedicatedThread& operator=(const DedicatedThread&) = delete;
+  ~DedicatedThread();
+
+ private:
+  bool outer_;
+};
+
 /// Calls `coordinate` on the coordinator's thread, waits for it, and rethrows its exception.
 void on_coordinators_thread(const std::function<void()>& coordinate);
 /// The thread that waits for the calling coordinator; for all other callers, their own thread.

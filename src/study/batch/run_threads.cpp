@@ -48,7 +48,7 @@ void RunThreads::start(const RunGrant& grant) {
 }
 
 void RunThreads::serve(Worker& worker, const std::stop_token& stop) {
-  engine::dedicate_thread_to_run();
+  const engine::DedicatedThread only_for_runs;
   while (!stop.stop_requested()) {
     std::unique_lock lock{mutex_};
     // A wait without a time limit needs a newer C++ library than that of Red Hat 9.

@@ -5,7 +5,9 @@
 #include "stakemine/study/journal.hpp"
 #include "stakemine/study/limits.hpp"
 
+#include "engine/thread_limits.hpp"
 #include "study/old_formats.hpp"
+#include "study/runs/random_draws.hpp"
 #include "study/scale/curve_checks.hpp"
 #include "study/scale/decision.hpp"
 #include "study/scale/relief_search.hpp"
@@ -18,6 +20,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -215,6 +218,8 @@ LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const Study
   if (has_parallel_runs(options)) {
     with_one_queue({batch_threads(options.threads), *fixed.memory_limit_bytes, options.stop}, seek);
   } else {
+    std::optional<engine::DedicatedThread> for_runs;
+    if (batch_threads(options.threads) == 1 && !has_users_code(study.base())) for_runs.emplace();
     seek();
   }
   journal.sync();
