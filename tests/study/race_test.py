@@ -47,10 +47,22 @@ class Race(StudyCase):
         subprocess.run(words, cwd=self.folder.parent, capture_output=True, check=True)
         self.assertAlmostEqual(self.read("run/summary.json")["round_s"], self.decided(out="my study")["time_s"])
 
+    def test_a_folder_that_looks_like_an_option_does_not_break_the_command(self):
+        said = self.scale(FLEET, "10,20", out="it's --set /a")
+        command = said.partition("stakemine run ")[2].partition(" Bottleneck")[0]
+        self.assertEqual(shlex.split(command), ["it's --set /a/decision.json"])
+
+    def test_of_two_sizes_of_chunks_only_the_better_is_listed(self):
+        self.scale(FLEET | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.5}}]}, "10")
+        changes = [one["set"] for one in self.read("out/advice.json") if one["set"] != self.decided()["set"]]
+        for field in ("/protocol/dispatch/chunk", "/protocol/dispatch/queue"):
+            self.assertLessEqual(sum(field in one for one in changes), 1, changes)
+        self.assertTrue(any("/protocol/dispatch/chunk" in one for one in changes), changes)
+
     def test_the_promise_is_the_mean_of_unused_seeds(self):
         self.scale(FLEET | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.1}}]}, "10")
         decided = self.decided()
-        times_s = [self.replay(f"--seed={2001 + seed}")["round_s"] for seed in range(decided["seeds"])]
+        times_s = [self.replay(f"--seed={6 + seed}")["round_s"] for seed in range(decided["seeds"])]
         self.assertAlmostEqual(decided["time_s"], sum(times_s) / len(times_s))
         self.assertTrue(decided["low"] < decided["time_s"] < decided["high"])
 

@@ -36,8 +36,9 @@ Climb::Climb(ScenarioRuns& runs) : runs_(runs) {
       runs.scorer().has_target() && std::isinf(largest.cost) && mean_of_runs(largest.runs, &Probe::lost_share) == 0;
   if (is_hopeless && std::isinf(best_written.cost)) return;
   // The moves that relieve an overloaded size may be the wrong start for a smaller one.
-  Screened plain = climb(best_written, MoveRole::setting);
-  if (!is_hopeless) plain = best_of(plain, std::vector{climb(largest, MoveRole::setting)});
+  Screened plain = is_hopeless ? Screened{} : climb(largest, MoveRole::setting);
+  if (may_win(best_written.scenario.nodes, plain))
+    plain = best_of(climb(best_written, MoveRole::setting), std::vector{plain});
   if (const Screened start = with_all_hardware(plain.scenario); kMovePrice * start.cost < plain.cost)
     climb(start, MoveRole::hardware);
 }
@@ -88,19 +89,23 @@ Screened Climb::without_idle_moves(Screened from) {
   return from;
 }
 
+// Fewer nodes cannot win if they would need an efficiency above 100 %, unless they need fewer rounds to a target.
+bool Climb::may_win(std::uint64_t nodes, const Screened& rival) const {
+  return runs_.scorer().has_target() ||
+         kMovePrice * runs_.scorer().most_gain(rival.runs) * static_cast<double>(nodes) >=
+             static_cast<double>(rival.scenario.nodes);
+}
+
 Screened Climb::at_best_size(const Screened& from) {
   Screened best = from;
   std::set<std::uint64_t> sizes{from.scenario.nodes};
   const auto screen_size = [&](std::uint64_t nodes) { return runs_.screen(runs_.resized(from.scenario, nodes)); };
   for (std::vector next(runs_.study().sizes().begin(), runs_.study().sizes().end()); !next.empty();) {
+    sizes.insert(next.begin(), next.end());
+    std::erase_if(next, [&](std::uint64_t nodes) { return !may_win(nodes, best); });
     best = best_of(best, map_together(next, screen_size));
     if (std::isinf(best.score)) break;
-    // Fewer nodes cannot win if they would need an efficiency above 100 %, unless they need fewer rounds to a target.
-    const double fewest = static_cast<double>(best.scenario.nodes) / runs_.scorer().most_gain(best.runs) / kMovePrice;
-    do {
-      sizes.insert(next.begin(), next.end());
-      next = middles_around(best.scenario.nodes, sizes);
-    } while (!next.empty() && !runs_.scorer().has_target() && static_cast<double>(next.back()) < fewest);
+    next = middles_around(best.scenario.nodes, sizes);
   }
   return best;
 }

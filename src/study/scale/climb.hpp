@@ -28,6 +28,7 @@ class Climb {
   Screened climb(Screened from, MoveRole role);
   [[nodiscard]] Screened with_best_moves(const Screened& from, MoveRole role);
   [[nodiscard]] Screened without_idle_moves(Screened from);
+  [[nodiscard]] bool may_win(std::uint64_t nodes, const Screened& rival) const;
   [[nodiscard]] Screened at_best_size(const Screened& from);
   [[nodiscard]] Screened with_all_hardware(const Scenario& plain);
 

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cmath>
 #include <limits>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -74,15 +75,25 @@ std::vector<Change> levellings_and_purchases(const experiment::ExperimentConfig&
   return kept;
 }
 
+// Moves that begin with the same field, such as two sizes of chunks, are alternatives. Only the best of each role is
+// listed, and a trade-off only if it is the best of all.
 std::vector<Change> single_moves(ScenarioRuns& runs, std::uint64_t nodes) {
   const Screened written = runs.screen({nodes});
-  const auto alone = [&](const Move& move) -> std::optional<Change> {
-    if (move.role == MoveRole::levelling) return std::nullopt;
-    return change_of_scenario(runs, runs.try_move(written, move).scenario);
-  };
+  const MoveMenu& menu = runs.menu(nodes);
+  std::vector<Screened> tried = map_together(menu.all(), [&](const Move& move) {
+    return move.role == MoveRole::levelling ? Screened{} : runs.try_move(written, move);
+  });
+  std::ranges::stable_sort(tried, {}, &Screened::score);
   std::vector<Change> changes;
-  for (std::optional<Change>& change : map_together(runs.menu(nodes).all(), alone))
-    if (change) changes.push_back(std::move(*change));
+  std::map<std::vector<std::string>, std::set<MoveRole>> roles_by_field;
+  for (const Screened& one : tried) {
+    std::optional<Change> change = change_of_scenario(runs, one.scenario);
+    if (!change) continue;
+    const MoveRole role = menu.of(one.scenario).front()->role;
+    std::set<MoveRole>& better = roles_by_field[change->moderate.front().path];
+    if (better.insert(role).second && (role != MoveRole::trade_off || better.size() == 1))
+      changes.push_back(std::move(*change));
+  }
   return changes;
 }
 

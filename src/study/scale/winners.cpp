@@ -10,18 +10,22 @@
 namespace stakemine::study {
 namespace {
 
-// The race and the promise use seeds that lie this far behind those of the curve.
-constexpr std::uint64_t kSeedsOfRace = 1000, kSeedsOfPromise = 2000;
+// They lie far behind the seeds of the curve and of the promise.
+SeedRange seeds_of_race(const ScenarioRuns& runs, std::uint64_t count) {
+  constexpr std::uint64_t kDistance = 1000;
+  return {2 * runs.study().options().repetitions.value_or(0) + kDistance, count};
+}
 
-SeedRange seeds_from(const ScenarioRuns& runs, std::uint64_t offset, std::uint64_t count) {
-  return {runs.study().options().repetitions.value_or(0) + offset, count};
+// They follow the seeds of the curve, as do those that confirm the entry in advice.json. Both thus share their runs.
+SeedRange seeds_of_promise(const ScenarioRuns& runs, std::uint64_t nodes, std::uint64_t count) {
+  return {std::max(kSearchSeeds, runs.study().repetitions(std::min(nodes, runs.largest()))), count};
 }
 
 Winner promised(ScenarioRuns& runs, Scenario scenario) {
   constexpr int kMostMargins = 4;
   while (scenario.margins < kMostMargins && !runs.has_margin(scenario)) ++scenario.margins;
   const auto run = [&](std::uint64_t seeds) {
-    return runs.run(scenario, seeds_from(runs, kSeedsOfPromise, seeds), runs.whole_rounds());
+    return runs.run(scenario, seeds_of_promise(runs, scenario.nodes, seeds), runs.whole_rounds());
   };
   Winner winner{scenario, measure_promise(run, runs.study().repetitions(scenario.nodes), runs.scorer())};
   winner.cost = runs.scorer().cost(winner.promise.runs);
@@ -36,7 +40,7 @@ Winner winner_of(ScenarioRuns& runs, const std::vector<Screened>& finalists) {
   field.reserve(finalists.size());
   for (const Screened& one : finalists)
     field.push_back({runs.menu(one.scenario.nodes).price(one.scenario), one.runs, [&](std::uint64_t seeds) {
-                       return runs.run_unless_vetoed(one.scenario, seeds_from(runs, kSeedsOfRace, seeds), rounds);
+                       return runs.run_unless_vetoed(one.scenario, seeds_of_race(runs, seeds), rounds);
                      }});
   Winner winner;
   if (const std::optional<std::size_t> place = race(field, runs.scorer()))
@@ -68,13 +72,20 @@ std::optional<Scenario> best_trade_off(ScenarioRuns& runs, const Winner& winner)
 
 Winners choose_winners(ScenarioRuns& runs) {
   const Climb climb{runs};
+  const std::vector<Screened> plain = climb.finalists(MoveRole::setting);
+  std::vector<Screened> with_hardware = climb.finalists(MoveRole::hardware);
+  // New seeds may add to a gain, but hardly half of it on a logarithmic scale.
+  const auto gains_little = [&](const Screened& one) {
+    return std::sqrt(kGainOfFurtherLine) * one.cost > plain.front().cost;
+  };
+  if (!plain.empty()) std::erase_if(with_hardware, gains_little);
   Winner own, hardware, trade_off;
   together({[&] {
-              own = winner_of(runs, climb.finalists(MoveRole::setting));
+              own = winner_of(runs, plain);
               if (const std::optional<Scenario> changed = best_trade_off(runs, own))
                 trade_off = promised(runs, *changed);
             },
-            [&] { hardware = winner_of(runs, climb.finalists(MoveRole::hardware)); }});
+            [&] { hardware = winner_of(runs, with_hardware); }});
   for (Winner* const further : {&hardware, &trade_off})
     if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
   return {own, hardware, trade_off};
