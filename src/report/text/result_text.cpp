@@ -50,9 +50,20 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
          (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
 }
 
+bool ends_within_quotes(std::string_view command) {
+  bool is_quoted = false;
+  for (std::size_t i = 0; i < command.size(); ++i) {
+    if (command[i] == '\'') is_quoted = !is_quoted;
+    if (command[i] == '\\' && !is_quoted) ++i;
+  }
+  return is_quoted;
+}
+
 // A command is broken only before `--set`, so that it can be pasted.
 std::string command_text(const std::string& text, std::size_t width) {
-  const std::size_t sets = text.find(" --set ");
+  std::size_t sets = text.find(" --set ");
+  while (sets != std::string::npos && ends_within_quotes(std::string_view{text}.substr(0, sets)))
+    sets = text.find(" --set ", sets + 1);
   if (sets == std::string::npos) return "  " + printable(text) + '\n';
   return "  " + printable(text.substr(0, sets)) + " \\\n" + wrapped_lines("    ", text.substr(sets + 1), 4, width);
 }
