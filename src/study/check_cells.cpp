@@ -11,6 +11,7 @@
 #include "study/runs/search_trials.hpp"
 #include "tasks/own/started_work.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <limits>
 #include <map>
@@ -33,8 +34,9 @@ void refuse_memory(const experiment::ExperimentConfig& config, const CellEstimat
   const double usual_bytes = experiment::total_bytes(experiment::usual_memory_needs(config, config.task.make()->needs()));
   if (usual_bytes <= limit) return;  // The run is stopped if it takes more.
   throw OutOfMemory<UserError>(
-      fmt::format("{}: {} miners and {} rounds would need about {} of memory; {} may be used ({})",
-                  config.file, config.miner_count(), config.rounds, gigabytes(usual_bytes), gigabytes(limit),
+      fmt::format("{}: {} miners and {} round{} would need about {} of memory; {} may be used ({})",
+                  config.file, config.miner_count(), config.rounds, config.rounds == 1 ? "" : "s",
+                  gigabytes(usual_bytes), gigabytes(limit),
                   config.runtime.memory_limit_bytes ? "/runtime/memory_limit" : "80 % of the free memory"));
 }
 
@@ -76,7 +78,8 @@ std::vector<CellEstimate> check_cells(const Study& study, config::InputFiles* in
       lines.push_back(fmt::format("… and more: {} of {} cells are invalid", wrong.size(), cells.size()));
       break;
     }
-    lines.insert(lines.end(), messages.begin(), messages.end());
+    for (const std::string& message : messages)
+      if (std::ranges::count(lines, message) == 0) lines.push_back(message);
   }
   throw UserError(std::move(lines));
 }

@@ -19,6 +19,7 @@ namespace {
 std::string drift_warning(const NamedLongRun& named, double rounds, std::string_view rounds_option) {
   const study::LongRun& run = *named.run;
   const std::string with = named.name.empty() ? "" : " with " + named.name;
+  if (run.lacks_memory) return fmt::format("no longer run{} was made, for lack of memory: {}", with, run.failure);
   if (!run.failure.empty()) return fmt::format("a longer run{} has failed: {}", with, run.failure);
   std::vector<std::string> figures;
   for (const study::FigureDrift& one : run.figures) {

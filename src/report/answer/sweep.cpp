@@ -241,7 +241,9 @@ class SweepFindings {
       const auto [on_new_seeds, what] = confirmation_of(report_, judged_, ranking);
       const study::Ruling evidence = longer.revised(on_new_seeds);
       // A few more seeds do not remove the doubt that the verdict states.
-      if (evidence != study::Ruling::confirmed || doubt_about(ranking.ranked).empty())
+      if (evidence == study::Ruling::untested && on_new_seeds == evidence && !what.empty())
+        add_ruling(findings, evidence, say("Not tested on new seeds: {}.", what));
+      else if (evidence != study::Ruling::confirmed || doubt_about(ranking.ranked).empty())
         add_ruling(findings, evidence, ruling_text(evidence, ranking.seeds, study::Hardware::as_described, what));
     }
     if (std::ranges::any_of(ranking.ranked, [](const SweepOption& one) { return one.failures.lossy > 0; }))

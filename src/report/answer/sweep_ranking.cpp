@@ -7,6 +7,7 @@
 #include "report/answer/goal.hpp"
 #include "report/answer/verdicts.hpp"
 #include "report/text/judgement_words.hpp"
+#include "study/batch/lack_of_memory.hpp"
 
 #include <algorithm>
 #include <array>
@@ -142,6 +143,8 @@ std::pair<study::Ruling, std::string> confirmation_of(const SweepReport& report,
                                                       const Ranking& ranking) {
   using enum study::RankingCheck::Reason;
   if (!report.check) return {study::Ruling::untested, ""};
+  if (std::ranges::any_of(report.check->result.records, study::lacks_memory))
+    return {study::Ruling::untested, "these runs lack memory; allow more, and use `--resume`"};
   const auto [ruling, reason, failures] = check_ranking(judged, ranking, JudgedSweep{*report.check});
   if (reason == none) return {ruling, ""};
   const bool is_confirmed = ruling == study::Ruling::confirmed;

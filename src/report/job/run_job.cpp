@@ -5,6 +5,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/versions.hpp"
 #include "stakemine/engine/ticker.hpp"
+#include "stakemine/engine/workers.hpp"
 #include "stakemine/experiment/checkpoints.hpp"
 #include "stakemine/experiment/round_spool.hpp"
 #include "stakemine/experiment/simulate.hpp"
@@ -181,15 +182,18 @@ RunJobResult RunJob::run(std::stop_token stop) try {
   }
   const bool interrupted = job.result.summary.interrupted;
   job.has_checkpoints = interrupted && experiment::Checkpoints::exist_in(state.place->checkpoints);
+  const char* const remedy = engine::worker_count(state.config.runtime.threads) > 1
+                                 ? "allow more memory or lower --threads,"
+                                 : "allow more memory";
   const auto out_of_memory = [&](const std::filesystem::path& saved) {
     return OutOfMemory<RunError>(
-        fmt::format("{}; the finished rounds are in {}, so allow more memory and continue with {}",
-                    excess_of_memory, saved.string(), shell_command({"--resume", "--out", job.target.string()})));
+        fmt::format("{}; the finished rounds are in {}, so {} and continue with {}", excess_of_memory, saved.string(),
+                    remedy, shell_command({"--resume", "--out", job.target.string()})));
   };
   if (interrupted && job.result.summary.rounds == 0) {
     if (excess_of_memory.empty()) return job;
     if (job.has_checkpoints) throw out_of_memory(state.place->checkpoints);
-    throw OutOfMemory<UserError>(excess_of_memory + "; no round was finished, so allow more memory and start again");
+    throw OutOfMemory<UserError>(excess_of_memory + "; no round was finished, so " + remedy + " and start again");
   }
   if (trace) {
     const std::string left_out = trace->finish();

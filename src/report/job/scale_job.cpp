@@ -128,7 +128,6 @@ study::StudyOptions options_of_curve(const study::ScaleStudy& study, study::Stud
   if (is_timed || trials.keeps_rounds || study::has_users_code(config)) return trials;
   trials.order = study::StudyOptions::Order::first_seeds_alone;
   trials.threads = study.threads().back();
-  trials.memory_limit_bytes = memory_limit_of_study(config);
   return trials;
 }
 
@@ -139,7 +138,6 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
   if (!has_users_code) trials.order = study::StudyOptions::Order::concurrent;
   trials.keeps_rounds = false;
   trials.threads = study.threads().back();
-  trials.memory_limit_bytes = memory_limit_of_study(study.base());
   return trials;
 }
 
@@ -207,6 +205,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   // Threads are compared by their real work, and a figure of the user's may read its results.
   trials.asks_only_times = study_.threads().size() == 1 && !trials.keeps_rounds;
   trials.inputs = &inputs_;
+  trials.memory_limit_bytes = memory_limit_of_study(config);
   study::StudyOptions of_curve = options_of_curve(study_, trials);
   std::vector<bool> has_ended = session.journal().finished(study_.grid_trials());
   show_progress(options_, {.what = running_trial(study_, has_ended, of_curve), .share = 0, .begins_part = true});

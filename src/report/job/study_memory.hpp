@@ -6,14 +6,14 @@
 #include "stakemine/experiment/config.hpp"
 
 #include <algorithm>
-#include <optional>
 
 namespace stakemine::report {
 
-/// The value for StudyOptions::memory_limit_bytes. A limit above the free memory lets no more runs overlap.
-[[nodiscard]] inline std::optional<double> memory_limit_of_study(const experiment::ExperimentConfig& config) {
-  if (!config.runtime.memory_limit_bytes) return std::nullopt;
-  return std::min(*config.runtime.memory_limit_bytes, usable_memory_bytes());
+/// The value for StudyOptions::memory_limit_bytes. A limit above the free memory lets no more runs overlap. Call it
+/// once before the first run: later, the memory that the heaps keep for further runs would count as used.
+[[nodiscard]] inline double memory_limit_of_study(const experiment::ExperimentConfig& config) {
+  const double usable_bytes = usable_memory_bytes();
+  return std::min(config.runtime.memory_limit_bytes.value_or(usable_bytes), usable_bytes);
 }
 
 }  // namespace stakemine::report

@@ -350,7 +350,8 @@ SweepJobResult SweepJob::run(std::stop_token stop) try {
 
   study::StudyOptions trials;
   trials.threads = how_.threads;
-  if (!how_.make_cell) trials.memory_limit_bytes = memory_limit_of_study(sweep_.config(sweep_.valid_cell()));
+  trials.memory_limit_bytes =
+      how_.make_cell ? usable_memory_bytes() : memory_limit_of_study(sweep_.config(sweep_.valid_cell()));
   trials.stop = std::move(stop);
   trials.target_accuracy = definition.target;
   trials.asks_only_times = definition.keep_runs == study::KeepRuns::none && are_only_times(definition.metrics);
