@@ -46,14 +46,16 @@ unsigned affordable_threads(unsigned threads) {
   const std::size_t allowed = (std::max<std::size_t>(room, kServiceThreads + 2) - kServiceThreads) / 2;
   if (allowed < threads) keep_limit_of_workers();
   if (allowed < wanted)
-    note_input("--threads", fmt::format("the system limits threads, so the work goes on as with {}", allowed));
+    note_input("--threads", fmt::format("the system limits threads, so work in virtual time uses {}", allowed));
   return static_cast<unsigned>(allowed);
 }
 
 // Such a run has a coordinator, a worker and a thread for its timers.
 unsigned most_runs_on_wall_clock(unsigned threads) {
   constexpr unsigned kThreadsOfRun = 3, kSpareThreads = 8;
-  return std::min(threads, (2 * threads + kSpareThreads - kServiceThreads) / kThreadsOfRun);
+  std::size_t most_threads = 2 * threads + kSpareThreads - kServiceThreads;
+  if (const auto stacks = platform::room_for_stacks()) most_threads = std::min(most_threads, *stacks);
+  return std::clamp(static_cast<unsigned>(most_threads / kThreadsOfRun), 1U, threads);
 }
 
 DefaultThreads::DefaultThreads(unsigned threads)

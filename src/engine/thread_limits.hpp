@@ -34,7 +34,8 @@ class OutOfThreads final : public std::runtime_error {
 /// ends the process if it cannot start a thread.
 [[nodiscard]] unsigned affordable_threads(unsigned threads);
 
-/// Returns how many runs on the wall clock may overlap, so that the process has at most 2 · `threads` + 8 threads.
+/// Returns how many runs on the wall clock may overlap, so that the process has at most 2 · `threads` + 8 threads,
+/// and room for their stacks.
 [[nodiscard]] unsigned most_runs_on_wall_clock(unsigned threads);
 
 /// From now on, oneTBB's limit of threads also holds between runs. Otherwise it starts up to one thread per core for
