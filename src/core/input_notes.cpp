@@ -33,6 +33,11 @@ InputTranscript*& open_transcript() {
   return transcript;
 }
 
+bool& are_notes_muted() {
+  thread_local bool are_muted = false;
+  return are_muted;
+}
+
 // Texts of the file must not break the line or steer the terminal.
 std::string input_line(std::string_view kind, std::string_view file, std::string_view what) {
   std::string line{kind};
@@ -55,7 +60,13 @@ InputTranscript transcribe_input(const std::function<void()>& read) {
 void note_input(std::string_view file, std::string_view what) {
   if (InputTranscript* const lines = open_transcript())
     lines->emplace_back(std::bind_front(note_input, std::string{file}, std::string{what}));
-  InputListener::tell_all(input_line("note", file, what));
+  if (!are_notes_muted()) InputListener::tell_all(input_line("note", file, what));
+}
+
+MutedInputNotes::MutedInputNotes() : outer_(std::exchange(are_notes_muted(), true)) {}
+
+MutedInputNotes::~MutedInputNotes() {
+  are_notes_muted() = outer_;
 }
 
 void warn_of_input(std::string_view file, std::string_view what) {

@@ -36,14 +36,14 @@ class Containers(ProgramTest):
             ("plan", "network.json", "--least", f"{SERVERS}=1,16", "--require", "bytes > 0", "--seeds", "16"),
         )
 
-    def on_server(self, cores, *words, status=0, ulimit=None, **imitated):
+    def on_server(self, cores, *words, status=0, ulimit=None, most_bytes=1000 * MB, **imitated):
         """Sets `self.threads` and `self.bytes` to the peaks. glibc allows eight heaps for each core."""
         peaks = self.folder / self.write("peaks", "0 0")
         imitated |= {"cores": cores, "peaks": peaks, "root": self.folder}
         variables = {f"IMITATED_{name.upper()}": str(value) for name, value in imitated.items()}
         variables |= {"LD_PRELOAD": os.environ["STAKEMINE_IMITATIONS"], "GLIBC_TUNABLES": ""}
         variables |= {"MALLOC_ARENA_MAX": str(8 * cores)} if ulimit is None else {}
-        limit = ulimit and (lambda: resource.setrlimit(ulimit, (1000 * MB,) * 2))
+        limit = ulimit and (lambda: resource.setrlimit(ulimit, (most_bytes,) * 2))
         start = () if "--resume" in words else ("--force",)
         done = self.call(*words, *start, "--out", words[0], status=status, env=os.environ | variables, preexec_fn=limit)
         self.threads, kibibytes = map(int, peaks.read_text().split())
@@ -68,6 +68,20 @@ class Containers(ProgramTest):
             with self.subTest(threads):
                 self.on_server(64, *self.studies[1], "--threads", str(threads))
                 self.assertIn(self.threads, range(1, 2 * threads + 9))
+
+    def test_a_sweep_on_the_wall_clock_ends_if_few_stacks_fit(self):
+        self.write_network(100, clock="wall")
+        for megabytes in (28, 32, 36, 40):
+            with self.subTest(megabytes):
+                limit = {"ulimit": resource.RLIMIT_DATA, "most_bytes": megabytes * 2**20}
+                done = self.on_server(2, *self.studies[1], "--set=/repetitions=1", status=None, **limit)
+                self.assertIn(done.returncode, (0, 1, 2), done.stderr)
+
+    def test_new_seeds_get_the_memory_of_the_first_runs(self):
+        self.write_network(300_000)
+        self.write("sweep.json", SWEEP | {"repetitions": 2, "axes": [{"pointer": SERVERS, "values": [1, 4]}]})
+        done = self.on_server(2, *self.studies[1], ulimit=resource.RLIMIT_DATA, most_bytes=300 * MB)
+        self.assertIn("Confirmed on 2 new seeds", done.stdout)
 
     def test_work_goes_on_with_fewer_threads(self):
         limits = ({"threads": 6}, {"threads": 32}, {"ulimit": resource.RLIMIT_AS}, {"ulimit": resource.RLIMIT_DATA})

@@ -9,6 +9,7 @@ from study_case import PROGRAM, StudyCase
 
 TASK = {"type": "synthetic", "shards": 600, "shard_work": "1 Gflop", "shard_size": 0, "result_size": 0}
 FLEET = {"rounds": 2, "task": TASK, "miners": [{"count": 8}, {"count": 2, "speed": "11 Gflop/s"}]}
+STRAGGLERS = FLEET | {"miners": [{"slowdown": {"type": "share_of_rounds", "share": 0.2, "factor": 5}}]}
 BLOBS = {"type": "make_blobs", "n_samples": 400, "n_features": 8, "centers": 4, "cluster_std": 3, "standardize": True}
 DESCENT = {"type": "federated_averaging", "batch_size": 4, "learning_rate": 0.01}
 TRAINING = {
@@ -53,11 +54,23 @@ class Race(StudyCase):
         self.assertEqual(shlex.split(command), ["it's --set /a/decision.json"])
 
     def test_of_two_sizes_of_chunks_only_the_better_is_listed(self):
-        self.scale(FLEET | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.5}}]}, "10")
-        changes = [one["set"] for one in self.read("out/advice.json") if one["set"] != self.decided()["set"]]
-        for field in ("/protocol/dispatch/chunk", "/protocol/dispatch/queue"):
-            self.assertLessEqual(sum(field in one for one in changes), 1, changes)
-        self.assertTrue(any("/protocol/dispatch/chunk" in one for one in changes), changes)
+        self.scale(STRAGGLERS, "10")
+        chunks = [one["set"].get("/protocol/dispatch/chunk") for one in self.read("out/advice.json")]
+        self.assertEqual([chunk for chunk in chunks if chunk], [2])
+
+    def test_the_time_as_written_has_the_seeds_of_the_promise(self):
+        said = self.scale(STRAGGLERS | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.5}}]}, "10")
+        times_s = []
+        for seed in range(self.decided()["seeds"]):
+            self.call("run", "out/advice-base-10.json", f"--seed={6 + seed}", "--out=run", "--force")
+            times_s.append(self.read("run/summary.json")["round_s"])
+        self.assertIn(f"(as written: {sum(times_s) / len(times_s):.3g} s)", said)
+
+    def test_the_changes_of_the_search_cause_no_notes_on_the_users_table(self):
+        self.write("fleet.csv", "speed\n" + "".join(f"{1 + row % 4} Gflop/s\n" for row in range(10)))
+        said = self.scale(FLEET | {"miners": [{"table": {"path": "fleet.csv", "speed": "speed"}}]}, "5,10")
+        self.assertIn("work by speed", said)
+        self.assertNotIn("replaces the column", said)
 
     def test_the_promise_is_the_mean_of_unused_seeds(self):
         self.scale(FLEET | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.1}}]}, "10")

@@ -31,7 +31,7 @@ struct DecisionLine {
   std::uint64_t reached = 0;
   bool lacks_margin = false;                            ///< its time limits lose work on slower hardware
   std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
-  std::optional<CurvePoint> as_written{};               ///< the same size without the settings
+  std::optional<CurvePoint> as_written{};               ///< the same size and seeds without the settings
   std::vector<CurvePoint> curve{};                      ///< its moves at each size, ascending; empty without moves
   std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
 };

@@ -36,14 +36,13 @@ class DecisionSearch {
     return runs_.run(scenario, {0, study_.repetitions(scenario.nodes)}, runs_.whole_rounds());
   }
 
-  std::optional<CurvePoint> point_of(const Scenario& scenario) {
-    const std::vector<Probe> runs = under_seeds_of_curve(scenario);
+  std::optional<CurvePoint> point_of(std::uint64_t nodes, const std::vector<Probe>& runs) const {
     const auto misses_target = [&](const Probe& run) { return scorer_.has_target() && !run.time_to_target_s; };
     if (runs.empty() || std::ranges::any_of(runs, misses_target)) return std::nullopt;
     const double round_s = mean_of_runs(runs, &Probe::round_s);
     const double serial_s =
         mean_of_runs(runs, [](const Probe& run) { return *run.round_s * run.speed_up.value_or(0); });
-    return CurvePoint{.nodes = scenario.nodes,
+    return CurvePoint{.nodes = nodes,
                       .time_s = scorer_.has_target() ? scorer_.cost(runs) : round_s,
                       .round_s = round_s,
                       .lost_share = mean_of_runs(runs, &Probe::lost_share),
@@ -52,14 +51,16 @@ class DecisionSearch {
 
   std::vector<CurvePoint> curve_of(const Scenario& scenario) {
     std::vector<CurvePoint> curve;
-    const auto at_size = [&](std::uint64_t nodes) { return point_of(runs_.resized(scenario, nodes)); };
+    const auto at_size = [&](std::uint64_t nodes) {
+      return point_of(nodes, under_seeds_of_curve(runs_.resized(scenario, nodes)));
+    };
     for (const std::optional<CurvePoint>& point : map_together(study_.sizes(), at_size))
       if (point) curve.push_back(*point);
     return curve;
   }
 
   DecidedDesign design_of(const Winner& winner) {
-    const auto& [scenario, promise, cost] = winner;
+    const auto& [scenario, promise, seeds, cost] = winner;
     const Candidates change = runs_.change_of(scenario).value_or(Candidates{});
     return {.nodes = scenario.nodes,
             .set = overrides_of(change),
@@ -98,9 +99,9 @@ class DecisionSearch {
     if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
     const auto compare_with_written = [&] {
       if (scenario.moves.empty()) return;
-      line.as_written = point_of({scenario.nodes});
-      line.pay_moved = {mean_of_runs(under_seeds_of_curve({scenario.nodes}), &Probe::pay_moved),
-                        mean_of_runs(runs, &Probe::pay_moved)};
+      const std::vector<Probe> written = runs_.run({scenario.nodes}, winner.seeds, runs_.whole_rounds());
+      line.as_written = point_of(scenario.nodes, written);
+      line.pay_moved = {mean_of_runs(written, &Probe::pay_moved), mean_of_runs(runs, &Probe::pay_moved)};
       line.curve = curve_of(scenario);
     };
     together({[&] { add_longer_runs(line); }, compare_with_written,

@@ -174,9 +174,10 @@ Move compression(const MoveContext& context) {
   static const config::FieldOptions kRounding{
       .relief = config::becomes("", "large messages",
                                 "Rounding changes what a model learns; only a task that learns shows how.")};
-  const auto rounding = [](std::string_view pointer, int bits) {
+  static const config::FieldOptions kTestedRounding{.relief = config::becomes("", "large messages")};
+  const auto rounding = [&](std::string_view pointer, int bits) {
     return settings(
-        kRounding,
+        context.has_target ? kTestedRounding : kRounding,
         {{pointer, config::Value::Array{config::Value::make_object({{"type", "quantize"}, {"bits", bits}})}}});
   };
   Move move{.name = "compression",

@@ -28,6 +28,7 @@ Winner promised(ScenarioRuns& runs, Scenario scenario) {
     return runs.run(scenario, seeds_of_promise(runs, scenario.nodes, seeds), runs.whole_rounds());
   };
   Winner winner{scenario, measure_promise(run, runs.study().repetitions(scenario.nodes), runs.scorer())};
+  winner.seeds = seeds_of_promise(runs, scenario.nodes, winner.promise.runs.size());
   winner.cost = runs.scorer().cost(winner.promise.runs);
   return winner;
 }

@@ -13,6 +13,7 @@ namespace stakemine::study {
 struct Winner {
   Scenario scenario{};
   Promise promise{};
+  SeedRange seeds{};       ///< of the promise
   double cost = INFINITY;  ///< is infinite if there is no winner
 };
 
