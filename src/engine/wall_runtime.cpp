@@ -50,7 +50,7 @@ class WallScheduler final : private WallDelivery, private Pool::Job {
 
   // LPs in the arena.
   void make_ready(std::size_t lp);
-  void start_runner();
+  void start_runner() noexcept;
   void run(std::size_t index) override;
   VirtualTime read_clock(WallThread& thread) const;
   void run_lp(std::size_t lp, WallThread& thread);
@@ -268,8 +268,9 @@ void WallScheduler<Chaos>::make_ready(std::size_t lp) {
   if (start) start_runner();
 }
 
+// If oneTBB cannot start a thread, it keeps the task, and join_workers() would wait for ever. The process must end.
 template <class Chaos>
-void WallScheduler<Chaos>::start_runner() {
+void WallScheduler<Chaos>::start_runner() noexcept {
   // Release: the task starts with an acquire and sees everything that the starting thread has seen.
   tasks_.fetch_add(1, std::memory_order_release);
   pool_.enqueue(*this, 0);

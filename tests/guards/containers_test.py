@@ -71,7 +71,7 @@ class Containers(ProgramTest):
 
     def test_a_sweep_on_the_wall_clock_ends_if_few_stacks_fit(self):
         self.write_network(100, clock="wall")
-        for megabytes in (28, 32, 36, 40):
+        for megabytes in (26, 30, 36, 40):
             with self.subTest(megabytes):
                 limit = {"ulimit": resource.RLIMIT_DATA, "most_bytes": megabytes * 2**20}
                 done = self.on_server(2, *self.studies[1], "--set=/repetitions=1", status=None, **limit)
