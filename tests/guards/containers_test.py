@@ -79,9 +79,11 @@ class Containers(ProgramTest):
 
     def test_new_seeds_get_the_memory_of_the_first_runs(self):
         self.write_network(300_000)
-        self.write("sweep.json", SWEEP | {"repetitions": 2, "axes": [{"pointer": SERVERS, "values": [1, 4]}]})
+        axis = {"pointer": "/allocation/type", "values": ["dhondt", "largest_remainder"]}
+        self.write("sweep.json", SWEEP | {"repetitions": 2, "axes": [axis]})
         done = self.on_server(2, *self.studies[1], ulimit=resource.RLIMIT_DATA, most_bytes=300 * MB)
-        self.assertIn("Confirmed on 2 new seeds", done.stdout)
+        self.assertIn("confirmed on 2 new seeds", done.stdout.lower())
+        self.assertNotIn("memory", done.stdout)
 
     def test_work_goes_on_with_fewer_threads(self):
         limits = ({"threads": 6}, {"threads": 32}, {"ulimit": resource.RLIMIT_AS}, {"ulimit": resource.RLIMIT_DATA})

@@ -62,7 +62,7 @@ class Race(StudyCase):
         said = self.scale(STRAGGLERS | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.5}}]}, "10")
         times_s = []
         for seed in range(self.decided()["seeds"]):
-            self.call("run", "out/advice-base-10.json", f"--seed={6 + seed}", "--out=run", "--force")
+            self.call("run", "out/advice-base-10.json", f"--seed={3 + seed}", "--out=run", "--force")
             times_s.append(self.read("run/summary.json")["round_s"])
         self.assertIn(f"(as written: {sum(times_s) / len(times_s):.3g} s)", said)
 
@@ -75,7 +75,7 @@ class Race(StudyCase):
     def test_the_promise_is_the_mean_of_unused_seeds(self):
         self.scale(FLEET | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.1}}]}, "10")
         decided = self.decided()
-        times_s = [self.replay(f"--seed={6 + seed}")["round_s"] for seed in range(decided["seeds"])]
+        times_s = [self.replay(f"--seed={3 + seed}")["round_s"] for seed in range(decided["seeds"])]
         self.assertAlmostEqual(decided["time_s"], sum(times_s) / len(times_s))
         self.assertTrue(decided["low"] < decided["time_s"] < decided["high"])
 

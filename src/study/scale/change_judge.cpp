@@ -41,6 +41,10 @@ bool is_time_limit(const Candidate& field) {
   return field.kind() == config::Relief::Kind::shortens || is_time_limit_field("/" + field.path.back());
 }
 
+std::uint64_t first_unused_seed(const Candidates& change, std::uint64_t seeds_of_curve) {
+  return std::ranges::any_of(change, is_time_limit) ? seeds_of_curve : kSearchSeeds;
+}
+
 bool is_like_whole_run(const std::optional<Probe>& start, const Probe& whole) {
   constexpr double kSameRound = 1.25, kSameUsefulShare = 0.02;
   if (!start || !start->round_s || !whole.round_s || start->work <= 0) return false;
@@ -234,8 +238,7 @@ std::optional<Remedy> ChangeJudge::confirmed(Candidates& change, const experimen
                          .most_seeds = is_dear ? seeds_ : kMostNewSeeds,
                          .is_at_boundary = false};
   ChangeSource source{*this, change, rules};
-  const std::uint64_t used_seeds = std::ranges::any_of(change, is_time_limit) ? seeds_ : kSearchSeeds;
-  if (!run(change, 0) || !Judge{}.decide(source, {used_seeds, seeds_}) ||
+  if (!run(change, 0) || !Judge{}.decide(source, {first_unused_seed(change, seeds_), seeds_}) ||
       source.last_ruling < (is_dear ? Ruling::by_chance : Ruling::rare_fault))
     return std::nullopt;
 

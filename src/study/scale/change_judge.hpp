@@ -20,6 +20,8 @@ inline constexpr double kLossOnSlowerHardware = 0.01;
 enum class Evidence : std::uint8_t { new_seeds, longer_runs };
 
 [[nodiscard]] bool is_time_limit(const Candidate& field);
+/// Returns the first seed that has not helped to choose a change. A time limit may be tuned to all seeds of the curve.
+[[nodiscard]] std::uint64_t first_unused_seed(const Candidates& change, std::uint64_t seeds_of_curve);
 /// Whether the first rounds of a run can stand for all of them.
 [[nodiscard]] bool is_like_whole_run(const std::optional<Probe>& start, const Probe& whole);
 

@@ -95,8 +95,10 @@ void ScenarioRuns::choose_screening(const Probe& base) {
 }
 
 std::uint64_t ScenarioRuns::race_rounds(double messages) const {
-  constexpr std::uint64_t kMostTimes = 8;
-  if (keeps_rounds_ || !rounds_differ_ || has_users_code(study_.base())) return whole_rounds_;
+  constexpr std::uint64_t kMostTimes = 8, kFewestAlikeRounds = 3;
+  if (keeps_rounds_ || has_users_code(study_.base())) return whole_rounds_;
+  if (!rounds_differ_)
+    return rounds_within(kMessagesOfRace, messages, std::max(kFewestAlikeRounds, screening_rounds_), whole_rounds_);
   return rounds_within(kMessagesOfRace, messages, whole_rounds_, kMostTimes * whole_rounds_);
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/winners.hpp"
 
+#include "study/scale/change_judge.hpp"
 #include "study/scale/climb.hpp"
 
 #include <algorithm>
@@ -16,19 +17,19 @@ SeedRange seeds_of_race(const ScenarioRuns& runs, std::uint64_t count) {
   return {2 * runs.study().options().repetitions.value_or(0) + kDistance, count};
 }
 
-// They follow the seeds of the curve, as do those that confirm the entry in advice.json. Both thus share their runs.
-SeedRange seeds_of_promise(const ScenarioRuns& runs, std::uint64_t nodes, std::uint64_t count) {
-  return {std::max(kSearchSeeds, runs.study().repetitions(std::min(nodes, runs.largest()))), count};
+// These seeds also confirm the entry in advice.json, so both share their runs.
+std::uint64_t first_seed_of_promise(ScenarioRuns& runs, const Scenario& scenario) {
+  const std::uint64_t of_curve = runs.study().repetitions(std::min(scenario.nodes, runs.largest()));
+  return std::max(kSearchSeeds, first_unused_seed(runs.change_of(scenario).value_or(Candidates{}), of_curve));
 }
 
 Winner promised(ScenarioRuns& runs, Scenario scenario) {
   constexpr int kMostMargins = 4;
   while (scenario.margins < kMostMargins && !runs.has_margin(scenario)) ++scenario.margins;
-  const auto run = [&](std::uint64_t seeds) {
-    return runs.run(scenario, seeds_of_promise(runs, scenario.nodes, seeds), runs.whole_rounds());
-  };
+  const std::uint64_t first = first_seed_of_promise(runs, scenario);
+  const auto run = [&](std::uint64_t seeds) { return runs.run(scenario, {first, seeds}, runs.whole_rounds()); };
   Winner winner{scenario, measure_promise(run, runs.study().repetitions(scenario.nodes), runs.scorer())};
-  winner.seeds = seeds_of_promise(runs, scenario.nodes, winner.promise.runs.size());
+  winner.seeds = {first, winner.promise.runs.size()};
   winner.cost = runs.scorer().cost(winner.promise.runs);
   return winner;
 }
