@@ -72,6 +72,20 @@ class Race(StudyCase):
         self.assertIn("work by speed", said)
         self.assertNotIn("replaces the column", said)
 
+    def test_wrong_work_that_rises_only_by_chance_is_no_veto(self):
+        # Equal work takes 3 · 250 · 2 s / 36 = 42 s with its checks, and work by these stakes takes about 140 s.
+        stake = {"type": "pareto", "minimum": 1, "alpha": 2.5}
+        network = {
+            "seed": 80,
+            "rounds": 3,
+            "task": TASK | {"shards": 250, "shard_work": "2 Gflop", "shard_size": "1 kB", "result_size": "5 MB"},
+            "miners": [{"count": 12, "stake": stake}, {"count": 2, "stake": stake, "behavior": "sign_flip"}],
+            "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "30 ms"}},
+            "protocol": {"verification": "majority"},
+        }
+        self.scale(network, "36")
+        self.assertLess(self.decided()["time_s"], 60)
+
     def test_the_promise_is_the_mean_of_unused_seeds(self):
         self.scale(FLEET | {"miners": [{"slowdown": {"type": "lognormal", "sigma": 0.1}}]}, "10")
         decided = self.decided()

@@ -200,8 +200,19 @@ std::vector<Probe> ScenarioRuns::run_unless_vetoed(const Scenario& scenario, See
   return runs;
 }
 
+// Short runs have few checks, so their wrong work is noisy. A scenario that would gain gets the rounds of a race.
+std::vector<Probe> ScenarioRuns::run_despite_early_veto(const Scenario& scenario, SeedRange seeds) {
+  std::vector<Probe> runs = run(scenario, seeds, screening_rounds_);
+  if (runs.empty() || kMovePrice * scorer_.cost(runs) > scorer_.cost(run({scenario.nodes}, seeds, screening_rounds_)))
+    return {};
+  const std::uint64_t rounds = race_rounds(runs.front().messages);
+  if (rounds <= whole_rounds_ || run_unless_vetoed(scenario, seeds, rounds).empty()) return {};
+  return runs;
+}
+
 Screened ScenarioRuns::screen(const Scenario& scenario) {
   Screened result{scenario, run_unless_vetoed(scenario, {0, kSearchSeeds}, screening_rounds_)};
+  if (result.runs.empty()) result.runs = run_despite_early_veto(scenario, {0, kSearchSeeds});
   result.cost = scorer_.cost(result.runs);
   result.score = result.cost * menu(scenario.nodes).price(scenario);
   return result;

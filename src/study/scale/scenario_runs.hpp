@@ -58,6 +58,7 @@ class ScenarioRuns {
 
  private:
   void choose_screening(const Probe& base);
+  [[nodiscard]] std::vector<Probe> run_despite_early_veto(const Scenario& scenario, SeedRange seeds);
   [[nodiscard]] bool deserves_second_seed(const Scenario& from, const Scenario& changed);
   [[nodiscard]] std::vector<config::Override> with_rounds(const Candidates& change, std::uint64_t rounds) const;
   [[nodiscard]] std::optional<Probe> run_one(const Scenario& scenario, const Candidates& change,
