@@ -22,7 +22,7 @@ def run_ci(*arguments, failing=""):
             (root / folder).mkdir(parents=True)
         for script in (".ci/run", "tools/build_jobs"):
             shutil.copy(ROOT / script, root / script)
-        scripts = ("bootstrap", "helpers/conda_check", "debian_node", "lint", "tsan_onetbb", "test")
+        scripts = ("bootstrap", "helpers/conda_check", "helpers/debian_node", "lint", "tsan_onetbb", "test")
         for tool in (*scripts, "cmake", "ctest"):
             (root / "tools" / tool).write_text(STAND_IN)
             (root / "tools" / tool).chmod(0o755)
