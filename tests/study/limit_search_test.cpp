@@ -291,7 +291,7 @@ TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
            AdviceKind::purchase);
   EXPECT_THAT(found.fields, Contains("/network/links/137/bandwidth"));
   EXPECT_THAT(found.fields, Contains(HasSubstr("/network/links/")).Times(1));
-  EXPECT_LT(found.runs, 201U / 2) << "the climb included, there are far fewer runs than links";
+  EXPECT_LT(found.runs, 80U) << "the climb included, there are far fewer runs than links";
 }
 
 TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {
@@ -388,7 +388,7 @@ TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
   EXPECT_EQ(found.fields.at(0), "/allocation/weighting");
-  EXPECT_LE(found.runs, study.trial_count() + 60);  // Each pass of the climb tries about a dozen moves.
+  EXPECT_LE(found.runs, study.trial_count() + 55);  // Each pass of the climb tries about a dozen moves.
 }
 
 }  // namespace
