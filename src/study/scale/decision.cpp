@@ -36,7 +36,7 @@ class DecisionSearch {
     return runs_.run(scenario, {0, study_.repetitions(scenario.nodes)}, runs_.whole_rounds());
   }
 
-  std::optional<CurvePoint> point_of(std::uint64_t nodes, const std::vector<Probe>& runs) const {
+  [[nodiscard]] std::optional<CurvePoint> point_of(std::uint64_t nodes, const std::vector<Probe>& runs) const {
     const auto misses_target = [&](const Probe& run) { return scorer_.has_target() && !run.time_to_target_s; };
     if (runs.empty() || std::ranges::any_of(runs, misses_target)) return std::nullopt;
     const double round_s = mean_of_runs(runs, &Probe::round_s);
