@@ -222,7 +222,7 @@ TEST(RunAnswer, ExistsWithoutAModelAndWithoutRounds) {
   EXPECT_EQ(answer_of(result).text, "Round time 1.5 s, lost work 10.0 %");
 }
 
-ScaleReport scale_report(const std::string& miners) {
+ScaleReport scale_report(const std::string& miners, std::size_t missing_runs = 0) {
   const study::ScaleStudy study{
       experiment::read_config_text(
           R"({"seed": 1, "rounds": 1, "allocation": "largest_remainder", "miners": )" + miners +
@@ -232,7 +232,9 @@ ScaleReport scale_report(const std::string& miners) {
   study::Journal journal = study::Journal::in_memory();
   EXPECT_TRUE(study::run_study(study, study::check_cells(study), journal, {}));
   study::search_limits(study, journal, {});
-  return make_scale_report(study, journal.records());
+  std::vector<study::TrialRecord> records = journal.records();
+  records.resize(records.size() - missing_runs);
+  return make_scale_report(study, records);
 }
 
 // One miner receives and computes all ten shards in 10.248 s. With one shard each, a round takes 1.068 s.
@@ -241,6 +243,12 @@ TEST(ScaleAnswer, NamesTheBottleneckAndWhatItsRemovalBrings) {
   EXPECT_THAT(answer_of(report).text, ContainsRegex(R"(as written: 10.2 s.*Bottleneck.*unequal stake \(9.6×)"));
   EXPECT_THAT(findings_of(report).texts({FindingRank::detail}),
               testing::Contains(ContainsRegex("option equal work.*gain 9.6×.*/allocation/weighting=equal")));
+}
+
+TEST(ScaleAnswer, NamesNoBottleneckBeforeTheSearchHasEnded) {
+  const ScaleReport report = scale_report(R"([{"count": 9, "stake": 1}, {"count": 1, "stake": 1e6}])", 1);
+  EXPECT_FALSE(report.limits.empty());
+  EXPECT_THAT(answer_of(report).text, testing::Not(testing::HasSubstr("Bottleneck")));
 }
 
 TEST(ScaleAnswer, NamesNoneIfThereIsNone) {

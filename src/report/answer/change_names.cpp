@@ -139,21 +139,23 @@ std::string name_among(const ChangedField& field, const std::vector<ChangedField
 
 }  // namespace
 
-std::vector<std::string> names_in_change(std::span<const config::Override> set) {
+std::vector<std::string> names_in_change(std::span<const config::Override> set, Naming naming) {
   // A change may have a field for each of many groups. Its first fields tell what it is.
   constexpr std::size_t kMostFields = 200;
   const std::span first = set.first(std::min(set.size(), kMostFields));
   const std::vector<ChangedField> fields(first.begin(), first.end());
   std::vector<std::string> names;
-  for (const ChangedField& field : fields)
-    if (std::string name = name_among(field, fields); !name.empty() && std::ranges::count(names, name) == 0)
-      names.emplace_back(std::move(name));
+  for (const ChangedField& field : fields) {
+    std::string name = name_among(field, fields);
+    if (naming.has_regions && field.matches("/exchange/aggregators=[0-9]*")) name += " in each region";
+    if (!name.empty() && std::ranges::count(names, name) == 0) names.emplace_back(std::move(name));
+  }
   return names;
 }
 
-std::string name_of_change(std::span<const config::Override> set) {
+std::string name_of_change(std::span<const config::Override> set, Naming naming) {
   constexpr std::size_t kMostNames = 3;
-  std::vector<std::string> names = names_in_change(set);
+  std::vector<std::string> names = names_in_change(set, naming);
   if (names.size() > kMostNames) {
     names[kMostNames - 1] = plural(names.size() - kMostNames + 1, "more change");
     names.resize(kMostNames);

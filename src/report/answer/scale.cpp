@@ -81,7 +81,8 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   const auto add_checked = [&](std::string head, const auto& cell_of) {
     add(std::move(head), [&](const study::Remedy& one) { return one.check ? cell_of(*one.check) : ""; });
   };
-  table.add_words("option", rows, [](const SizedRemedy& row) { return name_of_change(row.remedy->set); });
+  table.add_words("option", rows,
+                  [&](const SizedRemedy& row) { return name_of_change(row.remedy->set, naming_of(report)); });
   table.add_column("nodes", rows, [](const SizedRemedy& row) { return format_count(row.nodes); });
   add("gain", [](const study::Remedy& one) { return one.factor ? factor_with_interval(*one.factor) : "–"; });
   add_checked("in longer runs", [](const AdviceCheck& check) {
@@ -154,7 +155,8 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
     const config::Value row = config::Value::make_object({{"without", gain.limit}});
     return figure_in_table("limits.csv", "times_as_fast", row, gain.factor.value, std::move(text));
   };
-  if (const study::LimitGain* const most = study::bottleneck_of(report.limits)) {
+  // An unfinished study may not have tried the limit that matters most.
+  if (const study::LimitGain* const most = report.is_complete ? study::bottleneck_of(report.limits) : nullptr) {
     const Clause text = say("Bottleneck at {}: {}{} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
                             place_of_limit(report, most->limit), gain_of(*most, factor_text(most->factor.value)));
     const bool is_of_network = most->limit == name_of(study::Limit::hub) || most->limit == name_of(study::Limit::links);

@@ -32,7 +32,8 @@ Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
       say("{}, {} {}", plural(design.nodes, "node"), number_cell("round_s", design.time_s, design.interval).text,
           report.target ? "to " + target_words(report) : "a round");
   if (line.long_run_s) text += say(" ({} in longer runs)", format_result("round_s", *line.long_run_s));
-  return text += design.set.empty() ? ", as written" : ", with " + listed_words(names_in_change(design.set));
+  return text +=
+         design.set.empty() ? ", as written" : ", with " + listed_words(names_in_change(design.set, naming_of(report)));
 }
 
 Clause time_as_written(const DecisionLine& line) {
@@ -40,6 +41,14 @@ Clause time_as_written(const DecisionLine& line) {
   const double lost = line.as_written->lost_share;
   return say(" (as written: {}{})", format_result("round_s", line.as_written->time_s),
              lost > 0 ? ", losing " + format_percent(lost) : "");
+}
+
+Clause effect_of_tcp(const DecisionLine& line) {
+  if (!line.with_tcp) return {};
+  const study::CurvePoint& tcp = *line.with_tcp;
+  const bool loses_more = tcp.lost_share > line.design.lost_share + study::kLeastDifference;
+  return say("With TCP, it takes {}{}.", format_result("round_s", tcp.time_s),
+             loses_more ? " and loses " + format_percent(tcp.lost_share) + " of the work" : "");
 }
 
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
@@ -64,6 +73,7 @@ std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLin
   if (line.idle_share >= kManyIdle) notes.push_back(say("{} of the miners are idle.", format_percent(line.idle_share)));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
+  notes.push_back(effect_of_tcp(line));
   if (line.cost)
     notes.push_back(
         say("A run costs {}.", join_clauses({format_result("cost/total", *line.cost), report.currency}, " ")));
@@ -117,12 +127,12 @@ void add_run_command(const std::string& folder, const std::string& file, const s
 }
 
 // Names the first few, the largest size first.
-std::string untried_words(std::vector<study::Untried> all) {
+std::string untried_words(std::vector<study::Untried> all, Naming naming) {
   constexpr std::size_t kMostNamed = 3;
   std::vector<std::string> names;
   std::ranges::reverse(all);
   for (const auto& [nodes, set] : all) {
-    const std::string name = (set.empty() ? "" : name_of_change(set) + " at ") + plural(nodes, "node");
+    const std::string name = (set.empty() ? "" : name_of_change(set, naming) + " at ") + plural(nodes, "node");
     if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
   if (names.size() > kMostNamed) {
@@ -132,18 +142,23 @@ std::string untried_words(std::vector<study::Untried> all) {
   return listed_words(names);
 }
 
-void add_untried(const study::Decision& decision, Findings& findings) {
+void add_untried(const study::Decision& decision, Naming naming, Findings& findings) {
   if (!decision.too_slow.empty())
-    findings.add("limit", FindingRank::line, untried_words(decision.too_slow) + " (too slow to simulate)", "untried");
+    findings.add("limit", FindingRank::line, untried_words(decision.too_slow, naming) + " (too slow to simulate)",
+                 "untried");
   if (decision.runs_without_memory > 0)
     findings.add_warning(
         "unfinished_study",
         say("untried for lack of memory: {}. There may be a better answer; use `--resume` with more memory",
             decision.too_large.empty() ? plural(decision.runs_without_memory, "run") + " of the advice"
-                                       : untried_words(decision.too_large)));
+                                       : untried_words(decision.too_large, naming)));
 }
 
 }  // namespace
+
+Naming naming_of(const ScaleReport& report) {
+  return {.has_regions = report.search.decision != nullptr && report.search.decision->has_regions};
+}
 
 void add_decision(const ScaleReport& report, const std::string& folder, Findings& findings) {
   if (report.search.decision == nullptr) return;
@@ -188,7 +203,7 @@ void add_further_lines(const ScaleReport& report, const std::string& folder, Fin
     findings.add("hardware", FindingRank::basis, join_clauses(notes_on_line(report, *line), " "));
     add_run_command(folder, kHardwareDecisionName, {}, findings);
   }
-  add_untried(decision, findings);
+  add_untried(decision, naming_of(report), findings);
 }
 
 }  // namespace stakemine::report

@@ -4,11 +4,14 @@
 
 #include "stakemine/report/scale_report.hpp"
 
+#include "report/answer/change_names.hpp"
 #include "report/answer/finding.hpp"
 
 namespace stakemine::report {
 
-// These functions add nothing without a decision. Their commands name `folder`. If that is empty, they are meant for
+[[nodiscard]] Naming naming_of(const ScaleReport& report);
+
+// The next functions add nothing without a decision. Their commands name `folder`. If that is empty, they are meant for
 // the study's own folder, so that stored findings do not depend on its place.
 
 void add_decision(const ScaleReport& report, const std::string& folder, Findings& findings);

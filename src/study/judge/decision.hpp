@@ -32,6 +32,7 @@ struct DecisionLine {
   bool lacks_margin = false;                            ///< its time limits lose work on slower hardware
   std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
   std::optional<CurvePoint> as_written{};               ///< the same size and seeds without the settings
+  std::optional<CurvePoint> with_tcp{};                 ///< the same runs with added TCP, only if they differ
   std::vector<CurvePoint> curve{};                      ///< its moves at each size, ascending; empty without moves
   std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
 };
@@ -50,6 +51,7 @@ struct Decision {
   /// These sizes missed the target, but their runs ended before the promised time.
   std::vector<std::uint64_t> undecided{};
   bool has_quorum = false;        ///< the config as written drops work on purpose
+  bool has_regions = false;       ///< a tree then has its aggregators in each region
   std::uint64_t most_rounds = 0;  ///< that a run had to reach the target
   /// Without a target: the size with the best model as written, if that is better than the decision's.
   std::optional<std::uint64_t> learns_more{};

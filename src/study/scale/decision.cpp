@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decision.hpp"
 
+#include "study/judge/figure_estimate.hpp"
 #include "study/scale/remedies.hpp"
 #include "study/scale/winners.hpp"
 
@@ -23,6 +24,7 @@ class DecisionSearch {
     together({[&] { decision.own = line_of(own); }, [&] { decision.hardware = line_of(hardware); },
               [&] { decision.trade_off = line_of(trade_off); }, [&] { found.remedies = remedies_of(own, hardware); }});
     decision.has_quorum = scorer_.has_quorum();
+    decision.has_regions = !study_.base().network.make()->places().empty();
     decision.most_rounds = runs_.whole_rounds();
     if (!decision.own) return found;
     decision.undecided = stopped_early(own);
@@ -85,6 +87,25 @@ class DecisionSearch {
       line.long_run_s = later_s;
   }
 
+  // Another size or other settings may depend on TCP much more than the networks of the curve, whose runs warn of it.
+  // The other seeds run only if the first one shows half of a notable change.
+  std::optional<CurvePoint> with_tcp(const Winner& winner) {
+    constexpr double kNotableChange = 0.1;  // as in the warning of a single run
+    const Scenario& scenario = winner.scenario;
+    const bool is_on_curve = scenario.moves.empty() && std::ranges::count(study_.sizes(), scenario.nodes) > 0;
+    if (is_on_curve || study_.base().network.make()->tcp() != nullptr) return std::nullopt;
+    const config::Override tcp{{"network", "tcp"}, config::Value::make_object()};
+    const auto if_changed = [&](SeedRange seeds, double least_change) -> std::optional<CurvePoint> {
+      const auto before = point_of(scenario.nodes, runs_.run(scenario, seeds, runs_.whole_rounds()));
+      const auto after = point_of(scenario.nodes, runs_.run(scenario, seeds, runs_.whole_rounds(), {tcp}));
+      if (!before || !after) return std::nullopt;
+      const bool has_other_time = std::abs(after->time_s - before->time_s) > least_change * before->time_s;
+      return has_other_time || after->lost_share > before->lost_share + kLeastDifference ? after : std::nullopt;
+    };
+    if (!if_changed({winner.seeds.first, 1}, kNotableChange / 2)) return std::nullopt;
+    return if_changed(winner.seeds, kNotableChange);
+  }
+
   std::optional<DecisionLine> line_of(const Winner& winner) {
     if (std::isinf(winner.cost)) return std::nullopt;
     const Scenario& scenario = winner.scenario;
@@ -104,7 +125,7 @@ class DecisionSearch {
       line.pay_moved = {mean_of_runs(written, &Probe::pay_moved), mean_of_runs(runs, &Probe::pay_moved)};
       line.curve = curve_of(scenario);
     };
-    together({[&] { add_longer_runs(line); }, compare_with_written,
+    together({[&] { add_longer_runs(line); }, compare_with_written, [&] { line.with_tcp = with_tcp(winner); },
               [&] { line.remedy = remedy_of_scenario(runs_, scenario, Evidence::longer_runs); }});
     return line;
   }

@@ -175,14 +175,17 @@ bool ScenarioRuns::has_random_draws(const Scenario& scenario) {
   return draws({scenario.nodes}) || draws(scenario);
 }
 
-std::vector<Probe> ScenarioRuns::run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds) {
+std::vector<Probe> ScenarioRuns::run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds,
+                                     const std::vector<config::Override>& further) {
   const std::optional<Candidates> change = change_of(scenario);
   if (!change) return {};
   const bool is_exact = seeds.end() > 1 && !has_random_draws(scenario);
   const bool has_one_seed = is_exact || study_.repetitions(scenario.nodes) == 1;
+  std::vector<config::Override> set = with_rounds(*change, rounds);
+  set.insert(set.end(), further.begin(), further.end());
   std::vector<ProbeRequest> batch;
   for (std::uint64_t seed = 0; seed < (has_one_seed ? 1 : seeds.count); ++seed)
-    batch.push_back({scenario.nodes, is_exact ? 0 : seeds.first + seed, with_rounds(*change, rounds)});
+    batch.push_back({scenario.nodes, is_exact ? 0 : seeds.first + seed, set});
   probes_.prepare(batch);
   std::vector<Probe> runs;
   for (const ProbeRequest& request : batch) {

@@ -33,7 +33,9 @@ class ScenarioRuns {
   [[nodiscard]] std::optional<Candidates> change_of(const Scenario& scenario);
 
   /// Returns a run for each seed, or none if one fails. If one run can stand for all, it is repeated.
-  [[nodiscard]] std::vector<Probe> run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds);
+  /// \param further changes the config after the scenario has been fitted to it.
+  [[nodiscard]] std::vector<Probe> run(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds,
+                                       const std::vector<config::Override>& further = {});
   /// Does the same, but also returns none if the results are worse than those of this size as written.
   [[nodiscard]] std::vector<Probe> run_unless_vetoed(const Scenario& scenario, SeedRange seeds, std::uint64_t rounds);
   [[nodiscard]] Screened screen(const Scenario& scenario);
