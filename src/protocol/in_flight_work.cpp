@@ -128,7 +128,11 @@ WorkOutcome InFlightWork::take(MinerIndex miner, VirtualTime now) {
 void InFlightWork::pass_on(WorkPiece piece) {
   std::optional<WorkPiece> closed = owed_.pass_on(std::move(piece));
   if (!closed) return;
-  if (closed->copies.empty()) return round_.record.metrics.add(kLostShards, closed->shards.count);
+  if (closed->copies.empty()) {
+    round_.record.metrics.add(kLostShards, closed->shards.count);
+    parts_.book.lost_work().lose(closed->shards);
+    return;
+  }
   if (owed_.has_copies()) gathered_.push_back({closed->copies.size(), closed->draw});
   for (WorkPiece::Copy& copy : closed->copies) {
     ended_.push_back(copy.ended);

@@ -198,6 +198,7 @@ Effort WorkExchange::effort_of(const AssignedWork& work, Round round) const {
 
 void WorkExchange::count_accepted(const RoundState& round) {
   if (std::exchange(counted_round_, round.number) == round.number) return;
+  setup_.book->lost_work().accept(round.plan);
   const Population& population = *setup_.population;
   const bool has_numbers = setup_.workload->update_size() > 0;
   const auto is_invalid = [&](std::size_t update) {

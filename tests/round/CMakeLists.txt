@@ -108,6 +108,9 @@ set_tests_properties(Round.StoppedTransfersLeaveTheLinks PROPERTIES LABELS rando
 add_test(NAME Round.ShardsKeepTheirLengths COMMAND ${round_python}/lengths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.ShardsKeepTheirLengths PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.LossesFollowFromTheHistory COMMAND ${round_python}/lost_work_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.LossesFollowFromTheHistory PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.PathsHaveTheKnownAnswers COMMAND ${round_python}/paths_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.PathsHaveTheKnownAnswers PROPERTIES LABELS random TIMEOUT 600)
 

@@ -442,6 +442,8 @@ struct Summary {
   std::optional<LoadImbalance> imbalance{};     ///< if the coordinator divides the shards in advance; since 0.9.0
   std::optional<double> idle_share{};           ///< of the miners, without work in a synchronous round; since 0.9.0
   std::vector<std::string> warning_kinds{};     ///< the RunNote::kind of each of the `warnings`
+  /// The share of the assigned work without an accepted update. Absent before 0.14.0.
+  std::optional<double> lost_work_share{};
 };
 
 /// The simulator's real time in one phase of the run.

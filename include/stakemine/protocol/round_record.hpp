@@ -139,6 +139,7 @@ struct EndedWork {
   /// When the assignment was sent, the miner began and finished, the update arrived, and the assignment ended. After a
   /// timeout the middle three are kNever.
   VirtualTime sent{}, began = kNever, done = kNever, arrived = kNever, ended{};
+  bool is_spare = false;  ///< it was cancelled because another copy came first
 };
 
 /// Population and fault schedules of a run, for observers. A schedule is null if there are no such faults. Observers

@@ -165,6 +165,9 @@ class Workload {
   /// Size on the wire of the model's latest change. For a miner that has the model before it, this takes the place of
   /// assignment_bytes({}) in each assignment. Absent if all miners get the whole model.
   [[nodiscard]] virtual std::optional<std::uint64_t> model_change_bytes() const { return std::nullopt; }
+  /// The share of the work of all shards that lies in these. Absent if all shards count as equal work. By default, it
+  /// follows from lengths().
+  [[nodiscard]] virtual std::optional<double> share_of_work(ShardRange shards) const;
 };
 
 }  // namespace stakemine::protocol

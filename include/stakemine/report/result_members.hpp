@@ -438,6 +438,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
   io("longest_round_s", summary.longest_round_s);
   io("useful_shards", summary.useful_shards);
   io("useful_flop", summary.useful_flop);
+  io("lost_work_share", summary.lost_work_share);
   io("waits", summary.waits);
 }
 

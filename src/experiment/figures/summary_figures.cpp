@@ -30,6 +30,9 @@ void add_run_figures(FigureTable& table) {
           {"longest_round_s", "longest round", seconds, lower, plain, flatters_round,
            "The largest `duration_s` of all rounds."},
           {"lost_share", "lost work", share, lower, loss, no_gain, "Assigned shards without an accepted update."},
+          {"lost_work_share", "lost share of the work", share, lower, loss, no_gain,
+           "The work in these shards, as a share of the assigned work. It equals `lost_share` unless the shards have "
+           "unequal lengths or measured costs."},
           {"useful_shards", "useful work", count, higher, plain, counted,
            "Shards that were really computed, and reached the model unforged."},
           {"useful_rate", "useful shards per second", number, higher, rate, counted,
@@ -325,7 +328,8 @@ void add_network_figures(FigureTable& table) {
                 {"response_s", "time of a response", seconds, lower, steady, flatters_round,
                  "Mean time from sending an assignment until its update is at the coordinator."},
                 {"lost_share", "share of a region's lost shards", share, lower, loss, no_gain,
-                 "Shards of its miners whose update did not arrive in time, also if others repeated them."},
+                 "Shards of its miners whose update did not arrive in time, also if others repeated them. "
+                 "Copies that were not needed do not count."},
             });
   table.add(
       "cost/",

@@ -3,6 +3,7 @@
 
 #include "stakemine/experiment/judgement.hpp"
 
+#include <algorithm>
 #include <limits>
 
 namespace stakemine::experiment {
@@ -17,6 +18,8 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
   if (judgement.measure != Measure::time)
     add(path_of(judgement.measure), judgement.value.value_or(std::numeric_limits<double>::quiet_NaN()));
   add("round_s", round_s(summary));
+  if (summary.lengths || (summary.own_work && summary.own_work->has_costs))
+    add("lost_work_share", summary.lost_work_share);
   add("lost_share", lost_share(summary));
   add("destroyed_work", summary.destroyed_work.value_or(0));
   if (summary.verification) add("verification/error_rate", summary.verification->error_rate);
@@ -32,8 +35,8 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
 }
 
 bool is_absent_harm(const KeyFigure& figure) {
-  return figure.value == 0 &&
-         (figure.path == "lost_share" || figure.path == "destroyed_work" || figure.path == "quorum/forged");
+  constexpr std::array kRareHarms{"lost_work_share", "lost_share", "destroyed_work", "quorum/forged"};
+  return figure.value == 0 && std::ranges::count(kRareHarms, figure.path) > 0;
 }
 
 }  // namespace stakemine::experiment

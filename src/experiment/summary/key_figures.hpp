@@ -15,6 +15,7 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "test_rmse",
                                       "train_loss",
                                       "round_s",
+                                      "lost_work_share",
                                       "lost_share",
                                       "destroyed_work",
                                       "verification/error_rate",
@@ -28,7 +29,7 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
 
 /// Returns the round time, and whichever apply of quality, lost work, accepted wrong work, an attack's success, forged
 /// rounds, epsilon, the attackers' pay, and cost. A run without a finished round has none.
-/// The quality of a diverged model is not a number.
+/// Only a run with unequal shards has "lost_work_share". The quality of a diverged model is not a number.
 [[nodiscard]] std::vector<KeyFigure> key_figures_of(const Summary& summary);
 
 /// Whether the figure says only that a rare harm did not occur. A table omits a column that has nothing else.

@@ -3,6 +3,7 @@
 #include "stakemine/core/digest.hpp"
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
+#include "stakemine/experiment/judgement.hpp"
 #include "stakemine/incentive/fairness.hpp"
 #include "stakemine/statistics/statistics.hpp"
 
@@ -314,6 +315,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.verification = report_verification(config, run);
   summary.useful_shards = std::round(run.useful_shards);
   summary.useful_flop = run.useful_flop;
+  summary.lost_work_share = run.lost_work_share.value_or(lost_share(summary));
   summary.reputation = report_reputation(network, run);
   summary.privacy = report_privacy(network, run);
 }

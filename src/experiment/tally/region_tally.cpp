@@ -9,11 +9,25 @@
 #include <algorithm>
 
 namespace stakemine::experiment {
+namespace {
+
+bool drops_work(const protocol::ProtocolConfig& protocol) {
+  return protocol.quorum || protocol.over_provisioning > 0;
+}
+
+// The end of a plain request does not tell which of its missing responses were needed.
+bool has_spare_copies(const protocol::ProtocolConfig& protocol) {
+  return protocol.replication.copies > 1 && protocol.replication.take == protocol::Take::first && !drops_work(protocol);
+}
+
+}  // namespace
 
 RegionTally::RegionTally(const Network& network)
     : times_responses_(!network.config.exchange.has_own_clocks()),
       needs_outcomes_((network.config.exchange.is_direct() && network.config.faults.any()) ||
-                      network.config.protocol.accumulate || leader_options(network.config)),
+                      network.config.protocol.accumulate || leader_options(network.config) ||
+                      has_spare_copies(network.config.protocol)),
+      drops_work_(drops_work(network.config.protocol)),
       has_earlier_phases_(!needs_outcomes_ && network.config.privacy && network.config.privacy->secure_aggregation) {
   if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
   for (const std::string& name : network.model->places()) regions_.push_back({.name = name});
@@ -35,7 +49,9 @@ void RegionTally::Outcomes::assignments_ended(Round round, std::span<const proto
   for (const protocol::AssignmentRecord& record : records) {
     const std::uint32_t region = tally->region_of_[record.miner];
     tally->shards_[region] += record.shards.count;
-    if (record.outcome == counted || record.outcome == rejected) tally->arrived_[region] += record.shards.count;
+    const bool is_spare = record.outcome == not_needed && !tally->drops_work_;
+    if (record.outcome == counted || record.outcome == rejected || is_spare)
+      tally->arrived_[region] += record.shards.count;
   }
   if (next != nullptr) next->assignments_ended(round, records);
 }
@@ -67,6 +83,7 @@ void RegionTally::request_ended(const protocol::EndedRequest& request) {
 
 void RegionTally::work_ended(const protocol::EndedWork& work) {
   count(work.miner, work.shards, work.sent, work.arrived);
+  if (work.is_spare && !needs_outcomes_) arrived_[region_of_[work.miner]] += work.shards;
 }
 
 void RegionTally::serialize(Archive& archive) {

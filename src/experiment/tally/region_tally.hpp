@@ -49,8 +49,9 @@ class RegionTally final : public protocol::WorkObserver {
   bool times_responses_;
   bool needs_outcomes_;
   Outcomes outcomes_;
+  bool drops_work_;          // Work that was not needed may be lost to a quorum, instead of being a spare copy.
   bool has_earlier_phases_;  // Miners can drop out before they are asked for their updates.
-  std::vector<std::uint64_t> shards_, arrived_, responses_;  // [regions]
+  std::vector<std::uint64_t> shards_, arrived_, responses_;  // [regions]; a spare copy counts as arrived
   std::vector<double> response_s_;                           // [regions] sums, in the order of the assignments
 };
 

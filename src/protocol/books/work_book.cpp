@@ -135,6 +135,7 @@ void WorkBook::screen(const RoundState& round) {
 void WorkBook::lose_round(RoundState& round) {
   screen(round);
   useful_.discard_round();
+  lost_work_.discard_round();
   if (lanes_ != nullptr) lanes_->lose_round();
   of_round_[WorkOutcome::lost] += std::exchange(of_round_[WorkOutcome::counted], 0U);
   std::ranges::fill(round.accepted_work, 0U);
@@ -146,6 +147,7 @@ void WorkBook::lose_round(RoundState& round) {
 void WorkBook::close(Round round) {
   for (std::size_t i = 0; i < of_run_.shards.size(); ++i) of_run_.shards[i] += std::exchange(of_round_.shards[i], 0U);
   useful_.close_round();
+  lost_work_.close_round();
   if (scheduler_ != nullptr) scheduler_->assignments_ended(round, records_);
   for (RecordObserver* observer : observers_) observer->round_recorded(records_, observed_sums_);
   is_observed_ = std::ranges::any_of(observers_, &RecordObserver::wants_assignments);
@@ -171,6 +173,7 @@ void WorkBook::report(RunOutcome& outcome) const {
   outcome.outcomes = of_run_;
   outcome.useful_shards = useful_.total().shards;
   outcome.useful_flop = useful_.total().flop;
+  outcome.lost_work_share = lost_work_.lost_share();
 }
 
 }  // namespace stakemine::protocol

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/run_outcome.hpp"
 
 #include "protocol/books/downtime.hpp"
+#include "protocol/books/lost_work_tally.hpp"
 #include "protocol/books/paid_lengths.hpp"
 #include "protocol/books/useful_tally.hpp"
 
@@ -55,6 +56,7 @@ class WorkBook {
   /// Call it before the first round if miners have several cores.
   void count_idle_cores() { idle_cores_s_.resize(results_.size()); }
   [[nodiscard]] UsefulTally& useful() { return useful_; }
+  [[nodiscard]] LostWorkTally& lost_work() { return lost_work_; }
   /// Enters an assignment that has ended.
   void enter(RoundState& round, const AssignmentRecord& record);
   /// Enters a request for a miner's sum. It has no shards, and so changes no figure.
@@ -107,7 +109,7 @@ class WorkBook {
   void close(Round round);
 
   void serialize(Archive& archive) {
-    archive(results_, compute_s_, shards_done_, idle_cores_s_, destroyed_s_, of_run_, useful_);
+    archive(results_, compute_s_, shards_done_, idle_cores_s_, destroyed_s_, of_run_, useful_, lost_work_);
   }
   void report(RunOutcome& outcome) const;
 
@@ -128,6 +130,7 @@ class WorkBook {
   double destroyed_s_ = 0;
   OutcomeShards of_run_;
   UsefulTally useful_;
+  LostWorkTally lost_work_;
 
   // These members describe the current round.
   OutcomeShards of_round_;

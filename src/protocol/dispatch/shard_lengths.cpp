@@ -54,6 +54,12 @@ const ShardAmounts* unequal_work(const Workload& workload) {
   return lengths == nullptr || lengths->work_flop.are_equal() ? nullptr : &lengths->work_flop;
 }
 
+std::optional<double> Workload::share_of_work(ShardRange shards) const {
+  const ShardAmounts* const work = unequal_work(*this);
+  if (work == nullptr) return std::nullopt;
+  return work->sum(shards) / (work->mean() * static_cast<double>(work->shards()));
+}
+
 double work_of_busiest_core(const ShardAmounts& work, std::span<const ShardRange> ranges, std::uint64_t cores) {
   double busiest = 0;
   if (cores == 1) {

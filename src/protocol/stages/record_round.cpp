@@ -81,6 +81,8 @@ std::optional<Request> RecordRound::begin(RoundState& round, engine::Context& co
   record.digest = digest.text();
   parts_.book.screen(round);
   if (!parts_.workload.parameters().empty() && record.metrics[kUpdated] != 1.0) parts_.book.useful().discard_round();
+  if (!parts_.setup.protocol.is_asynchronous() && record.metrics[kLostShards] > 0.0)
+    parts_.book.lost_work().lose_rest_of_round();
   parts_.book.close(round.number);
   if (const std::optional<double> latency_s = record.metrics[kCommitLatencyS]) commit_latencies_s_.add(*latency_s);
   round.finished = round.number;

@@ -190,6 +190,9 @@ void VerifyUpdates::finish(RoundState& round) {
   }
   std::ranges::stable_sort(round.offences, {}, &RoundOffence::holder);
   round.one_update_per_miner = round.one_update_per_miner && (accepted_.empty() || accepted_.back() < ranges_.size());
+  if (parts_.setup.protocol.is_asynchronous())
+    for (const RangeToVerify& range : ranges_)
+      if (!range.accepted) parts_.book.lost_work().lose(round.plan.shards[range.updates.front()]);
   keep_updates(round.plan, round.updates, accepted_);
   verified_.accepted_shards += static_cast<double>(round.plan.shard_count());
   metrics.add(kLostShards, shards_to_verify_ - round.plan.shard_count());

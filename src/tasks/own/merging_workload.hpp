@@ -46,6 +46,9 @@ class MergingWorkload final : public protocol::Workload, private protocol::Resul
     return costs_ != nullptr ? CostModel::kCoreFlops * costs_->compute_s(range)
                              : samples(range) * report_.shard_work_flop;
   }
+  [[nodiscard]] std::optional<double> share_of_work(protocol::ShardRange range) const override {
+    return costs_ != nullptr ? std::optional{costs_->share_of(range)} : std::nullopt;
+  }
   [[nodiscard]] double samples(protocol::ShardRange range) const override { return static_cast<double>(range.count); }
   [[nodiscard]] std::size_t update_size() const override { return 1; }
   void begin_round(Round round, const protocol::WorkPlan&) override;

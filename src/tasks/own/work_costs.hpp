@@ -67,12 +67,13 @@ class CostModel {
   [[nodiscard]] double compute_s(protocol::ShardRange range) const;
   /// The range's share of the time that one call needs for all shards. It does not grow with the number of miners.
   [[nodiscard]] double useful_s(protocol::ShardRange range) const;
+  /// The range's share of the work of all shards.
+  [[nodiscard]] double share_of(protocol::ShardRange range) const;
   /// Of all shards, in so many results.
   [[nodiscard]] double merge_s(std::uint64_t results) const;
 
  private:
   [[nodiscard]] double share_before(std::uint64_t shard) const;
-  [[nodiscard]] double share_of(protocol::ShardRange range) const;
   [[nodiscard]] double time_of_shards_s(double ranges) const;
 
   WorkCosts costs_;
