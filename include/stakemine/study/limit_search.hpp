@@ -83,6 +83,8 @@ struct AdviceCheck {
   std::optional<double> long_run_gain{};       ///< the factor in longer runs, if it differs from that of short ones
   std::optional<double> long_run_loss{};       ///< the lost share with the change in longer runs, if it differs
   std::optional<double> long_run_round_s{};    ///< the same for the round time
+  /// The mean lost shares of the work, where `lost_share` counts shards. Absent if the shards are equal.
+  std::optional<BeforeAndAfter> lost_work_share{};
 };
 
 /// A change of a config that was simulated.
@@ -163,8 +165,9 @@ struct DecidedDesign {
   std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
   std::uint64_t seeds = 0;
   bool is_confirmed = false;  ///< false if the time is uncertain, a run misses the target, or a time limit is tight
-  double lost_share = 0;
+  double lost_share = 0;                ///< of the shards
   std::vector<std::string> cautions{};  ///< sentences that say what the settings cost
+  double lost_work_share = 0;           ///< of the work
 };
 
 struct LimitSearch {

@@ -159,12 +159,14 @@ void add_key_columns(ResultTable& table, std::span<const RowRuns> rows, std::spa
     table.add_column(with_currency(figure_of(path).label, path, currency), rows,
                      [&](const RowRuns& row) { return key_text(row, path); });
   }
+  if (std::ranges::count(key_paths(rows), "lost_work_share") > 0)
+    std::ranges::replace(table.heads, figure_of("lost_share").label, std::string{kLostShardsLabel});
 }
 
 void add_spare_columns(ResultTable& table, std::size_t asked, std::string_view currency) {
   table.spare.insert(table.spare.end(), table.heads.begin() + static_cast<std::ptrdiff_t>(asked), table.heads.end());
   for (const std::string& head : std::span{table.heads}.first(asked)) std::erase(table.spare, head);
-  for (const char* path : {"lost_share", "cost/total"})
+  for (const char* path : {"lost_share", "lost_work_share", "cost/total"})
     std::erase(table.spare, with_currency(figure_of(path).label, path, currency));
 }
 

@@ -16,6 +16,9 @@ namespace stakemine::report {
 /// Stands before "undecided" in a verdict.
 inline constexpr const char* kRestsOnOneSeed = "this rests on one seed, so it is ";
 
+/// Names "lost_share" wherever "lost_work_share" stands beside it, because only the latter is then a share of the work.
+inline constexpr const char* kLostShardsLabel = "lost shards";
+
 /// Says why a verdict is not confirmed; empty without names. \param names the compared rows whose estimates may hide a
 /// rare fault (study::FigureEstimate), as they stand in a sentence.
 [[nodiscard]] std::string rare_fault_doubt(const std::string& names);

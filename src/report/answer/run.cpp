@@ -64,8 +64,10 @@ Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
 // Returns the key figures in one line.
 Clause add_key_rows(const JudgedRun& run, const RowRuns& row, Findings& findings) {
   std::vector<Clause> figures;
-  for (const std::string& path : key_paths({&row, 1})) {
-    const std::string label = figure_of(path).label;
+  const std::vector<std::string> paths = key_paths({&row, 1});
+  for (const std::string& path : paths) {
+    const bool counts_shards = path == "lost_share" && std::ranges::count(paths, "lost_work_share") > 0;
+    const std::string label = counts_shards ? kLostShardsLabel : figure_of(path).label;
     const std::string topic = topic_of_key_figure(path);
     Clause value = run.at(path).empty() ? "not finite" : run.at(path);
     value.text = with_currency(value.text, path, run.summary.currency);

@@ -214,7 +214,10 @@ void add_feature_rows(const JudgedRun& run, Findings& findings) {
                join_clauses({summary.not_modelled.begin(), summary.not_modelled.end()}, "; "));
   findings.add("description", FindingRank::detail, summary.description);
   // A region's shards may be lost although the run loses none.
-  const char* const lost = run.number("faults/reassigned_shards") > 0.0 ? "lost before reassignment" : "lost work";
+  const char* lost = summary.lengths ? "lost shards" : "lost work";
+  const auto has_lost = [](const experiment::RegionReport& region) { return region.lost_share > 0.0; };
+  if (run.number("lost_share") == 0.0 && std::ranges::any_of(summary.regions, has_lost)) lost = "replaced by copies";
+  if (run.number("faults/reassigned_shards") > 0.0) lost = "lost before reassignment";
   findings.add(
       run.list("regions", "regions",
                {{"region", "name"}, {"miners", "miners"}, {"response time", "response_s"}, {lost, "lost_share"}}));

@@ -9,6 +9,7 @@
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/findings_of.hpp"
+#include "report/answer/key_columns.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/scale_decision.hpp"
 #include "report/text/judgement_words.hpp"
@@ -95,7 +96,9 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
   add_checked("round in longer runs", [](const AdviceCheck& check) {
     return check.long_run_round_s ? format_result("round_s", *check.long_run_round_s) : "";
   });
-  add("lost work", lost_work_of_change);
+  const std::size_t columns = table.heads.size();
+  add_checked("lost work", [](const AdviceCheck& check) { return before_and_after("lost_share", check.lost_work_share); });
+  add(table.heads.size() > columns ? kLostShardsLabel : "lost work", lost_work_of_change);
   add_checked("lost in longer runs", [](const AdviceCheck& check) {
     return check.long_run_loss ? format_percent(*check.long_run_loss) : "";
   });

@@ -38,7 +38,7 @@ Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
 
 Clause time_as_written(const DecisionLine& line) {
   if (!line.as_written) return {};
-  const double lost = line.as_written->lost_share;
+  const double lost = line.as_written->lost_work;
   return say(" (as written: {}{})", format_result("round_s", line.as_written->time_s),
              lost > 0 ? ", losing " + format_percent(lost) : "");
 }
@@ -46,9 +46,9 @@ Clause time_as_written(const DecisionLine& line) {
 Clause effect_of_tcp(const DecisionLine& line) {
   if (!line.with_tcp) return {};
   const study::CurvePoint& tcp = *line.with_tcp;
-  const bool loses_more = tcp.lost_share > line.design.lost_share + study::kLeastDifference;
+  const bool loses_more = tcp.lost_work > line.design.lost_work_share + study::kLeastDifference;
   return say("With TCP, it takes {}{}.", format_result("round_s", tcp.time_s),
-             loses_more ? " and loses " + format_percent(tcp.lost_share) + " of the work" : "");
+             loses_more ? " and loses " + format_percent(tcp.lost_work) + " of the work" : "");
 }
 
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
@@ -62,12 +62,17 @@ Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
   return "Not confirmed: the time varies much by seed.";
 }
 
+Clause loss_of_line(const DecisionLine& line) {
+  const std::string work = format_percent(line.design.lost_work_share), shards = format_percent(line.design.lost_share);
+  return say("{} of the work is lost{}{}.", work,
+             line.long_run_loss ? " (" + format_percent(*line.long_run_loss) + " in longer runs)" : "",
+             shards == work ? "" : ", in " + shards + " of the shards");
+}
+
 std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLine& line) {
   constexpr double kManyIdle = 0.25, kMuchPay = 0.05, kLeastShown = 1e-9;
   std::vector<Clause> notes;
-  if (line.design.lost_share > 0 || line.long_run_loss)
-    notes.push_back(say("{} of the work is lost{}.", format_percent(line.design.lost_share),
-                        line.long_run_loss ? " (" + format_percent(*line.long_run_loss) + " in longer runs)" : ""));
+  if (line.design.lost_share > 0 || line.long_run_loss) notes.push_back(loss_of_line(line));
   if (line.wrong_share > kLeastShown)
     notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
   if (line.idle_share >= kManyIdle) notes.push_back(say("{} of the miners are idle.", format_percent(line.idle_share)));
@@ -115,7 +120,8 @@ config::Value values_of_design(const DecidedDesign& design, const char* file) {
                                      {"high", design.interval ? config::Value{design.interval->high} : config::Value{}},
                                      {"seeds", design.seeds},
                                      {"confirmed", design.is_confirmed},
-                                     {"lost_share", design.lost_share}});
+                                     {"lost_share", design.lost_share},
+                                     {"lost_work_share", design.lost_work_share}});
 }
 
 void add_run_command(const std::string& folder, const std::string& file, const std::vector<config::Override>& set,

@@ -14,6 +14,7 @@ constexpr std::string_view kReleasedFigureNames = R"json({
   "": {"interrupted": "interruption", "rounds_kept": "rounds in curves", "rounds_configured": "configured rounds",
     "rounds_without_update": "rounds without update", "virtual_time_s": "simulated time", "round_s": "time of a round",
     "longest_round_s": "longest round", "lost_share": "share of lost shards", "useful_shards": "useful work",
+    "lost_work_share": "lost share of the work",
     "useful_rate": "useful shards per second", "useful_flop": "useful flop",
     "useful_flop_rate": "useful flop per second", "wall_time_s": "real time", "bytes": "traffic",
     "lost_messages": "lost messages", "time_to_target_s": "time to the target accuracy",

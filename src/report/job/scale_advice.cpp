@@ -69,6 +69,7 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
     if (check->lacks_price) advice.details.push_back({"lacks_price", true});
     add_figure("mean_round_s", check->round_s);
     add_figure("mean_lost_share", check->lost_share);
+    add_figure("mean_lost_work_share", check->lost_work_share);
     advice.details.push_back({"worst_lost_share", check->worst_lost_share});
     add_figure("pay_moved", check->pay_moved);
     add_figure("idle_share", check->idle_share);

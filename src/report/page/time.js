@@ -71,7 +71,7 @@ function addFaults() {
     ['Messages delivered out of order', faults.reordered, count, faults.reordering_s ? `delayed by ${duration(faults.reordering_s)} in total` : ''],
     ['Messages cancelled because they were late', faults.late_messages, count],
     ['Rounds with lost shards', faults.incomplete_rounds, count, `of ${count(summary.rounds)}`],
-    ['Shards lost', faults.lost_shards, count, summary.work.total ? `${percent(summary.lost_share)} of the work` : ''],
+    ['Shards lost', faults.lost_shards, count, summary.work.total ? `${percent(summary.lost_work_share ?? summary.lost_share)} of the work` : ''],
     ['Shards reassigned to other miners', faults.reassigned_shards, count, faults.reassign_s ? `which took ${duration(faults.reassign_s)}` : ''],
     ['Time spent waiting for updates that never arrived', faults.idle_wait_s, duration, summary.virtual_time_s ? `${percent(faults.idle_wait_s / summary.virtual_time_s)} of the run` : ''],
     ['Time spent waiting for paused miners', summary.waits?.paused_s ?? 0, duration],

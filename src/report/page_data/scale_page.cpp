@@ -97,7 +97,7 @@ void write_decided_line(PageMembers& members, std::string_view name, const std::
       members.count("nodes", point.nodes);
       members.number("time_s", point.time_s);
       members.number("speed_up", point.speed_up);
-      members.text("loss", loss_words(point.lost_share));
+      members.text("loss", loss_words(point.lost_share, point.lost_work));
     });
   });
 }
@@ -130,7 +130,9 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     members.count("seed", report.seed);
     write_sentences(members, report);
     members.column("losses", indices_below(report.network.cells.size()), [&](std::size_t size) {
-      return loss_words(ScaleSize{report.network, size}.mean("lost_share").value_or(0));
+      const ScaleSize own{report.network, size};
+      const double shards = own.mean("lost_share").value_or(0);
+      return loss_words(shards, own.mean("lost_work_share").value_or(shards));
     });
     if (report.target) members.text("target", target_words(report));
     if (!report.quality.empty()) {

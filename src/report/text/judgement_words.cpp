@@ -39,6 +39,11 @@ std::string loss_words(double lost_share) {
   return is_loss_shown(lost_share) ? format_loss(lost_share) + " of the shards lost" : "";
 }
 
+std::string loss_words(double lost_share, double lost_work_share) {
+  if (lost_work_share <= lost_share || !is_loss_shown(lost_work_share)) return loss_words(lost_share);
+  return format_loss(lost_work_share) + " of the work lost";
+}
+
 std::string with_currency(std::string text, std::string_view path, std::string_view currency) {
   if (path.starts_with("cost/") && !currency.empty()) text.append(" ").append(currency);
   return text;

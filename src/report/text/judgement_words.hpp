@@ -16,6 +16,8 @@ namespace stakemine::report {
 [[nodiscard]] std::string format_loss(double lost_share);
 /// Such as "9.7 % of the shards lost"; empty if the loss is negligible.
 [[nodiscard]] std::string loss_words(double lost_share);
+/// Names the lost share of the work instead, if that is larger.
+[[nodiscard]] std::string loss_words(double lost_share, double lost_work_share);
 
 /// Appends the currency to the text of a figure, if that is a cost.
 [[nodiscard]] std::string with_currency(std::string text, std::string_view path, std::string_view currency);

@@ -44,7 +44,7 @@ std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
     for (const auto& [path, value] : after.key_figures) means[path].after += value / static_cast<double>(pairs.size());
   }
   for (const auto& [path, mean] : means)
-    if (path != quality && path != "round_s" && path != "lost_share" &&
+    if (path != quality && path != "round_s" && !path.starts_with("lost_") &&
         mean.after > std::max(kClearlyMore * mean.before, mean.before + kLeastRise))
       harms.push_back({path, mean});
   return harms;
@@ -102,8 +102,8 @@ bool keeps_everything(const Probe& before, const Probe& after) {
 bool gives_up_sooner(std::span<const ProbePair> pairs) {
   double before = 0, after = 0;
   for (const ProbePair& pair : pairs) {
-    before += 1 - pair.first.lost_share;
-    after += 1 - pair.second.lost_share;
+    before += 1 - pair.first.loss;
+    after += 1 - pair.second.loss;
   }
   return after < (1 - experiment::kToleratedLoss) * before;
 }
@@ -151,7 +151,7 @@ std::pair<AdviceAim, Constraint> best_aim(std::span<const ProbePair> pairs) {
     if (before.work > 0 && gain <= 0) return {AdviceAim::speed, kConstraintWithoutResult};
     if (before.work > 0) speed.push_back(std::log(gain / kLeastGain));
     target.push_back((after.time_to_target_s && !before.time_to_target_s ? 1 : 0) - kLeastRescued);
-    const double saved = before.lost_share - after.lost_share - std::max(before.lost_share, kNotableLoss) / 2;
+    const double saved = before.loss - after.loss - std::max(before.loss, kNotableLoss) / 2;
     lost_work.push_back(before.work <= 0 && after.work > 0 ? after.useful_share : saved);
   }
   const auto constraint = [](AdviceAim aim, const std::vector<double>& margins) {
@@ -168,7 +168,8 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
                     .lost_share = *paired_mean(pairs, &Probe::lost_share),
                     .pay_moved = paired_mean(pairs, &Probe::pay_moved),
                     .harms = harms_of(pairs),
-                    .round_s = paired_mean(pairs, &Probe::round_s)};
+                    .round_s = paired_mean(pairs, &Probe::round_s),
+                    .lost_work_share = paired_mean(pairs, &Probe::lost_work_share)};
   std::vector<double> times_s;
   for (const auto& [before, after] : pairs) {
     check.worst_lost_share = std::max(check.worst_lost_share, after.lost_share);

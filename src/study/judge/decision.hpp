@@ -18,7 +18,7 @@ inline constexpr std::string_view kStragglerLimit = "stragglers";
 struct CurvePoint {
   std::uint64_t nodes = 0;
   double time_s = 0;  ///< of a round, or to the target
-  double round_s = 0, lost_share = 0;
+  double round_s = 0, lost_share = 0, lost_work = 0;
   double speed_up = 0;  ///< 0 if it is unknown
 };
 

@@ -20,7 +20,7 @@ Scorer::Scorer(const ScaleStudy& study)
 double Scorer::wanted_share(const Probe& run) const {
   if (quorum_ == 1) return 1;
   const double asked = quorum_ < 1 ? quorum_ : quorum_ / std::max(quorum_, run.participants.value_or(0));
-  return std::max(1 - run.lost_share, loses_otherwise_ ? asked : 0);
+  return std::max(1 - run.loss, loses_otherwise_ ? asked : 0);
 }
 
 // The time per useful work already contains one of the ten powers.
@@ -42,7 +42,7 @@ double Scorer::cost(std::span<const Probe> runs) const {
 
 double Scorer::most_gain(std::span<const Probe> runs) const {
   // Lost updates may cost any number of further rounds to a target.
-  if (std::isinf(cost(runs)) || (has_target_ && mean_of_runs(runs, &Probe::lost_share) > 0)) return INFINITY;
+  if (std::isinf(cost(runs)) || (has_target_ && mean_of_runs(runs, &Probe::loss) > 0)) return INFINITY;
   const double efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
   return efficiency > 0 ? weight_of_loss(runs) / efficiency : INFINITY;
 }
@@ -57,12 +57,12 @@ bool Scorer::vetoes(std::span<const ProbePair> pairs) const {
   if (has_target_ || pairs.empty()) return false;
   double more_wrong = 0;
   for (const auto& [before, after] : pairs)
-    if (before.lost_share < 1) more_wrong += wrong_share_of(after) - wrong_share_of(before);
+    if (before.loss < 1) more_wrong += wrong_share_of(after) - wrong_share_of(before);
   return more_wrong > kToleratedWrongShare * static_cast<double>(pairs.size()) || learns_less(pairs);
 }
 
 double wrong_share_of(const Probe& run) {
-  return run.lost_share < 1 ? std::max(0.0, 1 - run.useful_share / (1 - run.lost_share)) : 0;
+  return run.loss < 1 ? std::max(0.0, 1 - run.useful_share / (1 - run.loss)) : 0;
 }
 
 double mean_of_runs(std::span<const Probe> runs, const std::function<std::optional<double>(const Probe&)>& figure) {

@@ -8,17 +8,30 @@
 namespace stakemine::study {
 namespace {
 
-// Easier data, a smaller model or a weaker guarantee give better figures, but they solve another problem.
+// Easier data or a weaker guarantee give better figures, but they solve another problem.
 bool is_circumstance(const std::vector<std::string>& path) {
   constexpr std::array<std::string_view, 7> kSections{"miners", "validators", "network",  "faults",
                                                       "rounds", "seed",       "stop_when"};
-  constexpr std::array<std::string_view, 7> kFields{"task/data",      "task/placement", "task/parameters",
-                                                    "task/step_time", "privacy/budget", "privacy/noise_multiplier",
-                                                    "privacy/delta"};
+  constexpr std::array<std::string_view, 5> kFields{"task/data", "task/placement", "privacy/budget",
+                                                    "privacy/noise_multiplier", "privacy/delta"};
   if (std::ranges::count(kSections, path.front()) > 0) return true;
-  const bool is_of_shards = path.size() > 1 && path[0] == "task" && path[1].starts_with("shard_");
-  if (is_of_shards && (path[1] == "shard_time" || path.size() > 2)) return true;  // Nobody chooses a distribution.
   return path.size() > 1 && path.back() != "shards" && std::ranges::count(kFields, path[0] + "/" + path[1]) > 0;
+}
+
+// Whether an axis changes the amount of work, or the size of its data or results. The shards of "timing" only divide
+// its batch, and so does an axis that changes both the number of shards and their length.
+bool changes_size_of_job(const Sweep& sweep, const config::AxisPoint& point) {
+  const auto changes = [&](std::initializer_list<std::string_view> keys) {
+    return std::ranges::any_of(point.changes, [&](const config::Override& one) {
+      return one.path.size() > 1 && one.path[0] == "task" && std::ranges::count(keys, one.path[1]) > 0;
+    });
+  };
+  if (changes({"parameters", "number_size", "step_time", "step_work", "scaling", "result_size", "costs"})) return true;
+  if (!changes({"shards", "shards_per_miner"})) return changes({"shard_time", "shard_work", "shard_size"});
+  const config::Value* const task = sweep.base_document().find("task");
+  const config::Value* const type = task != nullptr && task->is_object() ? task->find("type") : task;
+  const bool divides_batch = type != nullptr && type->is_string() && type->string() == "timing";
+  return !divides_batch && !changes({"shard_time", "shard_work"});
 }
 
 // The accuracy of a model that has diverged can be averaged, but its loss and its error would swamp all others.
@@ -157,7 +170,9 @@ std::vector<std::size_t> choice_axes(const Sweep& sweep) {
   std::vector<std::size_t> choices;
   for (std::size_t axis = 0; axis < sweep.axes().size(); ++axis) {
     const std::vector<config::AxisPoint>& points = sweep.axes()[axis].points;
-    if (points.size() > 1 && !is_circumstance(points.front().changes.front().path)) choices.push_back(axis);
+    if (points.size() > 1 && !is_circumstance(points.front().changes.front().path) &&
+        !changes_size_of_job(sweep, points.front()))
+      choices.push_back(axis);
   }
   return choices;
 }

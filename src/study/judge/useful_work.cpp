@@ -59,9 +59,12 @@ experiment::Better wanted_by(const config::Condition& condition) {
 double WorkMeasure::of(const RunWork& work) const {
   if (basis == Basis::region)
     return figure < work.lost_in_region.size() ? 1 - work.lost_in_region[figure].value_or(0) : 1;
-  const double done = work.useful + (allows_loss ? work.lost_share * work.assigned : 0);
+  const double shards = work.useful + (allows_loss || allows_lost_work ? work.lost_share * work.assigned : 0);
+  // Lost shards that are longer than the mean count as so many more.
+  const double further_loss = allows_lost_work ? 0 : std::max(0.0, work.lost_work_share - work.lost_share);
+  const double done = std::max(0.0, shards - further_loss * work.assigned);
   if (basis == Basis::assigned) return done / std::max(1.0, work.assigned);
-  const double of_run = in_flop && work.flop_per_shard() > 0 ? done * work.flop_per_shard() : done;
+  const double of_run = in_flop && work.flop_per_shard() > 0 ? shards * work.flop_per_shard() : done;
   return basis == Basis::run ? of_run : of_run / std::max(1.0, work.rounds);
 }
 
@@ -134,6 +137,7 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
   const WorkMeasure::Basis of_amount = effect == flatters_round || has("rounds") ? round : run;
   std::vector<WorkMeasure> measures{{.basis = is_share ? assigned : of_amount,
                                      .allows_loss = wants("lost_share", lower),
+                                     .allows_lost_work = wants("lost_work_share", lower),
                                      .in_flop = size == ProblemSize::other_shards}};
   for (const JudgedFigure& one : figures) {
     const std::string name = region_of_figure(one.path);

@@ -27,10 +27,11 @@ inline constexpr double kToleratedShortfall = 0.1;
 struct WorkMeasure {
   enum class Basis : std::uint8_t { run, round, assigned, region };
   Basis basis = Basis::run;
-  bool allows_loss = false;  ///< a condition of the user limits lost shards, so they count as done
-  std::size_t figure = 0;    ///< for a region: the place of a figure about it
-  std::string region{};      ///< such as "regions/asia"
-  bool in_flop = false;      ///< for a run or round whose shards take any work; else it counts shards
+  bool allows_loss = false;       ///< a condition of the user limits lost shards, so they count as done
+  bool allows_lost_work = false;  ///< another one limits their work, so it does not matter how long they are
+  std::size_t figure = 0;         ///< for a region: the place of a figure about it
+  std::string region{};           ///< such as "regions/asia"
+  bool in_flop = false;           ///< for a run or round whose shards take any work; else it counts shards
 
   [[nodiscard]] double of(const RunWork& work) const;
 };

@@ -4,9 +4,10 @@
 #include "stakemine/config/json_writer.hpp"
 #include "stakemine/config/python_name.hpp"
 #include "stakemine/experiment/config.hpp"
-#include "stakemine/network/star.hpp"
 #include "stakemine/stake/weighting.hpp"
+#include "stakemine/tasks/timing_task.hpp"
 
+#include "tasks/draw_lengths.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -70,26 +71,31 @@ bool draws_faults(const network::FaultsConfig& faults) {
          std::ranges::any_of(faults.churn, is_uncertain, &network::ChurnConfig::share);
 }
 
-bool has_identical_miners(const experiment::ExperimentConfig& config) {
-  if (config.miners.size() != 1 || !config.network.is<network::Star>() || config.faults.any()) return false;
-  const experiment::MinerGroup& group = config.miners.front();
-  return group.speed.is_constant() &&
-         std::ranges::all_of(std::array{&group.stake, &group.latency, &group.bandwidth, &group.upload, &group.download},
-                             [](const auto* quantity) { return !*quantity || (*quantity)->is_constant(); });
-}
-
 // These protocols choose by lot among equal stakes or simultaneous arrivals.
 bool draws_among_ties(const protocol::ProtocolConfig& protocol) {
   return protocol.is_asynchronous() || protocol.quorum || protocol.over_provisioning > 0 ||
          protocol.replication.copies > 1 || protocol.reassign > 0 || protocol.dispatch;
 }
 
+bool keeps_weights(const experiment::ExperimentConfig& config) {
+  const incentive::IncentivesConfig& pay = config.incentives;
+  return !pay.compound && !pay.slashing && pay.withdrawals.empty() && config.faults.churn.empty() &&
+         config.allocation_or_default().speed_source() != stake::SpeedSource::measured;
+}
+
+// Returns the shards that the coordinator divides in a round; 0 if the miners hold the data.
+std::uint64_t divided_shards(const experiment::ExperimentConfig& config) {
+  if (const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>())
+    return tasks::shards_of(*task, config.miner_count());
+  return config.task.options_as<tasks::TimingTask::Options>()->shards.value_or(0);
+}
+
 // A random rule of allocation has nothing to draw if each miner's quota is a whole number of shards.
-bool has_whole_quotas(const experiment::ExperimentConfig& config, const tasks::SyntheticTask::Options& task) {
+bool has_whole_quotas(const experiment::ExperimentConfig& config, double shards) {
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const bool by_stake = allocation.weighting.is<stake::StakeWeighting>();
   if ((!by_stake && !allocation.weighting.is<stake::EqualWeighting>()) ||
-      allocation.speed != stake::SpeedSource::none || !config.faults.churn.empty() || config.incentives.compound)
+      allocation.speed != stake::SpeedSource::none || !keeps_weights(config) || !config.incentives.delegation.empty())
     return false;
   const auto weight_of = [&](const experiment::MinerGroup& group) -> double {
     if (!by_stake) return 1;
@@ -99,8 +105,6 @@ bool has_whole_quotas(const experiment::ExperimentConfig& config, const tasks::S
   double total = 0;
   for (const experiment::MinerGroup& group : config.miners)
     total += static_cast<double>(group.nodes()) * weight_of(group);
-  const auto shards =
-      static_cast<double>(task.shards.value_or(task.shards_per_miner.value_or(4) * config.miner_count()));
   return std::ranges::all_of(config.miners, [&](const experiment::MinerGroup& group) {
     const double quota = shards * weight_of(group) / total;
     return quota == std::floor(quota);
@@ -124,20 +128,29 @@ bool has_users_code(const experiment::ExperimentConfig& config) {
 bool has_random_draws(const experiment::ExperimentConfig& config) {
   const stake::AllocationConfig allocation = config.allocation_or_default();
   const auto takes_random_rows = [](const experiment::MinerGroup& group) { return group.rows.first_place.has_value(); };
-  if (config.runtime.clock == experiment::Clock::wall || config.privacy || !config.validators.empty() ||
-      draws_faults(config.faults) || std::ranges::any_of(config.miners, takes_random_rows))
+  const bool is_known_task = config.task.is<tasks::SyntheticTask>() || config.task.is<tasks::TimingTask>();
+  if (!is_known_task || config.runtime.clock == experiment::Clock::wall || config.privacy ||
+      !config.validators.empty() || draws_faults(config.faults) ||
+      std::ranges::any_of(config.miners, takes_random_rows))
     return true;
   RandomMemberFinder members{allocation.rule.name()};
   experiment::write_config(config, members);
-  if (members.has_found()) return true;
+  if (members.has_found() || members.has_own_rule() || members.has_python()) return true;
 
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
   if (task != nullptr && (task->work_distribution || task->size_distribution ||
                           (task->shard_time_s && !task->shard_time_s->is_constant())))
     return true;  // Miners get unequal shards in a random order.
-  if (has_identical_miners(config)) return false;
-  return draws_among_ties(config.protocol) ||
-         (task != nullptr && allocation.rule.make()->is_random() && !has_whole_quotas(config, *task));
+  if (draws_among_ties(config.protocol)) return true;
+  const auto shards = static_cast<double>(divided_shards(config));
+  return shards > 0 && allocation.rule.make()->is_random() && !has_whole_quotas(config, shards);
+}
+
+// The first round of the task "timing", of TCP and of miners with their own clocks may differ from the later ones.
+bool has_alike_rounds(const experiment::ExperimentConfig& config) {
+  return config.task.is<tasks::SyntheticTask>() && !config.faults.any() && keeps_weights(config) &&
+         !config.exchange.has_own_clocks() && !config.exchange.compresses_downloads() &&
+         config.network.make()->tcp() == nullptr && !has_random_draws(config);
 }
 
 }  // namespace stakemine::study

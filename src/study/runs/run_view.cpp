@@ -25,7 +25,8 @@ std::size_t values_before_work(std::span<const std::optional<double>> values) {
                                                                : values.size();
 }
 
-std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
+std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
+                               std::span<const experiment::KeyFigure> key_figures) {
   const auto all = values.subspan(values_before_work(values));
   if (all.empty()) return std::nullopt;
   const std::size_t of_flop = all.back() == kWorkMark ? kValuesOfFlop : 0;
@@ -38,7 +39,8 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values) {
                  .is_decided_by_start = std::fmod(own[4].value_or(0), 2) == 1,  // 0.7.0 has more flags there.
                  .lost_in_region = {regional.begin(), regional.end()},
                  .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
-                 .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0)};
+                 .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0),
+                 .lost_work_share = named_value(key_figures, "lost_work_share").value_or(0)};
 }
 
 std::size_t place_among(const std::vector<StoredMetric>& metrics, std::string_view path) {
@@ -94,7 +96,7 @@ RunView RecordLayout::view(const TrialRecord& record, std::uint64_t seed) const 
       for (const StoredMetric& metric : *metrics_) run.values.push_back(scale_figure(record, metric.path));
       break;
   }
-  run.work = work_in(run.values);
+  run.work = work_in(run.values, run.key_figures);
   run.facts = facts_with_time(run, run.work);
   run.values.resize(metrics_->size());
   return run;
@@ -106,7 +108,7 @@ RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
                 .metrics = metrics_,
                 .values = run.further_figures,
                 .judgement = {.outcome = run.outcome, .lost_share = run.lost_share},
-                .work = work_in(run.further_figures),
+                .work = work_in(run.further_figures, run.key_figures),
                 .key_figures = run.key_figures,
                 .figures = run.facts,
                 .notes = run.notes};
@@ -125,7 +127,7 @@ RunView RecordLayout::view(const PlanRun& run, std::uint64_t seed) const {
 }
 
 RunFacts facts_of(const TrialRecord& record) {
-  return facts_with_time(record, work_in(record.values));
+  return facts_with_time(record, work_in(record.values, record.key_figures));
 }
 
 PlanRun plan_run_of(const TrialRecord& record) {

@@ -54,13 +54,13 @@ bool is_decided_by_start(const experiment::RunResult& result) {
 
 RunWork work_of(const experiment::Summary& summary) {
   const double assigned = experiment::ended_shards(summary), lost = experiment::lost_share(summary);
-  return {
-      .useful = summary.useful_shards.value_or(assigned * (1 - lost)),
-      .assigned = assigned,
-      .rounds = static_cast<double>(summary.rounds),
-      .lost_share = lost,
-      .useful_flop = summary.useful_flop.value_or(0),
-      .useful_flop_rate = summary.virtual_time_s > 0 ? summary.useful_flop.value_or(0) / summary.virtual_time_s : 0};
+  return {.useful = summary.useful_shards.value_or(assigned * (1 - lost)),
+          .assigned = assigned,
+          .rounds = static_cast<double>(summary.rounds),
+          .lost_share = lost,
+          .useful_flop = summary.useful_flop.value_or(0),
+          .useful_flop_rate = summary.virtual_time_s > 0 ? summary.useful_flop.value_or(0) / summary.virtual_time_s : 0,
+          .lost_work_share = summary.lost_work_share.value_or(0)};
 }
 
 std::string region_of_figure(const std::string& path) {

@@ -8,6 +8,7 @@
 #include "study/runs/run_view.hpp"
 #include "study/runs/search_trials.hpp"
 
+#include <algorithm>
 #include <map>
 
 namespace stakemine::study {
@@ -77,18 +78,21 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   values.resize(kProbeEnd);
   const auto value = [&](std::size_t place) { return values[place].value_or(0); };
   const double committed_share = values[kProbeUseful].value_or(1);
+  const std::optional<double> lost_work_share = named_value(record.key_figures, "lost_work_share");
+  const double loss = std::max(value(kProbeLoss), lost_work_share.value_or(0));
   return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
                .time_s = value(kProbeTime),
                .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
                .work = value(kProbeWork) * (values[kProbeRounds] ? 1 : committed_share),
                .decisions = value(kProbeDecisions),
                .lost_share = value(kProbeLoss),
+               .loss = loss,
                .round_s = values[kProbeRound],
                .cost = values[kProbeCost],
                .measure = stored_measure(value(kProbeMeasure)),
                .quality = values[kProbeQuality],
                .is_decided_by_start = values[kProbeStart] == 1.0,
-               .useful_share = (1 - value(kProbeLoss)) * committed_share,
+               .useful_share = (1 - loss) * committed_share,
                .useful_rate = values[kProbeRate],
                .shards = value(static_cast<std::size_t>(ScaleMeasure::shards)),
                .messages = value(static_cast<std::size_t>(ScaleMeasure::messages)),
@@ -105,7 +109,8 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .waits_s = {values.begin() + kProbeWaits, values.begin() + kProbeEfficiency},
                .parallel_efficiency = values[kProbeEfficiency],
                .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)],
-               .facts = facts_of(record)};
+               .facts = facts_of(record),
+               .lost_work_share = lost_work_share};
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {

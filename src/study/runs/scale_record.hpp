@@ -21,15 +21,16 @@ struct Probe {
   experiment::Outcome outcome = experiment::Outcome::completed;
   double time_s = 0;
   std::optional<double> speed_up;
-  double work = 0;       ///< useful work of a round: flop, or shards if they take no work
-  double decisions = 0;  ///< changes of the model, committed rounds and ratings that arrived in time
-  double lost_share = 0;
+  double work = 0;        ///< useful work of a round: flop, or shards if they take no work
+  double decisions = 0;   ///< changes of the model, committed rounds and ratings that arrived in time
+  double lost_share = 0;  ///< of the shards
+  double loss = 0;        ///< the larger of the lost shares of the shards and of the work; all judges read this one
   // Older journals lack the rest.
   std::optional<double> round_s{}, cost{};
   experiment::Measure measure = experiment::Measure::time;
   std::optional<double> quality{};  ///< the value of the measure
   bool is_decided_by_start = false;
-  double useful_share = 1;  ///< of the assigned shards
+  double useful_share = 1;  ///< of the assigned shards, or of their work if more of that is lost
   std::optional<double> useful_rate{};
   double shards = 0, messages = 0;    ///< of a round
   std::optional<double> pay_moved{};  ///< as in experiment::DispatchReport
@@ -42,6 +43,10 @@ struct Probe {
   std::vector<std::optional<double>> waits_s{};                    ///< [kProbeWaitColumns] means of a round
   std::optional<double> parallel_efficiency{}, participants{};     ///< the latter are the miners with work in a round
   RunFacts facts{};
+  std::optional<double> lost_work_share{};  ///< absent if the shards are equal
+
+  /// The lost share of the work.
+  [[nodiscard]] double lost_work() const { return lost_work_share.value_or(lost_share); }
 };
 
 /// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.

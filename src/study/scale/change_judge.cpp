@@ -81,7 +81,7 @@ std::vector<ProbePair> ChangeJudge::pairs(const Candidates& change, SeedRange se
     batch.insert(batch.end(), {request({}, seed), request(change, seed, hardware)});
   probes_.prepare(batch);
   Probe failed;  // A run without a result has lost all its work.
-  failed.lost_share = 1;
+  failed.lost_share = failed.loss = 1;
   failed.useful_share = 0;
   std::vector<ProbePair> found;
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
@@ -189,7 +189,7 @@ class ChangeJudge::ChangeSource final : public CandidateSource {
     if (hardware == Hardware::as_described) tested = made;
     if (judge_.probes_.missing() > missing || made.empty()) return std::nullopt;
     // A time limit or a quorum may cut off much work only under a rare seed.
-    const auto added_loss = [](const ProbePair& pair) { return pair.second.lost_share - pair.first.lost_share; };
+    const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };
     const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
     // A time limit that was tuned to the study's seeds has no slack, so even a small loss lengthens it once.
     is_tight_ = loses_work(tested) || (rules_.tests_margin && steps_ == 0 && added_loss(most) > kNotableLoss);

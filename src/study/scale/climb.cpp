@@ -33,7 +33,7 @@ Climb::Climb(ScenarioRuns& runs) : runs_(runs) {
   const Screened largest = runs.screen({runs.largest()}), best_written = best_of(largest, as_written);
   // If a network loses no work, no move brings it to a target that it misses.
   const bool is_hopeless =
-      runs.scorer().has_target() && std::isinf(largest.cost) && mean_of_runs(largest.runs, &Probe::lost_share) == 0;
+      runs.scorer().has_target() && std::isinf(largest.cost) && mean_of_runs(largest.runs, &Probe::loss) == 0;
   if (is_hopeless && std::isinf(best_written.cost)) return;
   // The moves that relieve an overloaded size may be the wrong start for a smaller one.
   Screened plain = is_hopeless ? Screened{} : climb(largest, MoveRole::setting);

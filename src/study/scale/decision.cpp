@@ -48,6 +48,7 @@ class DecisionSearch {
                       .time_s = scorer_.has_target() ? scorer_.cost(runs) : round_s,
                       .round_s = round_s,
                       .lost_share = mean_of_runs(runs, &Probe::lost_share),
+                      .lost_work = mean_of_runs(runs, &Probe::lost_work),
                       .speed_up = round_s > 0 ? serial_s / round_s : 0};
   }
 
@@ -72,7 +73,8 @@ class DecisionSearch {
             .seeds = promise.runs.size(),
             .is_confirmed = (promise.is_confirmed || !runs_.has_random_draws(scenario)) && runs_.has_margin(scenario),
             .lost_share = mean_of_runs(promise.runs, &Probe::lost_share),
-            .cautions = cautions_of(change, study_.base())};
+            .cautions = cautions_of(change, study_.base()),
+            .lost_work_share = mean_of_runs(promise.runs, &Probe::lost_work)};
   }
 
   // The longer runs have the seeds of the curve, so they count only if they also differ from the promise.
@@ -80,7 +82,7 @@ class DecisionSearch {
     const DecidedDesign& design = line.design;
     const auto longer = runs_.probes().long_run(design.nodes, study_.repetitions(design.nodes), design.set);
     if (longer == nullptr) return;
-    line.long_run_loss = longer->differing_value("lost_share");
+    line.long_run_loss = longer->differing_value(longer->path_of_lost_work());
     const double later_s = longer->differing_value("round_s").value_or(design.time_s);
     if (std::abs(later_s - design.time_s) > kNotableDrift * design.time_s &&
         !(design.interval && design.interval->contains(later_s)))
@@ -100,7 +102,7 @@ class DecisionSearch {
       const auto after = point_of(scenario.nodes, runs_.run(scenario, seeds, runs_.whole_rounds(), {tcp}));
       if (!before || !after) return std::nullopt;
       const bool has_other_time = std::abs(after->time_s - before->time_s) > least_change * before->time_s;
-      return has_other_time || after->lost_share > before->lost_share + kLeastDifference ? after : std::nullopt;
+      return has_other_time || after->lost_work > before->lost_work + kLeastDifference ? after : std::nullopt;
     };
     if (!if_changed({winner.seeds.first, 1}, kNotableChange / 2)) return std::nullopt;
     return if_changed(winner.seeds, kNotableChange);

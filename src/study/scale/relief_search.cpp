@@ -126,6 +126,8 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
   for (const Candidates& limit : limits_) {
     const std::string_view name = limit.front().limit();
     if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
+    // If only a time limit can lose work, a shorter one gains by giving up sooner.
+    if (name == "time limits" && judge_.base().loss > 0 && !config_.faults.can_lose()) continue;
     named.push_back({name, limit});
   }
   auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/scenario_runs.hpp"
 
-#include "stakemine/tasks/task.hpp"
-
 #include "study/runs/random_draws.hpp"
 #include "study/scale/graph_candidates.hpp"
 #include "study/scale/relief_search.hpp"
@@ -15,12 +13,6 @@ namespace {
 
 // A run of the climb and of the race should have at most so many messages.
 constexpr double kMessagesOfScreening = 2e4, kMessagesOfRace = 1e5;
-
-bool may_differ_by_round(const experiment::ExperimentConfig& config) {
-  const auto straggles = [](const experiment::MinerGroup& group) { return !group.slowdown.make()->keeps_speed(); };
-  return config.faults.any() || config.protocol.verification || config.protocol.is_asynchronous() ||
-         std::ranges::any_of(config.miners, straggles);
-}
 
 std::uint64_t rounds_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
   return std::min(most, std::max(fewest, static_cast<std::uint64_t>(most_messages / std::max(1.0, messages))));
@@ -61,7 +53,7 @@ ScenarioRuns::ScenarioRuns(const ScaleStudy& study, Probes& probes, std::uint64_
       whole_rounds_(study.base().rounds),
       screening_rounds_(whole_rounds_),
       keeps_rounds_(depends_on_rounds(study.base())),
-      rounds_differ_(may_differ_by_round(study.base())) {
+      rounds_differ_(!has_alike_rounds(base_of_size(study, largest))) {
   constexpr std::uint64_t kPatience = 16;
   const std::optional<Probe> base = probes.run({.nodes = largest});
   if (!base) return;
@@ -88,9 +80,8 @@ void ScenarioRuns::choose_screening(const Probe& base) {
       std::max(base.messages, std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_)));
   is_dear_ = base.measure != experiment::Measure::time || messages * base.rounds.value_or(1) > kMessagesOfScreening;
   if (keeps_rounds_ || config.protocol.is_asynchronous()) return;
-  const bool are_alike = !rounds_differ_ && config.task.is<tasks::SyntheticTask>();
   const std::uint64_t rounds =
-      rounds_within(kMessagesOfScreening, messages, are_alike ? 1 : kFewestUnlikeRounds, whole_rounds_);
+      rounds_within(kMessagesOfScreening, messages, rounds_differ_ ? kFewestUnlikeRounds : 1, whole_rounds_);
   if (is_like_whole_run(probes_.run({largest_, 0, with_rounds({}, rounds)}), base)) screening_rounds_ = rounds;
 }
 

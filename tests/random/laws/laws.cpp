@@ -327,6 +327,8 @@ std::span<const Law> laws() {
       Law{"a partition is like a window that loses all messages", all_cuts_are_alike},
       Law{"chunks without stealing change only times and messages", chunks_change_only_times},
       Law{"splitting a stake changes neither its pay nor its weight", splitting_a_stake_changes_nothing},
+      Law{"a config that is called exact has one time under twelve seeds", exact_config_has_one_time},
+      Law{"rounds that are called alike have one time", alike_rounds_have_one_time},
   };
   return kLaws;
 }

@@ -26,6 +26,10 @@ struct Law {
 void chunks_change_only_times(const LawCase& law_case);
 void splitting_a_stake_changes_nothing(const LawCase& law_case);
 
+/// A config that is known to have no random draws must not depend on its seed (laws_of_chance.cpp).
+void exact_config_has_one_time(const LawCase& law_case);
+void alike_rounds_have_one_time(const LawCase& law_case);
+
 [[nodiscard]] std::span<const Law> laws();
 
 }  // namespace stakemine::test
