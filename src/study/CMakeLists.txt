@@ -11,9 +11,13 @@ stakemine_module(NAME study
           judge/race.cpp judge/score.cpp judge/useful_work.cpp
           plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
           plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
-          scale/candidates.cpp scale/change_judge.cpp scale/climb.cpp scale/curve_checks.cpp scale/decision.cpp
-          scale/exchange_moves.cpp scale/graph_candidates.cpp scale/levelling.cpp scale/limit_search.cpp
-          scale/limit_trials.cpp scale/moves.cpp scale/probes.cpp scale/queue_moves.cpp scale/recovery_moves.cpp
-          scale/relief_search.cpp scale/remedies.cpp scale/scaled_values.cpp scale/scenario_runs.cpp
-          scale/size_search.cpp scale/split_moves.cpp scale/winners.cpp
+          scale/changes/change.cpp scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp
+          scale/changes/levelling.cpp scale/changes/queue_settings.cpp scale/changes/recovery_settings.cpp
+          scale/changes/scaled_values.cpp scale/changes/settings.cpp scale/changes/split_settings.cpp
+          scale/evaluate/comparison.cpp scale/evaluate/designs.cpp scale/evaluate/limit_trials.cpp
+          scale/evaluate/probes.cpp
+          scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
+          scale/explain/size_search.cpp
+          scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/winners.cpp
+          scale/limit_search.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -7,8 +7,8 @@
 #include "stakemine/study/scale.hpp"
 
 #include "experiment/config/usable_cores.hpp"
-#include "study/scale/candidates.hpp"
-#include "study/scale/graph_candidates.hpp"
+#include "study/scale/changes/change.hpp"
+#include "study/scale/changes/graph_changes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -71,9 +71,9 @@ bool always(const ExperimentConfig&) {
   return true;
 }
 
-Candidates links_of_limit(Limit limit, const ExperimentConfig& config) {
-  Candidates links = of_limit(candidates_of(config), name_of(Limit::links));
-  std::erase_if(links, [&](const Candidate& link) { return limit_of_link(link) != limit; });
+Change links_of_limit(Limit limit, const ExperimentConfig& config) {
+  Change links = of_limit(reliefs_of(config), name_of(Limit::links));
+  std::erase_if(links, [&](const FieldChange& link) { return limit_of_link(link) != limit; });
   return links;
 }
 
@@ -126,7 +126,7 @@ std::vector<config::Override> changes_without(Limit limit, const ExperimentConfi
     return overrides_of(links_of_limit(limit, config));
   std::vector<config::Override> changes;
   if (limit != Limit::speed) {
-    changes = overrides_of(of_limit(candidates_of(config), name_of(limit)));
+    changes = overrides_of(of_limit(reliefs_of(config), name_of(limit)));
     // A policy has the last word on the weights, and may read the stakes itself.
     if (limit == Limit::stake && config.allocation_or_default().has_policy())
       changes.push_back({{"allocation", "policy"}, "none"});

@@ -17,8 +17,8 @@
 #include "experiment/summary/median_miner.hpp"
 #include "study/old_identity.hpp"
 #include "study/own_work_trials.hpp"
-#include "study/scale/candidates.hpp"
-#include "study/scale/probes.hpp"
+#include "study/scale/changes/change.hpp"
+#include "study/scale/evaluate/probes.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -14,7 +14,7 @@
 #include "report/job/work_metric_names.hpp"
 #include "report/store/library_command.hpp"
 #include "report/store/work_metric_path.hpp"
-#include "study/scale/probes.hpp"
+#include "study/scale/evaluate/probes.hpp"
 #include "tasks/own/work_metrics.hpp"
 
 #include <algorithm>

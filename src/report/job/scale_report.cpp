@@ -17,7 +17,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
-#include "study/scale/limit_trials.hpp"
+#include "study/scale/evaluate/limit_trials.hpp"
 #include "study/runs/scale_record.hpp"
 #include "tasks/own/own_work_task.hpp"
 

@@ -8,10 +8,10 @@
 #include "engine/thread_limits.hpp"
 #include "study/old_formats.hpp"
 #include "study/runs/random_draws.hpp"
-#include "study/scale/curve_checks.hpp"
-#include "study/scale/decision.hpp"
-#include "study/scale/relief_search.hpp"
-#include "study/scale/size_search.hpp"
+#include "study/scale/decide/decision.hpp"
+#include "study/scale/explain/curve_checks.hpp"
+#include "study/scale/explain/relief_search.hpp"
+#include "study/scale/explain/size_search.hpp"
 
 #include <algorithm>
 #include <array>
@@ -92,7 +92,7 @@ class StudySearch {
       return probes_.of_curve(size.nodes).value_or(Probe{}).time_to_target_s.has_value();
     });
     SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
-    ScenarioRuns runs{study_, probes_, main.nodes};
+    Designs runs{study_, probes_, main.nodes};
     DecisionWithAdvice found;
     SizeAdvice advice;
     together({[&] { found = decide(runs); }, [&] { advice = advise_size(runs, main.nodes); }, [this] { diagnose(); }});

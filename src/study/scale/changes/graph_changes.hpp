@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/// What the search for limits must know about graphs and regions.
+#pragma once
+
+#include "stakemine/study/limits.hpp"
+
+#include "study/scale/changes/change.hpp"
+
+#include <string>
+
+namespace stakemine::study {
+
+/// The links of a topology are no fields. This sets its two bounds to the values that its routes have, so that they
+/// become changes.
+void state_bounds_of_topology(experiment::ExperimentConfig& config);
+
+/// Removes the links that no route has. With a lower latency they would draw the routes, perhaps onto a narrow link.
+[[nodiscard]] Change without_unused_links(Change fields, const experiment::ExperimentConfig& config);
+
+/// Limit::links, graph or regions, for a change whose relief names the nodes' links.
+[[nodiscard]] Limit limit_of_link(const FieldChange& changed);
+
+/// Returns the changes for the bandwidths that many miners share: those of regions, and of a graph.
+[[nodiscard]] Change shared_links_among(const Change& fields);
+
+/// The name of that limit; or such as `the link "cable"`, if the changes change only one link of a graph.
+[[nodiscard]] std::string name_of_links(Limit limit, const Change& fields, const experiment::ExperimentConfig& config);
+
+/// Returns the name of the group of miners, the link or the region to which a field belongs; empty if there is none.
+[[nodiscard]] std::string name_of_part(const FieldChange& field, const experiment::ExperimentConfig& config);
+
+}  // namespace stakemine::study

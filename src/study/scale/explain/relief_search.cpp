@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/explain/relief_search.hpp"
+
+#include "study/scale/changes/split_settings.hpp"
+#include "study/scale/evaluate/limit_trials.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <iterator>
+
+namespace stakemine::study {
+namespace {
+
+// A change must keep these shares of its gain when it loses fields or gets moderate values. A further limit is advised
+// if it has the last share of the best gain.
+constexpr double kKeptByFewerFields = 0.9, kKeptByModerateValues = 0.95, kSecondaryGain = 0.25;
+
+// Finds few of the parts that together still reach a gain, by halving (QuickXplain; Junker 2004). One part among n
+// takes at most 2 log n runs. After its last run, it keeps the parts that it has not examined.
+class Narrowing {
+ public:
+  Narrowing(Comparison& judge, const std::vector<Change>& parts, double wanted_gain)
+      : judge_(judge), parts_(parts), wanted_gain_(wanted_gain), is_kept_(parts.size(), true) {}
+
+  Change run() {
+    narrow(0, parts_.size());
+    return kept();
+  }
+
+ private:
+  [[nodiscard]] Change kept() const {
+    Change change;
+    for (std::size_t part = 0; part < parts_.size(); ++part)
+      if (is_kept_[part]) change.insert(change.end(), parts_[part].begin(), parts_[part].end());
+    return change;
+  }
+
+  bool try_without(std::size_t begin, std::size_t end) {
+    const auto keep = [&](bool is_kept) {
+      for (std::size_t part = begin; part < end; ++part) is_kept_[part] = is_kept;
+    };
+    --runs_left_;
+    keep(false);
+    if (judge_.gain(kept()) >= wanted_gain_) return true;
+    keep(true);
+    return false;
+  }
+
+  // At least one part of the range is needed.
+  void narrow(std::size_t begin, std::size_t end) {
+    if (end - begin < 2 || runs_left_ <= 0) return;
+    const std::size_t middle = begin + (end - begin) / 2;
+    if (!try_without(middle, end)) {
+      narrow(middle, end);
+      if (try_without(begin, middle)) return;
+    }
+    narrow(begin, middle);
+  }
+
+  Comparison& judge_;
+  const std::vector<Change>& parts_;
+  double wanted_gain_;
+  std::vector<bool> is_kept_;
+  int runs_left_ = 48;
+};
+
+struct NamedLimit {
+  std::string_view name;
+  Change relief;
+  std::optional<SpeedFactor> factor{};
+};
+
+// Faults and stragglers always get all seeds, because they may not strike under the first one.
+std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, Comparison& judge) {
+  const auto is_by_chance = [](const FieldChange& one) {
+    return one.limit() == "faults" || one.path.back() == "slowdown";
+  };
+  std::vector<NamedLimit*> by_gain = map_together(limits, [&](NamedLimit& limit) {
+    if (std::ranges::any_of(limit.relief, is_by_chance)) (void)judge.factor(limit.relief);  // Their runs need not wait.
+    limit.factor = judge.first_factor(limit.relief);
+    return &limit;
+  });
+  std::ranges::stable_sort(by_gain, std::greater{},
+                           [](const NamedLimit* one) { return one->factor ? one->factor->value : 0; });
+  BottleneckRace race;
+  for (NamedLimit* const limit : by_gain) {
+    if (limit->factor && !race.is_contender(limit->factor->value) && std::ranges::none_of(limit->relief, is_by_chance))
+      continue;
+    limit->factor = judge.factor(limit->relief);
+    if (limit->factor) race.enter(*limit->factor);
+  }
+  std::vector<LimitGain> gains;
+  for (const auto& [name, relief, factor] : limits)
+    if (factor) gains.push_back({std::string{name}, *factor, overrides_of(relief)});
+  return gains;
+}
+
+}  // namespace
+
+Change joined_changes(std::span<const Change> changes) {
+  Change all;
+  for (const Change& change : changes) all.insert(all.end(), change.begin(), change.end());
+  return all;
+}
+
+ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, Comparison& judge)
+    : config_(config), judge_(judge) {
+  // If speeds multiply the weights, equal weights are work by speed, which is a design of its own.
+  const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0 &&
+                               config.allocation_or_default().speed == stake::SpeedSource::none;
+  for (FieldChange& changed : reliefs_of(config)) {
+    if (changed.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
+    if (changed.kind() == config::Relief::Kind::shortens) {
+      std::optional<FieldChange> tuned = judge.tuned(changed);
+      if (!tuned) continue;
+      changed = std::move(*tuned);
+    }
+    const auto same = std::ranges::find(limits_, changed.limit(), [](const auto& all) { return all[0].limit(); });
+    (same == limits_.end() ? limits_.emplace_back() : *same).push_back(std::move(changed));
+  }
+}
+
+std::vector<LimitGain> ReliefSearch::measure_limits() {
+  const std::vector<Limit> released = limits_of(config_);
+  std::vector<NamedLimit> named;
+  for (const Change& limit : limits_) {
+    const std::string_view name = limit.front().limit();
+    if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
+    // If only a time limit can lose work, a shorter one gains by giving up sooner.
+    if (name == "time limits" && judge_.base().loss > 0 && !config_.faults.can_lose()) continue;
+    named.push_back({name, limit});
+  }
+  auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
+  // Finer shards give more miners work, and their results may cost more than the better balance gains.
+  if (rounding.size() > 1 && judge_.gain({rounding.front()}) > judge_.gain(rounding)) rounding.resize(1);
+  Change slowdowns = joined_changes(limits_);
+  std::erase_if(slowdowns, [](const FieldChange& one) { return one.path.back() != "slowdown"; });
+  for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding},
+                                    std::pair{kStragglerLimit, slowdowns}})
+    if (!limit.empty()) named.push_back({name, limit});
+  return gains_of_limits(std::move(named), judge_);
+}
+
+// One field may make the change of a whole limit illegal or harmful. Then its halves are tried.
+ProposedChange ReliefSearch::best_part(const Change& change, int depth) {
+  const double gain = judge_.gain(change);
+  if (gain > 0 || change.size() < 2 || depth == 0 || judge_.is_stalled()) return {change, change, gain};
+  const auto middle = change.begin() + std::ssize(change) / 2;
+  const ProposedChange first = best_part({change.begin(), middle}, depth - 1);
+  const ProposedChange second = best_part({middle, change.end()}, depth - 1);
+  return first.gain >= second.gain ? first : second;
+}
+
+std::vector<ProposedChange> ReliefSearch::search() {
+  constexpr std::size_t kMostLimits = 3;
+  std::vector<Change> advisable = limits_;  // Nobody can choose to have no faults.
+  std::erase_if(advisable, [](const Change& one) { return one.front().limit() == "faults"; });
+  std::vector<ProposedChange> tried = map_together(advisable, [this](const Change& one) { return best_part(one, 2); });
+  std::ranges::stable_sort(tried, std::greater<>{}, &ProposedChange::gain);
+  // More shards are another job, so their gain must not hide the limits of this one.
+  double best_gain = 0;
+  for (const ProposedChange& change : tried)
+    if (change.complete[0].kind() != config::Relief::Kind::one_per_miner) best_gain = std::max(best_gain, change.gain);
+  tried.resize(std::min(tried.size(), kMostLimits));
+  std::erase_if(tried, [&](const ProposedChange& one) {
+    return one.gain < std::max(kLeastGain, part_of_gain(best_gain, kSecondaryGain));
+  });
+  std::vector<ProposedChange> changes =
+      map_together(tried, [this](const ProposedChange& one) { return smallest(one.complete, kLargestPurchase); });
+
+  // Limits that hide each other gain only together.
+  constexpr double kLeastCombinedGain = 1.25;
+  if (best_gain >= kClearGain || advisable.size() < 2) return changes;
+  const double gain = judge_.gain(joined_changes(advisable));
+  if (gain < (changes.empty() ? kLeastCombinedGain : kClearGain * best_gain)) return changes;
+  changes.push_back(
+      smallest(Narrowing{judge_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
+  return changes;
+}
+
+ProposedChange ReliefSearch::smallest(const Change& all, double most_factor) {
+  std::vector<Change> fields;
+  for (const FieldChange& changed : all) fields.push_back({changed});
+  const auto wanted = [&](const Change& change, double share) {
+    return std::max(kLeastGain, part_of_gain(judge_.gain(change), share));
+  };
+  ProposedChange change;
+  change.complete = Narrowing{judge_, fields, wanted(all, kKeptByFewerFields)}.run();
+  change.moderate = within_factor(change.complete, most_factor);
+  // A field that causes all of the time must change by the factor of the gain. One that causes only a part must change
+  // by much more, so ever larger factors are tried.
+  const double least_factor = judge_.is_stalled() ? 4 : std::max(1.0, judge_.gain(change.moderate));
+  const double wanted_gain = wanted(change.moderate, kKeptByModerateValues);
+  for (const double more : {1, 4, 20, 100, 1000}) {
+    Change moderate = moderated(change.moderate, least_factor * more);
+    if (judge_.gain(moderate) < wanted_gain) continue;
+    change.moderate = std::move(moderate);
+    break;
+  }
+  change.gain = judge_.gain(change.moderate);
+  change.kind = advice_kind_of(change.moderate);
+  return change;
+}
+
+}  // namespace stakemine::study

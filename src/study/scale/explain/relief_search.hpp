@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Finds the fields that hold a network of one size back, by relieving them (config/relief.hpp).
+#pragma once
+
+#include "study/judge/decision.hpp"
+#include "study/scale/evaluate/comparison.hpp"
+
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::study {
+
+inline constexpr double kLargestPurchase = 10;  ///< times today's value
+inline constexpr double kClearGain = 2;
+/// Changes gain alike if the weaker one has this share of the gain of the other.
+inline constexpr double kAlikeGain = 0.75;
+
+/// Returns a share of a gain. A gain of 1 is no gain, so half of a gain of 3 is 2.
+[[nodiscard]] inline double part_of_gain(double gain, double share) {
+  return 1 + share * (gain - 1);
+}
+[[nodiscard]] Change joined_changes(std::span<const Change> changes);
+
+struct ProposedChange {
+  Change complete;  ///< the limit, relieved as far as possible
+  Change moderate;  ///< what is advised
+  double gain = 0;  ///< of `moderate`
+  AdviceKind kind = AdviceKind::purchase;
+  std::string_view limit{};                  ///< if the fields of `moderate` do not tell it
+  std::vector<std::string_view> relieves{};  ///< as in Move
+  bool adds_hardware = false;
+};
+
+class ReliefSearch {
+ public:
+  ReliefSearch(const experiment::ExperimentConfig& config, Comparison& judge);
+
+  /// The gains of the limits that the study's own trials do not lift.
+  [[nodiscard]] std::vector<LimitGain> measure_limits();
+
+  /// Finds changes for the largest limits, or for limits that hide each other.
+  [[nodiscard]] std::vector<ProposedChange> search();
+
+  /// Makes a change as small as its gain allows: first fewer fields, then values nearer to the present ones.
+  /// \param most_factor by which a purchase may change a number; may be infinite.
+  [[nodiscard]] ProposedChange smallest(const Change& all, double most_factor);
+
+ private:
+  [[nodiscard]] ProposedChange best_part(const Change& change, int depth);
+
+  const experiment::ExperimentConfig& config_;
+  Comparison& judge_;
+  std::vector<Change> limits_;  // the changes, grouped by their limits
+};
+
+}  // namespace stakemine::study

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Turns a change into an entry of advice.json: it confirms the change, and names its limit and its cautions.
+#pragma once
+
+#include "study/scale/evaluate/designs.hpp"
+#include "study/scale/explain/relief_search.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+/// Returns nothing if new seeds reject the change. \param config of the unchanged network.
+[[nodiscard]] std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::ExperimentConfig& config,
+                                                     Comparison& judge, Evidence evidence);
+
+/// Returns the moves of a design as one change; nothing unless they achieve an aim under the seeds of the search.
+[[nodiscard]] std::optional<ProposedChange> change_of_design(Designs& runs, const ScaleDesign& design);
+/// Does both steps, and keeps the design's time limits as they are.
+[[nodiscard]] std::optional<Remedy> remedy_of_design(Designs& runs, const ScaleDesign& design, Evidence evidence);
+
+/// Returns the sentences that say what a change costs besides time, each once.
+[[nodiscard]] std::vector<std::string> cautions_of(const Change& change, const experiment::ExperimentConfig& config);
+
+/// Whether the change makes the job larger. More shards of the same length keep more miners busy, but the user's own
+/// job ends no sooner.
+[[nodiscard]] bool grows_job(const Change& change);
+
+}  // namespace stakemine::study

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "study/scale/explain/size_search.hpp"
+
+#include "experiment/summary/equal_miners.hpp"
+#include "study/scale/changes/graph_changes.hpp"
+#include "study/scale/changes/levelling.hpp"
+#include "study/scale/explain/remedies.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <map>
+#include <set>
+#include <tuple>
+
+namespace stakemine::study {
+namespace {
+
+// Whether a change asks for all fields of an earlier one, and gains little more.
+bool adds_nothing_to(const ProposedChange& change, const ProposedChange& earlier) {
+  return change.gain < kLeastGain * earlier.gain &&
+         std::ranges::all_of(earlier.moderate, [&](const FieldChange& field) {
+           return std::ranges::count(change.moderate, field.path, &FieldChange::path) > 0;
+         });
+}
+
+// Removes the fields that contribute nothing to the gain. The search for few fields may have left some, and others lose
+// their effect when the values become moderate.
+void drop_idle_fields(ProposedChange& change, Comparison& judge) {
+  constexpr std::size_t kMostFields = 6;
+  constexpr double kKept = 0.99;
+  if (change.gain < kLeastGain) return;
+  const double wanted = std::max(kLeastGain, kKept * change.gain);
+  const auto try_without = [&](const auto& is_dropped) {
+    Change fewer = change.moderate;
+    if (std::erase_if(fewer, is_dropped) == 0 || fewer.empty() || judge.gain(fewer) < wanted) return;
+    std::erase_if(change.complete, is_dropped);
+    if (change.complete.empty()) change = {.complete = fewer, .moderate = {}, .kind = change.kind};
+    if (change.kind == AdviceKind::purchase) change.kind = advice_kind_of(fewer);
+    change.gain = judge.gain(fewer);
+    change.moderate = std::move(fewer);
+  };
+  const Change all = change.moderate;
+  std::set<std::string_view> limits;
+  for (const FieldChange& field : all) limits.insert(field.limit());
+  for (const std::string_view limit : limits) try_without([&](const FieldChange& one) { return one.limit() == limit; });
+  if (change.moderate.size() > kMostFields) return;
+  for (const FieldChange& field : all) try_without([&](const FieldChange& one) { return one.path == field.path; });
+}
+
+std::optional<ProposedChange> best_levelling(const experiment::ExperimentConfig& config, Comparison& judge,
+                                             ReliefSearch& reliefs) {
+  const Levellings levellings = levellings_of(config, kLargestPurchase);
+  const auto gain_of = [&](const Change& change) { return change.empty() ? 0 : judge.gain(change); };
+  const double typical = gain_of(levellings.to_typical);
+  const bool needs_best = typical < kClearGain && gain_of(levellings.to_best) > kLeastGain * typical;
+  const Change& all = needs_best ? levellings.to_best : levellings.to_typical;
+  if (gain_of(all) < kLeastGain) return std::nullopt;
+  ProposedChange change = reliefs.smallest(all, std::numeric_limits<double>::infinity());
+  change.kind = AdviceKind::level;
+  return change;
+}
+
+// Searches the fields that have a relief, in short runs if that is possible.
+std::vector<ProposedChange> levellings_and_purchases(const experiment::ExperimentConfig& config, Comparison& whole) {
+  Comparison judge = whole.screening(config).value_or(whole);
+  ReliefSearch reliefs{config, judge};
+  std::optional<ProposedChange> levelling;
+  std::vector<ProposedChange> changes, kept;
+  together({[&] { levelling = best_levelling(config, judge, reliefs); }, [&] { changes = reliefs.search(); }});
+  if (levelling) changes.insert(changes.begin(), *levelling);
+  for_each_together(changes, [&](ProposedChange& change) { drop_idle_fields(change, judge); });
+  for (const ProposedChange& change : changes)
+    if (change.gain >= kLeastGain && std::ranges::none_of(kept, std::bind_front(adds_nothing_to, change)))
+      kept.push_back(change);
+  return kept;
+}
+
+// Moves that begin with the same field, such as two sizes of chunks, are alternatives. Only the best of each role is
+// listed, and a trade-off only if it is the best of all.
+std::vector<ProposedChange> single_moves(Designs& runs, std::uint64_t nodes) {
+  const Screened written = runs.screen({nodes});
+  const MoveMenu& menu = runs.menu(nodes);
+  std::vector<Screened> tried = map_together(menu.all(), [&](const Move& move) {
+    return move.role == MoveRole::levelling ? Screened{} : runs.try_move(written, move);
+  });
+  std::ranges::stable_sort(tried, {}, &Screened::score);
+  std::vector<ProposedChange> changes;
+  std::map<std::vector<std::string>, std::set<MoveRole>> roles_by_field;
+  for (const Screened& one : tried) {
+    std::optional<ProposedChange> change = change_of_design(runs, one.design);
+    if (!change) continue;
+    const MoveRole role = menu.of(one.design).front()->role;
+    std::set<MoveRole>& better = roles_by_field[change->moderate.front().path];
+    if (better.insert(role).second && (role != MoveRole::trade_off || better.size() == 1))
+      changes.push_back(std::move(*change));
+  }
+  return changes;
+}
+
+// A limit that lies in only some groups, links or regions gets their names.
+void name_slow_parts(const ProposedChange& change, const experiment::ExperimentConfig& config, SizeAdvice& advice) {
+  std::map<std::string, std::vector<std::string>> parts;
+  for (const FieldChange& field : change.moderate) {
+    const bool is_link = field.limit() == name_of(Limit::links);
+    std::vector<std::string>& names = parts[std::string{is_link ? name_of(limit_of_link(field)) : field.limit()}];
+    if (std::string name = name_of_part(field, config); !name.empty() && std::ranges::count(names, name) == 0)
+      names.push_back(std::move(name));
+  }
+  advice.slow_parts.merge(parts);
+}
+
+}  // namespace
+
+std::vector<LimitGain> measure_limits(const ScaleStudy& study, Probes& probes, std::uint64_t nodes) {
+  const std::optional<Probe> base = probes.run({.nodes = nodes});
+  if (!base) return {};
+  const experiment::ExperimentConfig config = base_of_size(study, nodes);
+  Comparison judge{probes, nodes, *base, study.repetitions(nodes)};
+  return ReliefSearch{config, judge}.measure_limits();
+}
+
+SizeAdvice advise_size(Designs& runs, std::uint64_t nodes) {
+  const std::optional<Probe> base = runs.probes().run({.nodes = nodes});
+  if (!base) return {};
+  const experiment::ExperimentConfig config = base_of_size(runs.study(), nodes);
+  Comparison judge{runs.probes(), nodes, *base, runs.study().repetitions(nodes)};
+  std::vector<ProposedChange> changes, moves;
+  together({[&] { changes = levellings_and_purchases(config, judge); }, [&] { moves = single_moves(runs, nodes); }});
+  SizeAdvice advice;
+  for (const ProposedChange& change : changes) name_slow_parts(change, config, advice);
+  for (const ProposedChange& move : moves)
+    if (const FieldChange& limit = move.moderate.front();
+        limit.kind() == config::Relief::Kind::shortens && limit.target > limit.current)
+      if (const std::optional<SpeedFactor> factor = judge.factor(move.moderate))
+        advice.gains.push_back({std::string{limit.limit()}, *factor, overrides_of(move.moderate)});
+  changes.insert(changes.end(), moves.begin(), moves.end());
+
+  using Rank = std::tuple<bool, bool, double>;
+  auto ranked = map_together(changes, [&](const ProposedChange& change) {
+    std::optional<Remedy> remedy = remedy_of_change(change, config, judge, Evidence::longer_runs);
+    if (!remedy) return std::pair{Rank{}, remedy};
+    const double cost = runs.scorer().cost(runs.probes().run_seeds(nodes, 1, remedy->set));
+    return std::pair{Rank{!remedy->check->is_confirmed, grows_job(change.moderate), cost}, remedy};
+  });
+  std::ranges::stable_sort(ranked, {}, [](const auto& one) { return one.first; });
+  for (auto& [rank, remedy] : ranked)
+    if (remedy) advice.remedies.push_back(std::move(*remedy));
+  advice.only_faster_miners_help = advice.remedies.empty() && judge.gain(faster_miners(config)) >= kLeastGain;
+  return advice;
+}
+
+std::optional<BeforeAndAfter> effect_of_noise(const ScaleStudy& study, Probes& probes, std::uint64_t nodes) {
+  const std::optional<Probe> base = probes.run({.nodes = nodes});
+  if (!base || !base->shares_a_link || !base->round_s) return std::nullopt;
+  const experiment::ExperimentConfig config = base_of_size(study, nodes);
+  if (!experiment::may_stay_in_step(config)) return std::nullopt;
+  const std::optional<Probe> noisy = probes.run({nodes, 0, experiment::speed_noise(config)});
+  if (!noisy || !noisy->round_s || std::abs(*noisy->round_s / *base->round_s - 1) <= experiment::kToleratedNoiseEffect)
+    return std::nullopt;
+  return BeforeAndAfter{*base->round_s, *noisy->round_s};
+}
+
+}  // namespace stakemine::study

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Diagnoses one size of a network: what each limit costs, and what each move, levelling or purchase gains alone.
+#pragma once
+
+#include "study/scale/evaluate/designs.hpp"
+
+namespace stakemine::study {
+
+/// Returns the gains of the limits that the study's own trials do not lift.
+[[nodiscard]] std::vector<LimitGain> measure_limits(const ScaleStudy& study, Probes& probes, std::uint64_t nodes);
+
+struct SizeAdvice {
+  std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores
+  std::vector<LimitGain> gains{};                                ///< of the time limits, if they are too short
+  std::map<std::string, std::vector<std::string>> slow_parts{};  ///< as in Decision
+  bool only_faster_miners_help = false;
+};
+[[nodiscard]] SizeAdvice advise_size(Designs& runs, std::uint64_t nodes);
+
+/// Returns SizeLimits::round_s_with_noise.
+[[nodiscard]] std::optional<BeforeAndAfter> effect_of_noise(const ScaleStudy& study, Probes& probes,
+                                                            std::uint64_t nodes);
+
+}  // namespace stakemine::study
