@@ -13,11 +13,12 @@ stakemine_module(NAME study
           plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
           scale/changes/change.cpp scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp
           scale/changes/levelling.cpp scale/changes/queue_settings.cpp scale/changes/recovery_settings.cpp
-          scale/changes/scaled_values.cpp scale/changes/settings.cpp scale/changes/split_settings.cpp
-          scale/evaluate/comparison.cpp scale/evaluate/designs.cpp scale/evaluate/limit_trials.cpp
-          scale/evaluate/probes.cpp
+          scale/changes/scaled_values.cpp scale/changes/setting_menu.cpp scale/changes/settings.cpp
+          scale/changes/split_settings.cpp
+          scale/evaluate/comparison.cpp scale/evaluate/confirmation.cpp scale/evaluate/designs.cpp
+          scale/evaluate/evaluator.cpp scale/evaluate/limit_trials.cpp scale/evaluate/probes.cpp
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp
-          scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/winners.cpp
+          scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/finalists.cpp scale/decide/winners.cpp
           scale/limit_search.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

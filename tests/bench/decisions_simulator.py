@@ -88,9 +88,10 @@ class Simulator:
         """Returns the complete config, as a run stores it."""
         return self._cached(self._resolve, config)
 
-    def simulate(self, configs, seed, seeds):
+    def simulate(self, configs, seed, seeds, figures=None):
         """Runs all configs in one sweep. Returns for each a list of {figure: value}, one for each seed."""
-        figures = FIGURES + [REACHED] * ("stop_when" in configs[0]) + [WRONG_SHARE] * has_verification(configs[0])
+        usual = FIGURES + [REACHED] * ("stop_when" in configs[0]) + [WRONG_SHARE] * has_verification(configs[0])
+        figures = figures or usual
         configs = [{**config, "description": str(i)} for i, config in enumerate(configs)]
         keys = sorted({key for config in configs for key in config if any(config[key] != c.get(key) for c in configs)})
         linked = [{"pointer": "/" + key, "values": [c.get(key) for c in configs]} for key in keys or ["rounds"]]

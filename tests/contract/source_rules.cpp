@@ -243,8 +243,11 @@ Violations report_folder_violations(const std::vector<SourceFile>& files) {
 }
 
 Violations study_folder_violations(const SourceFile& file) {
-  static const std::map<std::string, int> kLayers{{"study/batch/", 0}, {"study/runs/", 1}, {"study/judge/", 2},
-                                                  {"study/plan/", 3},  {"study/scale/", 3}, {"report/answer/", 3}};
+  static const std::map<std::string, int> kLayers{{"study/batch/", 0},          {"study/runs/", 1},
+                                                  {"study/judge/", 2},          {"study/scale/changes/", 3},
+                                                  {"study/scale/evaluate/", 4}, {"study/scale/explain/", 5},
+                                                  {"study/scale/decide/", 6},   {"study/scale/", 7},
+                                                  {"study/plan/", 3},           {"report/answer/", 3}};
   static const std::map<std::string, std::string> kOwners{{"stored_outcome(", "src/study/runs/"},
                                                           {"stored_measure(", "src/study/runs/"},
                                                           {"ruling_on(", "src/study/"},
@@ -258,7 +261,8 @@ Violations study_folder_violations(const SourceFile& file) {
   const auto own = layer_of(file.path.substr(4));
   if (own == kLayers.end()) return found;
   for (const auto& [line, target] : includes_of(file))
-    if (const auto other = layer_of(target); other != kLayers.end() && other != own && other->second >= own->second)
+    if (const auto other = layer_of(target);
+        other != kLayers.end() && other != own && (other->second >= own->second || other->first == "study/plan/"))
       found.push_back(at(file, line) + own->first + " may not include " + target);
   return found;
 }
@@ -305,8 +309,8 @@ Violations habit_violations(const SourceFile& file) {
   // Only the manifest may use the time of day, since that clock can jump.
   static const std::regex time_of_day(R"re(\b(system_clock|utc_clock|gettimeofday|CLOCK_REALTIME)\b|std::time\()re");
   const auto lines = lines_of(file.text);
-  const bool may_tell_time =
-      !starts_with_any(file.path, {"include/", "src/", "tools/stakemine/"}) || file.path == "src/report/store/manifest.cpp";
+  const bool may_tell_time = !starts_with_any(file.path, {"include/", "src/", "tools/stakemine/"}) ||
+                             file.path == "src/report/store/manifest.cpp";
   const bool is_product = starts_with_any(file.path, {"include/", "src/"}) && is_code(file.path);
 
   Violations found;

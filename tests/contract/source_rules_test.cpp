@@ -152,9 +152,14 @@ TEST(ReportFolderRule, RefusesIncludesAgainstTheDirection) {
 }
 
 TEST(StudyFolderRule, RefusesIncludesAndCallsAgainstTheLayers) {
-  const auto count = [](const char* path, const char* text) { return study_folder_violations(file(path, text)).size(); };
+  const auto count = [](const char* path, const char* text) {
+    return study_folder_violations(file(path, text)).size();
+  };
   EXPECT_EQ(count("src/study/plan/a.cpp", "#include \"study/judge/b.hpp\"\n"), 0U);
-  EXPECT_EQ(count("src/study/plan/a.cpp", "#include \"study/scale/b.hpp\"\n"), 1U);
+  EXPECT_EQ(count("src/study/plan/a.cpp", "#include \"study/scale/changes/b.hpp\"\n"), 1U);
+  EXPECT_EQ(count("src/study/scale/evaluate/a.cpp", "#include \"study/scale/explain/b.hpp\"\n"), 1U);
+  EXPECT_EQ(count("src/study/scale/decide/a.cpp", "#include \"study/scale/explain/b.hpp\"\n"), 0U);
+  EXPECT_EQ(count("src/study/scale/decide/a.cpp", "#include \"study/plan/b.hpp\"\n"), 1U);
   EXPECT_EQ(count("src/study/runs/a.cpp", "#include \"study/judge/b.hpp\"\n"), 1U);
   EXPECT_EQ(count("src/report/answer/a.cpp", "#include \"study/plan/b.hpp\"\n"), 1U);
   EXPECT_EQ(count("src/report/answer/a.cpp", "return study::ruling_on(leads);\n"), 1U);

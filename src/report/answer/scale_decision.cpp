@@ -54,11 +54,15 @@ Clause effect_of_tcp(const DecisionLine& line) {
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
   const DecidedDesign& design = line.design;
   if (design.is_confirmed) return {};
-  if (line.lacks_margin) return "Not confirmed: its time limits lose work on slightly slower machines.";
+  if (line.ruling == study::Ruling::no_margin)
+    return "Not confirmed: its time limits lose work on slightly slower machines.";
   if (design.seeds == 1) return "Not confirmed: it rests on one seed.";
   if (report.target && line.reached < design.seeds)
     return fmt::format("Not confirmed: only {} of {} seeds reach the target; the time includes the other runs.",
                        line.reached, design.seeds);
+  if (line.ruling == study::Ruling::transient) return "Not confirmed: the time differs in longer runs.";
+  if (line.ruling == study::Ruling::rare_fault)
+    return fmt::format("Not confirmed: a fault that strikes by chance is too rare for {} seeds.", design.seeds);
   return "Not confirmed: the time varies much by seed.";
 }
 

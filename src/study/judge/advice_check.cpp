@@ -108,11 +108,11 @@ bool gives_up_sooner(std::span<const ProbePair> pairs) {
   return after < (1 - experiment::kToleratedLoss) * before;
 }
 
-double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other) {
-  const auto totals = [](std::span<const ProbePair> pairs) {
+double kept_share(std::span<const Probe> described, std::span<const Probe> other) {
+  const auto totals = [](std::span<const Probe> runs) {
     std::pair sums{1e-12, 1e-12};
-    for (const auto& [before, after] : pairs)
-      sums = {sums.first + after.useful_share, sums.second + after.decisions / after.rounds.value_or(1)};
+    for (const Probe& run : runs)
+      sums = {sums.first + run.useful_share, sums.second + run.decisions / run.rounds.value_or(1)};
     return sums;
   };
   return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
@@ -186,6 +186,17 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
   return remedy;
 }
 
+void add_first_seed(const ProbePair& first, Remedy& remedy) {
+  const auto& [before, after] = first;
+  remedy.lost_share = after.lost_share;
+  if (before.round_s && after.round_s) remedy.round_s = BeforeAndAfter{*before.round_s, *after.round_s};
+  if (before.cost && after.cost) remedy.cost = BeforeAndAfter{*before.cost, *after.cost};
+  const ComparedFigure figure = compare(before, after);
+  remedy.metric = figure.metric;
+  remedy.before = figure.before;
+  remedy.after = figure.after;
+}
+
 // A faster network ends its rounds sooner, so it meets fewer of the outages that build up over time.
 bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& remedy) {
   if (after.revised(Ruling::confirmed) != Ruling::confirmed) return false;
@@ -194,7 +205,8 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   if (!remedy.factor || before.throughput_factor() <= 0) return true;
   const double drift = after.throughput_factor() / before.throughput_factor(), gain = drift * remedy.factor->value;
   std::optional<statistics::Interval>& interval = remedy.factor->interval;
-  if (std::abs(drift - 1) <= kNotableDrift || (interval && interval->contains(gain))) return true;
+  // A drift has passed its own test against chance, so the wide interval of a few seeds does not excuse it.
+  if (std::abs(drift - 1) <= kNotableDrift) return true;
   remedy.check->long_run_gain = gain;
   if (drift < 1) return false;
   remedy.factor->value = gain;

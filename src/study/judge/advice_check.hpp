@@ -35,7 +35,7 @@ struct ComparedFigure {
 /// A network that loses more of its job may be faster only because it gives up sooner.
 [[nodiscard]] bool gives_up_sooner(std::span<const ProbePair> pairs);
 /// The share of its useful work and of its decisions that a changed network keeps on other hardware.
-[[nodiscard]] double kept_share(std::span<const ProbePair> described, std::span<const ProbePair> other);
+[[nodiscard]] double kept_share(std::span<const Probe> described, std::span<const Probe> other);
 /// Whether the change does too little work in the mean, or under one seed loses ten points more than its mean shows.
 [[nodiscard]] bool loses_work(std::span<const ProbePair> pairs);
 [[nodiscard]] bool learns_less(std::span<const ProbePair> pairs);
@@ -44,6 +44,8 @@ struct ComparedFigure {
 
 /// Returns a remedy in which only the factor and the means are set, also those of `check`. \param pairs at least one.
 [[nodiscard]] Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes);
+/// Adds the figures that advice.json has of the first seed.
+void add_first_seed(const ProbePair& first, Remedy& remedy);
 
 /// Whether the gain of a change lasts in longer runs. `remedy` gets the figures that differ there. If the gain grows,
 /// its factor and interval grow with it.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "stakemine/study/limit_search.hpp"
+#include "stakemine/study/plan.hpp"
 
 #include <cstdint>
 #include <map>
@@ -29,11 +30,11 @@ struct DecisionLine {
   BeforeAndAfter pay_moved{};
   std::optional<double> cost{}, quality{};
   std::uint64_t reached = 0;
-  bool lacks_margin = false;                            ///< its time limits lose work on slower hardware
+  Ruling ruling = Ruling::untested;                     ///< of the judge, on the promise
   std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
   std::optional<CurvePoint> as_written{};               ///< the same size and seeds without the settings
   std::optional<CurvePoint> with_tcp{};                 ///< the same runs with added TCP, only if they differ
-  std::vector<CurvePoint> curve{};                      ///< its moves at each size, ascending; empty without moves
+  std::vector<CurvePoint> curve{};                      ///< its settings at each size, ascending; empty without any
   std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
 };
 

@@ -30,10 +30,10 @@ std::vector<double> gaps_between(const Racer& rival, const Racer& leader, const 
   return gaps;
 }
 
-// A rival needs further seeds as long as it may be better than the leader by the price of two moves.
+// A rival needs further seeds as long as it may be better than the leader by the price of two changed settings.
 bool may_overtake(const Racer& rival, const Racer& leader, const Scorer& scorer) {
   const std::optional<statistics::Interval> gap = statistics::student_interval(gaps_between(rival, leader, scorer));
-  return gap && gap->low < -2 * std::log(kMovePrice);
+  return gap && gap->low < -2 * std::log(kPriceOfStep);
 }
 
 // A rival does not start if it has lost under every seed of the search, and by more than the favourite's luck there.
@@ -48,29 +48,10 @@ std::vector<Racer> starters_of(std::span<const Entrant> field, std::uint64_t see
   return starters;
 }
 
-Promise promise_of_runs(std::vector<Probe> runs, const Scorer& scorer) {
-  Promise promise{std::move(runs)};
-  if (std::isinf(scorer.cost(promise.runs))) return {};
-  for (const Probe& run : promise.runs) promise.reached += run.time_to_target_s ? 1U : 0U;
-  std::vector<Observation> times_s;
-  const auto runs_per_success = [&] {
-    return static_cast<double>(promise.runs.size()) / static_cast<double>(promise.reached);
-  };
-  for (const Probe& run : promise.runs)
-    times_s.push_back(
-        {scorer.has_target() ? run.time_s * runs_per_success() : run.round_s.value_or(0), times_s.size(), run.facts});
-  promise.time_s = estimate_figure({FigureKind::plain, {0, INFINITY}}, times_s);
-  return promise;
-}
-
-bool is_known_within(const FigureEstimate& time_s, double share) {
-  return time_s.interval && time_s.interval->high <= (1 + share) * time_s.value;
-}
-
 }  // namespace
 
 std::optional<std::size_t> race(std::span<const Entrant> field, const Scorer& scorer) {
-  constexpr std::uint64_t kSeedsOfLap = 3, kMostSeeds = 12;
+  constexpr std::uint64_t kMostSeeds = 12;
   if (field.empty()) return std::nullopt;
   const auto score = [&](const Racer& racer) { return score_of_racer(racer, scorer); };
   std::vector<Racer> racers = starters_of(field, kSeedsOfLap, scorer);
@@ -83,19 +64,6 @@ std::optional<std::size_t> race(std::span<const Entrant> field, const Scorer& sc
       return racer.entrant != leader.entrant && !may_overtake(racer, leader, scorer);
     });
     if (racers.size() == 1 || seeds == kMostSeeds) return static_cast<std::size_t>(leader.entrant - field.data());
-  }
-}
-
-Promise measure_promise(const SeedRuns& run, std::uint64_t seeds, const Scorer& scorer) {
-  constexpr double kPrecise = 0.05, kWide = 0.25, kMostMessages = 4e5;
-  for (;; seeds *= 2) {
-    Promise promise = promise_of_runs(run(seeds), scorer);
-    if (promise.runs.empty() || seeds == 1) return promise;
-    promise.is_confirmed = is_known_within(promise.time_s, kWide) && (!scorer.has_target() || promise.reached == seeds);
-    const Probe& first = promise.runs.front();
-    const double messages = static_cast<double>(seeds) * first.messages * first.rounds.value_or(1);
-    const bool is_precise = is_known_within(promise.time_s, kPrecise) && !promise.time_s.may_hide_rare_fault;
-    if (is_precise || seeds >= kMostNewSeeds || messages > kMostMessages) return promise;
   }
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Chooses among the finalists of a search on seeds that the search has not used, and measures the winner on further
-/// ones. As in F-Race (Birattari et al. 2002), all entrants run under the same seeds, and a paired test drops them.
+/// Chooses among the finalists of a search on seeds that the search has not used. As in F-Race (Birattari et al.
+/// 2002), all entrants run under the same seeds, and a paired test drops them.
 #pragma once
 
 #include "study/judge/score.hpp"
@@ -10,6 +10,9 @@
 #include <vector>
 
 namespace stakemine::study {
+
+/// Each lap adds so many seeds.
+inline constexpr std::uint64_t kSeedsOfLap = 3;
 
 /// Returns the runs under so many seeds. It returns none if one fails, or if they are vetoed.
 using SeedRuns = std::function<std::vector<Probe>(std::uint64_t seeds)>;
@@ -22,16 +25,5 @@ struct Entrant {
 
 /// Returns the place of the winner; nothing if no entrant has a finite score. \param field the search's best first.
 [[nodiscard]] std::optional<std::size_t> race(std::span<const Entrant> field, const Scorer& scorer);
-
-/// Holds what a winner achieves under seeds that have chosen nothing.
-struct Promise {
-  std::vector<Probe> runs;
-  FigureEstimate time_s{};    ///< of a round, or the total time over the successes
-  std::uint64_t reached = 0;  ///< the runs that reach the target
-  bool is_confirmed = false;  ///< false after a missed target, with a wide interval, or with one random seed
-};
-
-/// Doubles the seeds until the interval is within 5 %, or the budget is spent. One seed is not doubled.
-[[nodiscard]] Promise measure_promise(const SeedRuns& run, std::uint64_t seeds, const Scorer& scorer);
 
 }  // namespace stakemine::study

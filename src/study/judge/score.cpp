@@ -5,11 +5,6 @@
 #include <cmath>
 
 namespace stakemine::study {
-namespace {
-
-constexpr double kToleratedWrongShare = 0.002;
-
-}  // namespace
 
 Scorer::Scorer(const ScaleStudy& study)
     : has_target_(target_of(study).has_value()),
@@ -47,22 +42,31 @@ double Scorer::most_gain(std::span<const Probe> runs) const {
   return efficiency > 0 ? weight_of_loss(runs) / efficiency : INFINITY;
 }
 
-bool Scorer::may_veto(std::span<const Probe> runs) const {
-  return !has_target_ && !runs.empty() &&
-         (runs.front().measure != experiment::Measure::time ||
-          mean_of_runs(runs, wrong_share_of) > kToleratedWrongShare);
-}
-
-bool Scorer::vetoes(std::span<const ProbePair> pairs) const {
-  if (has_target_ || pairs.empty()) return false;
-  double more_wrong = 0;
-  for (const auto& [before, after] : pairs)
-    if (before.loss < 1) more_wrong += wrong_share_of(after) - wrong_share_of(before);
-  return more_wrong > kToleratedWrongShare * static_cast<double>(pairs.size()) || learns_less(pairs);
+bool Scorer::learns_less(std::span<const Probe> before, std::span<const Probe> after) const {
+  const std::vector<ProbePair> pairs = paired_runs(before, after);
+  return !has_target_ && !pairs.empty() && study::learns_less(pairs);
 }
 
 double wrong_share_of(const Probe& run) {
   return run.loss < 1 ? std::max(0.0, 1 - run.useful_share / (1 - run.loss)) : 0;
+}
+
+// A network that delivers nothing has no wrong share to compare with.
+std::vector<double> added_wrong_shares(std::span<const ProbePair> pairs) {
+  std::vector<double> added;
+  for (const auto& [before, after] : pairs)
+    added.push_back(before.loss < 1 ? wrong_share_of(after) - wrong_share_of(before) : 0);
+  return added;
+}
+
+// The one-sided quantile of Student's t for 23 degrees of freedom is 1.714, and the two-sided one is 2.069.
+bool has_more_wrong_work(std::span<const ProbePair> pairs) {
+  constexpr double kOneSided = 1.714 / 2.069;
+  const std::vector<double> added = added_wrong_shares(pairs);
+  const std::optional<statistics::Interval> interval = statistics::student_interval(added);
+  if (!interval) return false;
+  const double mean = statistics::mean(added);
+  return mean - kOneSided * (mean - interval->low) > kToleratedWrongShare;
 }
 
 double mean_of_runs(std::span<const Probe> runs, const std::function<std::optional<double>(const Probe&)>& figure) {

@@ -9,7 +9,7 @@
 namespace stakemine::study {
 
 /// Each changed setting must gain this factor, and so must ten times the nodes.
-inline constexpr double kMovePrice = 1.04;
+inline constexpr double kPriceOfStep = 1.04;
 /// A further line of the answer must score this many times better than the decision.
 inline constexpr double kGainOfFurtherLine = 1.25;
 
@@ -24,10 +24,8 @@ class Scorer {
   /// Returns the largest factor by which the same machines could lower that cost. It is infinite if it is unknown.
   [[nodiscard]] double most_gain(std::span<const Probe> runs) const;
 
-  /// Whether these runs have results that a change may have made worse. If not, vetoes() is false.
-  [[nodiscard]] bool may_veto(std::span<const Probe> runs) const;
-  /// Whether a change gives 0.2 points more wrong work, or a worse model. A target measures the quality itself.
-  [[nodiscard]] bool vetoes(std::span<const ProbePair> pairs) const;
+  /// Whether a change gives a worse model. A target measures the quality itself. The runs are paired by their places.
+  [[nodiscard]] bool learns_less(std::span<const Probe> before, std::span<const Probe> after) const;
 
   [[nodiscard]] bool has_target() const { return has_target_; }
   [[nodiscard]] bool has_quorum() const { return quorum_ != 1; }
@@ -43,6 +41,15 @@ class Scorer {
 
 /// Returns the share of the delivered work that is of no use.
 [[nodiscard]] double wrong_share_of(const Probe& run);
+
+/// A change may add this much to that share.
+inline constexpr double kToleratedWrongShare = 0.002;
+inline constexpr std::uint64_t kSeedsOfVeto = 24;
+/// Returns for each seed how much the change adds to the wrong share.
+[[nodiscard]] std::vector<double> added_wrong_shares(std::span<const ProbePair> pairs);
+/// Whether a one-sided paired t-test shows at 95 % that the change adds more than kToleratedWrongShare.
+/// \param pairs under kSeedsOfVeto seeds, less those without a result.
+[[nodiscard]] bool has_more_wrong_work(std::span<const ProbePair> pairs);
 
 /// Returns the mean of a figure over some runs; 0 without any.
 [[nodiscard]] double mean_of_runs(std::span<const Probe> runs,

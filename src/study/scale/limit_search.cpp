@@ -92,11 +92,14 @@ class StudySearch {
       return probes_.of_curve(size.nodes).value_or(Probe{}).time_to_target_s.has_value();
     });
     SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
-    Designs runs{study_, probes_, main.nodes};
+    Evaluator evaluator{study_, probes_, main.nodes};
+    Designs designs{evaluator, tuned_fields(evaluator)};
     DecisionWithAdvice found;
     SizeAdvice advice;
-    together({[&] { found = decide(runs); }, [&] { advice = advise_size(runs, main.nodes); }, [this] { diagnose(); }});
-    runs.name_untried(found.decision);
+    together({[&] { found = decide(designs); }, [&] { advice = advise_size(designs, main.nodes); },
+              [&] { diagnose(evaluator); }});
+    designs.name_untried(found.decision);
+    found.decision.runs_without_memory = probes_.runs_without_memory();
     for (SizeLimits& size : search_.sizes) {
       add_new_remedies(found.remedies[size.nodes], size);
       if (&size == &main) add_new_remedies(advice.remedies, size);
@@ -111,11 +114,11 @@ class StudySearch {
     if (probes_.missing() == 0) conclude(std::move(found));
   }
 
-  void diagnose() {
-    for_each_together(search_.sizes, [this](SizeLimits& size) {
+  void diagnose(Evaluator& evaluator) {
+    for_each_together(search_.sizes, [&](SizeLimits& size) {
       if (!can_be_advised(size)) return;
-      if (&size == search_.sizes.data()) size.gains = measure_limits(study_, probes_, size.nodes);
-      size.round_s_with_noise = effect_of_noise(study_, probes_, size.nodes);
+      if (&size == search_.sizes.data()) size.gains = measure_limits(evaluator, size.nodes);
+      size.round_s_with_noise = effect_of_noise(evaluator, size.nodes);
     });
   }
 

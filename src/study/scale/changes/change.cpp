@@ -3,12 +3,15 @@
 
 #include "stakemine/config/description.hpp"
 #include "stakemine/config/distributions.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/network/region_matrix.hpp"
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/limits.hpp"
 
 #include "config/known_units.hpp"
 #include "config/unlisted_choices.hpp"
+#include "core/input_transcript.hpp"
+#include "study/judge/time_limits.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 #include "study/scale/changes/scaled_values.hpp"
 
@@ -372,6 +375,23 @@ Change moderated(Change fields, double factor) {
   return fields;
 }
 
+bool is_time_limit(const FieldChange& field) {
+  return field.kind() == ReliefKind::shortens ||
+         (field.field->dimension == config::Dimension::duration && is_time_limit_field("/" + field.path.back()));
+}
+
+bool changes_design(const Change& change) {
+  return std::ranges::any_of(change, [](const FieldChange& one) { return kind_of_field(one) == AdviceKind::design; });
+}
+
+bool is_legal(const experiment::ExperimentConfig& config, const Change& change) try {
+  const MutedInputNotes of_changed_config;
+  (void)with_overrides(config, overrides_of(change));
+  return true;
+} catch (const UserError&) {
+  return false;
+}
+
 std::vector<config::Override> overrides_of(std::span<const FieldChange> fields) {
   std::vector<config::Override> overrides;
   std::vector<const config::Value*> lists;
@@ -387,6 +407,14 @@ std::vector<config::Override> overrides_of(std::span<const FieldChange> fields) 
     }
   }
   return overrides;
+}
+
+Change change_of_overrides(const std::vector<config::Override>& set) {
+  static const config::FieldOptions kAnyField;
+  Change change;
+  change.reserve(set.size());
+  for (const config::Override& one : set) change.push_back({.path = one.path, .field = &kAnyField, .set = {one}});
+  return change;
 }
 
 }  // namespace stakemine::study

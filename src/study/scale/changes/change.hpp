@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// The changes of a config that may make it faster. They follow from the descriptions of its fields
-/// (config/relief.hpp); only the moves (moves.hpp) know fields by name.
+/// (config/relief.hpp); only the settings (settings.hpp) know fields by name.
 #pragma once
 
 #include "stakemine/config/reader.hpp"
@@ -19,6 +19,8 @@
 
 namespace stakemine::study {
 
+inline constexpr double kLargestPurchase = 10;  ///< times the written value
+
 /// A change of one field.
 struct FieldChange {
   std::vector<std::string> path;
@@ -32,6 +34,7 @@ struct FieldChange {
   std::shared_ptr<const config::Value> distribution = nullptr;  ///< of a drawn number
   bool keeps_shape = false;             ///< whether that distribution is multiplied, and not replaced by the target
   std::vector<config::Override> set{};  ///< if there are any, these values are the change, and belong together
+  std::string_view caution{};           ///< what it costs, besides that which its relief says
 
   [[nodiscard]] config::Relief::Kind kind() const { return field->relief.kind; }
   [[nodiscard]] std::string_view limit() const { return field->relief.limit; }
@@ -72,7 +75,15 @@ struct Peer {
 /// The last step whose number is at most `value`, which is positive.
 [[nodiscard]] int step_at_most(double value);
 
+[[nodiscard]] bool is_time_limit(const FieldChange& field);
+/// Whether any field is of AdviceKind::design.
+[[nodiscard]] bool changes_design(const Change& change);
+/// Whether the config is legal with this change.
+[[nodiscard]] bool is_legal(const experiment::ExperimentConfig& config, const Change& change);
+
 /// The values for `--set`.
 [[nodiscard]] std::vector<config::Override> overrides_of(std::span<const FieldChange> fields);
+/// Returns a change with these values, which belongs to no limit.
+[[nodiscard]] Change change_of_overrides(const std::vector<config::Override>& set);
 
 }  // namespace stakemine::study

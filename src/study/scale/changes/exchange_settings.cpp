@@ -1,66 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the moves that change how results travel: servers, shared links, trees, rings and compression.
+// Lists the settings that change how results travel: servers, shared links, trees, rings and compression.
 #include "stakemine/config/description.hpp"
 #include "stakemine/network/tree.hpp"
+#include "stakemine/tasks/timing_task.hpp"
 
 #include "study/judge/score.hpp"
 #include "study/scale/changes/graph_changes.hpp"
 #include "study/scale/changes/scaled_values.hpp"
-#include "study/scale/changes/split_settings.hpp"
-#include "study/scale/explain/relief_search.hpp"
+#include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
 #include <cmath>
 
+#include <fmt/core.h>
+
 namespace stakemine::study {
 namespace {
 
-void add_servers(const MoveContext& context, Moves& moves) {
-  for (FieldChange parts : multipliers_of(context.config)) {
-    Move& move = moves.emplace_back(Move{.name = parts.path.back(),
-                                         .variants = {},
-                                         .slots = {MoveSlot::servers},
-                                         .role = MoveRole::hardware,
-                                         .relieves = {parts.limit()}});
-    for (const double factor : {3, 10}) {
-      parts.target = std::min(factor * parts.current, parts.field->range.maximum);
-      move.variants.push_back({parts});
-    }
-  }
-}
-
-// Makes the shared links that limit the config as written ten times as fast, or all of them.
-Move faster_shared_links(const MoveContext& context) {
-  return {.name = "shared links",
-          .variants = {within_factor(shared_links_among(context.tuned), kLargestPurchase),
-                       within_factor(shared_links_among(context.reliefs), kLargestPurchase)},
-          .role = MoveRole::hardware};
-}
-
 // Returns a round number near nodes^power. In a tree of two levels, the square root gives every parent equally many
 // children.
-std::uint64_t near_power_of_nodes(const MoveContext& context, double power) {
-  const double value = std::pow(static_cast<double>(context.config.miner_count()), power);
+std::uint64_t near_power_of_nodes(const Draft& draft, double power) {
+  const double value = std::pow(static_cast<double>(draft.written().miner_count()), power);
   return static_cast<std::uint64_t>(std::round(round_number(step_at_most(1.1 * value))));
 }
 
-// The keys of the present exchange would be illegal in another one.
-Change other_exchange(const MoveContext& context, const config::FieldOptions& field, const char* type) {
-  Change change = settings(field, {{"/exchange/type", type}});
-  if (context.is_legal(change)) return change;
-  const config::ObjectDescription& description = decltype(context.config.exchange)::description();
+// Returns the change to another exchange. The keys of the written one would be illegal there, except that all direct
+// exchanges have a handshake. \param flag is a key that the new exchange turns on, if it is not empty.
+Change other_exchange(const Draft& draft, const config::FieldOptions& field, std::string_view type,
+                      const std::string& flag = {}) {
+  const protocol::ExchangeConfig& exchange = draft.written().exchange;
+  const config::ObjectDescription& description = protocol::ExchangeConfig::description();
   config::ValueBuilder builder;
-  description.write(&context.config.exchange, builder);
-  const config::Value present = builder.take();
-  for (const config::Entry& entry : present.object())
-    if (description.find(entry.key) == nullptr)
-      change = change + settings(field, {{"/exchange/" + entry.key, config::Value{}}});
+  description.write(&exchange, builder);
+  const config::Value written = builder.take();
+  const auto is_on = [&](std::string_view key) {
+    return written.find(key) != nullptr && written.find(key)->is_bool() && written.find(key)->boolean();
+  };
+  Change change = set_field<std::string_view>(field, "/exchange/type", exchange.pattern.name(), type);
+  const bool has_other_type = !change.empty();
+  if (!flag.empty() && !is_on(flag)) change = change + set_fields(field, {{"/exchange/" + flag, true}});
+  for (const config::Entry& entry : written.object()) {
+    const bool stays = entry.key == "type" || entry.key == flag || description.find(entry.key) != nullptr ||
+                       (entry.key == "handshake" && type.starts_with("all_"));
+    if (!stays && (has_other_type || is_on(entry.key)))
+      change = change + set_fields(field, {{"/exchange/" + entry.key, config::Value{}}});
+  }
   return change;
 }
 
 Change tree_shape(const std::string& key, config::Value value) {
   static const config::FieldOptions kShape{.relief = config::becomes("", "the shape of the tree")};
-  return settings(kShape, {{"/exchange/" + key, std::move(value)}});
+  return set_fields(kShape, {{"/exchange/" + key, std::move(value)}});
 }
 
 // Lists of stakes are often sorted, and then a few aggregators would get all the miners that work.
@@ -71,144 +61,190 @@ Change miners_in_turn(const experiment::ExperimentConfig& config) {
 
 // New aggregators get the link of the coordinator or of a miner, whichever is faster. With their default, a tree would
 // hide a purchase in a slow network, and be useless in a fast one. A ring does not use the coordinator's link.
-double link_of_new_aggregators(const MoveContext& context) {
-  const experiment::ExperimentConfig& config = context.config;
+double link_of_new_aggregators(const WrittenSize& size) {
+  const experiment::ExperimentConfig& config = size.config;
   if (!config.exchange.is_hub()) {
     const config::Quantity own = config.miners.front().bandwidth.value_or(config.network.make()->link().bandwidth_bps);
     if (own.is_constant()) return own.constant();
   }
   std::map<std::string, double> of_hub;
   if (config.exchange.is_hub())
-    for (const FieldChange& one : of_limit(context.reliefs, name_of(Limit::hub))) of_hub[one.path.back()] = one.current;
+    for (const FieldChange& one : of_limit(size.reliefs, name_of(Limit::hub))) of_hub[one.path.back()] = one.current;
   double link_bps = 0;
   for (const char* const way : {"upload", "download"})
     link_bps = std::max(link_bps, of_hub[of_hub.contains(way) ? way : "bandwidth"]);
-  for (const FieldChange& one : context.reliefs)
+  for (const FieldChange& one : size.reliefs)
     if (one.path == std::vector<std::string>{"network", "link", "bandwidth"})
       link_bps = std::max(link_bps, one.current);
   return link_bps;
 }
 
-void add_new_tree(const MoveContext& context, Moves& moves) {
+void add_new_trees(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kForHub{
       .relief = config::becomes("", name_of(Limit::hub), "Further machines act as trusted aggregators.")},
       kForRing{.relief =
                    config::becomes("", "the ring", "Further machines act as trusted coordinator and aggregators.")};
-  const bool is_hub = context.config.exchange.is_hub();
-  const std::string link = quantity_word(link_of_new_aggregators(context), config::Dimension::bandwidth);
-  const Change tree = other_exchange(context, is_hub ? kForHub : kForRing, "tree") + tree_shape("bandwidth", link) +
-                      miners_in_turn(context.config);
-  if (!context.is_legal(tree)) return;
-  const auto with_aggregators = [&](double power) {
-    return tree + tree_shape("aggregators", near_power_of_nodes(context, power));
+  const experiment::ExperimentConfig& config = draft.written();
+  const bool is_hub = config.exchange.is_hub();
+  const std::string link = quantity_word(link_of_new_aggregators(draft.size()), config::Dimension::bandwidth);
+  const Change tree = other_exchange(draft, is_hub ? kForHub : kForRing, "tree") + tree_shape("bandwidth", link) +
+                      miners_in_turn(config);
+  const auto add = [&](const char* name, const Change& shape, double steps) {
+    values.push_back({.name = name,
+                      .change = tree + shape,
+                      .role = DesignRole::hardware,
+                      .steps = steps,
+                      .companions = {{{"queue", "none"}}}});
+    if (is_hub) values.back().relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
   };
-  // A tree sends one sum for each aggregator across the border of a region, so one aggregator there sends least.
-  const bool has_regions = !context.config.network.make()->places().empty();
-  Move move{
-      .name = "tree",
-      .variants = {has_regions ? with_aggregators(0) : Change{}, with_aggregators(1.0 / 3), with_aggregators(0.5)},
-      .slots = {MoveSlot::exchange, MoveSlot::queue},
-      .role = MoveRole::hardware,
-      .gives = MoveFeature::tree};
-  if (is_hub) move.relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
   // Further levels need many more machines, so they must gain as much as a further line of the answer.
-  Move deep = move;
-  deep.name = "deep tree";
-  deep.variants = {tree + tree_shape("fan_in", std::max<std::uint64_t>(2, near_power_of_nodes(context, 0.25)))};
-  deep.steps += std::log(kGainOfFurtherLine) / std::log(kMovePrice);
-  moves.insert(moves.end(), {deep, move});
+  add("deep tree", tree_shape("fan_in", std::max<std::uint64_t>(2, near_power_of_nodes(draft, 0.25))),
+      1 + std::log(kGainOfFurtherLine) / std::log(kPriceOfStep));
+  // A tree sends one sum for each aggregator across the border of a region, so one aggregator there sends least.
+  if (!config.network.make()->places().empty()) add("smallest tree", tree_shape("aggregators", 1), 1);
+  add("small tree", tree_shape("aggregators", near_power_of_nodes(draft, 1.0 / 3)), 1.5);
+  add("tree", tree_shape("aggregators", near_power_of_nodes(draft, 0.5)), 2);
 }
 
 // Another shape is a setting if it needs no further aggregators.
-void add_tree_shapes(const MoveContext& context, const network::TreeOptions& tree, Moves& moves) {
-  const std::uint64_t nodes = context.config.miner_count();
+void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, SettingValues& values) {
+  const std::uint64_t nodes = draft.written().miner_count();
   const std::uint64_t lowest = tree.aggregators.value_or((nodes - 1) / tree.fan_in.value_or(nodes) + 1);
-  Move fewer{"fewer aggregators", {}, {MoveSlot::exchange}},
-      more{"more aggregators", {}, {MoveSlot::exchange}, MoveRole::hardware},
-      deeper{"more levels", {}, {MoveSlot::exchange}, MoveRole::hardware};
-  for (const double power : {1.0 / 3, 0.5, 2.0 / 3}) {
-    const std::uint64_t count = near_power_of_nodes(context, power);
-    const Change aggregators = tree_shape("aggregators", count), fan_in = tree_shape("fan_in", count);
-    const bool is_flatter = tree.fan_in && count > *tree.fan_in;
-    fewer.variants.insert(fewer.variants.end(),
-                          {count < lowest ? aggregators : Change{}, is_flatter ? fan_in : Change{}});
-    more.variants.push_back(count > lowest ? aggregators : Change{});
-    deeper.variants.insert(deeper.variants.begin(), is_flatter ? Change{} : fan_in);
+  const auto add = [&](std::string name, Change shape, bool needs_more, double steps) {
+    const std::string group = shape.front().path.back();
+    values.push_back({.name = std::move(name),
+                      .change = std::move(shape),
+                      .role = needs_more ? DesignRole::hardware : DesignRole::setting,
+                      .steps = steps,
+                      .group = group});
+  };
+  for (const int sixths : {2, 3, 4}) {
+    const std::uint64_t count = near_power_of_nodes(draft, sixths / 6.0);
+    if (count != lowest)
+      add(fmt::format("aggregators {}/6", sixths), tree_shape("aggregators", count), count > lowest, sixths / 2.0);
+    add(fmt::format("fan-in {}/6", sixths), tree_shape("fan_in", count), !tree.fan_in || count <= *tree.fan_in,
+        3 - sixths / 2.0);
   }
-  for (const double power : {1.0 / 3, 0.25})
-    deeper.variants.push_back(tree_shape("aggregators", near_power_of_nodes(context, 1 - power)) +
-                              tree_shape("fan_in", near_power_of_nodes(context, power)));
-  moves.insert(moves.end(), {fewer, more, deeper, {"miners in turn", {miners_in_turn(context.config)}}});
+  for (const int levels : {3, 4})
+    add(fmt::format("{} levels", levels),
+        tree_shape("aggregators", near_power_of_nodes(draft, 1 - 1.0 / levels)) +
+            tree_shape("fan_in", near_power_of_nodes(draft, 1.0 / levels)),
+        true, 1 + levels / 2.0);
 }
 
-// A ring leaves the sum with the miners, so it suits only those that train a model themselves.
-void add_ring(const MoveContext& context, Moves& moves) {
-  const experiment::ExperimentConfig& config = context.config;
+// A direct exchange leaves the sum with the miners, so it suits only those that train a model themselves. Under
+// privacy, the exchange decides who sees an update.
+DesignRole role_of_other_exchange(const experiment::ExperimentConfig& config) {
+  const bool trains_model = config.task.is<tasks::TimingTask>() || config.task.is<tasks::LearningTask>() ||
+                            config.task.make()->miners_hold_data();
+  return trains_model && !config.privacy ? DesignRole::setting : DesignRole::trade_off;
+}
+
+void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kRing{
       .relief = config::becomes("", name_of(Limit::hub),
-                                "Miners must reach and trust each other, and one that fails breaks the ring.")};
-  // Pieces in a ring take no `message_time`, so the ring would gain that for nothing.
-  if (config.protocol.message_time_s > 0 || !(config.task.make()->miners_hold_data() || has_sharded_batch(config)))
-    return;
-  const Change ring = other_exchange(context, kRing, "all_reduce");
-  moves.push_back({.name = "ring",
-                   .variants = {ring, has_sharded_batch(config) ? ring + accumulation(config) : Change{}},
-                   .slots = {MoveSlot::exchange, MoveSlot::servers},
-                   .role = config.privacy ? MoveRole::trade_off : MoveRole::setting,
-                   .relieves = {name_of(Limit::hub)}});
-}
-
-// The steps of a direct exchange grow with its members, and the slowest link delays each of them.
-Move through_coordinator(const MoveContext& context) {
-  static const config::FieldOptions kHub{
-      .relief =
-          config::becomes("", "the ring", "The coordinator then combines all updates, over its link `/network/hub`.")};
-  return {.name = "hub",
-          .variants = {other_exchange(context, kHub, "hub")},
-          .slots = {MoveSlot::exchange},
-          .gives = MoveFeature::hub};
-}
-
-// Only a target shows what rounding costs.
-Move compression(const MoveContext& context) {
-  static const config::FieldOptions kRounding{
-      .relief = config::becomes("", "large messages",
-                                "Rounding changes what a model learns; only a task that learns shows how.")};
-  static const config::FieldOptions kTestedRounding{.relief = config::becomes("", "large messages")};
-  const auto rounding = [&](std::string_view pointer, int bits) {
-    return settings(
-        context.has_target ? kTestedRounding : kRounding,
-        {{pointer, config::Value::Array{config::Value::make_object({{"type", "quantize"}, {"bits", bits}})}}});
+                                "Miners must reach and trust each other, and one that fails breaks the ring.")},
+      kOtherRing{.relief = config::becomes("", "the ring")};
+  const experiment::ExperimentConfig& config = draft.written();
+  const bool is_direct = config.exchange.is_direct();
+  // The pieces of a direct exchange take no `message_time`, so a new one would gain that for nothing.
+  if (config.protocol.message_time_s > 0 && !is_direct) return;
+  const auto add = [&](const char* name, std::string_view type, const std::string& flag) {
+    values.push_back({.name = name,
+                      .change = other_exchange(draft, is_direct ? kOtherRing : kRing, type, flag),
+                      .role = role_of_other_exchange(config)});
+    if (!is_direct) values.back().relieves = {name_of(Limit::hub)};
+    if (draft.has_shards() && type == "all_reduce") values.back().companions.push_back({{"sums", "on"}});
   };
-  Move move{.name = "compression",
-            .variants = std::vector<Change>(2),
-            .role = context.has_target ? MoveRole::setting : MoveRole::trade_off,
-            .relieves = {name_of(Limit::hub), name_of(Limit::links), "the aggregators' links"}};
-  const auto add_direction = [&](std::string_view pointer) {
-    if (context.is_legal(rounding(pointer, 8)))
-      move.variants = {move.variants[0] + rounding(pointer, 16), move.variants[1] + rounding(pointer, 8)};
-  };
-  if (context.config.exchange.compression.empty()) add_direction("/exchange/compression");
-  if (!context.config.exchange.compresses_downloads()) add_direction("/exchange/download_compression");
-  return move;
+  add("ring", "all_reduce", "");
+  add("all to all", "all_reduce", "all_to_all");
+  if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");  // Such updates have no sums.
 }
 
 }  // namespace
 
-void add_exchange_moves(const MoveContext& context, Moves& moves) {
-  const experiment::ExperimentConfig& config = context.config;
-  add_servers(context, moves);
-  moves.push_back(faster_shared_links(context));
-  if (const auto* const tree = config.exchange.pattern.options_as<network::TreeOptions>())
-    add_tree_shapes(context, *tree, moves);
-  // Any other rule would give other results in a tree or a ring.
-  if (config.aggregation.make()->is_weighted_mean()) {
-    const bool is_direct = config.exchange.is_direct() && !config.exchange.is_gossip();
-    if (is_direct) moves.push_back(through_coordinator(context));
-    if (config.exchange.is_hub() || is_direct) add_new_tree(context, moves);
-    if (config.exchange.is_hub() || (is_direct && !config.exchange.is_all_reduce())) add_ring(context, moves);
+// Any other rule than the mean would give other results in a tree or a ring, and so would gossip anywhere else.
+SettingValues exchange_values(const Draft& draft) {
+  static const config::FieldOptions kHub{
+      .relief = config::becomes("", "the exchange",
+                                "The coordinator then combines all updates, over its link `/network/hub`.")},
+      kHubForRing{.relief = config::becomes("", "the ring", kHub.relief.caution)};
+  const experiment::ExperimentConfig& config = draft.written();
+  const auto* const tree = config.exchange.pattern.options_as<network::TreeOptions>();
+  SettingValues values;
+  if (tree != nullptr) add_tree_shapes(draft, *tree, values);
+  if (!config.aggregation.make()->is_weighted_mean() || config.exchange.is_gossip() ||
+      !config.exchange.pattern.info().is_built_in)
+    return values;
+  values.push_back({.name = "hub",
+                    .change = other_exchange(draft, config.exchange.is_direct() ? kHubForRing : kHub, "hub"),
+                    .is_default = true,
+                    .role = role_of_other_exchange(config),
+                    .group = "hub"});
+  add_direct_exchanges(draft, values);
+  if (tree == nullptr) add_new_trees(draft, values);
+  return values;
+}
+
+SettingValues tree_order_values(const Draft& draft) {
+  if (!draft.written().exchange.is_tree() || !draft.has_tree()) return {};
+  return {{"in turn", miners_in_turn(draft.written())}};
+}
+
+SettingValues server_values(FieldChange parts) {
+  SettingValues values;
+  for (const int factor : {3, 10}) {
+    parts.target = std::min(factor * parts.current, parts.field->range.maximum);
+    values.push_back({.name = fmt::format("{} times", factor),
+                      .change = {parts},
+                      .role = DesignRole::hardware,
+                      .steps = 1 + static_cast<double>(values.size()) / 2,
+                      .relieves = {parts.limit()}});
   }
-  moves.push_back(compression(context));
+  return values;
+}
+
+// Makes the shared links that limit the config as written ten times as fast, or all of them.
+SettingValues shared_link_values(const Draft& draft) {
+  const auto faster = [](const char* name, const Change& fields, double steps) {
+    return SettingValue{.name = name,
+                        .change = within_factor(shared_links_among(fields), kLargestPurchase),
+                        .role = DesignRole::hardware,
+                        .steps = steps};
+  };
+  return {faster("limiting", draft.size().tuned, 1), faster("all", draft.size().reliefs, 1.5)};
+}
+
+// Only a target shows what rounding costs.
+SettingValues compression_values(const Draft& draft) {
+  static const config::FieldOptions kRounding{
+      .relief = config::becomes("", "large messages",
+                                "Rounding changes what a model learns; only a task that learns shows how.")};
+  static const config::FieldOptions kTestedRounding{.relief = config::becomes("", "large messages")};
+  const bool has_target = draft.size().has_target;
+  const auto rounding = [&](std::string_view pointer, int bits) {
+    return set_fields(
+        has_target ? kTestedRounding : kRounding,
+        {{pointer, config::Value::Array{config::Value::make_object({{"type", "quantize"}, {"bits", bits}})}}});
+  };
+  const auto if_legal = [&](const Change& change) { return is_legal(draft.written(), change) ? change : Change{}; };
+  const protocol::ExchangeConfig& exchange = draft.written().exchange;
+  const config::Value* const type = draft.changed("/exchange/type");
+  const bool sends_model =
+      type != nullptr ? !type->string().starts_with("all_") : exchange.is_hub() || exchange.is_tree();
+  SettingValues values;
+  for (const int bits : {16, 8}) {
+    Change change;
+    if (exchange.compression.empty()) change = if_legal(rounding("/exchange/compression", bits));
+    if (sends_model && !exchange.compresses_downloads())
+      change = change + if_legal(rounding("/exchange/download_compression", bits));
+    values.push_back({.name = fmt::format("{} bits", bits),
+                      .change = std::move(change),
+                      .role = has_target ? DesignRole::setting : DesignRole::trade_off,
+                      .steps = 1 + static_cast<double>(values.size()) / 2,
+                      .relieves = {name_of(Limit::hub), name_of(Limit::links), "the aggregators' links"}});
+  }
+  return values;
 }
 
 }  // namespace stakemine::study

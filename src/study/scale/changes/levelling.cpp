@@ -19,16 +19,16 @@ bool can_be_levelled(const Peer& peer) {
          (kind == Kind::rises || kind == Kind::falls || kind == Kind::catches_up || kind == Kind::becomes);
 }
 
-// The value of the elements that leave this field out.
-double inherited_value(const FieldChange& field, std::span<const Peer> peers) {
+// The value of the elements that leave this field out. Absent if they have no limit.
+std::optional<double> inherited_value(const FieldChange& field, std::span<const Peer> peers) {
   const auto of_link = [&](const std::string& name) {
     return std::ranges::find(peers, std::vector<std::string>{"network", "link", name},
                              [](const Peer& peer) -> const auto& { return peer.change.path; });
   };
-  if (field.path.front() == "network") return field.target;
+  if (field.path.front() == "network") return std::nullopt;
   auto found = of_link(field.path.back());
   if (found == peers.end() && field.field->dimension == config::Dimension::bandwidth) found = of_link("bandwidth");
-  return found != peers.end() ? found->change.current : field.target;
+  return found != peers.end() ? std::optional{found->change.current} : std::nullopt;
 }
 
 void add_levellings(const SameField& same, std::span<const Peer> peers, double most_factor, Levellings& found) {
@@ -43,8 +43,10 @@ void add_levellings(const SameField& same, std::span<const Peer> peers, double m
     weight += peer->weight;
     list_weight = std::max(list_weight, peer->list_weight);
   }
-  if (weight < list_weight && first.kind() != Kind::catches_up) {
-    values.emplace_back(inherited_value(first, peers), list_weight - weight);
+  // "No limit" is no value that anybody can buy. Only a fault or a load can simply be absent.
+  const std::optional<double> inherited = first.kind() == Kind::becomes ? first.target : inherited_value(first, peers);
+  if (weight < list_weight && first.kind() != Kind::catches_up && inherited) {
+    values.emplace_back(*inherited, list_weight - weight);
     weight = list_weight;
   }
   std::ranges::sort(values, is_worse, &std::pair<double, double>::first);

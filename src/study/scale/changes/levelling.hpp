@@ -7,7 +7,7 @@
 namespace stakemine::study {
 
 /// Each has a change for every field that is worse than the same field in other elements of its list. An element
-/// that leaves a field out has the value of the network's link, or else no limit.
+/// that leaves a field out has the value of the network's link. If it has no limit instead, it does not count.
 struct Levellings {
   Change to_typical;  ///< the targets are the medians, in which a group counts by its miners
   /// The targets are the best values. If over two thirds are worse than that, they change by at most `most_factor`.

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the moves that hand out work in chunks, or tune how that is done.
+// Lists the settings that hand out work in chunks, or tune how that is done.
 #include "stakemine/network/graph.hpp"
 
 #include "protocol/dispatch/queue_properties.hpp"
-#include "study/scale/changes/settings.hpp"
+#include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
 #include <cmath>
 
 namespace stakemine::study {
 namespace {
+
+using protocol::QueueOrder;
 
 // On links that both directions share, the cost of simulating a message grows with the number of miners.
 double affordable_chunks(const experiment::ExperimentConfig& config) {
@@ -22,165 +24,222 @@ double affordable_chunks(const experiment::ExperimentConfig& config) {
   return std::min(kMostOfRound, of_run / static_cast<double>(config.rounds));
 }
 
-class QueueMoves {
- public:
-  QueueMoves(const MoveContext& context, Moves& moves)
-      : context_(context),
-        config_(context.config),
-        rules_(config_.protocol.dispatch.value_or(protocol::DispatchConfig{})),
-        is_guided_(protocol::queue_of(config_.protocol).sizes_chunks),
-        moves_(moves),
-        protection_(protection()) {}
+double cores_of(const experiment::ExperimentConfig& config) {
+  double cores = 0;
+  for (const experiment::MinerGroup& group : config.miners)
+    cores += static_cast<double>(group.nodes()) * static_cast<double>(group.cores);
+  return cores;
+}
 
-  void add_queues() {
-    constexpr double kTurnsOfGuided = 12;
-    const double guided_chunks =
-        std::min(context_.base.shards, kTurnsOfGuided * static_cast<double>(config_.miner_count()));
-    if (is_guided_) {
-      const double factor = rules_.factor.value_or(3);
-      add_queue("larger factor", {tuning("factor", 2 * factor), tuning("factor", 4 * factor)}, 0).relieves = imbalance_;
-      if (factor > 1) add_queue("factor 1", {tuning("factor", 1)}, 0).relieves = overhead_;
-    } else {
-      const Change guided = guided_queue() + backups() + protection_;
-      add_queue(
-          "guided",
-          {guided, guided + tuning("factor", 1), rules_.prefetch == 0 ? guided + tuning("prefetch", 1) : Change{}},
-          guided_chunks);
-      if (!config_.protocol.accumulate)
-        add_queue("guided with sums", {guided + accumulation(config_)}, guided_chunks).role = role_of_sums();
-    }
-    add_queue("one chunk", {fixed_chunks(1)}, 0).relieves = config_.protocol.dispatch ? overhead_ : imbalance_;
-    const double chunks = context_.base.shards / chunk_for_turns(4);
-    const bool affords_more = context_.base.shards / chunk_for_turns(32) <= affordable_chunks(config_);
-    add_queue("fixed chunks", {fixed_chunks(4), affords_more ? fixed_chunks(32) : Change{}}, chunks).relieves =
-        chunk_for_turns(4) > static_cast<double>(rules_.chunk) && config_.protocol.dispatch ? overhead_ : imbalance_;
-  }
+protocol::DispatchConfig written_rules(const Draft& draft) {
+  return draft.written().protocol.dispatch.value_or(protocol::DispatchConfig{});
+}
 
-  void add_tunings() {
-    static const config::FieldOptions kProbe{.relief = config::becomes("", "the loss of every overdue miner")},
-        kPerCore{.relief = config::becomes("", "the wait for each chunk's slowest shard")};
-    const auto add = [&](const char* name, std::vector<Change> variants, std::vector<std::string_view> limits) {
-      moves_.push_back(
-          {.name = name, .variants = std::move(variants), .needs = MoveFeature::queue, .relieves = std::move(limits)});
-    };
-    if (!rules_.per_core && std::ranges::any_of(config_.miners, [](const auto& group) { return group.cores > 1; }))
-      add("per core", {settings(kPerCore, {{"/protocol/dispatch/per_core", true}})}, {});
-    if (rules_.prefetch == 0)
-      add("prefetch", {tuning("prefetch", 1), config_.protocol.dispatch ? tuning("prefetch", 4) : Change{}},
-          {name_of(Limit::latency), name_of(Limit::links)});
-    add("backups", {backups()}, {"slow miners", "faults"});
-    if (!config_.protocol.dispatch) return;
-    if (!rules_.steal) add("steal", {tuning("steal", true)}, imbalance_);
-    if (!config_.protocol.deadline_s || rules_.heartbeat) return;
-    add("heartbeats", {protection_}, {"faults"});
-    if (!rules_.probe) add("probe", {settings(kProbe, {{"/protocol/dispatch/probe", true}})}, {});
-  }
+bool has_queue(const Draft& draft, QueueOrder order) {
+  const std::optional<protocol::DispatchConfig> rules = draft.queue();
+  return rules && rules->queue == order;
+}
 
-  void add_sums() {
-    static const config::FieldOptions kNoSums{
-        .relief = config::becomes("", "the wait for sums", "Each chunk then uploads a result of its own.")};
-    const protocol::ProtocolConfig& protocol = config_.protocol;
-    if (protocol.accumulate) {
-      moves_.push_back({"no sums", {settings(kNoSums, {{"/protocol/accumulate", false}})}});
-    } else {
-      moves_.push_back(
-          {.name = "sums",
-           .variants = {accumulation(config_)},
-           .role = role_of_sums(),
-           .needs = protocol.reassign > 0 || protocol.verification ? MoveFeature::none : MoveFeature::queue,
-           .relieves = {name_of(Limit::hub), name_of(Limit::links)}});
-    }
-  }
+const config::FieldOptions& tuning_field() {
+  static const config::FieldOptions kField{.relief = config::becomes("", "the way of handing out work")};
+  return kField;
+}
 
- private:
-  // A user who hands out single shards may need a result for each.
-  [[nodiscard]] MoveRole role_of_chunks() const {
-    return config_.protocol.dispatch && !is_guided_ && rules_.chunk == 1 ? MoveRole::trade_off : MoveRole::setting;
-  }
+template <class Type>
+Change tuning(const std::string& key, Type written, Type value) {
+  return set_field(tuning_field(), "/protocol/dispatch/" + key, written, value);
+}
 
-  // A crash after the last chunk destroys a sum, and no retry replaces it.
-  [[nodiscard]] MoveRole role_of_sums() const {
-    return std::ranges::any_of(config_.faults.churn, &network::ChurnConfig::can_lose) ? MoveRole::trade_off
-                                                                                      : role_of_chunks();
-  }
+Change without_factor(const Draft& draft) {
+  return written_rules(draft).factor ? set_fields(tuning_field(), {{"/protocol/dispatch/factor", {}}}) : Change{};
+}
 
-  Move& add_queue(const char* name, std::vector<Change> variants, double chunks) {
-    chunks = std::max(chunks, std::min(context_.base.shards, static_cast<double>(config_.miner_count())));
-    return moves_.emplace_back(
-        Move{.name = name,
-             .variants = std::move(variants),
-             .slots = {MoveSlot::queue},
-             .role = role_of_chunks(),
-             .gives = MoveFeature::queue,
-             .is_too_slow = chunks > std::max(context_.base.messages / 2, affordable_chunks(config_))});
-  }
+DesignRole role_of_chunks(const Draft& draft) {
+  return has_single_chunks(draft.written()) ? DesignRole::trade_off : DesignRole::setting;
+}
 
-  [[nodiscard]] static Change tuning(const std::string& key, config::Value value) {
-    static const config::FieldOptions kSetting{.relief = config::becomes("", "the way of handing out work")};
-    return settings(kSetting, {{"/protocol/dispatch/" + key, std::move(value)}});
-  }
+std::vector<std::string_view> limits_of_imbalance() {
+  return {name_of(Limit::stake), "slow miners", "faults"};
+}
 
-  [[nodiscard]] Change backups() const { return rules_.backups == 0 ? tuning("backups", 4) : Change{}; }
+std::vector<std::string_view> limits_of_overhead() {
+  return {name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)};
+}
 
-  // Without heartbeats, a long chunk would miss a deadline that is short enough to notice a crash.
-  [[nodiscard]] Change protection() const {
-    const Change retries = config_.faults.can_lose() ? more_retries(context_) : Change{};
-    return config_.protocol.deadline_s && !rules_.heartbeat ? tuning("heartbeat", true) + retries : retries;
-  }
+// Without heartbeats, a long chunk would miss a deadline that is short enough to notice a crash.
+NamedValues with_protection(const Draft& draft, NamedValues values) {
+  values.push_back({"heartbeats", "on"});
+  if (draft.written().faults.can_lose()) values.push_back({"retries", "8"});
+  return values;
+}
 
-  [[nodiscard]] Change guided_queue() const {
-    static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit)};
-    Change change = settings(kQueue, {{"/protocol/dispatch/queue", "guided"}});
-    if (rules_.chunk > 1) change = change + tuning("chunk", 1);
-    if (!rules_.steal) change = change + tuning("steal", true);
-    if (config_.protocol.dispatch && !rules_.probe) change = change + tuning("probe", true);
-    return change;
-  }
+// Returns the change to another queue, without the written keys that this queue has no use for.
+Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOptions& field) {
+  const bool is_written = draft.written().protocol.dispatch.has_value();
+  const protocol::DispatchConfig rules = written_rules(draft);
+  if (is_written && rules.queue == order) return {};
+  const protocol::QueueProperties queue = protocol::properties_of(order);
+  const auto names = enum_names(order);
+  const std::string_view name =
+      std::ranges::find(names, order, &std::pair<std::string_view, QueueOrder>::second)->first;
+  Change change = set_fields(field, {{"/protocol/dispatch/queue", name}});
+  if (queue.is_shared) change = change + tuning("steal", rules.steal, true);
+  if (is_written && queue.probes_by_default) change = change + tuning("probe", rules.probe, true);
+  return change + (queue.sizes_chunks ? tuning<std::uint64_t>("chunk", rules.chunk, 1) : without_factor(draft));
+}
 
-  // Returns the size of a chunk at which the mean core gets at most so many.
-  [[nodiscard]] double chunk_for_turns(double turns) const {
-    double cores = 0;
-    for (const experiment::MinerGroup& group : config_.miners)
-      cores += static_cast<double>(group.nodes()) * static_cast<double>(group.cores);
-    return std::ceil(std::clamp(context_.base.shards / cores / turns, 1.0, 1e9));
-  }
+SettingValue guided_queue(const Draft& draft) {
+  static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit)};
+  const NamedValues usual = with_protection(draft, {{"backups", "4"}});
+  SettingValue guided{.name = "guided",
+                      .change = other_queue(draft, QueueOrder::guided, kQueue),
+                      .role = role_of_chunks(draft),
+                      .companions = {usual}};
+  for (const NamedValue& more : NamedValues{{"factor", "1"}, {"prefetch", "1"}, {"sums", "on"}})
+    guided.companions.emplace_back(usual).push_back(more);
+  return guided;
+}
 
-  [[nodiscard]] Change fixed_chunks(double turns) const {
-    static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work")};
-    const auto chunk = static_cast<std::uint64_t>(chunk_for_turns(turns));
-    if (config_.protocol.dispatch && !is_guided_ && chunk == rules_.chunk) return {};
-    Change change = settings(kChunk, {{"/protocol/dispatch/chunk", chunk}});
-    if (is_guided_) change = change + tuning("queue", "by_stake");
-    if (rules_.factor) change = change + tuning("factor", {});
-    // A single chunk differs from a plain assignment mainly by its backups.
-    return (turns == 1 && !config_.protocol.dispatch ? change + backups() : change) + protection_;
-  }
+SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOrder order) {
+  static const config::FieldOptions kQueue{.relief = config::becomes("", "the division of the work")};
+  const auto with_chunk = [&](const char* chunk) {
+    return with_protection(draft, {{"chunk", chunk}, {"pieces", "off"}});
+  };
+  SettingValue queue{.name = name,
+                     .change = other_queue(draft, order, kQueue),
+                     .companions = {with_chunk("4 turns"), with_chunk("32 turns")},
+                     .relieves = limits_of_imbalance(),
+                     .group = "chunk"};
+  // A single chunk differs from a plain assignment mainly by its backups.
+  if (order == QueueOrder::by_stake) queue.companions.emplace_back(with_chunk("1 turn")).push_back({"backups", "4"});
+  if (has_single_chunks(draft.written())) queue.companions.emplace_back();
+  return queue;
+}
 
-  const MoveContext& context_;
-  const experiment::ExperimentConfig& config_;
-  protocol::DispatchConfig rules_;
-  bool is_guided_;
-  Moves& moves_;
-  Change protection_;
-  std::vector<std::string_view> imbalance_{name_of(Limit::stake), "slow miners", "faults"},
-      overhead_{name_of(Limit::messages), name_of(Limit::latency), name_of(Limit::hub), name_of(Limit::links)};
-};
+// Lists 0, 1 and 4.
+SettingValues counts_of(const Draft& draft, const std::string& key, std::uint64_t written,
+                        const std::vector<std::string_view>& relieves) {
+  SettingValues values;
+  if (!draft.queue()) return values;
+  for (const std::uint64_t count : {0U, 1U, 4U})
+    values.push_back({.name = std::to_string(count),
+                      .change = tuning(key, written, count),
+                      .is_default = count == 0,
+                      .relieves = count > written ? relieves : std::vector<std::string_view>{}});
+  return values;
+}
 
 }  // namespace
 
-Change accumulation(const experiment::ExperimentConfig& config) {
+bool has_single_chunks(const experiment::ExperimentConfig& config) {
+  const protocol::ProtocolConfig& protocol = config.protocol;
+  return protocol.dispatch && !protocol::queue_of(protocol).sizes_chunks && protocol.dispatch->chunk == 1;
+}
+
+bool has_too_many_messages(const Draft& draft) {
+  constexpr double kTurnsOfGuided = 12, kPiecesForOneChunk = 10;  // The latter take equally long to simulate.
+  const auto miners = static_cast<double>(draft.written().miner_count());
+  double chunks = 0;
+  if (const std::optional<protocol::DispatchConfig> rules = draft.queue()) {
+    const double wanted = protocol::properties_of(rules->queue).sizes_chunks
+                              ? kTurnsOfGuided * miners
+                              : draft.shards() / static_cast<double>(rules->chunk);
+    chunks = std::min(draft.shards(), std::max(wanted, miners));
+  }
+  if (const config::Value* const all = draft.changed("/exchange/all_to_all"); all != nullptr && !all->is_null())
+    chunks += miners * miners / kPiecesForOneChunk;
+  return chunks > std::max(draft.size().run.messages / 2, affordable_chunks(draft.written()));
+}
+
+SettingValues queue_values(const Draft& draft) {
+  static const config::FieldOptions kNoQueue{.relief = config::becomes("", "the messages of the queue")};
+  const protocol::ProtocolConfig& protocol = draft.written().protocol;
+  if (!draft.has_shards() || protocol.is_asynchronous()) return {};
+  return {{.name = "none",
+           .change = protocol.dispatch ? set_fields(kNoQueue, {{"/protocol/dispatch", {}}}) : Change{},
+           .is_default = true,
+           .role = role_of_chunks(draft),
+           .relieves = limits_of_overhead(),
+           .group = "no queue"},
+          guided_queue(draft),
+          queue_of_fixed_chunks(draft, "by stake", QueueOrder::by_stake),
+          queue_of_fixed_chunks(draft, "shared", QueueOrder::shared)};
+}
+
+// The mean core gets so many chunks in a round. The two finest sizes go only as far as they can be simulated.
+SettingValues chunk_values(const Draft& draft) {
+  static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work")};
+  if (!draft.queue() || has_queue(draft, QueueOrder::guided)) return {};
+  const double of_core = draft.shards() / cores_of(draft.written());
+  const double finest = has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
+  const std::uint64_t written = written_rules(draft).chunk;
+  SettingValues values;
+  for (const auto& [name, shards] :
+       {std::pair{"1 turn", of_core}, std::pair{"4 turns", of_core / 4},
+        std::pair{"32 turns", std::max(finest, of_core / 32)}, std::pair{"finest", finest}}) {
+    const auto chunk = static_cast<std::uint64_t>(std::ceil(std::clamp(shards, 1.0, 1e9)));
+    const bool sends_less = draft.written().protocol.dispatch && chunk > written;
+    values.push_back({.name = name,
+                      .change = set_field(kChunk, "/protocol/dispatch/chunk", written, chunk),
+                      .role = role_of_chunks(draft),
+                      .relieves = sends_less ? limits_of_overhead() : limits_of_imbalance()});
+  }
+  return values;
+}
+
+SettingValues factor_values(const Draft& draft) {
+  constexpr int kDefault = 3;
+  SettingValues values;
+  if (!has_queue(draft, QueueOrder::guided)) return values;
+  const double written = written_rules(draft).factor.value_or(kDefault);
+  for (const int factor : {1, kDefault, 6, 12})
+    values.push_back({.name = std::to_string(factor),
+                      .change = tuning<double>("factor", written, factor),
+                      .is_default = factor == kDefault,
+                      .relieves = factor > written ? limits_of_imbalance() : limits_of_overhead()});
+  return values;
+}
+
+SettingValues stealing_values(const Draft& draft) {
+  if (!has_queue(draft, QueueOrder::by_stake)) return {};
+  const bool written = written_rules(draft).steal;
+  return {
+      {.name = "on", .change = tuning("steal", written, true), .is_default = true, .relieves = limits_of_imbalance()},
+      {"off", tuning("steal", written, false)}};
+}
+
+SettingValues prefetch_values(const Draft& draft) {
+  return counts_of(draft, "prefetch", written_rules(draft).prefetch, {name_of(Limit::latency), name_of(Limit::links)});
+}
+
+SettingValues backup_values(const Draft& draft) {
+  return counts_of(draft, "backups", written_rules(draft).backups, {"slow miners", "faults"});
+}
+
+SettingValues per_core_values(const Draft& draft) {
+  static const config::FieldOptions kPerCore{.relief = config::becomes("", "the wait for each chunk's slowest shard")};
+  if (!draft.queue() || cores_of(draft.written()) == static_cast<double>(draft.written().miner_count())) return {};
+  const bool written = written_rules(draft).per_core;
+  return {{.name = "off", .change = tuning("per_core", written, false), .is_default = true},
+          {"on", set_field(kPerCore, "/protocol/dispatch/per_core", written, true)}};
+}
+
+SettingValues sum_values(const Draft& draft) {
+  static const config::FieldOptions kNoSums{
+      .relief = config::becomes("", "the wait for sums", "Each chunk then uploads a result of its own.")};
   static const config::FieldOptions kSums{
       .relief = config::becomes("", "large messages",
                                 "Results must add up, and a miner that crashes loses all its work of the round.")};
-  return config.protocol.accumulate ? Change{} : settings(kSums, {{"/protocol/accumulate", true}});
-}
-
-void add_queue_moves(const MoveContext& context, Moves& moves) {
-  if (context.config.task.make()->miners_hold_data() || context.config.protocol.is_asynchronous()) return;
-  QueueMoves queues{context, moves};
-  queues.add_queues();
-  queues.add_tunings();
-  queues.add_sums();
+  const experiment::ExperimentConfig& config = draft.written();
+  if (!draft.has_shards() || config.protocol.is_asynchronous()) return {};
+  // A crash after the last chunk destroys a sum, and no retry replaces it.
+  const bool may_lose_sums = std::ranges::any_of(config.faults.churn, &network::ChurnConfig::can_lose);
+  const bool written = config.protocol.accumulate;
+  return {{.name = "off", .change = set_field(kNoSums, "/protocol/accumulate", written, false), .is_default = true},
+          {.name = "on",
+           .change = set_field(kSums, "/protocol/accumulate", written, true),
+           .role = may_lose_sums ? DesignRole::trade_off : role_of_chunks(draft),
+           .relieves = {name_of(Limit::hub), name_of(Limit::links)}}};
 }
 
 }  // namespace stakemine::study

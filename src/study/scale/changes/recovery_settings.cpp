@@ -1,28 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the moves against faults and late work: retries, retransmission, pieces, time limits and a quorum.
+// Lists the settings against faults and late work: retries, retransmission, pieces, time limits and a quorum.
 #include "stakemine/config/changes.hpp"
 
-#include "study/scale/changes/settings.hpp"
+#include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
+
+#include <fmt/core.h>
 
 namespace stakemine::study {
 namespace {
 
+constexpr std::uint64_t kRetries = 8;
+
 const config::FieldOptions& lost_work_field() {
   static const config::FieldOptions kField{.relief = config::becomes("", "lost work")};
   return kField;
-}
-
-Change in_pieces(const protocol::ProtocolConfig& protocol) {
-  static const config::FieldOptions kPieces{.relief =
-                                                config::becomes("", "extra work that is too large for its miner")};
-  const bool has_copies = protocol.verification && protocol.verification.make()->maximum_copies() > 1;
-  if (!has_copies && !protocol.deadline_s && !protocol.notices_leave()) return {};
-  Change change = protocol.pieces ? Change{} : settings(kPieces, {{"/protocol/pieces", true}});
-  if (has_copies && protocol.verification.make()->checkers() != protocol::Checkers::stake)
-    change = change + settings(kPieces, {{"/protocol/verification/checkers", "stake"}});
-  return change;
 }
 
 Change time_limit_in_rounds(std::string_view pointer, double rounds) {
@@ -31,82 +24,165 @@ Change time_limit_in_rounds(std::string_view pointer, double rounds) {
   return {{.path = config::pointer_tokens(pointer), .field = &kLimit, .target = rounds}};
 }
 
-// Under a long deadline, retries only add further waits. A shorter deadline alone leaves the work lost. The two are the
-// default under faults, because a rare crash may be in none of the runs.
-Move fitted_deadline(const MoveContext& context, const Change& retries) {
-  const protocol::ProtocolConfig& protocol = context.config.protocol;
-  return {
-      .name = "fitted deadline",
-      .variants = {time_limit_in_rounds("/protocol/deadline", 1.5) + retries,
-                   time_limit_in_rounds("/protocol/deadline", 4) + retries},
-      .slots = {MoveSlot::deadline},
-      .is_fitted = true,
-      .steps = context.config.faults.can_lose() && !(protocol.dispatch && protocol.dispatch->heartbeat) ? -1.0 : 1.0};
+SettingValues values_of_written_limit(const Draft& draft, std::string_view pointer) {
+  const Change& reliefs = draft.size().reliefs;
+  const auto limit = std::ranges::find(reliefs, config::pointer_tokens(pointer), &FieldChange::path);
+  return limit == reliefs.end() ? SettingValues{} : time_limit_values(draft, *limit);
 }
 
-void add_other_time_limits(const MoveContext& context, const Change& retries, Moves& moves) {
-  for (FieldChange limit : of_limit(context.reliefs, "time limits")) {
-    if (limit.current <= 0) continue;
-    const std::string pointer = config::pointer_of(limit.path);
-    const bool is_deadline = pointer == "/protocol/deadline";
-    Move longer{.name = "longer " + pointer, .variants = {}, .needs_loss = true};
-    if (is_deadline) longer.slots = {MoveSlot::deadline};
-    for (const int steps : {1, 2, 5, 10}) {
-      limit.target = round_number(step_at_most(limit.current) + steps);
-      longer.variants.push_back({limit});
-    }
-    moves.push_back(longer);
-    if (const auto tuned = std::ranges::find(context.tuned, limit.path, &FieldChange::path);
-        tuned != context.tuned.end())
-      moves.push_back({"tuned " + pointer, {Change{*tuned} + (is_deadline ? retries : Change{})}, longer.slots});
-  }
+NamedValues retries_under_faults(const Draft& draft) {
+  return draft.written().faults.can_lose() ? NamedValues{{"retries", "8"}} : NamedValues{};
 }
 
-void add_retransmission(const MoveContext& context, Moves& moves) {
-  const network::FaultsConfig& faults = context.config.faults;
-  if (faults.can_lose_messages() && !faults.loss.retransmit)
-    moves.push_back(
-        {"retransmit", {settings(lost_work_field(), {{"/faults/loss/retransmit", config::Value::make_object()}})}});
-}
-
-void add_quorums(const MoveContext& context, Moves& moves) {
-  static const config::FieldOptions kQuorum{
-      .relief = config::becomes("", "the last miners",
-                                "The work of the slowest miners is lost, with any data that only they hold.")};
-  Move quorum{.name = "quorum", .variants = {}, .role = MoveRole::trade_off};
-  for (const double share : {0.99, 0.95, 0.9})
-    quorum.variants.push_back(settings(kQuorum, {{"/protocol/quorum", share}}));
-  if (context.config.protocol.quorum && context.has_target)
-    quorum.variants.push_back(settings(lost_work_field(), {{"/protocol/quorum", 1}}));
-  moves.push_back(std::move(quorum));
+// Retries and heartbeats need a deadline, so they go with it.
+SettingValue no_deadline(const Draft& draft) {
+  static const config::FieldOptions kNone{.relief = config::becomes("", "time limits")};
+  const protocol::ProtocolConfig& protocol = draft.written().protocol;
+  SettingValue none{.name = "off", .change = {}, .is_default = true};
+  if (!protocol.deadline_s) return none;
+  none.change = set_fields(kNone, {{"/protocol/deadline", {}}}) +
+                set_field<std::uint64_t>(kNone, "/protocol/reassign", protocol.reassign, 0);
+  if (draft.queue())
+    none.change = none.change + set_field(kNone, "/protocol/dispatch/heartbeat", protocol.has_heartbeats(), false);
+  return none;
 }
 
 }  // namespace
 
-Change more_retries(const MoveContext& context) {
-  constexpr std::uint64_t kRetries = 8;
-  const protocol::ProtocolConfig& protocol = context.config.protocol;
-  if (protocol.reassign >= kRetries || (!protocol.deadline_s && !protocol.notices_leave())) return {};
-  const Change retries = settings(lost_work_field(), {{"/protocol/reassign", kRetries}});
-  return context.is_legal(retries) ? retries : Change{};
+SettingValues time_limit_values(const Draft& draft, FieldChange limit) {
+  SettingValues values;
+  if (limit.current <= 0) return values;
+  for (const int steps : {1, 2, 5, 10}) {
+    limit.target = round_number(step_at_most(limit.current) + steps);
+    values.push_back({.name = fmt::format("{} steps longer", steps),
+                      .change = {limit},
+                      .steps = 1 + static_cast<double>(values.size()) / 2,
+                      .needs_loss = true});
+  }
+  const Change& tuned = draft.size().tuned;
+  if (const auto own = std::ranges::find(tuned, limit.path, &FieldChange::path); own != tuned.end())
+    values.push_back({"tuned", {*own}});
+  return values;
 }
 
-void add_recovery_moves(const MoveContext& context, Moves& moves) {
-  const experiment::ExperimentConfig& config = context.config;
-  const Change retries = more_retries(context), pieces = in_pieces(config.protocol);
-  add_retransmission(context, moves);
-  add_other_time_limits(context, retries, moves);
-  if (config.protocol.is_asynchronous()) return;  // Such a round does not tell how long a miner works.
-  if (config.protocol.deadline_s) moves.push_back(fitted_deadline(context, retries));
-  moves.push_back({.name = "retries", .variants = {retries}, .needs_loss = true});
-  if (!pieces.empty()) moves.push_back({"pieces", {config.faults.can_lose() ? pieces + retries : pieces}});
-  // Without a wait, one lost message holds back all updates of its aggregator until the deadline.
-  if (config.faults.can_lose())
-    moves.push_back({.name = "wait",
-                     .variants = {time_limit_in_rounds("/exchange/wait", 1.2)},
-                     .needs = MoveFeature::tree,
-                     .is_fitted = true});
-  add_quorums(context, moves);
+// Under a long deadline, retries only add further waits. A shorter deadline alone leaves the work lost. The two are the
+// default under faults, because a rare crash may be in none of the runs.
+SettingValues deadline_values(const Draft& draft) {
+  constexpr double kUsualRounds = 4;
+  const experiment::ExperimentConfig& config = draft.written();
+  SettingValues values = values_of_written_limit(draft, "/protocol/deadline");
+  if (config.protocol.is_asynchronous()) return values;  // Such a round does not tell how long a miner works.
+  if (!values.empty() && values.back().name == "tuned") values.back().companions = {{{"retries", "8"}}};
+  const bool has_faults = config.faults.can_lose();
+  if (!has_faults) values.push_back(no_deadline(draft));
+  // A new deadline without retries drops work, as a quorum does.
+  const bool may_drop_work = !config.protocol.deadline_s && !(draft.has_shards() && draft.chosen("retries") == "8");
+  double steps = has_faults && !config.protocol.has_heartbeats() ? -1 : 1;
+  for (const double rounds : {1.5, kUsualRounds, 10.0}) {
+    values.push_back({.name = fmt::format("{} rounds", rounds),
+                      .change = time_limit_in_rounds("/protocol/deadline", rounds),
+                      .is_default = has_faults && rounds == kUsualRounds,
+                      .role = may_drop_work ? DesignRole::trade_off : DesignRole::setting,
+                      .steps = steps,
+                      .companions = {{{"retries", "8"}}},
+                      .is_fitted = true});
+    steps += 0.25;
+  }
+  return values;
+}
+
+SettingValues retry_values(const Draft& draft) {
+  const experiment::ExperimentConfig& config = draft.written();
+  const bool notices_leave = config.protocol.notice_leave.value_or(draft.queue().has_value());
+  const bool has_faults = config.faults.can_lose();
+  if (!draft.has_shards() || config.protocol.is_asynchronous() ||
+      !(draft.has_deadline() || (notices_leave && has_faults)))
+    return {};
+  const std::uint64_t written = config.protocol.reassign;
+  return {{.name = "0",
+           .change = set_field<std::uint64_t>(lost_work_field(), "/protocol/reassign", written, 0),
+           .is_default = !has_faults},
+          {.name = "8",
+           .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
+           .is_default = has_faults,
+           .steps = has_faults ? -0.5 : 1,
+           .needs_loss = !has_faults}};
+}
+
+SettingValues heartbeat_values(const Draft& draft) {
+  static const config::FieldOptions kField{.relief = config::becomes("", "the way of handing out work")};
+  const std::optional<protocol::DispatchConfig> rules = draft.queue();
+  if (!rules || !draft.has_deadline()) return {};
+  const auto set = [&](bool value) {
+    return set_field(kField, "/protocol/dispatch/heartbeat", rules->heartbeat, value);
+  };
+  return {{.name = "off", .change = set(false), .is_default = true},
+          {.name = "on", .change = set(true), .companions = {retries_under_faults(draft)}, .relieves = {"faults"}}};
+}
+
+// The queue "guided" probes by default.
+SettingValues probe_values(const Draft& draft) {
+  static const config::FieldOptions kProbe{.relief = config::becomes("", "the loss of every overdue miner")};
+  const std::optional<protocol::DispatchConfig> rules = draft.queue();
+  if (!rules || !draft.has_deadline() || rules->heartbeat) return {};
+  const config::Value* const queue = draft.changed("/protocol/dispatch/queue");
+  if (queue != nullptr && queue->string() == "guided") return {};
+  return {{"off", set_field(kProbe, "/protocol/dispatch/probe", rules->probe, false)},
+          {"on", set_field(kProbe, "/protocol/dispatch/probe", rules->probe, true)}};
+}
+
+SettingValues piece_values(const Draft& draft) {
+  static const config::FieldOptions kPieces{.relief =
+                                                config::becomes("", "extra work that is too large for its miner")},
+      kWhole{.relief = config::becomes("", "the messages of small pieces")};
+  const protocol::ProtocolConfig& protocol = draft.written().protocol;
+  if (!draft.has_shards() || protocol.is_asynchronous()) return {};
+  SettingValues values{
+      {.name = "off", .change = set_field(kWhole, "/protocol/pieces", protocol.pieces, false), .is_default = true}};
+  const bool has_copies = protocol.verification && protocol.verification.make()->maximum_copies() > 1;
+  if (!has_copies && !draft.has_deadline() && !protocol.notices_leave()) return values;
+  Change change = set_field(kPieces, "/protocol/pieces", protocol.pieces, true);
+  if (has_copies && protocol.verification.make()->checkers() != protocol::Checkers::stake)
+    change = change + set_fields(kPieces, {{"/protocol/verification/checkers", "stake"}});
+  values.push_back({.name = "on", .change = change, .companions = {retries_under_faults(draft)}});
+  return values;
+}
+
+SettingValues retransmission_values(const Draft& draft) {
+  const network::FaultsConfig& faults = draft.written().faults;
+  if (!faults.can_lose_messages()) return {};
+  const auto set = [](config::Value value) {
+    return set_fields(lost_work_field(), {{"/faults/loss/retransmit", std::move(value)}});
+  };
+  return {{"off", faults.loss.retransmit ? set({}) : Change{}},
+          {"on", faults.loss.retransmit ? Change{} : set(config::Value::make_object())}};
+}
+
+// Without a wait, one lost message holds back all updates of its aggregator until the deadline.
+SettingValues wait_values(const Draft& draft) {
+  if (!draft.has_tree()) return {};
+  SettingValues values = values_of_written_limit(draft, "/exchange/wait");
+  if (draft.written().faults.can_lose())
+    values.push_back({.name = "fitted", .change = time_limit_in_rounds("/exchange/wait", 1.2), .is_fitted = true});
+  return values;
+}
+
+// A quorum would drop the longest of unequal shards in every round.
+SettingValues quorum_values(const Draft& draft) {
+  static const config::FieldOptions kQuorum{
+      .relief = config::becomes("", "the last miners",
+                                "The work of the slowest miners is lost, with any data that only they hold.")};
+  SettingValues values;
+  if (draft.size().run.lost_work_share || draft.written().protocol.is_asynchronous()) return values;
+  const auto add = [&](const config::FieldOptions& field, double share) {
+    values.push_back({.name = fmt::format("{}", share),
+                      .change = set_fields(field, {{"/protocol/quorum", share}}),
+                      .role = DesignRole::trade_off,
+                      .steps = 1 + static_cast<double>(values.size()) / 2});
+  };
+  for (const double share : {0.99, 0.95, 0.9}) add(kQuorum, share);
+  if (draft.written().protocol.quorum && draft.size().has_target) add(lost_work_field(), 1);
+  return values;
 }
 
 }  // namespace stakemine::study

@@ -2,89 +2,134 @@
 #include "study/scale/changes/settings.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/core/error.hpp"
 
-#include "study/judge/score.hpp"
 #include "study/scale/changes/levelling.hpp"
-#include "study/scale/explain/relief_search.hpp"
+#include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 namespace stakemine::study {
 namespace {
 
-// A field whose description names a relief that costs nothing, such as TCP's window, needs no code here.
-void add_described_moves(const MoveContext& context, Moves& moves) {
+// A row sees the values of the rows above it.
+const std::vector<Setting>& setting_table() {
+  static const std::vector<Setting> kTable{
+      {"shards", shard_values},
+      {"weighting", weighting_values},
+      {"rounding", rounding_values},
+      {"queue", queue_values},
+      {"chunk", chunk_values},
+      {"factor", factor_values},
+      {"stealing", stealing_values},
+      {"prefetch", prefetch_values},
+      {"backups", backup_values},
+      {"per core", per_core_values},
+      {"exchange", exchange_values},
+      {"tree order", tree_order_values},
+      {"sums", sum_values},
+      {"retransmission", retransmission_values},
+      {"deadline", deadline_values},
+      {"heartbeats", heartbeat_values},
+      {"probe", probe_values},
+      {"pieces", piece_values},
+      {"retries", retry_values},
+      {"wait", wait_values},
+      {"shared links", shared_link_values},
+      {"compression", compression_values},
+      {"quorum", quorum_values},
+  };
+  return kTable;
+}
+
+// A field whose description names a relief that costs nothing, such as TCP's window, needs no row in the table.
+SettingValues described_values(const FieldChange& field) {
   using enum config::Relief::Kind;
-  for (const FieldChange& field : context.reliefs) {
-    if (advice_kind_of({&field, 1}) != AdviceKind::design || field.limit() == name_of(Limit::stake)) continue;
-    const std::string name = config::pointer_of(field.path);
-    if (field.kind() == becomes) moves.push_back({name, {{field}}});
-    if (field.kind() == rises || field.kind() == falls)
-      moves.push_back({name, {moderated({field}, 10), moderated({field}, 1000)}});
-  }
+  if (advice_kind_of({&field, 1}) != AdviceKind::design || field.limit() == name_of(Limit::stake)) return {};
+  if (field.kind() == becomes) return {{"relieved", {field}}};
+  if (field.kind() != rises && field.kind() != falls) return {};
+  return {{"10 times", moderated({field}, 10)},
+          {.name = "1000 times", .change = moderated({field}, 1000), .steps = 1.5}};
+}
+
+Setting constant_setting(std::string name, SettingValues values) {
+  return {std::move(name), [kept = std::move(values)](const Draft&) { return kept; }};
 }
 
 }  // namespace
 
-bool MoveContext::is_legal(const Change& change) const try {
-  (void)with_overrides(config, overrides_of(change));
-  return true;
-} catch (const UserError&) {
-  return false;
+std::vector<Setting> settings_of(const WrittenSize& size) {
+  std::vector<Setting> settings = setting_table();
+  for (const FieldChange& parts : multipliers_of(size.config))
+    settings.push_back(constant_setting(config::pointer_of(parts.path), server_values(parts)));
+  for (const FieldChange& field : size.reliefs) {
+    const std::string name = config::pointer_of(field.path);
+    const bool has_row = name == "/protocol/deadline" || name == "/exchange/wait";
+    if (field.kind() == config::Relief::Kind::shortens && !has_row)
+      settings.push_back({name, [&field](const Draft& draft) { return time_limit_values(draft, field); }});
+    if (SettingValues values = described_values(field); !values.empty())
+      settings.push_back(constant_setting(name, std::move(values)));
+  }
+  const Change levelling = levellings_of(size.config, kLargestPurchase).to_typical;
+  settings.push_back(
+      constant_setting("levelling", {{.name = "typical", .change = levelling, .role = DesignRole::levelling}}));
+  return settings;
 }
 
-MoveMenu::MoveMenu(const MoveContext& context) {
-  for (const auto add : {add_split_moves, add_queue_moves, add_recovery_moves, add_described_moves, add_exchange_moves})
-    add(context, moves_);
-  moves_.push_back({.name = "levelling",
-                    .variants = {levellings_of(context.config, kLargestPurchase).to_typical},
-                    .role = MoveRole::levelling});
-  std::erase_if(moves_, [](const Move& move) { return std::ranges::all_of(move.variants, std::ranges::empty); });
-  if (context.config.protocol.dispatch) features_.push_back(MoveFeature::queue);
-  if (context.config.exchange.is_tree()) features_.push_back(MoveFeature::tree);
+void Draft::add(const Change& change) {
+  const std::vector<config::Override> set = overrides_of(change);
+  set_.insert(set_.end(), set.begin(), set.end());
 }
 
-std::vector<const Move*> MoveMenu::of(const ScaleDesign& design) const {
-  std::vector<const Move*> chosen;
-  for (const Move& move : moves_)
-    if (const auto variant = design.moves.find(move.name);
-        variant != design.moves.end() && !move.variants.at(variant->second).empty())
-      chosen.push_back(&move);
-  return chosen;
+std::string_view Draft::chosen(const std::string& setting) const {
+  const auto found = design_->values.find(setting);
+  return found == design_->values.end() ? std::string_view{} : found->second;
 }
 
-ScaleDesign MoveMenu::with(ScaleDesign design, const Move& move, std::size_t variant) const {
-  for (const Move* const other : of(design))
-    if (std::ranges::find_first_of(other->slots, move.slots) != other->slots.end()) design.moves.erase(other->name);
-  design.moves[move.name] = variant;
-  return applicable(std::move(design));
+const config::Value* Draft::changed(std::string_view pointer) const {
+  if (set_.empty()) return nullptr;
+  const auto found = std::ranges::find(set_, config::pointer_tokens(pointer), &config::Override::path);
+  return found == set_.end() ? nullptr : &found->value;
 }
 
-ScaleDesign MoveMenu::applicable(ScaleDesign design) const {
-  const std::vector<const Move*> chosen = of(design);
-  std::erase_if(design.moves, [&](const auto& one) {
-    const auto move = std::ranges::find(chosen, one.first, &Move::name);
-    return move == chosen.end() ||
-           std::ranges::count(features_, (*move)->needs) + std::ranges::count(chosen, (*move)->needs, &Move::gives) ==
-               0;
-  });
-  return design;
+bool Draft::has_shards() const {
+  return changed("/task/shards") != nullptr || !written().task.make()->miners_hold_data();
 }
 
-double MoveMenu::price(const ScaleDesign& design) const {
-  double steps = std::log10(static_cast<double>(design.nodes));
-  for (const Move* const move : of(design)) steps += move->steps + static_cast<double>(design.moves.at(move->name)) / 2;
-  return std::pow(kMovePrice, steps);
+double Draft::shards() const {
+  if (const config::Value* const each = changed("/task/shards_per_miner"))
+    return each->number() * static_cast<double>(written().miner_count());
+  const config::Value* const all = changed("/task/shards");
+  return all != nullptr ? all->number() : size_->run.shards;
 }
 
-bool MoveMenu::has_role(const ScaleDesign& design, MoveRole role) const {
-  return std::ranges::count(of(design), role, &Move::role) > 0;
+std::optional<protocol::DispatchConfig> Draft::queue() const {
+  if (changed("/protocol/dispatch") != nullptr) return std::nullopt;
+  std::optional<protocol::DispatchConfig> rules = written().protocol.dispatch;
+  if (const config::Value* const order = changed("/protocol/dispatch/queue")) {
+    rules = rules.value_or(protocol::DispatchConfig{});
+    for (const auto& [name, value] : enum_names(rules->queue))
+      if (name == order->string()) rules->queue = value;
+  }
+  if (!rules) return rules;
+  if (const config::Value* const chunk = changed("/protocol/dispatch/chunk"))
+    rules->chunk = static_cast<std::uint64_t>(chunk->number());
+  if (const config::Value* const heartbeat = changed("/protocol/dispatch/heartbeat"))
+    rules->heartbeat = heartbeat->boolean();
+  return rules;
 }
 
-Change settings(const config::FieldOptions& field,
-                std::initializer_list<std::pair<std::string_view, config::Value>> values) {
+bool Draft::has_deadline() const {
+  const config::Value* const deadline = changed("/protocol/deadline");
+  return deadline != nullptr ? !deadline->is_null() : written().protocol.deadline_s.has_value();
+}
+
+bool Draft::has_tree() const {
+  const config::Value* const type = changed("/exchange/type");
+  return type != nullptr ? type->string() == "tree" : written().exchange.is_tree();
+}
+
+Change set_fields(const config::FieldOptions& field,
+                  std::initializer_list<std::pair<std::string_view, config::Value>> values) {
   Change change;
   for (const auto& [pointer, value] : values) {
     FieldChange& one = change.emplace_back(FieldChange{.path = config::pointer_tokens(pointer), .field = &field});

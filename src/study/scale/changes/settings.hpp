@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Lists the changes among which `scale` decides. A *move* is a rule and not a number, so chunks, deadlines and
-/// aggregators follow the size. A *design* is a size with some moves.
+/// Lists the settings among which `scale` decides. Each is a row of one table (settings.cpp), with a list of values
+/// that does not depend on the value in the user's config. A value may be a rule, so that chunks, deadlines and
+/// aggregators follow the size. A *design* is a size with a value for some settings.
+///
+/// To add a setting, write a function that lists its values, give it a row in the table, and add a case to
+/// tests/study/starts_test.py.
 #pragma once
 
 #include "stakemine/study/limits.hpp"
@@ -8,6 +12,7 @@
 #include "study/runs/scale_record.hpp"
 #include "study/scale/changes/change.hpp"
 
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <string>
@@ -15,89 +20,99 @@
 
 namespace stakemine::study {
 
-/// Says in which line of the answer a move may appear.
-enum class MoveRole : std::uint8_t {
+/// Says in which line of the answer a value may appear. A design has the last role among those of its values.
+enum class DesignRole : std::uint8_t {
   setting,    ///< it keeps the machines, the job and the checks
   hardware,   ///< it adds servers, aggregators or shared links
   trade_off,  ///< it changes the job, or drops a part of it
   levelling,  ///< it brings the weakest machines or links to the level of the typical one
 };
 
-/// Two moves that fill the same slot exclude each other.
-enum class MoveSlot : std::uint8_t { split, shards, queue, deadline, exchange, servers };
-enum class MoveFeature : std::uint8_t { none, queue, tree, hub };
-
-struct Move {
-  std::string name;  ///< is the same at every size
-  /// The mildest comes first. A variant keeps its place at every size, and is empty where it does not apply.
-  std::vector<Change> variants;
-  std::vector<MoveSlot> slots{};
-  MoveRole role = MoveRole::setting;
-  MoveFeature needs = MoveFeature::none, gives = MoveFeature::none;
-  std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
-  bool is_fitted = false;                    ///< its time limits are multiples of a round without faults
-  /// It must gain so many times kMovePrice, and each later variant half a step more. A default has -1.
-  double steps = 1;
-  bool needs_loss = false;   ///< it can only help a network that loses work
-  bool is_too_slow = false;  ///< to simulate at this size
+/// Names a value of a setting.
+struct NamedValue {
+  std::string setting, value;
 };
-using Moves = std::vector<Move>;
+using NamedValues = std::vector<NamedValue>;
+
+struct SettingValue {
+  std::string name;  ///< is the same at every size
+  Change change;     ///< is empty if the config as written has this value
+  bool is_default = false;
+  DesignRole role = DesignRole::setting;
+  /// A change must gain kPriceOfStep to this power. It is negative for a protection that is the default under faults.
+  double steps = 1;
+  /// The value is tried once with each of these lists of further values, because some settings only gain together.
+  /// The last values of a list are left out if the config is illegal with them.
+  std::vector<NamedValues> companions{{}};
+  std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
+  std::string group{};      ///< the advice lists one change for each setting, or for each such group of its values
+  bool is_fitted = false;   ///< its first field is a time limit, in multiples of a round without faults and stragglers
+  bool needs_loss = false;  ///< it can only help a network that loses work
+};
+using SettingValues = std::vector<SettingValue>;
 
 struct ScaleDesign {
   std::uint64_t nodes = 0;
-  std::map<std::string, std::size_t> moves{};  ///< the variants, by the names of their moves
-  int margins = 0;                             ///< how often its time limits were lengthened for slower hardware
+  /// The names of the values, by setting. The other settings are as written. A value that does not apply, such as a
+  /// prefetch without a queue, has no effect until it does.
+  std::map<std::string, std::string> values{};
 
   auto operator<=>(const ScaleDesign&) const = default;
 };
 
-/// Holds what the moves of one size depend on.
-struct MoveContext {
-  const experiment::ExperimentConfig& config;
-  const Probe& base;      ///< a run as written
-  const Change& reliefs;  ///< reliefs_of() the config
-  const Change& tuned;    ///< the tuned time limits of the largest size, and the shared links that limit it
+/// Describes one size as written.
+struct WrittenSize {
+  experiment::ExperimentConfig config;
+  Probe run;
+  Change reliefs;  ///< reliefs_of() the config
+  Change tuned;    ///< the tuned time limits of the largest size, and the shared links that limit it
   bool has_target = false;
-
-  [[nodiscard]] bool is_legal(const Change& change) const;
 };
 
-/// Holds the moves of one size, and combines them.
-class MoveMenu {
+/// Shows a setting the design in which it stands: the config as written, with the changes of the rows above it.
+class Draft {
  public:
-  MoveMenu() = default;
-  explicit MoveMenu(const MoveContext& context);
+  Draft(const WrittenSize& size, const ScaleDesign& design) : size_(&size), design_(&design) {}
+  void add(const Change& change);
 
-  [[nodiscard]] const Moves& all() const { return moves_; }
-  [[nodiscard]] std::vector<const Move*> of(const ScaleDesign& design) const;
-  /// Adds a move, and removes those that it excludes.
-  [[nodiscard]] ScaleDesign with(ScaleDesign design, const Move& move, std::size_t variant) const;
-  /// Removes the moves that do not apply at this size, or that lack what they need.
-  [[nodiscard]] ScaleDesign applicable(ScaleDesign design) const;
-  /// Returns the factor that turns the cost of a design into its score.
-  [[nodiscard]] double price(const ScaleDesign& design) const;
-  [[nodiscard]] bool has_role(const ScaleDesign& design, MoveRole role) const;
+  [[nodiscard]] const WrittenSize& size() const { return *size_; }
+  [[nodiscard]] const experiment::ExperimentConfig& written() const { return size_->config; }
+  /// Returns the name of the design's value of any setting; empty if that is as written.
+  [[nodiscard]] std::string_view chosen(const std::string& setting) const;
+  /// Returns the value that a row above has given to this field; null if none has.
+  [[nodiscard]] const config::Value* changed(std::string_view pointer) const;
+
+  /// Whether the coordinator hands out shards. Otherwise, the miners hold the data.
+  [[nodiscard]] bool has_shards() const;
+  [[nodiscard]] double shards() const;
+  /// Returns the rules of the queue, if there is one. Only `queue`, `chunk` and `heartbeat` follow the rows above.
+  [[nodiscard]] std::optional<protocol::DispatchConfig> queue() const;
+  [[nodiscard]] bool has_deadline() const;
+  [[nodiscard]] bool has_tree() const;
 
  private:
-  Moves moves_;
-  std::vector<MoveFeature> features_{MoveFeature::none};  // of the config as written
+  const WrittenSize* size_;
+  const ScaleDesign* design_;
+  std::vector<config::Override> set_;
 };
 
+struct Setting {
+  std::string name;
+  /// Returns no values if the setting does not apply.
+  std::function<SettingValues(const Draft&)> values;
+};
+/// Returns the table, with further rows for the fields of this config that name a relief which costs nothing.
+[[nodiscard]] std::vector<Setting> settings_of(const WrittenSize& size);
+
 /// Returns a change that sets these JSON pointers together. \param field gives its limit and caution, and is static.
-[[nodiscard]] Change settings(const config::FieldOptions& field,
-                              std::initializer_list<std::pair<std::string_view, config::Value>> values);
+[[nodiscard]] Change set_fields(const config::FieldOptions& field,
+                                std::initializer_list<std::pair<std::string_view, config::Value>> values);
+/// Returns a change of one field, which is empty if the config as written has that value.
+template <class Type>
+[[nodiscard]] Change set_field(const config::FieldOptions& field, std::string_view pointer, Type written, Type value) {
+  return written == value ? Change{} : set_fields(field, {{pointer, value}});
+}
 /// Appends the fields of a change that the first one does not set.
 [[nodiscard]] Change operator+(Change change, const Change& addition);
-
-/// Returns the change that retries lost work; empty if the config does so already, or cannot.
-[[nodiscard]] Change more_retries(const MoveContext& context);
-/// Returns the change that turns on /protocol/accumulate; empty if it is on.
-[[nodiscard]] Change accumulation(const experiment::ExperimentConfig& config);
-
-// Each of these has a source file of its own.
-void add_split_moves(const MoveContext& context, Moves& moves);
-void add_queue_moves(const MoveContext& context, Moves& moves);
-void add_recovery_moves(const MoveContext& context, Moves& moves);
-void add_exchange_moves(const MoveContext& context, Moves& moves);
 
 }  // namespace stakemine::study

@@ -1,49 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lists the moves that divide the job in another way: by other weights, by another rule, or into other shards.
+// Lists the settings that divide the job in another way: by other weights, by another rule, or into other shards.
 #include "study/scale/changes/split_settings.hpp"
 
 #include "stakemine/stake/apportionment_rules.hpp"
+#include "stakemine/stake/weighting.hpp"
 #include "stakemine/study/limits.hpp"
 #include "stakemine/tasks/task.hpp"
 #include "stakemine/tasks/timing_task.hpp"
 
 #include "study/scale/changes/scaled_values.hpp"
+#include "study/scale/changes/setting_values.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>
 #include <cmath>
+
+#include <fmt/core.h>
 
 namespace stakemine::study {
 namespace {
 
 using experiment::ExperimentConfig;
 
-Change work_by_speed(const ExperimentConfig& config) {
+bool caps_stake(const stake::AllocationConfig& allocation) {
+  const auto* const collateral = allocation.weighting.options_as<stake::CollateralWeighting::Options>();
+  return allocation.weighting.is<stake::CappedWeighting>() || (collateral != nullptr && collateral->maximum_share < 1);
+}
+
+Change other_weighting(const stake::AllocationConfig& allocation, const config::FieldOptions& field,
+                       std::string_view name) {
+  Change change = set_field<std::string_view>(field, "/allocation/weighting", allocation.weighting.name(), name);
+  if (!change.empty() && caps_stake(allocation)) change.front().caution = "Your cap on stake no longer applies.";
+  if (allocation.speed == stake::SpeedSource::none) return change;
+  return change + set_fields(field, {{"/allocation/speed", "none"}});
+}
+
+Change equal_work(const stake::AllocationConfig& allocation) {
+  static const config::FieldOptions kDesign{
+      .relief = config::becomes("", name_of(Limit::stake), "Equal work rewards miners that split their stake.")};
+  return other_weighting(allocation, kDesign, "equal");
+}
+
+Change work_by_speed(const stake::AllocationConfig& allocation) {
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", name_of(Limit::speed), "The coordinator must know the miners' speeds.")};
+  return other_weighting(allocation, kDesign, "nominal_speed");
+}
+
+// Equal machines need equal work. A policy has the last word on the weights, so it may be the cause.
+Change without_mismatch(const ExperimentConfig& config) {
   static const config::FieldOptions kNoPolicy{.relief = config::becomes("", kMismatchLimit)};
   const stake::AllocationConfig allocation = config.allocation_or_default();
-  if (config.task.make()->miners_hold_data()) return {};
   const std::vector<Limit> limits = limits_of(config);
   const bool ignores_speeds = allocation.weighting.make()->speed_source() == stake::SpeedSource::none;
-  Change design;
+  Change change;
   if (ignores_speeds && std::ranges::count(limits, Limit::speed) > 0) {
-    design = settings(kDesign, {{"/allocation/weighting", "nominal_speed"}});
-    if (allocation.speed != stake::SpeedSource::none)
-      design = design + settings(kDesign, {{"/allocation/speed", "none"}});
+    change = work_by_speed(allocation);
   } else if (ignores_speeds && allocation.has_policy() && std::ranges::count(limits, Limit::stake) > 0) {
-    design = of_limit(reliefs_of(config), name_of(Limit::stake));  // Equal machines need equal work.
+    change = equal_work(allocation);
   }
-  // A policy has the last word on the weights, so it may be the cause.
-  return allocation.has_policy() ? design + settings(kNoPolicy, {{"/allocation/policy", "none"}}) : design;
+  return allocation.has_policy() ? change + set_fields(kNoPolicy, {{"/allocation/policy", "none"}}) : change;
 }
 
 // D'Hondt's rule minimises the largest number of shards per weight, so it gives the shortest round.
 Change dhondt_rule(const ExperimentConfig& config) {
   static const config::FieldOptions kDesign{
       .relief = config::becomes("", kRoundingLimit, "A miner whose share is far below one shard never works.")};
-  if (config.allocation_or_default().rule.is<stake::Dhondt>()) return {};
-  return settings(kDesign, {{"/allocation/type", "dhondt"}});
+  return set_field<std::string_view>(kDesign, "/allocation/type", config.allocation_or_default().rule.name(), "dhondt");
 }
 
 const tasks::TimingTask::Options* timing_of(const ExperimentConfig& config) {
@@ -75,7 +98,7 @@ Change finer_shards(const ExperimentConfig& config, std::uint64_t parts) {
   const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
   if (config.allocation_or_default().rule.is<stake::QuotaMethod>())
     return {};  // That rule is too slow for many shards.
-  if (has_sharded_batch(config))
+  if (timing_of(config) != nullptr && timing_of(config)->shards)
     return batch_in_shards(config, static_cast<double>(*timing_of(config)->shards * parts), kDesign);
   if (task == nullptr) return {};
   const tasks::LengthRules rules = tasks::length_rules_of(*task);
@@ -98,35 +121,38 @@ double round_shards(const ExperimentConfig& config, double per_miner) {
   return std::ceil(round_number(step_at_most(per_miner * static_cast<double>(config.miner_count()))));
 }
 
-// Without shards, every miner computes an equal part of the batch, whatever its stake and its speed. Other rules than
-// D'Hondt's now and then give a whole shard to a tiny miner, for which the round must then wait.
-Move first_shards(const ExperimentConfig& config) {
-  static const config::FieldOptions kDesign{
+// Without shards, every miner computes an equal part of the batch, whatever its stake and its speed. With few shards,
+// some miners need no model and send no result. Other rules than D'Hondt's now and then give a whole shard to a tiny
+// miner, for which the round must then wait.
+SettingValues shards_of_batch(const ExperimentConfig& config) {
+  static const config::FieldOptions kFirst{
       .relief =
           config::becomes("", kMismatchLimit,
                           "The coordinator then hands out the data, and the batch must have so many micro-batches.")};
-  const Change by_stake = batch_in_shards(config, round_shards(config, 20), kDesign) + dhondt_rule(config);
-  return {"shards", {by_stake, by_stake + settings(kDesign, {{"/allocation/weighting", "nominal_speed"}})}};
-}
-
-// A miner without a shard needs no model and sends no result.
-Move fewer_shards(const ExperimentConfig& config) {
-  static const config::FieldOptions kDesign{
+  static const config::FieldOptions kFewer{
       .relief = config::becomes("", "large messages", "The smallest miners then get no work.")};
-  Move move{.name = "fewer shards",
-            .variants = {},
-            .slots = {MoveSlot::shards},
-            .relieves = {name_of(Limit::hub), name_of(Limit::links)}};
-  for (const double per_miner : {4.0, 1.0, 0.25, 0.05}) {
+  const std::optional<std::uint64_t> written = timing_of(config)->shards;
+  SettingValues values;
+  for (const double per_miner : {20.0, 4.0, 1.0, 0.25, 0.05}) {
     const double shards = round_shards(config, per_miner);
-    const bool are_fewer = shards < static_cast<double>(*timing_of(config)->shards);
-    move.variants.push_back(are_fewer ? batch_in_shards(config, shards, kDesign) + dhondt_rule(config) : Change{});
+    if (written && shards >= static_cast<double>(*written)) continue;
+    SettingValue& value = values.emplace_back(
+        SettingValue{.name = fmt::format("{} per miner", per_miner),
+                     .change = batch_in_shards(config, shards, written ? kFewer : kFirst),
+                     .role = has_single_chunks(config) ? DesignRole::trade_off : DesignRole::setting,
+                     .steps = 1 + static_cast<double>(values.size()) / 4,
+                     .companions = {{{"rounding", "D'Hondt"}}}});
+    if (written) value.relieves = {name_of(Limit::hub), name_of(Limit::links)};
+    if (!written && values.size() == 1) value.companions.push_back({{"rounding", "D'Hondt"}, {"weighting", "speed"}});
   }
-  return move;
+  return values;
 }
 
-// Whether a round waits clearly longer for computing than it would if all miners ended together.
-bool ends_unevenly(const Probe& base) {
+// Whether the work is divided in advance, and a round waits clearly longer for computing than it would if all miners
+// ended together.
+bool is_unevenly_divided(const ExperimentConfig& config, const Probe& base) {
+  if (config.task.make()->miners_hold_data() || config.protocol.is_asynchronous() || config.protocol.dispatch)
+    return false;
   const auto* const column = std::ranges::find(kProbeWaitColumns, std::string_view{"wait_compute_s"});
   const double even_s = base.parallel_efficiency.value_or(0) * base.round_s.value_or(0);
   return base.waits_s.at(static_cast<std::size_t>(column - kProbeWaitColumns.begin())) > kLeastGain * even_s;
@@ -134,37 +160,64 @@ bool ends_unevenly(const Probe& base) {
 
 }  // namespace
 
-bool has_sharded_batch(const ExperimentConfig& config) {
-  return timing_of(config) != nullptr && timing_of(config)->shards;
-}
-
 ImbalanceLimits imbalance_limits(const ExperimentConfig& config, const Probe& base) {
   constexpr std::uint64_t kMuchFiner = 100;
-  if (!ends_unevenly(base) || config.task.make()->miners_hold_data() || config.protocol.is_asynchronous() ||
-      config.protocol.dispatch)
-    return {};
-  return {.mismatch = work_by_speed(config), .rounding = dhondt_rule(config) + finer_shards(config, kMuchFiner)};
+  if (!is_unevenly_divided(config, base)) return {};
+  return {.mismatch = without_mismatch(config), .rounding = dhondt_rule(config) + finer_shards(config, kMuchFiner)};
 }
 
-void add_split_moves(const MoveContext& context, Moves& moves) {
-  const ExperimentConfig& config = context.config;
-  if (const auto* const timing = timing_of(config);
-      timing != nullptr && !timing->shards && timing->scaling == tasks::Scaling::strong)
-    moves.push_back(first_shards(config));
-  if (config.task.make()->miners_hold_data()) return;
-  Change by_speed = work_by_speed(config);
-  if (by_speed.empty() && std::ranges::count(limits_of(config), Limit::stake) > 0)
-    by_speed = of_limit(context.reliefs, name_of(Limit::stake));  // Equal machines need equal work.
-  const Change dhondt = dhondt_rule(config);
-  moves.push_back({"D'Hondt's rule", {dhondt}, {MoveSlot::split}});
-  if (!by_speed.empty()) moves.push_back({"work by speed", {by_speed, by_speed + dhondt}, {MoveSlot::split}});
-  if (has_sharded_batch(config)) moves.push_back(fewer_shards(config));
-  // A queue would send a message for each of the finer shards.
-  if (!imbalance_limits(config, context.base).rounding.empty())
-    moves.push_back({"finer shards",
-                     {finer_shards(config, 10), finer_shards(config, 100), finer_shards(config, 1000)},
-                     {MoveSlot::shards, MoveSlot::queue},
-                     MoveRole::trade_off});
+Change equal_shards(const ExperimentConfig& config) {
+  static const config::FieldOptions kEqual{.relief = config::becomes("", kUnequalShardsLimit)};
+  const auto* const task = config.task.options_as<tasks::SyntheticTask::Options>();
+  if (task == nullptr || tasks::length_rules_of(*task).work.is_constant()) return {};
+  const tasks::LengthRules rules = tasks::length_rules_of(*task);
+  const std::uint64_t shards = tasks::shards_of(*task, config.miner_count());
+  const double mean = tasks::draw_lengths(rules, shards, config.seed).work_flop.mean() / rules.flop_per_work;
+  std::vector<config::Override> set{{{"task", task->shard_time_s ? "shard_time" : "shard_work"}, with_digits(mean, 4)}};
+  if (!task->shards_per_miner) set.push_back({{"task", "shards"}, shards});  // A list may have given their number.
+  return same_job(kEqual, std::move(set));
+}
+
+SettingValues shard_values(const Draft& draft) {
+  const ExperimentConfig& config = draft.written();
+  const auto* const timing = timing_of(config);
+  SettingValues values;
+  if (timing != nullptr && (timing->shards || timing->scaling == tasks::Scaling::strong))
+    values = shards_of_batch(config);
+  if (!is_unevenly_divided(config, draft.size().run)) return values;
+  double steps = 1;
+  for (const std::uint64_t parts : {10U, 100U, 1000U}) {
+    // A queue would send a message for each of the finer shards.
+    values.push_back({.name = fmt::format("{} times finer", parts),
+                      .change = finer_shards(config, parts),
+                      .role = DesignRole::trade_off,
+                      .steps = steps,
+                      .companions = {{{"queue", "none"}}},
+                      .group = "finer shards"});
+    steps += 0.5;
+  }
+  return values;
+}
+
+SettingValues weighting_values(const Draft& draft) {
+  static const config::FieldOptions kByStake{.relief = config::becomes("", kMismatchLimit)};
+  const stake::AllocationConfig allocation = draft.written().allocation_or_default();
+  if (!draft.has_shards() || !allocation.weighting.info().is_built_in) return {};
+  const std::vector<NamedValues> roundings{{}, {{"rounding", "D'Hondt"}}};
+  // If the miners are equally fast, the last two are equal, and the earlier one wins.
+  return {{.name = "stake", .change = other_weighting(allocation, kByStake, "stake"), .is_default = true},
+          {.name = "equal", .change = equal_work(allocation), .companions = roundings},
+          {.name = "speed", .change = work_by_speed(allocation), .companions = roundings}};
+}
+
+SettingValues rounding_values(const Draft& draft) {
+  static const config::FieldOptions kSystematic{.relief = config::becomes("", kRoundingLimit)};
+  const stake::AllocationConfig allocation = draft.written().allocation_or_default();
+  if (!draft.has_shards() || !allocation.rule.info().is_built_in) return {};
+  return {{.name = "systematic",
+           .change = set_field<std::string_view>(kSystematic, "/allocation/type", allocation.rule.name(), "systematic"),
+           .is_default = true},
+          {"D'Hondt", dhondt_rule(draft.written())}};
 }
 
 }  // namespace stakemine::study

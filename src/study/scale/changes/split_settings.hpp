@@ -13,7 +13,9 @@ struct ImbalanceLimits {
 };
 [[nodiscard]] ImbalanceLimits imbalance_limits(const experiment::ExperimentConfig& config, const Probe& base);
 
-/// Whether the task is `timing` with `shards`.
-[[nodiscard]] bool has_sharded_batch(const experiment::ExperimentConfig& config);
+inline constexpr std::string_view kUnequalShardsLimit = "unequal shards";
+/// Gives all shards the mean length that they have under the config's seed. Empty unless the config states unequal
+/// ones.
+[[nodiscard]] Change equal_shards(const experiment::ExperimentConfig& config);
 
 }  // namespace stakemine::study

@@ -12,10 +12,10 @@ namespace stakemine::study {
 
 struct DecisionWithAdvice {
   Decision decision{};
-  std::map<std::uint64_t, std::vector<Remedy>> remedies{};  ///< the winning moves, by the sizes at which they gain
+  std::map<std::uint64_t, std::vector<Remedy>> remedies{};  ///< the winning settings, by the sizes at which they gain
   std::optional<PeakSize> peak{};
 };
 
-[[nodiscard]] DecisionWithAdvice decide(Designs& runs);
+[[nodiscard]] DecisionWithAdvice decide(Designs& designs);
 
 }  // namespace stakemine::study

@@ -1,95 +1,133 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decide/winners.hpp"
 
-#include "study/scale/decide/climb.hpp"
-#include "study/scale/evaluate/comparison.hpp"
+#include "stakemine/core/assert.hpp"
+
+#include "study/scale/decide/finalists.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <set>
 
 namespace stakemine::study {
 namespace {
 
-// They lie far behind the seeds of the curve and of the promise.
-SeedRange seeds_of_race(const Designs& runs, std::uint64_t count) {
-  constexpr std::uint64_t kDistance = 1000;
-  return {2 * runs.study().options().repetitions.value_or(0) + kDistance, count};
+double most_messages(std::span<const Screened> field) {
+  double messages = 0;
+  for (const Screened& one : field) messages = std::max(messages, one.runs.front().messages);
+  return messages;
 }
 
-// These seeds also confirm the entry in advice.json, so both share their runs.
-std::uint64_t first_seed_of_promise(Designs& runs, const ScaleDesign& design) {
-  const std::uint64_t of_curve = runs.study().repetitions(std::min(design.nodes, runs.largest()));
-  return std::max(kSearchSeeds, first_unused_seed(runs.change_of(design).value_or(Change{}), of_curve));
+// \param messages decide how long the runs are.
+Entrant entrant_of(Designs& designs, const Screened& one, double price, double messages) {
+  const Change change = designs.change_of(one.design).value_or(Change{});
+  return {price, one.runs, designs.evaluator().entrant(one.design.nodes, change, messages)};
 }
 
-Winner promised(Designs& runs, ScaleDesign design) {
-  constexpr int kMostMargins = 4;
-  while (design.margins < kMostMargins && !runs.has_margin(design)) ++design.margins;
-  const std::uint64_t first = first_seed_of_promise(runs, design);
-  const auto run = [&](std::uint64_t seeds) { return runs.run(design, {first, seeds}, runs.whole_rounds()); };
-  Winner winner{design, measure_promise(run, runs.study().repetitions(design.nodes), runs.scorer())};
-  winner.seeds = {first, winner.promise.runs.size()};
-  winner.cost = runs.scorer().cost(winner.promise.runs);
+// Only a winner is tested for wrong work. The config as written needs no such test, so the loop ends.
+std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field, double messages) {
+  for (;;) {
+    std::vector<Entrant> entrants;
+    for (const Screened& one : field) entrants.push_back(entrant_of(designs, one, one.score / one.cost, messages));
+    const std::optional<std::size_t> place = race(entrants, designs.evaluator().scorer());
+    if (!place) return std::nullopt;
+    if (!designs.adds_wrong_work(field[*place].design)) return field[*place];
+    field.erase(field.begin() + static_cast<std::ptrdiff_t>(*place));
+  }
+}
+
+bool has_observed_faults(const Entrant& entrant) {
+  std::vector<RunFacts> facts;
+  for (const Probe& run : entrant.run(kSeedsOfLap)) facts.push_back(run.facts);
+  return !may_hide_rare_fault(facts);
+}
+
+// Returns the winner with one setting as written, if that scores no worse. A fitted deadline is the default only as
+// long as no run has shown what the faults cost.
+std::optional<Screened> without_change(Designs& designs, const Screened& winner, const AppliedDesign::Entry& entry,
+                                       double messages) {
+  ScaleDesign design = winner.design;
+  design.values.erase(entry.setting);
+  const AppliedDesign& applied = designs.applied(design);
+  if (applied.role != designs.applied(winner.design).role || applied.is_too_slow) return std::nullopt;
+  const Screened rest = designs.screen(design);
+  if (std::isinf(rest.cost)) return std::nullopt;
+  Entrant changed = entrant_of(designs, winner, 1, messages);
+  const bool must_gain = entry.value.steps > 0 || (entry.value.is_fitted && has_observed_faults(changed));
+  changed.price = std::pow(kPriceOfStep, must_gain ? 1 : entry.value.steps);
+  const std::array field{changed, entrant_of(designs, rest, 1, messages)};
+  if (race(field, designs.evaluator().scorer()) != 1U || designs.adds_wrong_work(design)) return std::nullopt;
+  return rest;
+}
+
+// The settings that depend on others are later in the table, so they go first.
+ScaleDesign with_fewest_changes(Designs& designs, Screened winner, double messages) {
+  for (ScaleDesign before; before != winner.design;) {
+    before = winner.design;
+    for (const AppliedDesign::Entry& entry : std::views::reverse(designs.applied(before).entries)) {
+      if (entry.value.change.empty()) continue;
+      if (std::optional<Screened> rest = without_change(designs, winner, entry, messages)) winner = std::move(*rest);
+    }
+  }
+  return winner.design;
+}
+
+Winner promised(Designs& designs, const ScaleDesign& design) {
+  Winner winner{design, designs.evaluator().promise(design.nodes, designs.change_of(design).value_or(Change{}))};
+  winner.cost = designs.evaluator().scorer().cost(winner.promise.runs);
   return winner;
 }
 
-Winner winner_of(Designs& runs, const std::vector<Screened>& finalists) {
-  double messages = 0;
-  for (const Screened& one : finalists) messages = std::max(messages, one.runs.front().messages);
-  const std::uint64_t rounds = runs.race_rounds(messages);
-  std::vector<Entrant> field;
-  field.reserve(finalists.size());
-  for (const Screened& one : finalists)
-    field.push_back({runs.menu(one.design.nodes).price(one.design), one.runs, [&](std::uint64_t seeds) {
-                       return runs.run_unless_vetoed(one.design, seeds_of_race(runs, seeds), rounds);
-                     }});
+Winner winner_of(Designs& designs, const std::vector<Screened>& finalists) {
+  const double messages = most_messages(finalists);
   Winner winner;
-  if (const std::optional<std::size_t> place = race(field, runs.scorer()))
-    winner = promised(runs, finalists[*place].design);
-  // A late veto or a failed run may leave no winner. The config as written needs no evidence.
+  if (const std::optional<Screened> best = race_among(designs, finalists, messages))
+    winner = promised(designs, with_fewest_changes(designs, *best, messages));
+  // A failed run may leave no winner. The config as written needs no evidence.
   for (const Screened& one : finalists)
-    if (std::isinf(winner.cost) && one.design.moves.empty()) winner = promised(runs, one.design);
+    if (std::isinf(winner.cost) && designs.applied(one.design).change.empty()) winner = promised(designs, one.design);
   return winner;
 }
 
 }  // namespace
 
-std::optional<ScaleDesign> best_trade_off(Designs& runs, const Winner& winner) {
+std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner) {
   if (std::isinf(winner.cost)) return std::nullopt;
-  Screened best;
-  const double wanted_cost = runs.screen(winner.design).cost / kGainOfFurtherLine;
-  for (const ScaleDesign& start :
-       std::set{winner.design, runs.resized(winner.design, runs.largest()), ScaleDesign{runs.largest()}}) {
-    const Screened from = runs.screen(start);
-    const auto try_move = [&](const Move& move) {
-      const bool applies = move.role > MoveRole::hardware && std::isfinite(from.cost);
-      return applies ? runs.try_move(from, move, from.cost / wanted_cost) : Screened{};
-    };
-    for (const Screened& one : map_together(runs.menu(start.nodes).all(), try_move))
-      if (one.score < best.score) best = one;
+  const std::uint64_t largest = designs.evaluator().largest();
+  const double wanted_cost = designs.screen(winner.design).cost / kGainOfFurtherLine;
+  std::vector<Screened> good;
+  for (const ScaleDesign& first : std::set{winner.design, resized(winner.design, largest), ScaleDesign{largest}}) {
+    const Screened from = designs.screen(first);
+    if (std::isinf(from.cost)) continue;
+    for (const ScreenedNeighbour& one :
+         designs.screen_neighbours(from, {}, {DesignRole::trade_off, DesignRole::levelling}, from.cost / wanted_cost))
+      if (one.result.cost < wanted_cost) good.push_back(one.result);
   }
-  return best.cost < wanted_cost ? std::optional{best.design} : std::nullopt;
+  std::ranges::stable_sort(good, {}, &Screened::score);
+  for (const Screened& one : good)
+    if (!designs.adds_wrong_work(one.design)) return with_fewest_changes(designs, one, most_messages({&one, 1}));
+  return std::nullopt;
 }
 
-Winners choose_winners(Designs& runs) {
-  const Climb climb{runs};
-  const std::vector<Screened> plain = climb.finalists(MoveRole::setting);
-  std::vector<Screened> with_hardware = climb.finalists(MoveRole::hardware);
+Winners choose_winners(Designs& designs) {
+  Finalists finalists = find_finalists(designs);
   // New seeds may add to a gain, but hardly half of it on a logarithmic scale.
   const auto gains_little = [&](const Screened& one) {
-    return std::sqrt(kGainOfFurtherLine) * one.cost > plain.front().cost;
+    return std::sqrt(kGainOfFurtherLine) * one.cost > finalists.own.front().cost;
   };
-  if (!plain.empty()) std::erase_if(with_hardware, gains_little);
+  if (!finalists.own.empty()) std::erase_if(finalists.hardware, gains_little);
   Winner own, hardware, trade_off;
   together({[&] {
-              own = winner_of(runs, plain);
-              if (const std::optional<ScaleDesign> changed = best_trade_off(runs, own))
-                trade_off = promised(runs, *changed);
+              own = winner_of(designs, finalists.own);
+              if (const std::optional<ScaleDesign> changed = best_trade_off(designs, own))
+                trade_off = promised(designs, *changed);
             },
-            [&] { hardware = winner_of(runs, with_hardware); }});
+            [&] { hardware = winner_of(designs, finalists.hardware); }});
   for (Winner* const further : {&hardware, &trade_off})
     if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
+  STAKEMINE_ASSERT(std::isinf(own.cost) || designs.applied(own.design).role == DesignRole::setting,
+                   "the decision keeps the machines and the job");
   return {own, hardware, trade_off};
 }
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Chooses the designs with which `scale` ends: it climbs (climb.hpp), lets the finalists race, and measures the
-/// winners (judge/race.hpp).
+/// Chooses the designs with which `scale` ends. The finalists (finalists.hpp) race, each winner gives back the changes
+/// that gain nothing, and the judge confirms what remains.
 #pragma once
 
-#include "study/judge/race.hpp"
 #include "study/scale/evaluate/designs.hpp"
 
 #include <optional>
@@ -13,7 +12,6 @@ namespace stakemine::study {
 struct Winner {
   ScaleDesign design{};
   Promise promise{};
-  SeedRange seeds{};       ///< of the promise
   double cost = INFINITY;  ///< is infinite if there is no winner
 };
 
@@ -22,9 +20,9 @@ struct Winners {
   Winner own, hardware, trade_off;
 };
 
-[[nodiscard]] Winners choose_winners(Designs& runs);
+[[nodiscard]] Winners choose_winners(Designs& designs);
 
-/// Finds the best of the moves that do not race, alone or added to those of a winner.
-[[nodiscard]] std::optional<ScaleDesign> best_trade_off(Designs& runs, const Winner& winner);
+/// Finds the best of the values that do not race, alone or added to those of a winner.
+[[nodiscard]] std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner);
 
 }  // namespace stakemine::study

@@ -19,8 +19,8 @@ constexpr double kKeptByFewerFields = 0.9, kKeptByModerateValues = 0.95, kSecond
 // takes at most 2 log n runs. After its last run, it keeps the parts that it has not examined.
 class Narrowing {
  public:
-  Narrowing(Comparison& judge, const std::vector<Change>& parts, double wanted_gain)
-      : judge_(judge), parts_(parts), wanted_gain_(wanted_gain), is_kept_(parts.size(), true) {}
+  Narrowing(const Comparison& comparison, const std::vector<Change>& parts, double wanted_gain)
+      : comparison_(comparison), parts_(parts), wanted_gain_(wanted_gain), is_kept_(parts.size(), true) {}
 
   Change run() {
     narrow(0, parts_.size());
@@ -41,7 +41,7 @@ class Narrowing {
     };
     --runs_left_;
     keep(false);
-    if (judge_.gain(kept()) >= wanted_gain_) return true;
+    if (comparison_.gain(kept()) >= wanted_gain_) return true;
     keep(true);
     return false;
   }
@@ -57,12 +57,25 @@ class Narrowing {
     narrow(begin, middle);
   }
 
-  Comparison& judge_;
+  const Comparison& comparison_;
   const std::vector<Change>& parts_;
   double wanted_gain_;
   std::vector<bool> is_kept_;
   int runs_left_ = 48;
 };
+
+constexpr std::string_view kVerificationLimit = "verification";
+
+// Reputations need the outcomes of checks, so they go too.
+Change without_verification(const experiment::ExperimentConfig& config) {
+  static const config::FieldOptions kNone{.relief = config::becomes("", kVerificationLimit)};
+  if (!config.protocol.verification) return {};
+  Change change = set_fields(kNone, {{"/protocol/verification", {}}});
+  if (config.protocol.reputation) change = change + set_fields(kNone, {{"/protocol/reputation", {}}});
+  if (config.protocol.coordinator_speed_flops)
+    change = change + set_fields(kNone, {{"/protocol/coordinator_speed", {}}});
+  return change;
+}
 
 struct NamedLimit {
   std::string_view name;
@@ -71,13 +84,14 @@ struct NamedLimit {
 };
 
 // Faults and stragglers always get all seeds, because they may not strike under the first one.
-std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, Comparison& judge) {
+std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, const Comparison& comparison) {
   const auto is_by_chance = [](const FieldChange& one) {
     return one.limit() == "faults" || one.path.back() == "slowdown";
   };
   std::vector<NamedLimit*> by_gain = map_together(limits, [&](NamedLimit& limit) {
-    if (std::ranges::any_of(limit.relief, is_by_chance)) (void)judge.factor(limit.relief);  // Their runs need not wait.
-    limit.factor = judge.first_factor(limit.relief);
+    if (std::ranges::any_of(limit.relief, is_by_chance))
+      (void)comparison.factor(limit.relief);  // Their runs need not wait.
+    limit.factor = comparison.first_factor(limit.relief);
     return &limit;
   });
   std::ranges::stable_sort(by_gain, std::greater{},
@@ -86,7 +100,7 @@ std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, Compariso
   for (NamedLimit* const limit : by_gain) {
     if (limit->factor && !race.is_contender(limit->factor->value) && std::ranges::none_of(limit->relief, is_by_chance))
       continue;
-    limit->factor = judge.factor(limit->relief);
+    limit->factor = comparison.factor(limit->relief);
     if (limit->factor) race.enter(*limit->factor);
   }
   std::vector<LimitGain> gains;
@@ -103,15 +117,15 @@ Change joined_changes(std::span<const Change> changes) {
   return all;
 }
 
-ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, Comparison& judge)
-    : config_(config), judge_(judge) {
+ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Comparison& comparison)
+    : config_(config), comparison_(comparison) {
   // If speeds multiply the weights, equal weights are work by speed, which is a design of its own.
   const bool has_stake_limit = std::ranges::count(limits_of(config), Limit::stake) > 0 &&
                                config.allocation_or_default().speed == stake::SpeedSource::none;
   for (FieldChange& changed : reliefs_of(config)) {
     if (changed.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
     if (changed.kind() == config::Relief::Kind::shortens) {
-      std::optional<FieldChange> tuned = judge.tuned(changed);
+      std::optional<FieldChange> tuned = comparison.tuned(changed);
       if (!tuned) continue;
       changed = std::move(*tuned);
     }
@@ -127,24 +141,26 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
     const std::string_view name = limit.front().limit();
     if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
     // If only a time limit can lose work, a shorter one gains by giving up sooner.
-    if (name == "time limits" && judge_.base().loss > 0 && !config_.faults.can_lose()) continue;
+    if (name == "time limits" && comparison_.base().loss > 0 && !config_.faults.can_lose()) continue;
     named.push_back({name, limit});
   }
-  auto [mismatch, rounding] = imbalance_limits(config_, judge_.base());
+  auto [mismatch, rounding] = imbalance_limits(config_, comparison_.base());
   // Finer shards give more miners work, and their results may cost more than the better balance gains.
-  if (rounding.size() > 1 && judge_.gain({rounding.front()}) > judge_.gain(rounding)) rounding.resize(1);
+  if (rounding.size() > 1 && comparison_.gain({rounding.front()}) > comparison_.gain(rounding)) rounding.resize(1);
   Change slowdowns = joined_changes(limits_);
   std::erase_if(slowdowns, [](const FieldChange& one) { return one.path.back() != "slowdown"; });
-  for (const auto& [name, limit] : {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding},
-                                    std::pair{kStragglerLimit, slowdowns}})
+  for (const auto& [name, limit] :
+       {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}, std::pair{kStragglerLimit, slowdowns},
+        std::pair{kUnequalShardsLimit, equal_shards(config_)},
+        std::pair{kVerificationLimit, without_verification(config_)}})
     if (!limit.empty()) named.push_back({name, limit});
-  return gains_of_limits(std::move(named), judge_);
+  return gains_of_limits(std::move(named), comparison_);
 }
 
 // One field may make the change of a whole limit illegal or harmful. Then its halves are tried.
 ProposedChange ReliefSearch::best_part(const Change& change, int depth) {
-  const double gain = judge_.gain(change);
-  if (gain > 0 || change.size() < 2 || depth == 0 || judge_.is_stalled()) return {change, change, gain};
+  const double gain = comparison_.gain(change);
+  if (gain > 0 || change.size() < 2 || depth == 0 || comparison_.is_stalled()) return {change, change, gain};
   const auto middle = change.begin() + std::ssize(change) / 2;
   const ProposedChange first = best_part({change.begin(), middle}, depth - 1);
   const ProposedChange second = best_part({middle, change.end()}, depth - 1);
@@ -171,10 +187,10 @@ std::vector<ProposedChange> ReliefSearch::search() {
   // Limits that hide each other gain only together.
   constexpr double kLeastCombinedGain = 1.25;
   if (best_gain >= kClearGain || advisable.size() < 2) return changes;
-  const double gain = judge_.gain(joined_changes(advisable));
+  const double gain = comparison_.gain(joined_changes(advisable));
   if (gain < (changes.empty() ? kLeastCombinedGain : kClearGain * best_gain)) return changes;
   changes.push_back(
-      smallest(Narrowing{judge_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
+      smallest(Narrowing{comparison_, advisable, part_of_gain(gain, kKeptByFewerFields)}.run(), kLargestPurchase));
   return changes;
 }
 
@@ -182,22 +198,22 @@ ProposedChange ReliefSearch::smallest(const Change& all, double most_factor) {
   std::vector<Change> fields;
   for (const FieldChange& changed : all) fields.push_back({changed});
   const auto wanted = [&](const Change& change, double share) {
-    return std::max(kLeastGain, part_of_gain(judge_.gain(change), share));
+    return std::max(kLeastGain, part_of_gain(comparison_.gain(change), share));
   };
   ProposedChange change;
-  change.complete = Narrowing{judge_, fields, wanted(all, kKeptByFewerFields)}.run();
+  change.complete = Narrowing{comparison_, fields, wanted(all, kKeptByFewerFields)}.run();
   change.moderate = within_factor(change.complete, most_factor);
   // A field that causes all of the time must change by the factor of the gain. One that causes only a part must change
   // by much more, so ever larger factors are tried.
-  const double least_factor = judge_.is_stalled() ? 4 : std::max(1.0, judge_.gain(change.moderate));
+  const double least_factor = comparison_.is_stalled() ? 4 : std::max(1.0, comparison_.gain(change.moderate));
   const double wanted_gain = wanted(change.moderate, kKeptByModerateValues);
   for (const double more : {1, 4, 20, 100, 1000}) {
     Change moderate = moderated(change.moderate, least_factor * more);
-    if (judge_.gain(moderate) < wanted_gain) continue;
+    if (comparison_.gain(moderate) < wanted_gain) continue;
     change.moderate = std::move(moderate);
     break;
   }
-  change.gain = judge_.gain(change.moderate);
+  change.gain = comparison_.gain(change.moderate);
   change.kind = advice_kind_of(change.moderate);
   return change;
 }

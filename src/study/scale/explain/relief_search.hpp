@@ -12,7 +12,6 @@
 
 namespace stakemine::study {
 
-inline constexpr double kLargestPurchase = 10;  ///< times today's value
 inline constexpr double kClearGain = 2;
 /// Changes gain alike if the weaker one has this share of the gain of the other.
 inline constexpr double kAlikeGain = 0.75;
@@ -23,19 +22,20 @@ inline constexpr double kAlikeGain = 0.75;
 }
 [[nodiscard]] Change joined_changes(std::span<const Change> changes);
 
+/// Holds a change that may become an advice.
 struct ProposedChange {
   Change complete;  ///< the limit, relieved as far as possible
   Change moderate;  ///< what is advised
   double gain = 0;  ///< of `moderate`
   AdviceKind kind = AdviceKind::purchase;
   std::string_view limit{};                  ///< if the fields of `moderate` do not tell it
-  std::vector<std::string_view> relieves{};  ///< as in Move
+  std::vector<std::string_view> relieves{};  ///< as in SettingValue
   bool adds_hardware = false;
 };
 
 class ReliefSearch {
  public:
-  ReliefSearch(const experiment::ExperimentConfig& config, Comparison& judge);
+  ReliefSearch(const experiment::ExperimentConfig& config, const Comparison& comparison);
 
   /// The gains of the limits that the study's own trials do not lift.
   [[nodiscard]] std::vector<LimitGain> measure_limits();
@@ -51,7 +51,7 @@ class ReliefSearch {
   [[nodiscard]] ProposedChange best_part(const Change& change, int depth);
 
   const experiment::ExperimentConfig& config_;
-  Comparison& judge_;
+  const Comparison& comparison_;
   std::vector<Change> limits_;  // the changes, grouped by their limits
 };
 

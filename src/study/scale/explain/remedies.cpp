@@ -13,14 +13,14 @@ namespace stakemine::study {
 namespace {
 
 // The limit of the nodes' links also covers the links between regions or in a graph. An advice names those it means.
-void name_links(const ProposedChange& change, const experiment::ExperimentConfig& config, Comparison& judge,
+void name_links(const ProposedChange& change, const experiment::ExperimentConfig& config, const Comparison& comparison,
                 std::vector<std::string>& limits) {
   const std::string_view of_nodes = name_of(Limit::links);
   if (std::erase(limits, of_nodes) == 0) return;
   std::map<Limit, Change> kinds;
   for (const FieldChange& field : of_limit(change.complete, of_nodes)) kinds[limit_of_link(field)].push_back(field);
   // A kind of link that gains nothing alone is named only if no kind does, which means that they all limit together.
-  const auto is_idle = [&](const auto& kind) { return judge.gain(kind.second) < kLeastGain; };
+  const auto is_idle = [&](const auto& kind) { return comparison.gain(kind.second) < kLeastGain; };
   if (kinds.size() > 1 && !std::ranges::all_of(kinds, is_idle)) std::erase_if(kinds, is_idle);
   for (const auto& kind : kinds)
     limits.push_back(name_of_links(kind.first, of_limit(change.moderate, of_nodes), config));
@@ -36,17 +36,18 @@ const char* missing_price(const FieldChange& field, const experiment::Experiment
 
 // Blames the limit whose removal gains most. A change that gains more than that is a limit of its own: compression,
 // for example, relieves all links at once.
-void name_relieved_limit(ProposedChange& change, const experiment::ExperimentConfig& config, Comparison& judge) {
+void name_relieved_limit(ProposedChange& change, const experiment::ExperimentConfig& config,
+                         const Comparison& comparison) {
   if (change.relieves.empty()) return;
   const Change reliefs = reliefs_of(config);
   Change strongest;
   for (const std::string_view limit : change.relieves)
     if (Change own = of_limit(reliefs, limit);
-        !own.empty() && judge.gain(own) >= (strongest.empty() ? kLeastGain : judge.gain(strongest)))
+        !own.empty() && comparison.gain(own) >= (strongest.empty() ? kLeastGain : comparison.gain(strongest)))
       strongest = std::move(own);
   if (strongest.empty()) return;
-  if (change.limit != strongest.front().limit() && !judge.is_stalled() &&
-      judge.gain(change.moderate) >= kLeastGain * judge.gain(strongest))
+  if (change.limit != strongest.front().limit() && !comparison.is_stalled() &&
+      comparison.gain(change.moderate) >= kLeastGain * comparison.gain(strongest))
     return;
   change.limit = strongest.front().limit();
   change.complete = std::move(strongest);
@@ -55,10 +56,10 @@ void name_relieved_limit(ProposedChange& change, const experiment::ExperimentCon
 }  // namespace
 
 std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::ExperimentConfig& config,
-                                       Comparison& judge, Evidence evidence) {
-  std::optional<Remedy> remedy = judge.confirmed(change.moderate, config, evidence);
+                                       const Comparison& comparison, Evidence evidence) {
+  std::optional<Remedy> remedy = comparison.evaluator().confirm(comparison.nodes(), change.moderate, evidence);
   if (!remedy) return remedy;
-  name_relieved_limit(change, config, judge);
+  name_relieved_limit(change, config, comparison);
   remedy->kind = change.kind;
   remedy->adds_hardware = change.adds_hardware || (change.kind != AdviceKind::design);
   remedy->caution = fmt::to_string(fmt::join(cautions_of(change.moderate, config), " "));
@@ -68,40 +69,47 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
     if (missing_price(field, config) != nullptr) remedy->check->lacks_price = true;
   }
   if (!change.limit.empty()) remedy->limits = {std::string{change.limit}};
-  name_links(change, config, judge, remedy->limits);
+  name_links(change, config, comparison, remedy->limits);
   // A change of the design may also save time that belongs to other limits.
   if (remedy->metric == "virtual_time_s")
-    remedy->time_share = judge.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
+    remedy->time_share =
+        comparison.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
   return remedy;
 }
 
-std::optional<ProposedChange> change_of_design(Designs& runs, const ScaleDesign& design) {
-  if (design.moves.empty()) return std::nullopt;
-  const std::vector<ProbePair> pairs = paired_runs(runs.screen({design.nodes}).runs, runs.screen(design).runs);
-  if (pairs.empty() || !best_aim(pairs).second.holds) return std::nullopt;
-  const Change fields = runs.change_of(design).value_or(Change{});
-  const MoveMenu& menu = runs.menu(design.nodes);
+std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design) {
+  const Change fields = designs.change_of(design).value_or(Change{});
+  if (fields.empty()) return std::nullopt;
+  const std::vector<ProbePair> pairs = paired_runs(designs.screen({design.nodes}).runs, designs.screen(design).runs);
+  if (pairs.empty() || !best_aim(pairs).second.holds || designs.adds_wrong_work(design)) return std::nullopt;
   ProposedChange change{.complete = fields,
                         .moderate = fields,
                         .gain = mean_factor(pairs).value_or(SpeedFactor{}).value,
                         .kind = AdviceKind::design,
-                        .limit = fields.front().limit(),
-                        .adds_hardware = menu.has_role(design, MoveRole::hardware)};
+                        .limit = fields.front().limit()};
   if (!of_limit(fields, name_of(Limit::links)).empty()) change.kind = AdviceKind::purchase;
-  if (menu.has_role(design, MoveRole::levelling)) change.kind = AdviceKind::level;
-  for (const Move* const move : menu.of(design))
-    change.relieves.insert(change.relieves.end(), move->relieves.begin(), move->relieves.end());
+  for (const auto& [setting, value] : designs.applied(design).entries) {
+    if (value.change.empty()) continue;
+    if (value.role == DesignRole::hardware) change.adds_hardware = true;
+    if (value.role == DesignRole::levelling) change.kind = AdviceKind::level;
+    change.relieves.insert(change.relieves.end(), value.relieves.begin(), value.relieves.end());
+  }
   return change;
 }
 
-std::optional<Remedy> remedy_of_design(Designs& runs, const ScaleDesign& design, Evidence evidence) {
-  std::optional<ProposedChange> change = change_of_design(runs, design);
-  const std::optional<Probe> base = change ? runs.probes().run({.nodes = design.nodes}) : std::nullopt;
-  if (!base) return std::nullopt;
-  for (FieldChange& field : change->moderate)
-    if (is_time_limit(field)) field.set = overrides_of({&field, 1});
-  Comparison judge{runs.probes(), design.nodes, *base, runs.study().repetitions(design.nodes)};
-  return remedy_of_change(std::move(*change), base_of_size(runs.study(), design.nodes), judge, evidence);
+std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
+                                       const Change* promised) {
+  std::optional<ProposedChange> change = proposal_of(designs, design);
+  const std::optional<Comparison> comparison =
+      change ? Comparison::of(designs.evaluator(), design.nodes) : std::nullopt;
+  if (!comparison) return std::nullopt;
+  if (promised != nullptr) {
+    change->moderate = change->complete = *promised;
+    for (FieldChange& field : change->moderate)
+      if (is_time_limit(field)) field.set = overrides_of({&field, 1});
+  }
+  const experiment::ExperimentConfig config = base_of_size(designs.evaluator().study(), design.nodes);
+  return remedy_of_change(std::move(*change), config, *comparison, evidence);
 }
 
 std::vector<std::string> cautions_of(const Change& change, const experiment::ExperimentConfig& config) {
@@ -111,6 +119,7 @@ std::vector<std::string> cautions_of(const Change& change, const experiment::Exp
   };
   for (const FieldChange& field : change) {
     add(field.field->relief.caution);
+    add(field.caution);
     if (config.prices && field.path.front() == "miners") add("The cost assumes that the price of a miner stays.");
     if (config.prices && field.limit() == name_of(Limit::links)) add("The cost leaves out the faster links.");
     if (field.is_drawn && !field.keeps_shape) add("One value replaces a whole table.");

@@ -13,12 +13,13 @@ namespace stakemine::study {
 
 /// Returns nothing if new seeds reject the change. \param config of the unchanged network.
 [[nodiscard]] std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::ExperimentConfig& config,
-                                                     Comparison& judge, Evidence evidence);
+                                                     const Comparison& comparison, Evidence evidence);
 
-/// Returns the moves of a design as one change; nothing unless they achieve an aim under the seeds of the search.
-[[nodiscard]] std::optional<ProposedChange> change_of_design(Designs& runs, const ScaleDesign& design);
-/// Does both steps, and keeps the design's time limits as they are.
-[[nodiscard]] std::optional<Remedy> remedy_of_design(Designs& runs, const ScaleDesign& design, Evidence evidence);
+/// Returns the change of a design; nothing unless it achieves an aim under the seeds of the search.
+[[nodiscard]] std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design);
+/// Does both steps. \param promised replaces the design's change if it is not null. Its time limits stay as they are.
+[[nodiscard]] std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
+                                                     const Change* promised = nullptr);
 
 /// Returns the sentences that say what a change costs besides time, each once.
 [[nodiscard]] std::vector<std::string> cautions_of(const Change& change, const experiment::ExperimentConfig& config);

@@ -26,18 +26,18 @@ bool adds_nothing_to(const ProposedChange& change, const ProposedChange& earlier
 
 // Removes the fields that contribute nothing to the gain. The search for few fields may have left some, and others lose
 // their effect when the values become moderate.
-void drop_idle_fields(ProposedChange& change, Comparison& judge) {
+void drop_idle_fields(ProposedChange& change, const Comparison& comparison) {
   constexpr std::size_t kMostFields = 6;
   constexpr double kKept = 0.99;
   if (change.gain < kLeastGain) return;
   const double wanted = std::max(kLeastGain, kKept * change.gain);
   const auto try_without = [&](const auto& is_dropped) {
     Change fewer = change.moderate;
-    if (std::erase_if(fewer, is_dropped) == 0 || fewer.empty() || judge.gain(fewer) < wanted) return;
+    if (std::erase_if(fewer, is_dropped) == 0 || fewer.empty() || comparison.gain(fewer) < wanted) return;
     std::erase_if(change.complete, is_dropped);
     if (change.complete.empty()) change = {.complete = fewer, .moderate = {}, .kind = change.kind};
     if (change.kind == AdviceKind::purchase) change.kind = advice_kind_of(fewer);
-    change.gain = judge.gain(fewer);
+    change.gain = comparison.gain(fewer);
     change.moderate = std::move(fewer);
   };
   const Change all = change.moderate;
@@ -48,10 +48,10 @@ void drop_idle_fields(ProposedChange& change, Comparison& judge) {
   for (const FieldChange& field : all) try_without([&](const FieldChange& one) { return one.path == field.path; });
 }
 
-std::optional<ProposedChange> best_levelling(const experiment::ExperimentConfig& config, Comparison& judge,
+std::optional<ProposedChange> best_levelling(const experiment::ExperimentConfig& config, const Comparison& comparison,
                                              ReliefSearch& reliefs) {
   const Levellings levellings = levellings_of(config, kLargestPurchase);
-  const auto gain_of = [&](const Change& change) { return change.empty() ? 0 : judge.gain(change); };
+  const auto gain_of = [&](const Change& change) { return change.empty() ? 0 : comparison.gain(change); };
   const double typical = gain_of(levellings.to_typical);
   const bool needs_best = typical < kClearGain && gain_of(levellings.to_best) > kLeastGain * typical;
   const Change& all = needs_best ? levellings.to_best : levellings.to_typical;
@@ -62,38 +62,35 @@ std::optional<ProposedChange> best_levelling(const experiment::ExperimentConfig&
 }
 
 // Searches the fields that have a relief, in short runs if that is possible.
-std::vector<ProposedChange> levellings_and_purchases(const experiment::ExperimentConfig& config, Comparison& whole) {
-  Comparison judge = whole.screening(config).value_or(whole);
-  ReliefSearch reliefs{config, judge};
+std::vector<ProposedChange> levellings_and_purchases(const experiment::ExperimentConfig& config,
+                                                     const Comparison& whole) {
+  const Comparison comparison = whole.in_short_runs();
+  ReliefSearch reliefs{config, comparison};
   std::optional<ProposedChange> levelling;
   std::vector<ProposedChange> changes, kept;
-  together({[&] { levelling = best_levelling(config, judge, reliefs); }, [&] { changes = reliefs.search(); }});
+  together({[&] { levelling = best_levelling(config, comparison, reliefs); }, [&] { changes = reliefs.search(); }});
   if (levelling) changes.insert(changes.begin(), *levelling);
-  for_each_together(changes, [&](ProposedChange& change) { drop_idle_fields(change, judge); });
+  for_each_together(changes, [&](ProposedChange& change) { drop_idle_fields(change, comparison); });
   for (const ProposedChange& change : changes)
     if (change.gain >= kLeastGain && std::ranges::none_of(kept, std::bind_front(adds_nothing_to, change)))
       kept.push_back(change);
   return kept;
 }
 
-// Moves that begin with the same field, such as two sizes of chunks, are alternatives. Only the best of each role is
-// listed, and a trade-off only if it is the best of all.
-std::vector<ProposedChange> single_moves(Designs& runs, std::uint64_t nodes) {
-  const Screened written = runs.screen({nodes});
-  const MoveMenu& menu = runs.menu(nodes);
-  std::vector<Screened> tried = map_together(menu.all(), [&](const Move& move) {
-    return move.role == MoveRole::levelling ? Screened{} : runs.try_move(written, move);
-  });
-  std::ranges::stable_sort(tried, {}, &Screened::score);
+// The values of one setting, such as two sizes of chunks, are alternatives. Only the best of each role is listed, and a
+// trade-off only if it is the best of all.
+std::vector<ProposedChange> single_settings(Designs& designs, std::uint64_t nodes) {
   std::vector<ProposedChange> changes;
-  std::map<std::vector<std::string>, std::set<MoveRole>> roles_by_field;
-  for (const Screened& one : tried) {
-    std::optional<ProposedChange> change = change_of_design(runs, one.design);
-    if (!change) continue;
-    const MoveRole role = menu.of(one.design).front()->role;
-    std::set<MoveRole>& better = roles_by_field[change->moderate.front().path];
-    if (better.insert(role).second && (role != MoveRole::trade_off || better.size() == 1))
+  std::map<std::string, std::set<DesignRole>> roles_by_group;
+  for (const auto& [neighbour, result] :
+       designs.screen_neighbours(designs.screen({nodes}), {}, {DesignRole::setting, DesignRole::trade_off})) {
+    const DesignRole role = designs.applied(result.design).role;
+    std::set<DesignRole>& better = roles_by_group[neighbour.group];
+    if (better.contains(role) || (role == DesignRole::trade_off && !better.empty())) continue;
+    if (std::optional<ProposedChange> change = proposal_of(designs, result.design)) {
+      better.insert(role);
       changes.push_back(std::move(*change));
+    }
   }
   return changes;
 }
@@ -112,50 +109,66 @@ void name_slow_parts(const ProposedChange& change, const experiment::ExperimentC
 
 }  // namespace
 
-std::vector<LimitGain> measure_limits(const ScaleStudy& study, Probes& probes, std::uint64_t nodes) {
-  const std::optional<Probe> base = probes.run({.nodes = nodes});
-  if (!base) return {};
-  const experiment::ExperimentConfig config = base_of_size(study, nodes);
-  Comparison judge{probes, nodes, *base, study.repetitions(nodes)};
-  return ReliefSearch{config, judge}.measure_limits();
+Change tuned_fields(Evaluator& evaluator) {
+  const std::optional<Comparison> comparison = Comparison::of(evaluator, evaluator.largest());
+  if (!comparison) return {};
+  const experiment::ExperimentConfig config = base_of_size(evaluator.study(), evaluator.largest());
+  const Change reliefs = reliefs_of(config);
+  Change tuned;
+  if (const Change links = shared_links_among(reliefs); !links.empty() && comparison->gain(links) >= kLeastGain)
+    tuned = ReliefSearch{config, *comparison}.smallest(links, kLargestPurchase).complete;
+  for (const FieldChange& limit : of_limit(reliefs, "time limits"))
+    if (std::optional<FieldChange> own = comparison->tuned(limit)) tuned.push_back(std::move(*own));
+  return tuned;
 }
 
-SizeAdvice advise_size(Designs& runs, std::uint64_t nodes) {
-  const std::optional<Probe> base = runs.probes().run({.nodes = nodes});
-  if (!base) return {};
-  const experiment::ExperimentConfig config = base_of_size(runs.study(), nodes);
-  Comparison judge{runs.probes(), nodes, *base, runs.study().repetitions(nodes)};
-  std::vector<ProposedChange> changes, moves;
-  together({[&] { changes = levellings_and_purchases(config, judge); }, [&] { moves = single_moves(runs, nodes); }});
+std::vector<LimitGain> measure_limits(Evaluator& evaluator, std::uint64_t nodes) {
+  const std::optional<Comparison> comparison = Comparison::of(evaluator, nodes);
+  if (!comparison) return {};
+  const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);
+  return ReliefSearch{config, *comparison}.measure_limits();
+}
+
+SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
+  Evaluator& evaluator = designs.evaluator();
+  const std::optional<Comparison> with_written = Comparison::of(evaluator, nodes);
+  if (!with_written) return {};
+  const Comparison& comparison = *with_written;
+  const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);
+  std::vector<ProposedChange> changes, settings;
+  together({[&] { changes = levellings_and_purchases(config, comparison); },
+            [&] { settings = single_settings(designs, nodes); }});
   SizeAdvice advice;
   for (const ProposedChange& change : changes) name_slow_parts(change, config, advice);
-  for (const ProposedChange& move : moves)
-    if (const FieldChange& limit = move.moderate.front();
+  for (const ProposedChange& change : settings)
+    if (const FieldChange& limit = change.moderate.front();
         limit.kind() == config::Relief::Kind::shortens && limit.target > limit.current)
-      if (const std::optional<SpeedFactor> factor = judge.factor(move.moderate))
-        advice.gains.push_back({std::string{limit.limit()}, *factor, overrides_of(move.moderate)});
-  changes.insert(changes.end(), moves.begin(), moves.end());
+      if (const std::optional<SpeedFactor> factor = comparison.factor(change.moderate))
+        advice.gains.push_back({std::string{limit.limit()}, *factor, overrides_of(change.moderate)});
+  changes.insert(changes.end(), settings.begin(), settings.end());
 
   using Rank = std::tuple<bool, bool, double>;
   auto ranked = map_together(changes, [&](const ProposedChange& change) {
-    std::optional<Remedy> remedy = remedy_of_change(change, config, judge, Evidence::longer_runs);
+    std::optional<Remedy> remedy = remedy_of_change(change, config, comparison, Evidence::longer_runs);
     if (!remedy) return std::pair{Rank{}, remedy};
-    const double cost = runs.scorer().cost(runs.probes().run_seeds(nodes, 1, remedy->set));
+    const std::optional<Probe> first = evaluator.first_run(nodes, change_of_overrides(remedy->set), Length::own);
+    const double cost = first ? evaluator.scorer().cost({&*first, 1}) : INFINITY;
     return std::pair{Rank{!remedy->check->is_confirmed, grows_job(change.moderate), cost}, remedy};
   });
   std::ranges::stable_sort(ranked, {}, [](const auto& one) { return one.first; });
   for (auto& [rank, remedy] : ranked)
     if (remedy) advice.remedies.push_back(std::move(*remedy));
-  advice.only_faster_miners_help = advice.remedies.empty() && judge.gain(faster_miners(config)) >= kLeastGain;
+  advice.only_faster_miners_help = advice.remedies.empty() && comparison.gain(faster_miners(config)) >= kLeastGain;
   return advice;
 }
 
-std::optional<BeforeAndAfter> effect_of_noise(const ScaleStudy& study, Probes& probes, std::uint64_t nodes) {
-  const std::optional<Probe> base = probes.run({.nodes = nodes});
+std::optional<BeforeAndAfter> effect_of_noise(Evaluator& evaluator, std::uint64_t nodes) {
+  const std::optional<Probe> base = evaluator.first_run(nodes, {}, Length::own);
   if (!base || !base->shares_a_link || !base->round_s) return std::nullopt;
-  const experiment::ExperimentConfig config = base_of_size(study, nodes);
+  const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);
   if (!experiment::may_stay_in_step(config)) return std::nullopt;
-  const std::optional<Probe> noisy = probes.run({nodes, 0, experiment::speed_noise(config)});
+  const std::optional<Probe> noisy =
+      evaluator.first_run(nodes, change_of_overrides(experiment::speed_noise(config)), Length::own);
   if (!noisy || !noisy->round_s || std::abs(*noisy->round_s / *base->round_s - 1) <= experiment::kToleratedNoiseEffect)
     return std::nullopt;
   return BeforeAndAfter{*base->round_s, *noisy->round_s};

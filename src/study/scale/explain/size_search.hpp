@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Diagnoses one size of a network: what each limit costs, and what each move, levelling or purchase gains alone.
+/// Diagnoses one size of a network: what each limit costs, and what each setting, levelling or purchase gains alone.
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
 
 namespace stakemine::study {
 
+/// Returns WrittenSize::tuned.
+[[nodiscard]] Change tuned_fields(Evaluator& evaluator);
+
 /// Returns the gains of the limits that the study's own trials do not lift.
-[[nodiscard]] std::vector<LimitGain> measure_limits(const ScaleStudy& study, Probes& probes, std::uint64_t nodes);
+[[nodiscard]] std::vector<LimitGain> measure_limits(Evaluator& evaluator, std::uint64_t nodes);
 
 struct SizeAdvice {
   std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores
@@ -15,10 +18,9 @@ struct SizeAdvice {
   std::map<std::string, std::vector<std::string>> slow_parts{};  ///< as in Decision
   bool only_faster_miners_help = false;
 };
-[[nodiscard]] SizeAdvice advise_size(Designs& runs, std::uint64_t nodes);
+[[nodiscard]] SizeAdvice advise_size(Designs& designs, std::uint64_t nodes);
 
 /// Returns SizeLimits::round_s_with_noise.
-[[nodiscard]] std::optional<BeforeAndAfter> effect_of_noise(const ScaleStudy& study, Probes& probes,
-                                                            std::uint64_t nodes);
+[[nodiscard]] std::optional<BeforeAndAfter> effect_of_noise(Evaluator& evaluator, std::uint64_t nodes);
 
 }  // namespace stakemine::study

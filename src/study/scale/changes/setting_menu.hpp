@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Combines the settings of one size into designs. It simulates nothing.
+#pragma once
+
+#include "study/scale/changes/settings.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace stakemine::study {
+
+/// Holds what a design makes of the config as written.
+struct AppliedDesign {
+  struct Entry {
+    std::string setting;
+    SettingValue value;
+  };
+  std::vector<Entry> entries{};  ///< the design's values that apply, in the order of the table
+  Change change{};               ///< its fitted time limits are still multiples of a round
+  std::string text{};            ///< is equal for designs that give equal configs
+  DesignRole role = DesignRole::setting;
+  bool has_queue = false, has_heartbeats = false;
+  bool is_too_slow = false;  ///< to simulate
+};
+
+/// Holds a design that differs from another one in one setting, and in the companions of its value.
+struct Neighbour {
+  ScaleDesign design;
+  NamedValues step;   ///< the values that differ, the main one first
+  std::string group;  ///< of the main value
+  bool needs_loss = false;
+};
+
+class SettingMenu {
+ public:
+  explicit SettingMenu(WrittenSize size) : size_(std::move(size)), settings_(settings_of(size_)) {}
+  SettingMenu(const SettingMenu&) = delete;
+  SettingMenu& operator=(const SettingMenu&) = delete;
+
+  [[nodiscard]] const AppliedDesign& apply(const ScaleDesign& design);
+  [[nodiscard]] bool is_legal(const ScaleDesign& design);
+  /// Sets these values, but leaves out the last ones until the config is legal. Returns nothing if not even the first
+  /// value is legal.
+  [[nodiscard]] std::optional<ScaleDesign> with(const ScaleDesign& design, NamedValues values);
+  /// Lists every other legal value of every setting.
+  [[nodiscard]] std::vector<Neighbour> neighbours(const ScaleDesign& design);
+
+  /// Sets all settings to their defaults, as far as that is legal and keeps the job.
+  [[nodiscard]] ScaleDesign with_defaults(const ScaleDesign& design);
+  /// Returns the most expensive value of each setting that adds hardware.
+  [[nodiscard]] NamedValues most_hardware(const ScaleDesign& design) const;
+
+  /// Returns the factor that turns the cost of a design into its score. It grows with the nodes, and with each setting
+  /// that differs from the start of the climb.
+  [[nodiscard]] double price(const ScaleDesign& design, const ScaleDesign& start);
+
+ private:
+  /// Returns all values of all settings, as they are in this design.
+  [[nodiscard]] std::vector<AppliedDesign::Entry> all_values(const ScaleDesign& design) const;
+
+  WrittenSize size_;
+  std::vector<Setting> settings_;  // They refer to `size_`.
+  std::map<ScaleDesign, AppliedDesign> applied_;
+  std::map<std::string, bool> is_legal_;  // by AppliedDesign::text
+};
+
+}  // namespace stakemine::study

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Declares the functions that list the values of the rows in settings.cpp.
+#pragma once
+
+#include "study/scale/changes/settings.hpp"
+
+namespace stakemine::study {
+
+// split_settings.cpp
+[[nodiscard]] SettingValues shard_values(const Draft& draft);
+[[nodiscard]] SettingValues weighting_values(const Draft& draft);
+[[nodiscard]] SettingValues rounding_values(const Draft& draft);
+
+// queue_settings.cpp
+[[nodiscard]] SettingValues queue_values(const Draft& draft);
+[[nodiscard]] SettingValues chunk_values(const Draft& draft);
+[[nodiscard]] SettingValues factor_values(const Draft& draft);
+[[nodiscard]] SettingValues stealing_values(const Draft& draft);
+[[nodiscard]] SettingValues prefetch_values(const Draft& draft);
+[[nodiscard]] SettingValues backup_values(const Draft& draft);
+[[nodiscard]] SettingValues per_core_values(const Draft& draft);
+[[nodiscard]] SettingValues sum_values(const Draft& draft);
+/// Whether the user hands out single shards, and may thus need a result for each.
+[[nodiscard]] bool has_single_chunks(const experiment::ExperimentConfig& config);
+/// Whether a round of this design has too many chunks, or too many pieces of a direct exchange, to simulate it.
+[[nodiscard]] bool has_too_many_messages(const Draft& draft);
+
+// recovery_settings.cpp
+[[nodiscard]] SettingValues deadline_values(const Draft& draft);
+[[nodiscard]] SettingValues retry_values(const Draft& draft);
+[[nodiscard]] SettingValues heartbeat_values(const Draft& draft);
+[[nodiscard]] SettingValues probe_values(const Draft& draft);
+[[nodiscard]] SettingValues piece_values(const Draft& draft);
+[[nodiscard]] SettingValues retransmission_values(const Draft& draft);
+[[nodiscard]] SettingValues wait_values(const Draft& draft);
+[[nodiscard]] SettingValues quorum_values(const Draft& draft);
+/// Lists longer values of a written time limit, and its tuned value.
+[[nodiscard]] SettingValues time_limit_values(const Draft& draft, FieldChange limit);
+
+// exchange_settings.cpp
+[[nodiscard]] SettingValues exchange_values(const Draft& draft);
+[[nodiscard]] SettingValues tree_order_values(const Draft& draft);
+[[nodiscard]] SettingValues shared_link_values(const Draft& draft);
+[[nodiscard]] SettingValues compression_values(const Draft& draft);
+/// \param parts one of multipliers_of() the config.
+[[nodiscard]] SettingValues server_values(FieldChange parts);
+
+}  // namespace stakemine::study

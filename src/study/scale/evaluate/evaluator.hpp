@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Chooses the seeds and rounds for every question that `scale` asks about a change of one size:
+///
+/// | question                   | seeds                         | rounds                                          |
+/// | -------------------------- | ----------------------------- | ----------------------------------------------- |
+/// | first_run()                | the first                     | as asked                                        |
+/// | screen(), calm_round_s()   | the first two, the first      | Length::screening, one                          |
+/// | on_curve(), longer_runs()  | those of the curve            | those of decision.json; long_run.hpp            |
+/// | pairs_on_curve()           | those of the curve            | the config's                                    |
+/// | entrant()                  | 3 to 12 that only races use   | up to eight times the config's                  |
+/// | adds_wrong_work()          | 24 that only this test uses   | Length::screening                               |
+/// | promise(), confirm()       | some that have chosen nothing | those of decision.json, the config's            |
+///
+/// One run stands for all seeds only if its config has no random draws. Parts of a search (batch/together.hpp) may
+/// share one object, because none of its answers depends on earlier calls.
+#pragma once
+
+#include "study/judge/decision.hpp"
+#include "study/judge/race.hpp"
+#include "study/scale/changes/change.hpp"
+#include "study/scale/evaluate/probes.hpp"
+
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace stakemine::study {
+
+enum class Length : std::uint8_t {
+  timing,     ///< as few rounds as show the time of a round
+  screening,  ///< the same, unless the quality of a model or a target counts too
+  own,        ///< the config's rounds
+  whole,      ///< those of decision.json: the config's, or more to reach a target
+};
+
+/// Says how far an advice is tested.
+enum class Evidence : std::uint8_t { new_seeds, longer_runs };
+
+/// Holds what a change achieves under seeds that have chosen nothing.
+struct Promise {
+  std::uint64_t nodes = 0;
+  Change change{};            ///< with longer time limits, if those that were asked for lack a margin
+  std::vector<Probe> runs{};  ///< none if it does no useful work
+  SeedRange seeds{};
+  FigureEstimate time_s{};    ///< of a round, or the total time over the successes
+  std::uint64_t reached = 0;  ///< the runs that reach the target
+  Ruling ruling = Ruling::untested;
+  std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
+};
+
+class Evaluator {
+ public:
+  /// \param largest the largest size that has a result, or that reaches the target in the config's own rounds.
+  Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t largest);
+
+  [[nodiscard]] std::optional<Probe> first_run(std::uint64_t nodes, const Change& change, Length length);
+  /// These two return a run for each seed, or none if one fails.
+  [[nodiscard]] std::vector<Probe> screen(std::uint64_t nodes, const Change& change);
+  [[nodiscard]] std::vector<Probe> on_curve(std::uint64_t nodes, const Change& change);
+  /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
+  [[nodiscard]] std::vector<ProbePair> pairs_on_curve(std::uint64_t nodes, const Change& change);
+  /// Returns the time of a round without faults, stragglers and time limits.
+  [[nodiscard]] std::optional<double> calm_round_s(std::uint64_t nodes, Change change);
+  /// Returns null if this network has no longer run.
+  [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
+
+  /// Returns a function that makes the runs of a race, unless the change lowers the quality of the model.
+  /// \param messages the most that any entrant has in a round.
+  [[nodiscard]] SeedRuns entrant(std::uint64_t nodes, const Change& change, double messages);
+  /// Whether these runs of a change have a worse model than the same size as written. \param runs of screen().
+  [[nodiscard]] bool learns_less(std::uint64_t nodes, std::span<const Probe> runs);
+  /// Whether a change clearly gives more wrong work than the same size as written (Scorer::adds_wrong_work()).
+  [[nodiscard]] bool adds_wrong_work(std::uint64_t nodes, const Change& change);
+
+  // confirmation.cpp has these three.
+  [[nodiscard]] Promise promise(std::uint64_t nodes, Change change);
+  /// Runs another change of the same size as a promise has run. \param seeds so many of its seeds.
+  [[nodiscard]] std::vector<Probe> beside(const Promise& promise, const Change& change, std::uint64_t seeds);
+  /// Returns the figures of an advice, or nothing if new seeds reject it. It lengthens the time limits that are too
+  /// tight, except those that are given as FieldChange::set.
+  [[nodiscard]] std::optional<Remedy> confirm(std::uint64_t nodes, Change& change, Evidence evidence);
+
+  [[nodiscard]] std::uint64_t rounds(Length length) const;
+  /// Whether a screening takes so long that a change should first show a gain under one seed.
+  [[nodiscard]] bool has_dear_runs() const { return has_dear_runs_; }
+  /// Lists the designs that have lacked memory.
+  [[nodiscard]] std::vector<Untried> too_large() const;
+
+  [[nodiscard]] const ScaleStudy& study() const { return study_; }
+  [[nodiscard]] const Scorer& scorer() const { return scorer_; }
+  [[nodiscard]] std::uint64_t largest() const { return largest_; }
+
+ private:
+  class ChangeTest;
+
+  void choose_short_runs(const Probe& base);
+  [[nodiscard]] SeedRange seeds_of_race(std::uint64_t count) const;
+  [[nodiscard]] SeedRange seeds_of_veto(std::uint64_t count) const;
+  [[nodiscard]] SeedRange unused_seeds(std::uint64_t nodes, const Change& change) const;
+  [[nodiscard]] bool has_chosen_with(std::uint64_t nodes, const Change& change, SeedRange seeds) const;
+
+  [[nodiscard]] std::vector<config::Override> with_rounds(const Change& change, std::uint64_t rounds) const;
+  [[nodiscard]] bool is_exact(std::uint64_t nodes, const Change& change);
+  [[nodiscard]] std::vector<std::optional<Probe>> try_seeds(std::uint64_t nodes, const Change& change, SeedRange seeds,
+                                                            std::uint64_t rounds);
+  /// A size with one repetition gets one run, which is repeated.
+  [[nodiscard]] std::vector<Probe> run(std::uint64_t nodes, const Change& change, SeedRange seeds,
+                                       std::uint64_t rounds);
+  [[nodiscard]] std::vector<ProbePair> pairs(std::uint64_t nodes, const Change& change, SeedRange seeds,
+                                             std::uint64_t rounds);
+  [[nodiscard]] double share_kept_on(Hardware hardware, std::uint64_t nodes, const Change& change, SeedRange seeds);
+  [[nodiscard]] bool keeps_gain(std::uint64_t nodes, const Change& change, Remedy& remedy);
+
+  const ScaleStudy& study_;
+  Probes& probes_;
+  Scorer scorer_;
+  std::uint64_t largest_, whole_rounds_, timing_rounds_;
+  bool keeps_rounds_, has_alike_rounds_, trains_model_ = false, has_dear_runs_ = false;
+  std::map<std::pair<std::uint64_t, std::string>, Untried> too_large_;
+};
+
+}  // namespace stakemine::study
