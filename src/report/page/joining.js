@@ -117,7 +117,7 @@ function addJoiningTable() {
     {head: 'Test rows', number: true, wide: all.events !== undefined, cell: (row) => count(row.test_rows)},
     ...kJoiningModels.map(({name}) => ({head: capitalised(name), number: true, wide: true,
       cell: (row) => (finite(row[name]) === null ? '–' : write(row[name]))})),
-    {head: 'FigureKind would add', number: true, wide: true, cell: (row) => gainText(row.kind)}]});
+    {head: 'Pooling would add', number: true, wide: true, cell: (row) => gainText(row.pooling)}]});
   byId('joining-tables').append(miners.length <= kMostNamedMiners ? made :
     element('details', {}, element('summary', {}, 'The largest gains and losses'), made));
 }
