@@ -58,6 +58,27 @@ class Configure(unittest.TestCase):
         steps = (self.folder / "build/build.ninja").read_text().split("\nbuild ")
         self.assertEqual({"pool = stakemine_compilers" in step for step in steps if ": CXX_COMPILER" in step}, {True})
 
+    def test_a_parent_project_can_declare_its_pools_later(self):
+        for name, declaration in (
+            ("property", "set_property(GLOBAL PROPERTY JOB_POOLS mine=2)"),
+            ("variable", "set(CMAKE_JOB_POOLS mine=2)"),
+        ):
+            with self.subTest(name):
+                lines = [
+                    "cmake_minimum_required(VERSION 3.25)",
+                    "project(parent CXX)",
+                    f'add_subdirectory("{ROOT}" stakemine)',
+                    declaration,
+                    "add_executable(mine main.cpp)",
+                    "set_property(TARGET mine PROPERTY JOB_POOL_LINK mine)",
+                ]
+                (self.folder / "CMakeLists.txt").write_text("\n".join(lines))
+                (self.folder / "main.cpp").write_text("int main() {}")
+                self.cmake("-S", ".", "-B", "build", "-G", "Ninja", "-DSTAKEMINE_MPI=OFF")
+                self.cmake("--build", "build", "--target", "mine")
+                rules = (self.folder / "build/CMakeFiles/rules.ninja").read_text()
+                self.assertCountEqual(re.findall(r"pool (\w+)\n +depth = [1-9]", rules), ["mine", "stakemine_compilers"])
+
     def test_large_units_have_a_limit_too(self):
         self.configure("-DBUILD_TESTING=OFF", "-DSTAKEMINE_LARGE_UNITS=ON")
         largest = max(sum(source.stat().st_size for source in sources) for sources in self.units().values())

@@ -14,11 +14,18 @@ if(NOT pool_depth)
   return()
 endif()
 
-get_property(pools GLOBAL PROPERTY JOB_POOLS)
-if(NOT pools)  # CMake ignores this variable once the property is set.
-  set(pools ${CMAKE_JOB_POOLS})
-endif()
-set_property(GLOBAL PROPERTY JOB_POOLS ${pools} stakemine_compilers=${pool_depth})
+# All projects of a build share one list of pools, and a parent project may still replace it. The pool is therefore
+# added at the end of the top-level CMakeLists.txt.
+function(stakemine_add_job_pool)
+  get_property(depth GLOBAL PROPERTY STAKEMINE_POOL_DEPTH)
+  get_property(pools GLOBAL PROPERTY JOB_POOLS)
+  if(NOT pools)  # CMake ignores this variable once the property is set.
+    set(pools ${CMAKE_JOB_POOLS})
+  endif()
+  set_property(GLOBAL PROPERTY JOB_POOLS ${pools} stakemine_compilers=${depth})
+endfunction()
+set_property(GLOBAL PROPERTY STAKEMINE_POOL_DEPTH ${pool_depth})
+cmake_language(DEFER DIRECTORY ${CMAKE_SOURCE_DIR} CALL stakemine_add_job_pool)
 set(CMAKE_JOB_POOL_COMPILE stakemine_compilers)
 if(NOT DEFINED CMAKE_JOB_POOL_LINK)
   set(CMAKE_JOB_POOL_LINK stakemine_compilers)
