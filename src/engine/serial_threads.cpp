@@ -4,6 +4,8 @@
 #include "stakemine/core/assert.hpp"
 #include "stakemine/core/digest.hpp"
 
+#include "core/platform/fiber.hpp"
+
 #include <algorithm>
 #include <array>
 #include <span>
@@ -11,19 +13,10 @@
 #include <utility>
 
 #include <fmt/core.h>
-#include <ucontext.h>
-
-#if defined(__SANITIZE_ADDRESS__)
-#include <sanitizer/common_interface_defs.h>
-#endif
-#if defined(__SANITIZE_THREAD__)
-#include <sanitizer/tsan_interface.h>
-#endif
 
 namespace stakemine::engine {
 namespace {
 
-constexpr std::size_t kStackBytes = std::size_t{256} << 10;
 constexpr std::size_t kNobody = ~std::size_t{0};
 
 }  // namespace
@@ -31,88 +24,35 @@ constexpr std::size_t kNobody = ~std::size_t{0};
 struct SerialThreads::Thread {
   enum class State { ready, asleep, done };
 
-  ucontext_t context{};
-  std::unique_ptr<char[]> stack;
-  std::function<void()> body;
+  Thread(std::function<void()> body, std::int64_t first_priority) : fiber(std::move(body)), priority(first_priority) {}
+
+  platform::Fiber fiber;
   State state = State::ready;
-  std::int64_t priority = 0;
-#if defined(__SANITIZE_ADDRESS__)
-  void* fake_stack = nullptr;
-  const void* bottom = nullptr;
-  std::size_t size = 0;
-#endif
-#if defined(__SANITIZE_THREAD__)
-  void* fiber = nullptr;
-#endif
+  std::int64_t priority;
 };
 
-SerialThreads::SerialThreads(const Options& options)
-    : options_(options), random_(options.seed, Purpose::test), outside_(std::make_unique<Thread>()) {
+SerialThreads::SerialThreads(const Options& options) : options_(options), random_(options.seed, Purpose::test) {
   for (std::uint64_t i = 1; i < options_.depth; ++i)
     change_points_.push_back(1 + random_.below(std::max<std::uint64_t>(1, options_.expected_steps)));
   std::ranges::sort(change_points_);
-#if defined(__SANITIZE_THREAD__)
-  outside_->fiber = __tsan_get_current_fiber();
-#endif
 }
 
-SerialThreads::~SerialThreads() {
-#if defined(__SANITIZE_THREAD__)
-  for (const auto& thread : threads_) __tsan_destroy_fiber(thread->fiber);
-#endif
-}
+SerialThreads::~SerialThreads() = default;
 
 void SerialThreads::spawn(std::function<void()> body) {
-  auto thread = std::make_unique<Thread>();
-  thread->stack = std::make_unique<char[]>(kStackBytes);
-  thread->body = std::move(body);
-  thread->priority = static_cast<std::int64_t>(1 + random_.below(std::uint64_t{1} << 40));
-  STAKEMINE_ASSERT(getcontext(&thread->context) == 0);
-  thread->context.uc_stack.ss_sp = thread->stack.get();
-  thread->context.uc_stack.ss_size = kStackBytes;
-  const auto address = reinterpret_cast<std::uintptr_t>(this);
-  makecontext(&thread->context, reinterpret_cast<void (*)()>(&SerialThreads::enter), 2, static_cast<unsigned>(address),
-              static_cast<unsigned>(address >> 32));
-#if defined(__SANITIZE_ADDRESS__)
-  thread->bottom = thread->stack.get();
-  thread->size = kStackBytes;
-#endif
-#if defined(__SANITIZE_THREAD__)
-  thread->fiber = __tsan_create_fiber(0);
-#endif
-  threads_.push_back(std::move(thread));
-}
-
-// makecontext passes only ints, so the pointer arrives in two halves.
-void SerialThreads::enter(unsigned low, unsigned high) {
-  auto* const all = reinterpret_cast<SerialThreads*>(std::uintptr_t{low} | (std::uintptr_t{high} << 32));
-#if defined(__SANITIZE_ADDRESS__)
-  __sanitizer_finish_switch_fiber(nullptr, &all->outside_->bottom, &all->outside_->size);
-#endif
-  Thread& self = *all->threads_[all->current_];
-  self.body();
-  self.state = Thread::State::done;
-  all->leave();
+  const auto priority = static_cast<std::int64_t>(1 + random_.below(std::uint64_t{1} << 40));
+  threads_.push_back(std::make_unique<Thread>(std::move(body), priority));
 }
 
 SerialThreads::Rest SerialThreads::run() {
   STAKEMINE_ASSERT(running_ == nullptr, "one schedule at a time on a real thread");
   running_ = this;
   while (!stuck_) {
-    const std::size_t next = choose(Turn::fair);
+    const std::size_t next = chosen_ ? *std::exchange(chosen_, std::nullopt) : choose(Turn::fair);
     if (next == kNobody) break;
     current_ = next;
     Thread& thread = *threads_[next];
-#if defined(__SANITIZE_ADDRESS__)
-    __sanitizer_start_switch_fiber(&outside_->fake_stack, thread.bottom, thread.size);
-#endif
-#if defined(__SANITIZE_THREAD__)
-    __tsan_switch_to_fiber(thread.fiber, 0);
-#endif
-    swapcontext(&outside_->context, &thread.context);
-#if defined(__SANITIZE_ADDRESS__)
-    __sanitizer_finish_switch_fiber(outside_->fake_stack, nullptr, nullptr);
-#endif
+    if (!thread.fiber.resume()) thread.state = Thread::State::done;
   }
   running_ = nullptr;
   if (stuck_) return Rest::stuck;
@@ -120,35 +60,9 @@ SerialThreads::Rest SerialThreads::run() {
   return done ? Rest::done : Rest::asleep;
 }
 
-// Returns to run(), which chooses the next thread.
+// Returns to run(), which continues with the next thread.
 void SerialThreads::leave() {
-  Thread& self = *threads_[current_];
-#if defined(__SANITIZE_ADDRESS__)
-  __sanitizer_start_switch_fiber(self.state == Thread::State::done ? nullptr : &self.fake_stack, outside_->bottom,
-                                 outside_->size);
-#endif
-#if defined(__SANITIZE_THREAD__)
-  __tsan_switch_to_fiber(outside_->fiber, 0);
-#endif
-  swapcontext(&self.context, &outside_->context);
-#if defined(__SANITIZE_ADDRESS__)
-  __sanitizer_finish_switch_fiber(self.fake_stack, &outside_->bottom, &outside_->size);
-#endif
-}
-
-void SerialThreads::switch_to(std::size_t next) {
-  Thread &self = *threads_[current_], &other = *threads_[next];
-  current_ = next;
-#if defined(__SANITIZE_ADDRESS__)
-  __sanitizer_start_switch_fiber(&self.fake_stack, other.bottom, other.size);
-#endif
-#if defined(__SANITIZE_THREAD__)
-  __tsan_switch_to_fiber(other.fiber, 0);
-#endif
-  swapcontext(&self.context, &other.context);
-#if defined(__SANITIZE_ADDRESS__)
-  __sanitizer_finish_switch_fiber(self.fake_stack, nullptr, nullptr);
-#endif
+  threads_[current_]->fiber.suspend();
 }
 
 void SerialThreads::step(const Where& where, Turn turn) {
@@ -165,7 +79,8 @@ void SerialThreads::step(const Where& where, Turn turn) {
     stuck_ = true;
     leave();
   } else if (next != current_) {
-    switch_to(next);
+    chosen_ = next;
+    leave();
   }
 }
 

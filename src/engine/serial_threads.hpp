@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <source_location>
 #include <string>
 #include <vector>
@@ -66,10 +67,8 @@ class SerialThreads {
   enum class Turn { fair, after_others };
   struct Thread;
 
-  static void enter(unsigned low, unsigned high);
   void step(const Where& where, Turn turn);
   [[nodiscard]] std::size_t choose(Turn turn);
-  void switch_to(std::size_t next);
   void leave();
   void keep(const std::string& line);
 
@@ -78,10 +77,10 @@ class SerialThreads {
   Options options_;
   KeyedRandom random_;
   std::vector<std::unique_ptr<Thread>> threads_;
-  std::unique_ptr<Thread> outside_;
   std::vector<std::uint64_t> change_points_;  // ascending
   std::int64_t lowest_ = 0;                   // lowest priority so far
   std::size_t current_ = 0;
+  std::optional<std::size_t> chosen_;  // the next thread, if step() has chosen it
   std::uint64_t steps_ = 0, hash_ = 0;
   bool stuck_ = false;
   std::vector<std::string> trace_;

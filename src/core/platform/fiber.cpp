@@ -10,10 +10,18 @@
 #include <sys/mman.h>
 #include <ucontext.h>
 
-#ifdef __SANITIZE_ADDRESS__
+// g++ announces a sanitizer with a macro, and clang++ with a feature.
+#ifdef __has_feature
+#define STAKEMINE_HAS_FEATURE(name) __has_feature(name)
+#else
+#define STAKEMINE_HAS_FEATURE(name) 0
+#endif
+#if defined(__SANITIZE_ADDRESS__) || STAKEMINE_HAS_FEATURE(address_sanitizer)
+#define STAKEMINE_ASAN
 #include <sanitizer/asan_interface.h>
 #endif
-#ifdef __SANITIZE_THREAD__
+#if defined(__SANITIZE_THREAD__) || STAKEMINE_HAS_FEATURE(thread_sanitizer)
+#define STAKEMINE_TSAN
 #include <sanitizer/tsan_interface.h>
 #endif
 
@@ -35,10 +43,10 @@ class Fiber::State {
   State& operator=(const State&) = delete;
 
   ~State() {
-#ifdef __SANITIZE_THREAD__
+#ifdef STAKEMINE_TSAN
     __tsan_destroy_fiber(other_fiber_);
 #endif
-#ifdef __SANITIZE_ADDRESS__
+#ifdef STAKEMINE_ASAN
     __asan_unpoison_memory_region(stack_, kStackBytes);
 #endif
     ::munmap(stack_, kStackBytes);
@@ -69,7 +77,7 @@ class Fiber::State {
 
   static void begin() noexcept {
     State& state = *resumed();
-#ifdef __SANITIZE_ADDRESS__
+#ifdef STAKEMINE_ASAN
     __sanitizer_finish_switch_fiber(nullptr, &state.other_stack_, &state.other_bytes_);
 #endif
     state.body_();
@@ -81,15 +89,15 @@ class Fiber::State {
     const OpenExceptions next = other_exceptions_;
     std::memcpy(&other_exceptions_, abi::__cxa_get_globals(), sizeof next);
     std::memcpy(abi::__cxa_get_globals(), &next, sizeof next);
-#ifdef __SANITIZE_ADDRESS__
+#ifdef STAKEMINE_ASAN
     void* fake_stack = nullptr;
     __sanitizer_start_switch_fiber(has_ended_ ? nullptr : &fake_stack, other_stack_, other_bytes_);
 #endif
-#ifdef __SANITIZE_THREAD__
+#ifdef STAKEMINE_TSAN
     __tsan_switch_to_fiber(std::exchange(other_fiber_, __tsan_get_current_fiber()), 0);
 #endif
     ::swapcontext(&from, &to);
-#ifdef __SANITIZE_ADDRESS__
+#ifdef STAKEMINE_ASAN
     __sanitizer_finish_switch_fiber(fake_stack, &other_stack_, &other_bytes_);
 #endif
   }
@@ -100,11 +108,11 @@ class Fiber::State {
   bool has_ended_ = false;
   // The members below describe the side that is not running.
   OpenExceptions other_exceptions_{};
-#ifdef __SANITIZE_ADDRESS__
+#ifdef STAKEMINE_ASAN
   const void* other_stack_ = stack_;
   std::size_t other_bytes_ = kStackBytes;
 #endif
-#ifdef __SANITIZE_THREAD__
+#ifdef STAKEMINE_TSAN
   void* other_fiber_ = __tsan_create_fiber(0);
 #endif
 };

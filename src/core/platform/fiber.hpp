@@ -14,7 +14,7 @@ class Fiber {
   explicit Fiber(std::function<void()> body);
   Fiber(const Fiber&) = delete;
   Fiber& operator=(const Fiber&) = delete;
-  /// \pre the body has ended, or has not begun.
+  /// A suspended body is abandoned: the objects on its stack are not destroyed.
   ~Fiber();
 
   /// Returns true when the body suspends itself, and false when it has ended.
