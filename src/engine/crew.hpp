@@ -26,6 +26,9 @@ class Crew final : private Pool::Job {
   /// \param sequential_below lists with a lower predicted cost run on the calling thread only.
   Crew(unsigned threads, Duration sequential_below);
 
+  /// May be fewer than were asked for, if the system limits threads.
+  [[nodiscard]] unsigned threads() const noexcept { return threads_; }
+
   /// Slots are numbered 0 … slot_count() − 1. Tasks that run at the same time have different slots. The calling thread
   /// uses the last slot while it works alone.
   [[nodiscard]] std::size_t slot_count() const noexcept { return pool_.slot_count() + 1; }

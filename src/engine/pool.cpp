@@ -75,6 +75,7 @@ class SharedThreads {
     limit = total > 0 ? std::make_unique<Limit>(Limit::max_allowed_parallelism, total) : nullptr;
   }
 
+  platform::OwnThreads workers_;
   Claim claim_;
 };
 

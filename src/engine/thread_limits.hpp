@@ -4,8 +4,13 @@
 /// Work on N threads has up to N threads of our own, N − 1 that oneTBB keeps, and a few for signals and timers.
 #pragma once
 
+#include "core/platform/thread_room.hpp"
+
+#include <concepts>
 #include <functional>
+#include <memory>
 #include <stdexcept>
+#include <stop_token>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -23,9 +28,15 @@ class OutOfThreads final : public std::runtime_error {
 /// Whether oneTBB has failed to start a thread. That can happen if another process takes the last ones.
 [[nodiscard]] bool is_failed_start_of_worker(const std::exception& error);
 
-/// \throws OutOfThreads
+/// \param body takes a stop token, or nothing. \throws OutOfThreads
 [[nodiscard]] std::jthread start_thread(auto body) try {
-  return std::jthread{std::move(body)};
+  return std::jthread{[own = std::make_unique<platform::OwnThreads>(), body = std::move(body)](std::stop_token stop) {
+    if constexpr (std::invocable<decltype(body), std::stop_token>) {
+      body(std::move(stop));
+    } else {
+      body();
+    }
+  }};
 } catch (const std::system_error&) {
   throw OutOfThreads{};
 }

@@ -79,7 +79,6 @@ class WindowLoop final : public RunServices {
   VirtualTime until_{};  ///< end of the current window
   VirtualTime end_time_{};
   VirtualTime stop_at_ = kNever;
-  unsigned threads_;
   PhaseClock clock_;
   std::function<void(const RunState&)> save_;  ///< wants the state at the end of this window; may be null
 };
@@ -89,8 +88,7 @@ WindowLoop::WindowLoop(const RuntimeOptions& options, Transport* transport, cons
       transport_(transport),
       lookahead_(transport != nullptr ? transport->lookahead() : delay->lookahead()),
       table_(program, options.lp_size),
-      crew_(thread_count(options.threads), options.sequential_below),
-      threads_(thread_count(options.threads)) {
+      crew_(thread_count(options.threads), options.sequential_below) {
   check_use(lookahead_.count() >= 1, "the lookahead of the transport is not positive; expected at least 1 ns");
   const std::size_t lp_count = table_.slices().size();
   std::vector<Outbox*> outboxes;
@@ -308,7 +306,7 @@ RunReport WindowLoop::report(Ending ending) {
   report.dropped += scatter_runner_->cancelled();
   report.undelivered = report.totals.sent - report.totals.delivered - report.dropped;
   report.end_time = end_time_;
-  report.threads = threads_;
+  report.threads = crew_.threads();
   report.phases = clock_;
   for (const auto& lp : lps_)
     report.mailboxes.push_back({lp->slice().actors, lp->slice().placement, lp->mailbox().counters()});

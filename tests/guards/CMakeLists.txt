@@ -20,6 +20,11 @@ target_link_libraries(imitated_server PRIVATE stakemine::options ${CMAKE_DL_LIBS
 add_test(NAME Guards.Containers COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/containers_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Guards.Containers PROPERTIES TIMEOUT 600
   ENVIRONMENT "STAKEMINE_IMITATIONS=$<TARGET_FILE:imitated_server>:$<TARGET_FILE:imitated_system>")
+if(environment)
+  add_test(NAME Guards.HostThreads COMMAND ${python} -B ${CMAKE_CURRENT_SOURCE_DIR}/host_threads_test.py)
+  set_tests_properties(Guards.HostThreads PROPERTIES TIMEOUT 300
+    ENVIRONMENT "${environment};STAKEMINE_IMITATIONS=$<TARGET_FILE:imitated_server>")
+endif()
 set(extremes python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/extreme_numbers_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Guards.ExtremeNumbers COMMAND ${extremes})
 set_tests_properties(Guards.Limits Guards.ExtremeNumbers PROPERTIES TIMEOUT 600)

@@ -3,9 +3,13 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <fstream>
+#include <filesystem>
 #include <mutex>
+#include <new>
+#include <set>
 #include <string>
+#include <system_error>
+#include <utility>
 #include <vector>
 
 #include <pthread.h>
@@ -14,11 +18,29 @@
 namespace stakemine::platform {
 namespace {
 
-std::size_t threads_of_process() {
-  std::ifstream status{"/proc/self/status"};
-  for (std::string word; status >> word;)
-    if (std::size_t count = 0; word == "Threads:" && status >> count) return count;
-  return 0;
+using ThreadIds = std::set<std::string>;
+
+ThreadIds threads_except(const ThreadIds& known) {
+  ThreadIds others;
+  std::error_code error;
+  for (std::filesystem::directory_iterator task{"/proc/self/task", error}, end; task != end; task.increment(error))
+    if (std::string id = task->path().filename(); !known.contains(id)) others.insert(std::move(id));
+  return others;
+}
+
+struct ThreadCensus {
+  std::mutex mutex;
+  std::size_t scopes = 0;  // the living objects of OwnThreads
+  bool has_begun = false;
+  ThreadIds of_host;  // when the first of these scopes began
+  ThreadIds own;      // when the last one ended; oneTBB may keep its workers, or end them
+  std::size_t room = 0;
+  bool has_met_limit = false;
+};
+
+ThreadCensus& thread_census() {
+  static auto& census = *new ThreadCensus;  // A thread may outlive the static variables.
+  return census;
 }
 
 // Returns how many threads have existed at once. Unlike a std::thread, these get no heap and only a small stack.
@@ -48,18 +70,40 @@ std::size_t try_threads(std::size_t count) {
 
 }  // namespace
 
-std::size_t room_for_threads(std::size_t wanted) {
-  static std::mutex mutex;
-  static const std::size_t kAtFirstCall = threads_of_process();
-  static std::size_t room = 0;
-  static bool has_met_limit = false;
-  const std::scoped_lock lock{mutex};
-  if (wanted > room && !has_met_limit) {
-    const std::size_t running = std::min(wanted, std::max(threads_of_process(), kAtFirstCall) - kAtFirstCall);
-    room = running + try_threads(wanted - running);
-    has_met_limit = room < wanted;
+// A trial takes all room for a moment. It is therefore repeated only after a time in which oneTBB had no work.
+OwnThreads::OwnThreads() {
+  ThreadCensus& census = thread_census();
+  const std::scoped_lock lock{census.mutex};
+  if (census.scopes == 0 && census.has_begun) {
+    const std::size_t before = std::exchange(census.of_host, threads_except(census.own)).size();
+    if (census.of_host.size() != before) {
+      census.room = 0;
+      census.has_met_limit = false;
+    }
   }
-  return std::min(wanted, room);
+  ++census.scopes;
+}
+
+OwnThreads::~OwnThreads() {
+  ThreadCensus& census = thread_census();
+  const std::scoped_lock lock{census.mutex};
+  try {
+    if (--census.scopes == 0 && census.has_begun) census.own = threads_except(census.of_host);
+  } catch (const std::bad_alloc&) {  // The new threads then count as the host's, which is safe.
+  }
+}
+
+std::size_t room_for_threads(std::size_t wanted) {
+  const OwnThreads of_trial;
+  ThreadCensus& census = thread_census();
+  const std::scoped_lock lock{census.mutex};
+  if (!std::exchange(census.has_begun, true)) census.of_host = threads_except({});
+  if (wanted > census.room && !census.has_met_limit) {
+    const std::size_t running = std::min(wanted, threads_except(census.of_host).size());
+    census.room = running + try_threads(wanted - running);
+    census.has_met_limit = census.room < wanted;
+  }
+  return std::min(wanted, census.room);
 }
 
 std::optional<std::size_t> room_for_stacks() {

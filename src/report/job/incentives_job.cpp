@@ -154,7 +154,8 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
   const auto began = std::chrono::steady_clock::now();
   IncentivesJobResult result;
   game::PlayOptions play;
-  result.threads = play.threads = threads_;
+  play.threads = threads_;
+  result.threads = engine::affordable_threads(threads_);
   play.stop = std::move(stop);
   try {
     game::check_pay(config_, play);
@@ -168,7 +169,7 @@ IncentivesJobResult IncentivesJob::run(std::stop_token stop) try {
       inputs_};
   const std::string resolved = experiment::resolved_text(config_);
   session.manifest().seed = config_.seed;
-  session.manifest().threads = threads_;
+  session.manifest().threads = result.threads;
   // With these files, a killed study can be opened, and resumed even if its config has no other file.
   if (!session.directory().has("manifest.json"))
     write_incentives_files(session.directory(), report_before_first_run(config_), resolved, session.manifest());

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A Python script starts threads of its own between two runs, on an imitated server that allows 24 threads."""
+
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+
+BEGINNING = """
+import json, pathlib, threading
+import stakemine as sm
+
+def run(threads):
+    task = {"type": "synthetic", "shards": 80_000, "shard_work": "1 Gflop"}
+    result = sm.run({"rounds": 2, "task": task, "miners": [{"count": 20_000}]}, threads=threads, out="run", force=True)
+    print(json.loads(pathlib.Path("run/manifest.json").read_text())["threads"], result.summary["digest"])
+
+ends = threading.Event()
+own = [threading.Thread(target=ends.wait, daemon=True) for _ in range(16)]
+
+def start_own():
+    for thread in own:
+        thread.start()
+
+def end_own():
+    ends.set()
+    for thread in own:
+        thread.join()
+"""
+
+
+class HostThreads(unittest.TestCase):
+    def threads_of_runs(self, script):
+        variables = {"LD_PRELOAD": os.environ["STAKEMINE_IMITATIONS"], "IMITATED_CORES": "16", "IMITATED_THREADS": "24"}
+        variables |= {"OPENBLAS_NUM_THREADS": "1"}
+        command = [sys.executable, "-B", "-c", BEGINNING + script]
+        with tempfile.TemporaryDirectory() as folder:
+            done = subprocess.run(command, env=os.environ | variables, cwd=folder, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        threads, digests = zip(*map(str.split, done.stdout.splitlines()), strict=True)
+        self.assertEqual(len(set(digests)), 1)
+        return list(map(int, threads))
+
+    def test_a_later_run_leaves_room_for_the_threads_of_the_script(self):
+        for first in (2, 8):
+            with self.subTest(first):
+                threads = self.threads_of_runs(f"run({first}); start_own(); run(8); run(8)")
+                self.assertEqual(threads[0], first)
+                self.assertLessEqual(max(threads[1:]), 2)
+
+    def test_the_room_returns_when_these_threads_end(self):
+        self.assertEqual(self.threads_of_runs("start_own(); run(8); end_own(); run(8)"), [1, 8])
+
+    def test_idle_workers_do_not_count_as_threads_of_the_script(self):
+        self.assertEqual(self.threads_of_runs("for _ in range(4): run(7)"), [7] * 4)
+
+
+if __name__ == "__main__":
+    unittest.main()
