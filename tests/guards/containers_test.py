@@ -2,6 +2,7 @@
 """Studies on imitated servers keep to their limits of threads and memory, and give the results of a single core."""
 
 import itertools
+import json
 import os
 import resource
 
@@ -92,6 +93,30 @@ class Containers(ProgramTest):
             for cores, limit in itertools.product((16, 64), limits):
                 with self.subTest(words[0], cores=cores, **limit):
                     self.assertEqual(self.results(cores, *words, **limit), expected)
+
+    def test_a_result_names_the_threads_that_it_had(self):
+        game = {"deviations": [{"name": "idle", "group": "all", "set": {"/behavior": "free_rider"}}], "pairs": 64}
+        game |= {"repairs": [], "coalitions": False, "dynamics": False}
+        task = {"type": "synthetic", "shards": 4}
+        self.write("game.json", {"rounds": 2, "task": task, "miners": [{"name": "all", "count": 4}], "game": game})
+        for words, (limit, used) in itertools.product((RUN, ("incentives", "game.json")), ((6, 1), (64, 8))):
+            with self.subTest(words[0], limit=limit):
+                done = self.on_server(16, *words, "--threads", "8", threads=limit)
+                self.assertRegex(done.stdout + done.stderr, rf"\son\s{used}\sthread")
+                self.assertEqual(json.loads((self.folder / words[0] / "manifest.json").read_text())["threads"], used)
+
+    def test_a_soft_limit_of_memory_gives_one_warning_and_the_same_results(self):
+        (self.folder / "sys/fs/cgroup").mkdir(parents=True)
+        self.write_network(50_000)
+        for words in (("run", "network.json"), (*self.studies[1], "--set=/repetitions=1")):
+            with self.subTest(words[0]):
+                outcomes = []
+                for high, warnings in (("max", 0), (2000 * MB, 0), (20 * MB, 1)):
+                    self.write("sys/fs/cgroup/memory.high", str(high))
+                    done = self.on_server(2, *words)
+                    self.assertEqual(done.stderr.count("warning: memory.high"), warnings)
+                    outcomes.append((self.folder / words[0] / "findings.json").read_text())
+                self.assertEqual(outcomes, outcomes[:1] * 3)
 
     def test_work_that_cannot_go_on_names_the_option(self):
         for words, threads in (*((words, 2) for words in self.studies), (WALL, 1), (WALL, 32)):

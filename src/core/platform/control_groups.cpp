@@ -67,6 +67,10 @@ Limit room_in_version_2(const std::string& group) {
   return room_in(group, {"memory.max", "memory.current", "active_file", "inactive_file"});
 }
 
+Limit room_below_high(const std::string& group) {
+  return room_in(group, {"memory.high", "memory.current", "active_file", "inactive_file"});
+}
+
 Limit cores_in_version_1(const std::string& group) {
   const Limit quota = number_in(group + "cpu.cfs_quota_us"), period = number_in(group + "cpu.cfs_period_us");
   return quota && period && *period > 0 ? Limit{*quota / *period} : std::nullopt;
@@ -81,6 +85,10 @@ Limit cores_in_version_2(const std::string& group) {
 
 std::optional<double> free_memory_in_groups(const std::string& root) {
   return least_of(least_limit(root, "", room_in_version_2), least_limit(root, "memory", room_in_version_1));
+}
+
+std::optional<double> unthrottled_memory_in_groups(const std::string& root) {
+  return least_limit(root, "", room_below_high);
 }
 
 std::optional<double> cores_in_groups(const std::string& root) {

@@ -12,6 +12,9 @@ namespace stakemine::platform {
 /// Absent if there is no limit. \param root is put before /proc and /sys.
 [[nodiscard]] std::optional<double> free_memory_in_groups(const std::string& root = "");
 
+/// The bytes that the process can still use before Linux slows it down (`memory.high`), counted in the same way.
+[[nodiscard]] std::optional<double> unthrottled_memory_in_groups(const std::string& root = "");
+
 /// The processor time that the process may use, in cores. Absent if there is no limit.
 [[nodiscard]] std::optional<double> cores_in_groups(const std::string& root = "");
 

@@ -4,6 +4,7 @@
 #include "stakemine/core/branched_sum.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/core/free_memory.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/core/tree_sum.hpp"
 #include "stakemine/engine/workers.hpp"
 #include "stakemine/network/regions.hpp"
@@ -11,6 +12,7 @@
 
 #include "aggregation/pair_distances.hpp"
 #include "core/out_of_memory.hpp"
+#include "core/platform/control_groups.hpp"
 #include "experiment/config/check_tree.hpp"
 #include "experiment/resources/feature_memory.hpp"
 #include "experiment/joining/joining_run.hpp"
@@ -242,6 +244,15 @@ MemoryBudget check_memory_of_rank(const ExperimentConfig& config, const tasks::T
                   gigabytes(budget.bound_bytes), gigabytes(budget.limit_bytes), budget.origin));
 }
 
+// The warning is about this machine, so the result does not store it. It has no numbers, so a study shows it once.
+void warn_of_throttling(double bytes) {
+  constexpr double kSmallRunBytes = 10e6;  // Reading the system's files would slow down a study of many such runs.
+  if (bytes > kSmallRunBytes && bytes > platform::unthrottled_memory_in_groups().value_or(bytes))
+    InputListener::tell_all(
+        "warning: memory.high: a run may need more memory than is free below this limit of the control group, and Linux "
+        "would then slow it down; raise the limit, or simulate a smaller network");
+}
+
 }  // namespace
 
 tasks::TaskNeeds task_needs_of_rank(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
@@ -252,7 +263,9 @@ tasks::TaskNeeds task_needs_of_rank(const ExperimentConfig& config, const tasks:
 }
 
 MemoryBudget memory_budget_for(const Ranks& ranks, const ExperimentConfig& config, const tasks::Task& task) {
-  return check_memory_of_rank(config, task, ranks.count(), ranks.count_on_machine());
+  MemoryBudget budget = check_memory_of_rank(config, task, ranks.count(), ranks.count_on_machine());
+  warn_of_throttling(budget.bound_bytes * static_cast<double>(ranks.count_on_machine()));
+  return budget;
 }
 
 void refuse_if_too_large(const ExperimentConfig& config, const tasks::Task& task, std::size_t ranks) {
