@@ -71,10 +71,12 @@ function drawAll() {
   const colours = palette();
   for (const chart of charts) {
     if (!chart.plot.clientWidth) continue;
-    chart.instance ??= echarts.init(chart.plot, null, {renderer: 'svg'});
-    chart.instance.resize();
-    chart.instance.setOption(chart.option(colours), {notMerge: true});
-    chart.instance.getZr().flush();
+    tryToDraw(() => {
+      chart.instance ??= echarts.init(chart.plot, null, {renderer: 'svg'});
+      chart.instance.resize();
+      chart.instance.setOption(chart.option(colours), {notMerge: true});
+      chart.instance.getZr().flush();
+    }, (notice) => chart.plot.replaceWith(notice));
   }
 }
 

@@ -46,9 +46,8 @@ function showChosen() {
   const part = shown.length < runs.length ? `The charts and tables show ${count(shown.length)} of ${plural(runs.length, 'run')}. The answer at the top is about all of them.` : '';
   addPart('curves', 'Curves', shown.length ? part : 'Choose at least one run.');
   if (!shown.length) return;
-  for (const metric of chosen('metrics')) addCurves(shown, metric, chosen('by')[0] ?? 'round');
-  addNumbers(shown);
-  addDifferences(shown);
+  for (const metric of chosen('metrics')) drawParts(() => addCurves(shown, metric, chosen('by')[0] ?? 'round'));
+  drawParts(() => addNumbers(shown), () => addDifferences(shown));
   drawAll();
 }
 
@@ -103,8 +102,6 @@ function addDifferences(shown) {
 }
 
 const title = same((run) => run.description) ? runs[0].description : '';
-fillHead({title, kicker: [`${runs.length} runs`], story: runs.some((run) => run.interrupted) ? ['Some of the runs were interrupted.'] : []});
-addChoices();
-readAddress();
-fillOrigin();
+tryToDraw(() => fillHead({title, kicker: [`${runs.length} runs`], story: runs.some((run) => run.interrupted) ? ['Some of the runs were interrupted.'] : []}));
+drawParts(addChoices, readAddress, fillOrigin);
 keepDrawn();

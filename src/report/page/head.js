@@ -12,14 +12,14 @@ function nameOfPage(kind) {
 }
 
 // title: the description from the config; may be empty. kicker: the kind of the result, and facts about it.
-function fillHead({title, kicker: [kind, ...facts], story, notice = false, answer = data.answer, result = data.result}) {
+function fillHead({title, kicker: [kind, ...facts], story, notice = false, answer = data.answer ?? '', result = data.result}) {
   byId('name').textContent = nameOfPage(kind);
   document.title = `${nameOfPage(kind)} – stakemine`;
   byId('kicker').textContent = [`stakemine ${data.version}`.trim(), ...facts].join(' · ');
   byId('answer').append(...withNames(answer));
   // The stored conclusions of earlier releases have sentences in place of tables.
   if (result) drawResult(byId('tables'), result);
-  if (!data.result || data.has_stored_answer) byId('basis').append(...withNames(data.answer_basis));
+  if (!data.result || data.has_stored_answer) byId('basis').append(...withNames(data.answer_basis ?? ''));
   byId('title').textContent = title;
   byId('story').textContent = story.join(' ');
   if (notice && story.length) byId('story').className = 'notice';

@@ -108,12 +108,9 @@ function addRepairs() {
 const story = [];
 if (data.interrupted) story.push('The study was interrupted. This page shows the finished parts.');
 if (data.free_work_text) story.push(data.free_work_text);
-fillHead({title: data.description, kicker: ['incentives', `seed ${data.seed}`], story, notice: data.interrupted});
-addCards();
-if (deviations.length) addGains();
-addCoalitions();
-addDynamics();
-addRepairs();
-showBelowAnswer();
+tryToDraw(() => fillHead({title: data.description, kicker: ['incentives', `seed ${data.seed}`], story, notice: data.interrupted}));
+drawParts(addCards);
+if (deviations.length) drawParts(addGains);
+drawParts(addCoalitions, addDynamics, addRepairs, showBelowAnswer);
 footLine('All results depend only on the configuration and its seed: another run with the same build gives the same tables, with any number of threads.');
 finishStudy('The configuration, default values included');

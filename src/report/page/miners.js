@@ -75,7 +75,7 @@ function addGroups() {
   if (data.groups.some((row) => row.slashed > 0)) columns.push({head: 'Stake slashed', cell: (row) => shareBar(row.slashed, 'bad')});
   const groups = data.groups_total > 30 ? [...data.groups].sort((a, b) => b.stake - a.stake).slice(0, 30) : data.groups;
   const caption = groups.length < data.groups_total ? `Groups of miners: the ${groups.length} with the most stake, of ${count(data.groups_total)}` : 'Groups of miners';
-  byId('tables').querySelector('.facts').after(table({caption, columns, rows: groups}));
+  byId('tables').insertBefore(table({caption, columns, rows: groups}), byId('tables').querySelector(':scope > .facts')?.nextSibling ?? null);
 }
 
 function addMiners() {

@@ -18,7 +18,7 @@ function learningSeries(column, byTime) {
   (attack ? attack.baselines : []).forEach((baseline, i) => {
     const y = i === 0 ? [] : (data.baseline_curves[i][column] || []).map(finite);
     if (y.length === 0) return;
-    const [colour, dash] = baseline.attacked ? styles[other++ % styles.length] : series.some((s) => s.colour === 'good') ? ['good', 'dotted'] : ['good', 'dashed'];
+    const [colour, dash] = baseline.attacked ? styles[other++ % styles.length] : ['good', 'dashed'];
     series.push({name: baseline.name, colour, dash, x, y});
   });
   return [{name: 'this run', colour: 'run', dash: 'solid', x, y: rounds[column].map(finite)}, ...series];
@@ -149,22 +149,27 @@ const kContents = [
   ['time', () => varies(rounds.bytes), addBytes],
   ['faults', () => summary.faults, addFaults],
   ['miners', () => data.top.miner.length > 0, addMiners],
+  ['run-tables', () => true, addRun],
 ];
 
-fillHead({title: summary.description, story: data.story, notice: summary.interrupted, result: resultOfRunPage(data.result),
-          answer: data.result.parts.some(({rank}) => rank === 'answer') ? data.answer : '',  // Without a verdict, it repeats the cards.
-          kicker: ['run', plural(summary.miners, 'miner'), `seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']});
+tryToDraw(() => fillHead({title: summary.description, story: data.story, notice: summary.interrupted, result: resultOfRunPage(data.result),
+  answer: data.result.parts.some(({rank}) => rank === 'answer') ? data.answer : '',  // Without a verdict, it repeats the cards.
+  kicker: ['run', plural(summary.miners, 'miner'), `seed ${summary.seed}`, isWall ? 'on real threads' : 'in simulated time']}));
 for (const word of document.querySelectorAll('.time-word')) word.textContent = isWall ? 'real' : 'simulated';
-addCardsOfFindings();
+tryToDraw(addCardsOfFindings);
 // The sections that answer the config's question come first.
 const leading = data.is_about_pay ? ['money', 'work'] : hasModel ? [] : ['own-work', 'time', 'faults'];
 byId('joining').before(...leading.map(byId));
 for (const [section, isUseful, add] of kContents) {
-  if (!isUseful()) continue;
-  show(section);
-  add();
+  tryToDraw(() => {
+    if (!isUseful()) return;
+    show(section);
+    add();
+  }, (notice) => {
+    show(section);
+    byId(section).append(notice);
+  });
 }
-addRun();
-arrangeRunPage();
-fillFoot();
+tryToDraw(arrangeRunPage);
+tryToDraw(fillFoot);
 keepDrawn();

@@ -56,10 +56,13 @@ const olderTable = () => table({caption: 'Attempts (plan.csv has each run)', row
   {head: capitalised(searched.label), number: true, cell: (one) => withLoss(one.mean_text ?? '–', one.loss)},
   {head: 'Meets the conditions', cell: (one) => (one.meets ? 'yes' : one.failure || one.implied || 'no')}]});
 
+function addAttempts() {
+  addCurve(addPart('attempts', 'The values that were tried'));
+  if (!data.result) byId('attempts-tables').append(olderTable());
+}
+
 const unfinished = data.outcome === 'unfinished';
-fillHead({title: '', kicker: ['plan'],
-  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
-addCurve(addPart('attempts', 'The values that were tried'));
-if (!data.result) byId('attempts-tables').append(olderTable());
-showBelowAnswer();
+tryToDraw(() => fillHead({title: '', kicker: ['plan'],
+  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished}));
+drawParts(addAttempts, showBelowAnswer);
 finishStudy('The complete configuration, with the preferred end of the range');

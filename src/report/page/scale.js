@@ -239,20 +239,14 @@ function addTables() {
 }
 
 const headOfPage = {title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice};
-if (data.decision) {
-  fillHeadWithDecision(headOfPage);
-  addDecision();
-} else {
-  fillHead(headOfPage);
-}
-if (onFewestThreads) compareThreads();
-addLimits();
+tryToDraw(() => (data.decision ? fillHeadWithDecision : fillHead)(headOfPage));
+if (data.decision) drawParts(addDecision);
+if (onFewestThreads) drawParts(compareThreads);
+drawParts(addLimits);
 if (known(ofNetwork('round_time_s')).length) {
-  addNetwork();
-  showBelowAnswer(byId(data.decision ? 'decision' : 'network'));
-  addSimulator();
+  drawParts(addNetwork, () => showBelowAnswer(byId(data.decision ? 'decision' : 'network')), addSimulator);
 }
-addTables();
+drawParts(addTables);
 footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :
   'All results except the real times depend only on configuration and seed: another run with the same build gives the same scale.csv, with any number of threads.');
 finishStudy('The configuration of the study, default values included');

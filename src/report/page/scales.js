@@ -15,15 +15,21 @@ function addTableOfChart(details, {measure, label, series}) {
     ...series.map((one) => ({head: one.name, number: true, cell: cellOf(one)}))]}));
 }
 
-fillHead({title: '', kicker: ['node-count scaling', `${count(data.charts[0].series.length)} studies`], story: []});
-const curves = addPart('curves', 'The simulated networks', 'The bars are 95 % intervals over the seeds (Student’s t).');
-const tablesOfCharts = addDetails('All results');
-for (const chart of shownCharts) {
-  const series = chart.series.map((one, i) => ({...one, ...styleAt(i)})).filter((one) => one.points.length);
-  const gist = 'Means from the summary.csv of each study.';
-  addNodeChart(curves, {title: capitalised(chart.label), gist, measure: chart.measure, series});
-  addTableOfChart(tablesOfCharts, chart);
+function addCurves() {
+  const id = addPart('curves', 'The simulated networks', 'The bars are 95 % intervals over the seeds (Student’s t).');
+  for (const chart of shownCharts) {
+    const series = chart.series.map((one, i) => ({...one, ...styleAt(i)})).filter((one) => one.points.length);
+    const gist = 'Means from the summary.csv of each study.';
+    addNodeChart(id, {title: capitalised(chart.label), gist, measure: chart.measure, series});
+  }
 }
-showBelowAnswer();
-fillOrigin();
+
+function addTables() {
+  const details = addDetails('All results');
+  for (const chart of shownCharts) addTableOfChart(details, chart);
+}
+
+tryToDraw(() =>
+  fillHead({title: '', kicker: ['node-count scaling', `${count(data.charts[0].series.length)} studies`], story: []}));
+drawParts(addCurves, addTables, showBelowAnswer, fillOrigin);
 keepDrawn();

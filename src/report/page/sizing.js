@@ -3,10 +3,8 @@
 'use strict';
 
 const unfinished = data.outcome === 'unfinished';
-fillHead({title: data.title, kicker: ['plan', plural(data.runs, 'run')],
-  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished});
-addCardsOfFindings();
-addTradeOff(data.trade_off);
-addDetails('All designs that were tried').append(designTable(data.trade_off));
-showBelowAnswer();
+tryToDraw(() => fillHead({title: data.title, kicker: ['plan', plural(data.runs, 'run')],
+  story: unfinished ? ['Repeat the command with --resume to continue the search.'] : [], notice: unfinished}));
+drawParts(addCardsOfFindings, () => addTradeOff(data.trade_off),
+    () => addDetails('All designs that were tried').append(designTable(data.trade_off)), showBelowAnswer);
 finishStudy('The sweep file, default values included');

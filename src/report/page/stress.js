@@ -41,7 +41,7 @@ function addThroughput() {
   const k = quantiles.indexOf(0.99);
   if (cells.every((cell) => cell.corrected_latency_s[k] > 0))
     add('Latency, 99th percentile', (cell) => cell.corrected_latency_s[k], duration, `The ${measuredTime}, corrected for coordinated omission.`, {logY: true});
-  const timed = cells.filter((cell) => cell.course.length > 2).slice(0, kStyles.length);
+  const timed = cells.filter((cell) => cell.course?.length > 2).slice(0, kStyles.length);
   if (!timed.length) return;
   const courses = timed.map((cell, i) => ({name: label(cell), ...styleAt(i),
     points: cell.course.map((part) => ({x: part.elapsed_s, y: part.messages_a_second}))}));
@@ -80,12 +80,9 @@ function addInvariants() {
 
 const failedLimits = data.failed_limits ?? [];
 const chaos = data.chaos_seed === undefined ? [] : [`chaos ${data.chaos_seed}`];
-fillHead({title: data.title, kicker: isComparison ? ['stress test', 'comparison'] : ['stress test', data.load, `seed ${data.seed}`, ...chaos],
+tryToDraw(() => fillHead({title: data.title, kicker: isComparison ? ['stress test', 'comparison'] : ['stress test', data.load, `seed ${data.seed}`, ...chaos],
   story: data.result ? [] : [...failedLimits.map((one) => `It failed on ${one}.`), ...(data.kept_limits ?? []).map((one) => `It did not fail on ${one}.`)],
-  notice: broken.length > 0 || data.interrupted});
-addThroughput();
-showBelowAnswer();
-addTables();
-addInvariants();
+  notice: broken.length > 0 || data.interrupted}));
+drawParts(addThroughput, showBelowAnswer, addTables, addInvariants);
 footLine('Times and rates depend on this computer and on this run. The invariants must hold on every computer.');
 finishStudy('The complete configuration, default values included');

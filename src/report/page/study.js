@@ -25,6 +25,15 @@ function addPart(id, title, note = '') {
   return `${id}-charts`;
 }
 
+// Calls functions that add sections. The notice of a failure stands in the section that was begun, or else in its place.
+function drawParts(...adders) {
+  const parts = byId('parts');
+  for (const add of adders) {
+    const before = parts.lastElementChild;
+    tryToDraw(add, (notice) => (parts.lastElementChild === before ? parts : parts.lastElementChild).append(notice));
+  }
+}
+
 // Puts the first row of a part's charts between the verdict and the tables. The rest of the part follows the tables.
 function showBelowAnswer(part = byId('parts').firstElementChild) {
   if (!part) return;
@@ -80,7 +89,6 @@ function sortableTable({caption, columns, rows, limit = Infinity, label, rowClas
 function finishStudy(title) {
   show('config-details');
   byId('config-title').textContent = title;
-  fillConfig();
-  fillOrigin();
+  drawParts(fillConfig, fillOrigin);
   keepDrawn();
 }

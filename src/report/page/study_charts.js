@@ -136,7 +136,7 @@ function stackOption(colours, {categories, parts, xName, write}) {
 }
 
 // rows, columns: labels; cells: [column, row, value]. The colour follows the value, or its logarithm if values differ by more than a factor of 30.
-function heatOption(colours, {columns, rows, cells, xName, yName, write, lossAt = () => ''}) {
+function heatOption(colours, {columns, rows, cells, xName, yName, write, lossAt}) {
   const values = cells.map((cell) => cell[2]).filter((value) => value !== null);
   const low = Math.min(...values), high = Math.max(...values);
   const scale = isWide(values, 30) ? Math.log : (x) => x;

@@ -145,14 +145,10 @@ function addTables() {
   draw();
 }
 
-fillHead({title: data.title, kicker: ['sweep', `${plural(data.runs, 'run')}`, `seeds from ${data.first_seed}`], story: data.story, notice: data.notice});
-addCardsOfFindings();
-if (data.trade_off) addTradeOff(data.trade_off);
-addMeasures();
-addCrossTables();
-addLearningCurves();
-addTables();
-showBelowAnswer();
+tryToDraw(() => fillHead({title: data.title, kicker: ['sweep', `${plural(data.runs, 'run')}`, `seeds from ${data.first_seed}`], story: data.story, notice: data.notice}));
+drawParts(addCardsOfFindings);
+if (data.trade_off) drawParts(() => addTradeOff(data.trade_off));
+drawParts(addMeasures, addCrossTables, addLearningCurves, addTables, showBelowAnswer);
 footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :
   'sweep.csv and summary.csv depend only on the sweep file and its base configuration: another run with the same build gives the same files, with any number of threads and after any interruption.');
 finishStudy('The sweep file, default values included');

@@ -13,7 +13,8 @@ function startPositions() {
 }
 
 function answerAt(positions) {
-  showAnswer(cellAt(positions), cellAt(data.controls.map((control) => control.own)), data.target);
+  byId('range').replaceChildren();
+  tryToDraw(() => showAnswer(cellAt(positions), cellAt(data.controls.map((control) => control.own)), data.target), (notice) => byId('range').append(notice));
 }
 
 document.title = `What if: ${data.title}`;
@@ -25,7 +26,7 @@ addSliders(byId('controls'), data.controls.map((control) => ({...control, name: 
   answerAt(moved);
 });
 answerAt(positions);
-drawResult(byId('tables'), data.result);
+tryToDraw(() => drawResult(byId('tables'), data.result), (notice) => byId('tables').append(notice));
 byId('story').textContent = `Every position of the sliders was simulated under ${plural(data.seeds, 'seed')}: ${plural(data.cells.length * data.seeds, 'run')}. ` +
     'The headline and the curves are those of the config\'s own seed. The page needs no server and loads nothing.';
 if (data.config) {
