@@ -16,7 +16,22 @@ if(NOT STAKEMINE_SANITIZE)
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/no_charts_test.mjs $<TARGET_FILE:stakemine>)
   stakemine_add_test_with_tools(NAME RunPage TOOLS ${tools}
     COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/lanes_test.mjs $<TARGET_FILE:stakemine>)
-  set_tests_properties(HubPages RunPage HubBehindProxy SavedFigures PagesWithoutCharts PROPERTIES TIMEOUT 300)
+  stakemine_add_test_with_tools(NAME PageControls TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/controls_test.mjs $<TARGET_FILE:stakemine>)
+  stakemine_add_test_with_tools(NAME PageFailures TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/failures_test.mjs $<TARGET_FILE:stakemine>)
+  stakemine_add_test_with_tools(NAME PageSections TOOLS ${tools}
+    COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/sections_test.mjs $<TARGET_FILE:stakemine>)
+  set_tests_properties(HubPages RunPage HubBehindProxy SavedFigures PagesWithoutCharts PageControls PageFailures
+    PROPERTIES TIMEOUT 300)
+  set_tests_properties(PageSections PROPERTIES TIMEOUT 1800)
+  if(TARGET stakemine_python AND NOT STAKEMINE_COVERAGE)  # Only a user's own code gives some sections.
+    stakemine_add_test_with_tools(NAME PageFunctions TOOLS ${tools}
+      COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/uncalled_functions.mjs $<TARGET_FILE:stakemine>)
+    set_tests_properties(PageFunctions PROPERTIES TIMEOUT 3600)
+    set_tests_properties(PageSections PageFunctions PROPERTIES
+      ENVIRONMENT "STAKEMINE_PYTHON=${Python_EXECUTABLE};PYTHONPATH=$<TARGET_FILE_DIR:stakemine_python>/..")
+  endif()
   # tools/test -C latex -L latex
   add_test(NAME LatexPaper COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/paper_test.sh $<TARGET_FILE:stakemine> paper CONFIGURATIONS latex)
   set_tests_properties(LatexPaper PROPERTIES LABELS latex SKIP_RETURN_CODE 77 TIMEOUT 600)

@@ -11,11 +11,19 @@ import {createInterface} from 'node:readline';
 import {setTimeout} from 'node:timers/promises';
 import {fileURLToPath} from 'node:url';
 import puppeteer from 'puppeteer-core';
+import {recordCalls} from './function_calls.mjs';
 
 export const program = resolve(process.argv[2]), root = fileURLToPath(new URL('../..', import.meta.url));
 export const config = join(root, 'configs/quickstart.json'), folder = mkdtempSync(join(tmpdir(), 'stakemine-pages-'));
 export const stakemine = (...options) => execFileSync(program, options, {cwd: folder, stdio: 'pipe', encoding: 'utf8'});
-export const problems = [];  // errors of scripts, and what a security policy refused
+export const problems = [];  // errors of scripts, what a security policy refused, and texts such as "NaN"
+
+// Returns these tests for runTests() if all cases are tried, or if the command line selects tests.
+export function slow(tests) {
+  if (process.env.STAKEMINE_ALL_CASES === '1' || process.argv[3]) return tests;
+  for (const name of Object.keys(tests)) console.log(`slow test skipped - ${name}`);  // tools/helpers/test_summary reads this line.
+  return {};
+}
 
 const hubs = [];
 let browser = null, pages = [];
@@ -35,6 +43,7 @@ export async function open(url, width = 1200) {
   page.setDefaultTimeout(120000);
   page.on('pageerror', (error) => problems.push(error.stack));
   page.on('console', (message) => /Content Security Policy/.test(message.text()) && problems.push(message.text()));
+  await recordCalls(page);
   await page.setViewport({width, height: 800});
   await page.goto(url);
   return page;
@@ -52,18 +61,31 @@ export async function downloaded(name) {
   return readFileSync(file);
 }
 
+// Notes the values that a script has failed to write.
+export function checkText(text) {
+  problems.push(...new Set(text.match(/.{0,60}(undefined|NaN|\[object ).{0,60}/g)));
+}
+
+// Hidden parts count too. A config and the licences are not written by the scripts.
+async function closePages() {
+  for (const page of pages.splice(0).filter((one) => !one.isClosed())) {
+    checkText(await page.evaluate(() => [...document.querySelectorAll('main, main :not(pre, textarea)')]
+        .flatMap(({childNodes, attributes}) => [...childNodes, ...attributes].map((node) => node.nodeValue)).join('\n')));
+    await page.close();
+  }
+}
+
 // A second argument on the command line selects tests by their names.
 export async function runTests(tests) {
   for (const [name, test] of Object.entries(tests).filter(([name]) => name.includes(process.argv[3] ?? ''))) {
     try {
-      await test();
+      await Promise.resolve().then(test).finally(closePages);
       assert.deepEqual(problems, []);
       console.log(`ok      ${name}`);
     } catch (error) {
       process.exitCode = 1;
       console.log(`FAILED  ${name}\n${error.stack}\n${problems.splice(0).join('\n')}`);
     }
-    for (const page of pages.splice(0)) await page.close();
   }
   await browser?.close();
   for (const {hub} of hubs) hub.kill('SIGINT');
