@@ -48,11 +48,11 @@ SerialThreads::Rest SerialThreads::run() {
   STAKEMINE_ASSERT(running_ == nullptr, "one schedule at a time on a real thread");
   running_ = this;
   while (!stuck_) {
-    const std::size_t next = chosen_ ? *std::exchange(chosen_, std::nullopt) : choose(Turn::fair);
+    const std::size_t next = choose(Turn::fair);
     if (next == kNobody) break;
     current_ = next;
-    Thread& thread = *threads_[next];
-    if (!thread.fiber.resume()) thread.state = Thread::State::done;
+    // Threads pass control to each other, so another one may be the current one afterwards.
+    if (!threads_[next]->fiber.resume()) threads_[current_]->state = Thread::State::done;
   }
   running_ = nullptr;
   if (stuck_) return Rest::stuck;
@@ -60,7 +60,7 @@ SerialThreads::Rest SerialThreads::run() {
   return done ? Rest::done : Rest::asleep;
 }
 
-// Returns to run(), which continues with the next thread.
+// Returns to run(), which chooses the next thread.
 void SerialThreads::leave() {
   threads_[current_]->fiber.suspend();
 }
@@ -79,8 +79,7 @@ void SerialThreads::step(const Where& where, Turn turn) {
     stuck_ = true;
     leave();
   } else if (next != current_) {
-    chosen_ = next;
-    leave();
+    threads_[std::exchange(current_, next)]->fiber.pass_to(threads_[next]->fiber);
   }
 }
 

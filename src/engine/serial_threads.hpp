@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <source_location>
 #include <string>
 #include <vector>
@@ -80,7 +79,6 @@ class SerialThreads {
   std::vector<std::uint64_t> change_points_;  // ascending
   std::int64_t lowest_ = 0;                   // lowest priority so far
   std::size_t current_ = 0;
-  std::optional<std::size_t> chosen_;  // the next thread, if step() has chosen it
   std::uint64_t steps_ = 0, hash_ = 0;
   bool stuck_ = false;
   std::vector<std::string> trace_;

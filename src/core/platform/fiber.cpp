@@ -34,17 +34,24 @@ class Fiber::State {
         stack_(::mmap(nullptr, kStackBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0)) {
     if (stack_ == MAP_FAILED) throw std::bad_alloc{};
     ::mprotect(stack_, kGuardBytes, PROT_NONE);
-    ::getcontext(&inside_);
-    inside_.uc_stack.ss_sp = stack_;
-    inside_.uc_stack.ss_size = kStackBytes;
-    ::makecontext(&inside_, &begin, 0);
+    ::getcontext(&inside_.context);
+    inside_.context.uc_stack.ss_sp = stack_;
+    inside_.context.uc_stack.ss_size = kStackBytes;
+    ::makecontext(&inside_.context, &begin, 0);
+#ifdef STAKEMINE_ASAN
+    inside_.stack = stack_;
+    inside_.bytes = kStackBytes;
+#endif
+#ifdef STAKEMINE_TSAN
+    inside_.fiber = __tsan_create_fiber(0);
+#endif
   }
   State(const State&) = delete;
   State& operator=(const State&) = delete;
 
   ~State() {
 #ifdef STAKEMINE_TSAN
-    __tsan_destroy_fiber(other_fiber_);
+    __tsan_destroy_fiber(inside_.fiber);
 #endif
 #ifdef STAKEMINE_ASAN
     __asan_unpoison_memory_region(stack_, kStackBytes);
@@ -53,12 +60,14 @@ class Fiber::State {
   }
 
   bool resume() {
-    resumed() = this;
-    change_stack(outside_, inside_);
-    return !has_ended_;
+    Side outside;
+    enter(outside, outside);
+    return !outside.came_from->has_ended;
   }
 
-  void suspend() { change_stack(inside_, outside_); }
+  void suspend() { change_stack(inside_, *outside_); }
+
+  void pass_to(State& next) { next.enter(inside_, *outside_); }
 
  private:
   // Stacks count against `ulimit -v` and `ulimit -d`, so they are far smaller than those of threads.
@@ -70,6 +79,21 @@ class Fiber::State {
     unsigned uncaught;
   };
 
+  // What a stack needs to continue.
+  struct Side {
+    ucontext_t context{};
+    OpenExceptions exceptions{};
+    Side* came_from = nullptr;
+    bool has_ended = false;
+#ifdef STAKEMINE_ASAN
+    const void* stack = nullptr;
+    std::size_t bytes = 0;
+#endif
+#ifdef STAKEMINE_TSAN
+    void* fiber = __tsan_get_current_fiber();
+#endif
+  };
+
   static State*& resumed() {
     thread_local State* state = nullptr;
     return state;
@@ -78,43 +102,40 @@ class Fiber::State {
   static void begin() noexcept {
     State& state = *resumed();
 #ifdef STAKEMINE_ASAN
-    __sanitizer_finish_switch_fiber(nullptr, &state.other_stack_, &state.other_bytes_);
+    __sanitizer_finish_switch_fiber(nullptr, &state.inside_.came_from->stack, &state.inside_.came_from->bytes);
 #endif
     state.body_();
-    state.has_ended_ = true;
+    state.inside_.has_ended = true;
     state.suspend();
   }
 
-  void change_stack(ucontext_t& from, const ucontext_t& to) {
-    const OpenExceptions next = other_exceptions_;
-    std::memcpy(&other_exceptions_, abi::__cxa_get_globals(), sizeof next);
-    std::memcpy(abi::__cxa_get_globals(), &next, sizeof next);
+  void enter(Side& from, Side& outside) {
+    outside_ = &outside;
+    resumed() = this;
+    change_stack(from, inside_);
+  }
+
+  static void change_stack(Side& from, Side& to) {
+    std::memcpy(&from.exceptions, abi::__cxa_get_globals(), sizeof from.exceptions);
+    std::memcpy(abi::__cxa_get_globals(), &to.exceptions, sizeof to.exceptions);
+    to.came_from = &from;
 #ifdef STAKEMINE_ASAN
     void* fake_stack = nullptr;
-    __sanitizer_start_switch_fiber(has_ended_ ? nullptr : &fake_stack, other_stack_, other_bytes_);
+    __sanitizer_start_switch_fiber(from.has_ended ? nullptr : &fake_stack, to.stack, to.bytes);
 #endif
 #ifdef STAKEMINE_TSAN
-    __tsan_switch_to_fiber(std::exchange(other_fiber_, __tsan_get_current_fiber()), 0);
+    __tsan_switch_to_fiber(to.fiber, 0);
 #endif
-    ::swapcontext(&from, &to);
+    ::swapcontext(&from.context, &to.context);
 #ifdef STAKEMINE_ASAN
-    __sanitizer_finish_switch_fiber(fake_stack, &other_stack_, &other_bytes_);
+    __sanitizer_finish_switch_fiber(fake_stack, &from.came_from->stack, &from.came_from->bytes);
 #endif
   }
 
   std::function<void()> body_;
   void* stack_;
-  ucontext_t inside_{}, outside_{};
-  bool has_ended_ = false;
-  // The members below describe the side that is not running.
-  OpenExceptions other_exceptions_{};
-#ifdef STAKEMINE_ASAN
-  const void* other_stack_ = stack_;
-  std::size_t other_bytes_ = kStackBytes;
-#endif
-#ifdef STAKEMINE_TSAN
-  void* other_fiber_ = __tsan_create_fiber(0);
-#endif
+  Side inside_;
+  Side* outside_ = nullptr;  // of the call of resume() that waits
 };
 
 Fiber::Fiber(std::function<void()> body) : state_(std::make_unique<State>(std::move(body))) {}
@@ -127,6 +148,10 @@ bool Fiber::resume() {
 
 void Fiber::suspend() {
   state_->suspend();
+}
+
+void Fiber::pass_to(Fiber& next) {
+  state_->pass_to(*next.state_);
 }
 
 }  // namespace stakemine::platform

@@ -21,6 +21,9 @@ class Fiber {
   bool resume();
   /// Only the body may call it.
   void suspend();
+  /// Suspends the body, and continues that of another fiber in its place: the waiting resume() then reports on it.
+  /// This needs one switch of stacks instead of two. Only the body may call it.
+  void pass_to(Fiber& next);
 
  private:
   class State;
