@@ -63,7 +63,8 @@ export async function downloaded(name) {
 
 // Notes the values that a script has failed to write.
 export function checkText(text) {
-  problems.push(...new Set(text.match(/.{0,60}(undefined|NaN|\[object ).{0,60}/g)));
+  const found = [...text.matchAll(/undefined|NaN|\[object /g)];
+  problems.push(...new Set(found.map(({index}) => text.slice(Math.max(0, index - 60), index + 60))));
 }
 
 // Hidden parts count too. A config and the licences are not written by the scripts.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records which functions of the pages' scripts a test calls, if STAKEMINE_PAGE_CALLS names a file.
-// Each line of that file is "FILE:LINE:COLUMN CALLS". V8 lists a function once the function around it has run.
+// Each line of that file is "FILE:LINE:COLUMN CALLS", where line 1 stands for the script itself. V8 lists a function
+// once the function around it has run.
 import {appendFileSync, readFileSync, readdirSync} from 'node:fs';
 
 const kFolder = new URL('../../src/report/page/', import.meta.url), log = process.env.STAKEMINE_PAGE_CALLS;
@@ -12,12 +13,12 @@ export const scripts = readdirSync(kFolder).filter((name) => name.endsWith('.js'
 function callsIn({text: joined, rawScriptCoverage: {functions}}) {
   return scripts.filter(({text}) => joined.includes(text)).flatMap(({name, text}) => {
     const begin = joined.indexOf(text);
-    return functions.map(({ranges: [whole]}) => whole)
+    return [`${name}:1:1 1\n`, ...functions.map(({ranges: [whole]}) => whole)
         .filter(({startOffset}) => startOffset > begin && startOffset < begin + text.length)
         .map(({startOffset, count}) => {
           const lines = joined.slice(begin, startOffset).split('\n');
           return `${name}:${lines.length + 1}:${lines.at(-1).length + 1} ${count}\n`;
-        });
+        })];
   });
 }
 

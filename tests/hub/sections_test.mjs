@@ -50,7 +50,7 @@ function patients(sites, rowsOfEach) {
 }
 
 const kBySite = {type: 'column', column: 'site'};
-const compared = (count, task) => result('run', {rounds: 3, miners: [{count}],
+const compared = (count, task, ...groups) => result('run', {rounds: 3, miners: [{count}, ...groups],
   task: {type: 'learning', placement: 'iid', training: 'federated_averaging', compare: true, ...task}});
 
 const kLearning = {type: 'learning', data: {type: 'make_blobs', n_samples: 240, centers: 2, cluster_std: 4}};
@@ -63,11 +63,13 @@ const upTo = (count) => Array.from({length: count}, (_, i) => i + 1);
 
 const usual = {
   async 'each miner is compared with training alone and with pooled rows'() {
-    const out = compared(4, {data: {type: 'make_blobs', n_samples: 400, centers: 2}});
+    const attackers = {count: 6, behavior: 'sign_flip'};  // They make the three models differ.
+    const out = compared(4, {data: {type: 'make_classification', n_samples: 400}}, attackers);
     const page = await expectIn(out, 'Accuracy of each miner: alone, together and pooled');
     const {rows: [heads, cells]} = await page.$eval('#joining table', (found) => found.content());
     const {all} = JSON.parse(readFileSync(join(folder, out, 'summary.json'))).compare;
     assert.equal(heads.at(-1), 'Pooling would add');
+    assert.equal(new Set([0, all.pooled - all.together, all.together - all.alone]).size, 3);
     assert.equal(parseFloat(cells.at(-1).replace('−', '-')), Number((100 * (all.pooled - all.together)).toFixed(1)));
     assert.ok(await page.$('#joining .plot svg'));
     stakemine('report', out, '--figures', 'paper');
