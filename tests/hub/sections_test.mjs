@@ -103,6 +103,8 @@ const runs = {
       compared(4, {data: {...patients(4, 100), label: 'dose', ignore: ['sick']}, placement: kBySite,
                    model: 'linear_regression'}),
       'Error of each', 'Root mean squared error'),
+  'a curve of errors': () => expectIn(
+      compared(4, {data: {type: 'make_regression', n_samples: 400}, model: 'linear_regression'}), 'Error on test rows'),
   'a run without common rounds': () => expectIn(shipped('asynchronous'), 'The slowest round'),
   'delegators': () => expectIn(shipped('delegation'), 'Earned per delegated token'),
   'votes': () => expectIn(shipped('quorum'), 'Votes on aggregates', 'Time to commit an aggregate'),
