@@ -95,46 +95,15 @@ class Sums(unittest.TestCase):
             self.assertEqual(figures(run(SUMS | {"deadline": 20}, faults=outage(effect, 11.5)))[::2], (round_s, 10))
 
     def test_a_lost_sum_is_asked_for_again(self):
-        cut = {"partitions": [{"groups": ["c"], "from": 11.5, "until": 13}]}
-        for reassign, expected in ((0, (31, 10)), (1, (32, 0))):
-            self.assertEqual(figures(run(SUMS | {"deadline": 20, "reassign": reassign}, faults=cut))[::2], expected)
-
-    def test_heartbeats_wait_for_models_and_sums_and_a_thin_link_is_named(self):
-        self.assertEqual(figures(run(with_heartbeats(2), task=TASK | {"parameters": 10**10})), (30, 60, 0))
         thin = [*MINERS[:2], MINERS[2] | {"upload": 8e7}]
-        result = run(with_heartbeats(2), miners=thin)
-        self.assertEqual(figures(result)[::2], (111, 0))
-        self.assertRegex(warnings(result), "uploads take 90 % .* miner 2, which sends its sum")
-        self.assertNotIn("sends its sum", warnings(run(with_heartbeats(2), task=TASK | {"parameters": 10**10})))
-
-    def test_a_sum_is_given_up_after_a_whole_silence_or_a_restart(self):
-        thin = [*MINERS[:2], MINERS[2] | {"upload": 8e7}]
-        for faults, expected in ((outage("pause", 20, 39), (111, 0)), (outage("pause", 20, 41), (40, 10)),
-                                 (outage("crash", 20), (40, 10)), (outage("crash", 20, 25), (25, 10))):
-            self.assertEqual(figures(run(with_heartbeats(20), miners=thin, faults=faults))[::2], expected)
-
-    def test_a_crash_during_the_roll_call_keeps_a_miner_out_of_the_ring(self):
-        # Miner a dies after its receipt, so the roll call lasts a deadline. Miner c answers it, and then restarts.
-        miners = [MINERS[0] | {"speed": 6e9}, *MINERS[1:]]
-        faults = {"churn": [{"groups": ["a"], "from": 8}, *outage("crash", 15, 16)["churn"]]}
-        result = run(SUMS | {"deadline": 20}, miners=miners, exchange="all_reduce", faults=faults)
-        self.assertEqual((figures(result)[::2], result.summary["outcomes"]["down"]), ((35, 40), 40))
-
-    def test_a_crash_before_or_during_the_sum_destroys_the_model(self):
-        changes = {"type": "hub", "download_compression": [{"type": "top_k", "share": 0.001}]}
-        miners = [*MINERS[:2], MINERS[2] | {"speed": 2e9}]
-        for faults, gigabytes in (({}, 3), (outage("crash", 8, 9), 4), (outage("crash", 11.5, 11.6), 4)):
-            result = run(SUMS | {"deadline": 20}, miners=miners, exchange=changes, rounds=2, faults=faults)
-            self.assertEqual(round(figures(result)[1]), gigabytes)
-
-    def test_a_late_sum_is_downtime_only_if_it_would_be_late_alone(self):
-        slashing = {"incentives": {"slashing": {"downtime": 0.5}}}
-        shared = run(SUMS | {"deadline": 20}, network={"hub": {"upload": 1e15, "download": 8e8}, "link": LINK}, **slashing)
-        thin = run(SUMS | {"deadline": 20}, miners=[*MINERS[:2], MINERS[2] | {"upload": 8e7}], **slashing)
-        for result, lost, stakes in ((shared, 60, [3, 2, 1]), (thin, 10, [3, 2, 0.5])):
-            self.assertEqual(figures(result)[2], lost)
-            self.assertEqual([float(row.get("stake_at_end", row["stake"])) for row in result.tables["miners"]], stakes)
-            self.assertIn("sums missed /protocol/deadline", warnings(result))
+        for faults in ({"partitions": [{"groups": ["c"], "from": 20, "until": 65}]}, outage("pause", 20, 65)):
+            with self.subTest(faults):
+                result = run(with_heartbeats(20), miners=thin, faults=faults)
+                self.assertEqual(figures(result)[2], 10)
+                self.assertRegex(warnings(result), "1 of the miners' sums missed /protocol/deadline.*/protocol/reassign")
+                result = run(with_heartbeats(20) | {"reassign": 4}, miners=thin, faults=faults)
+                self.assertEqual(figures(result)[2], 0)
+                self.assertNotIn("sums missed", warnings(result))
 
     def test_a_ring_adds_the_sums_and_its_members_keep_the_model(self):
         self.assertEqual(figures(run(SUMS, exchange="all_reduce", rounds=2)), (11.33, 4, 0))

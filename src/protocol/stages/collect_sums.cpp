@@ -71,7 +71,8 @@ std::optional<Request> CollectSums::on_responses(RoundState& round, const engine
 void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now) {
   static constexpr AssignmentRecord kDestroyed{.outcome = WorkOutcome::down, .is_missed = true};
   for (const MinerSum& sum : sums_)
-    if (sum.record.outcome == WorkOutcome::late) ++parts_.exchange.shortfalls().late_sums;
+    if (sum.record.outcome == WorkOutcome::late || sum.record.outcome == WorkOutcome::lost)
+      ++parts_.exchange.shortfalls().late_sums;
   std::vector<std::size_t> kept;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     const AssignmentRecord& sum = carried_[update] != nullptr ? carried_[update]->record : kDestroyed;
