@@ -267,8 +267,10 @@ std::optional<std::size_t> read_name(const Value& value, std::span<const std::st
     return std::nullopt;
   }
   std::string message = fmt::format("{} is not legal; expected {}", shown(value), quoted_list(legal));
-  if (value.is_string()) message += did_you_mean(nearest_name(value.string(), legal), " (", ")");
-  reader.error(value, message + example_of_place(reader));
+  const auto meant = value.is_string() ? nearest_name(value.string(), legal) : std::nullopt;
+  message += did_you_mean(meant, " (", ")");
+  reader.error(value,
+               message + (value.is_string() && !meant ? hint_for_name(value.string(), reader) : example_of_place(reader)));
   return std::nullopt;
 }
 

@@ -28,8 +28,7 @@ bool is_listed(std::string_view key, const std::vector<std::string_view>& keys) 
 
 
 void refuse_key(const UnknownKey& unknown, Reader& reader) {
-  constexpr std::size_t kMostSuggestions = 50;  // finding them takes long, and the reader shows no more errors
-  if (reader.error_count() >= kMostSuggestions) return reader.error(unknown.entry.value, "unknown key");
+  if (reader.error_count() >= kMostHints) return reader.error(unknown.entry.value, "unknown key");
   reader.error_at(unknown.entry.key, unknown.entry.value, "unknown key; " + hint_for(unknown, reader));
 }
 

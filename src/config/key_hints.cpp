@@ -6,6 +6,7 @@
 #include "stakemine/config/family.hpp"
 #include "stakemine/config/json.hpp"
 
+#include "config/field_places.hpp"
 #include "config/key_places.hpp"
 #include "config/synonyms.hpp"
 #include "config/unit_hints.hpp"
@@ -27,22 +28,78 @@ std::string example_of_field(const Field& field) {
   return begin == std::string::npos ? "" : kExampleIntro + field.text().substr(begin + kExampleMark.size());
 }
 
-// Returns the example of a field with this name, in a section or one level below it.
-std::string example_named(const ObjectDescription& root, std::string_view name) {
-  std::vector sections{&root};
-  for (const auto& field : root.fields()) {
-    if (field->nested() != nullptr) sections.push_back(field->nested());
-    for (std::size_t member = 0; field->family() != nullptr && member < field->family()->size(); ++member)
-      sections.push_back(field->family()->info(member).options);
+// Finds examples and choices among the fields that fit one section of a document.
+class FittingFields {
+ public:
+  // \param root may be null.
+  FittingFields(const ObjectDescription* root, std::string_view pointer) : section_(section_of(pointer)) {
+    if (root != nullptr) all_ = field_places(*root);
+    std::erase_if(all_,
+                  [&](const FieldPlace& one) { return !are_related_sections(section_, section_of(one.pointer)); });
   }
-  for (const ObjectDescription* const section : sections)
-    if (const Field* const field = section->find(name); field != nullptr && !example_of_field(*field).empty())
-      return example_of_field(*field);
-  return {};
+
+  [[nodiscard]] const Field* at(std::string_view pointer) const {
+    const auto found = std::ranges::find(all_, pointer, &FieldPlace::pointer);
+    return found == all_.end() ? nullptr : found->field;
+  }
+
+  [[nodiscard]] std::string example_named(std::string_view name) const {
+    for (const FieldPlace& one : all_)
+      if (one.field->name() == name && !example_of_field(*one.field).empty()) return example_of_field(*one.field);
+    return {};
+  }
+
+  [[nodiscard]] std::string example_of_word(const std::string& word) const {
+    if (is_word_for_choice(word)) return {};
+    std::vector<std::string> names = synonyms_of(word);
+    names.insert(names.begin(), word);
+    for (const std::string& name : names)
+      if (std::string example = example_named(name); !example.empty()) return example;
+    return {};
+  }
+
+  // The first field of the section that accepts the name, or else the only such field of the related sections.
+  [[nodiscard]] const FieldPlace* accepting(std::string_view name) const {
+    std::vector<const FieldPlace*> others;
+    for (const FieldPlace& one : all_) {
+      if (choice_for(*one.field, name).empty()) continue;
+      if (section_of(one.pointer) == section_) return &one;
+      others.push_back(&one);
+    }
+    return others.size() == 1 ? others.front() : nullptr;
+  }
+
+ private:
+  std::string section_;
+  std::vector<FieldPlace> all_;
+};
+
+std::string choice_in_words(const FieldPlace& place, std::string_view name) {
+  return fmt::format(R"("{}" is a choice of "{}")", choice_for(*place.field, name), place.pointer);
+}
+
+// Says which keys of an object would be unknown in the field too, so that they cost no further try.
+std::string hint_for_inner_keys(const Value& object, const Field& field) {
+  const std::vector<std::string_view> legal = keys_within(field);
+  if (!object.is_object() || legal.empty()) return {};
+  std::string text;
+  for (const Entry& inner : object.object()) {
+    if (std::ranges::count(legal, inner.key) > 0) continue;
+    const std::vector<std::string> synonyms = synonyms_of(inner.key);
+    const auto same = std::ranges::find_first_of(synonyms, legal);
+    const std::optional<std::string_view> meant = same != synonyms.end() ? *same : nearest_name(inner.key, legal);
+    text += fmt::format(R"({} "{}" is {})", text.empty() ? " There," : ", and", shown_text(inner.key),
+                        meant && object.find(*meant) == nullptr ? fmt::format(R"(called "{}")", *meant) : "not legal");
+  }
+  return text.empty() ? text : text + ".";
 }
 
 std::string quoted_texts(const std::vector<std::string>& texts) {
   return quoted_list(std::vector<std::string_view>(texts.begin(), texts.end()));
+}
+
+std::string parent_of(const std::string& pointer) {
+  return pointer.substr(0, pointer.rfind('/'));
 }
 
 // Turns "miners[0].count" into "/miners/0/count".
@@ -62,6 +119,7 @@ class KeyHint {
       return did_you_mean(reader_.pointer() + pointer_of_dotted_key(key_));
     if (const std::string meant = with_unit(); !meant.empty()) return did_you_mean_any(meant);
     if (const std::string keys = keys_to_lift(); !keys.empty()) return "write its keys directly here, such as " + keys;
+    if (std::string choice = misplaced_choice(); !choice.empty()) return choice;
     const std::string meant = meaning_of(key_), example = example_of_meaning();
     std::string types = types_with(key_);
     if (types.empty() && !key_here(key_)) types = types_with(in_style_of_keys(key_));
@@ -71,11 +129,11 @@ class KeyHint {
       if (types_with(key_).empty()) needs += fmt::format(R"(, and the spelling "{}")", in_style_of_keys(key_));
       return needs + (example.empty() ? example_of_place(reader_) : "." + example);
     }
-    if (!meant.empty()) return did_you_mean_any(meant) + example;
+    if (!meant.empty()) return did_you_mean_any(meant) + inner_hint() + example;
     if (!example.empty()) return "it is set elsewhere." + example;
     if (reader_.pointer().empty() && std::ranges::count(synonyms_of(key_), "base") > 0)
       return "a config includes no other; to vary one, run it with --set /POINTER=VALUE";
-    return legal_keys() + example_of_place(reader_);
+    return "legal here: " + quoted_list(unknown_.legal, unknown_.legal.size()) + example_of_place(reader_);
   }
 
  private:
@@ -109,7 +167,10 @@ class KeyHint {
     const bool are_absent = std::ranges::all_of(places, [this](const auto& one) { return is_in_absent_section(one); });
     for (const std::string& name : synonyms_of(key)) {
       std::vector<std::string> others = places_below(*unknown_.section, reader_.pointer(), name);
-      if (!others.empty() && (places.empty() || (are_absent && !example_of(name).empty()))) return others;
+      if (!others.empty() && (places.empty() || (are_absent && !fitting_.example_named(name).empty()))) return others;
+      // Another member of a family may call the same thing otherwise, as with "features" and "n_features".
+      if (places.size() == 1 && others.size() == 1 && parent_of(places.front()) == parent_of(others.front()))
+        places.push_back(others.front());
     }
     return places;
   }
@@ -158,27 +219,48 @@ class KeyHint {
     return quoted_texts(types);
   }
 
-  [[nodiscard]] std::string example_of(std::string_view name) const {
+  [[nodiscard]] const ObjectDescription* root() const {
     const ObjectDescription* const open = OpenSection::root(reader_);
-    const ObjectDescription* const root = open != nullptr ? open : unknown_.section;
-    return root != nullptr ? example_named(*root, name) : "";
+    return open != nullptr ? open : unknown_.section;
   }
 
-  [[nodiscard]] std::string example_of_word(const std::string& word) const {
-    std::vector<std::string> names = synonyms_of(word);
-    names.insert(names.begin(), word);
-    for (const std::string& name : names)
-      if (std::string example = example_of(name); !example.empty()) return example;
-    return {};
+  // A key such as "type" says nothing, but its value may: "type": "asynchronous" means the key "mode".
+  [[nodiscard]] std::string misplaced_choice() const {
+    const Value& value = unknown_.entry.value;
+    const Value* name = is_word_for_choice(key_) ? &value : nullptr;
+    if (value.is_object()) name = value.find("type");
+    if (name == nullptr || !name->is_string() || key_here(key_) || !other_places(key_).empty()) return {};
+    if (unknown_.section != nullptr)
+      for (const auto& field : unknown_.section->fields())
+        if (is_legal(field->name()) && !choice_for(*field, name->string()).empty())
+          return did_you_mean(field->name()) + hint_for_inner_keys(value, *field) + example_of_field(*field);
+    const FieldPlace* const place = fitting_.accepting(name->string());
+    if (place == nullptr || place->field->name() == key_) return {};
+    return choice_in_words(*place, name->string()) + "." + hint_for_inner_keys(value, *place->field) +
+           example_of_field(*place->field);
+  }
+
+  // Empty unless the key has exactly one meaning.
+  [[nodiscard]] std::string meant_place() const {
+    std::vector<std::string> places = other_places(key_);
+    if (const std::optional<std::string> near = key_here(key_)) places.push_back(reader_.pointer() + "/" + *near);
+    return places.size() == 1 ? places.front() : "";
+  }
+
+  [[nodiscard]] std::string inner_hint() const {
+    const Field* const field = fitting_.at(meant_place());
+    return field != nullptr ? hint_for_inner_keys(unknown_.entry.value, *field) : "";
   }
 
   // Returns the longest example for the keys inside the unknown object, since it is likely to cover most of them.
   [[nodiscard]] std::string example_of_inner_keys() const {
+    if (!unknown_.entry.value.is_object()) return {};
+    const std::string place = meant_place();
+    const FittingFields fitting{root(), place.empty() ? reader_.pointer() : place};
     std::string longest;
-    if (unknown_.entry.value.is_object())
-      for (const Entry& inner : unknown_.entry.value.object())
-        if (std::string example = example_of_word(inner.key); inner.key != "type" && example.size() > longest.size())
-          longest = std::move(example);
+    for (const Entry& inner : unknown_.entry.value.object())
+      if (std::string example = fitting.example_of_word(inner.key); example.size() > longest.size())
+        longest = std::move(example);
     return longest;
   }
 
@@ -186,40 +268,39 @@ class KeyHint {
   [[nodiscard]] std::string example_of_meaning() const {
     const std::optional<std::string> same = synonym_here(key_);
     if (!same && key_here(key_)) return {};
-    std::string example = same ? example_of(*same) : example_of_word(key_);
+    std::string example = same ? fitting_.example_named(*same) : fitting_.example_of_word(key_);
     // The parts of a key that is only misplaced, such as "secure_aggregation", would lead to another field.
     if (std::ranges::any_of(other_places(key_), [this](const auto& place) { return place.ends_with("/" + key_); }))
-      return example;
+      return example.empty() ? fitting_.example_named(key_) : example;
     for (const std::string& word : words_of_name(key_))
-      if (!same && example.empty()) example = example_of_word(word);
+      if (!same && example.empty()) example = fitting_.example_of_word(word);
     return example.empty() ? example_of_inner_keys() : example;
-  }
-
-  // Lists the legal keys. A long list is cut to the keys that share the most pairs of letters with the unknown key.
-  [[nodiscard]] std::string legal_keys() const {
-    constexpr std::size_t kMostListed = 8, kNearest = 4;
-    if (unknown_.legal.size() <= kMostListed) return "legal here: " + quoted_list(unknown_.legal);
-    std::vector<std::string_view> keys = unknown_.legal;
-    std::ranges::stable_sort(keys, std::greater{}, [this](std::string_view legal) {
-      int pairs = 0;
-      for (std::size_t i = 0; i + 1 < legal.size(); ++i)
-        pairs += key_.find(legal.substr(i, 2)) != std::string::npos ? 1 : 0;
-      return pairs;
-    });
-    keys.resize(kNearest);
-    return fmt::format("the nearest of the {} keys here: {} (`stakemine schema --markdown` describes all)",
-                       unknown_.legal.size(), quoted_list(keys));
   }
 
   const UnknownKey& unknown_;
   const Reader& reader_;
   const std::string& key_ = unknown_.entry.key;
+  FittingFields fitting_{root(), reader_.pointer()};
 };
 
 }  // namespace
 
 std::string hint_for(const UnknownKey& unknown, const Reader& reader) {
   return KeyHint{unknown, reader}.text();
+}
+
+std::string hint_for_name(const std::string& name, const Reader& reader) {
+  if (reader.error_count() >= kMostHints) return {};
+  const FittingFields fitting{OpenSection::root(reader), reader.pointer()};
+  if (const FieldPlace* const place = fitting.accepting(name)) {
+    const bool is_in_section = section_of(place->pointer) == section_of(reader.pointer());
+    std::string example = example_of_field(*place->field);
+    if (!example.empty()) example.insert(0, ".");
+    return "; " + choice_in_words(*place, name) +
+           (example.empty() && is_in_section ? example_of_place(reader) : example);
+  }
+  const std::string example = fitting.example_of_word(name);
+  return example.empty() ? example_of_place(reader) : "; it is set elsewhere." + example;
 }
 
 std::string example_of_member(const MemberInfo& member, const Reader& reader) {

@@ -7,6 +7,9 @@
 
 namespace stakemine::config {
 
+/// Finding a hint takes long, and a reader shows no more errors than this.
+inline constexpr std::size_t kMostHints = 50;
+
 struct UnknownKey {
   const Entry& entry;
   const Value& object;  ///< which has the entry
@@ -15,7 +18,10 @@ struct UnknownKey {
   const MemberInfo* member = nullptr;  ///< that of the section's own "type"
 };
 
+/// Suggests a key or an example only if it fits the section. Otherwise it lists the legal keys.
 [[nodiscard]] std::string hint_for(const UnknownKey& unknown, const Reader& reader);
+/// Continues the error of an illegal name with the field that accepts it, or else with an example; may be empty.
+[[nodiscard]] std::string hint_for_name(const std::string& name, const Reader& reader);
 
 /// Continues an error with the example of the field that is being read; empty if it has none.
 [[nodiscard]] std::string example_of_place(const Reader& reader);

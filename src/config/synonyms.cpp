@@ -27,6 +27,7 @@ constexpr std::array kSynonyms{
     Synonyms{"task", "workload job work"},
     Synonyms{"data", "dataset source input"},
     Synonyms{"n_samples", "rows samples examples"},
+    Synonyms{"n_features", "features dimensions"},
     Synonyms{"path", "file filename filepath csv"},
     Synonyms{"label", "target targetcolumn labelcolumn outcome y"},
     Synonyms{"ignore", "drop exclude dropcolumns ignorecolumns skip"},
@@ -54,7 +55,7 @@ constexpr std::array kSynonyms{
     Synonyms{"uplink", "upload up upstream egress bandwidth"},
     Synonyms{"downlink", "download down downstream ingress"},
     Synonyms{"behavior",
-             "cheat cheats cheater cheating attack attackers strategy role malicious byzantine adversary honest type"},
+             "cheat cheats cheater cheating attack attackers strategy role malicious byzantine adversary honest"},
     Synonyms{"work_cost", "cost costs"},
     Synonyms{"network", "topology net"},
     Synonyms{"fan_in", "fanout arity branching"},
@@ -71,6 +72,8 @@ constexpr std::array kSynonyms{
     Synonyms{"compression", "quantization sparsification"},
     Synonyms{"slowdown", "straggler stragglers slow"},
     Synonyms{"dispatch", "scheduler scheduling workstealing stealing loadbalancing backups"},
+    Synonyms{"steal", "workstealing stealing"},
+    Synonyms{"backups", "speculation speculative speculativeexecution backuptasks"},
     Synonyms{"reassign", "retry retries maxretries"},
     Synonyms{"up", "uptime mtbf mttf"},
     Synonyms{"down", "downtime restart recovery mttr"},
@@ -87,6 +90,7 @@ constexpr std::array kSynonyms{
     Synonyms{"emission_per_epoch", "emission emissions blockreward issuance budget perround perepoch"},
     Synonyms{"rounds_per_epoch", "tempo epoch epochlength"},
     Synonyms{"slashing", "slash penalty penalties"},
+    Synonyms{"compound", "restake restaking reinvest"},
     Synonyms{"commission", "take fee"},
     Synonyms{"registration_cost", "registrationfee fee burn cost"},
     Synonyms{"prices", "cost costs price pricing"},
@@ -94,6 +98,7 @@ constexpr std::array kSynonyms{
     Synonyms{"gigabyte", "egress traffic"},
     Synonyms{"stop_when", "earlystopping stop until target"},
     Synonyms{"share", "fraction ratio percent percentage proportion probability"},
+    Synonyms{"byzantine_share", "trim trimratio trimshare"},
     Synonyms{"rate", "probability prob p chance"},
     Synonyms{"probability", "rate prob p chance share fraction"},
     Synonyms{"sigma", "std stddev stdev sd"},
@@ -106,7 +111,9 @@ constexpr std::array kSynonyms{
     Synonyms{"axes", "parameters params grid vary"},
     Synonyms{"pointer", "path key field parameter param"},
     Synonyms{"repetitions", "seeds repeats runs trials replicates"},
-    Synonyms{"learning", "training train ml machinelearning federated federatedlearning classification regression"},
+    Synonyms{"learning",
+             "training train ml machinelearning federated federatedlearning classification regression "
+             "logisticregression linearregression neuralnetwork mlp"},
     Synonyms{"timing", "llm transformer largemodel"},
     Synonyms{"federated_averaging", "fedavg fedprox localsgd"},
     Synonyms{"distributed_gradient", "fedsgd sgd"},
@@ -134,6 +141,11 @@ std::string in_style_of_keys(std::string_view name) {
     key += fmt::format("{}{}{}", key.empty() ? "" : "_", word, word == "min" || word == "max" ? "imum" : "");
   }
   return key.empty() ? std::string{name} : key;
+}
+
+bool is_word_for_choice(std::string_view name) {
+  constexpr std::string_view kWords = " type kind mode method rule algorithm strategy role ";
+  return kWords.find(fmt::format(" {} ", name_key(name))) != std::string_view::npos;
 }
 
 std::vector<std::string> synonyms_of(std::string_view name) {

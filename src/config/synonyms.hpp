@@ -11,6 +11,9 @@ namespace stakemine::config {
 /// The names that may be meant by an unknown one, the likeliest first. Not all of them need exist.
 [[nodiscard]] std::vector<std::string> synonyms_of(std::string_view name);
 
+/// Whether a key, such as "type" or "strategy", says only that something is chosen. It may stand in any section.
+[[nodiscard]] bool is_word_for_choice(std::string_view name);
+
 /// "numRounds" gives "rounds", and "min_stake" gives "minimum_stake".
 [[nodiscard]] std::string in_style_of_keys(std::string_view name);
 

@@ -346,9 +346,10 @@ class Guesses(Case):
             with self.subTest(hint):
                 self.assertIn(hint, self.on({**STAR, **guess}, "run", status=2))
 
-    def test_an_unknown_meaning_gets_few_keys(self):
+    def test_an_unknown_meaning_gets_all_keys(self):
         said = self.on({**STAR, "miners": [{"count": 9, "colour": 1}]}, "run", status=2)
-        self.assertIn(len(re.findall(r'"\w+"', said)), range(1, 6))
+        keys = json.loads(self.call("schema"))["$defs"]["miner_group"]["properties"]
+        self.assertEqual(set(re.findall(r'"(\w+)"', said)), set(keys))
 
     def test_a_label_gets_its_figure(self):
         said = self.on(STAR, "plan", "--least", "/rounds=1,2", "--require", "lost_work <= 1 %", status=2)
