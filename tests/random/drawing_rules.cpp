@@ -194,6 +194,7 @@ double presence(const std::string& name) {
       {"distribution.round_trip", 0},
       {"distribution.where", 0},
       {"distribution.missing", 0},
+      {"recorded_counts", 0},
       {"renumber", 0},
       {"shift_times", 0},
       {"miner_group.table", 0},

@@ -117,6 +117,10 @@ class TraceOutages final : public OutageProcess {
     std::shared_ptr<const std::vector<std::string>> names{};
     std::optional<bool> renumber{};     ///< true: the file's miners get the indices in the order of their first rows
     std::optional<bool> shift_times{};  ///< true: the run starts at the file's earliest time
+    /// The numbers of miners that the groups had when the file was recorded; absent: those that they have now.
+    std::optional<std::vector<std::uint64_t>> recorded_counts{};
+    /// The numbers that they have now; needed only beside `recorded_counts`. Not a field of the config.
+    std::vector<std::uint64_t> present_counts{};
     static const config::ObjectDescription& description();
   };
   /// \throws UserError `file:line: …` for the first invalid row.

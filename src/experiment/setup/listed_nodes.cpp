@@ -36,13 +36,6 @@ class NodeTexts {
     add(group, group.count.value_or(0), group.identities, of_rows);
   }
   void add(const ValidatorGroupConfig& group, ListedTexts of_rows) { add(group, group.count, 1, of_rows); }
-
-  std::vector<std::string> take() {
-    if (!texts_.empty()) texts_.resize(nodes_);
-    return std::move(texts_);
-  }
-
- private:
   void add(const auto& group, std::uint64_t owners, std::uint64_t identities, ListedTexts of_rows) {
     const std::uint64_t before = std::exchange(nodes_, nodes_ + owners * identities);
     if (of_rows.empty()) return;
@@ -55,6 +48,12 @@ class NodeTexts {
     }
   }
 
+  std::vector<std::string> take() {
+    if (!texts_.empty()) texts_.resize(nodes_);
+    return std::move(texts_);
+  }
+
+ private:
   RowOrders orders_;
   BeyondRows beyond_;
   std::uint64_t nodes_ = 0;
@@ -120,6 +119,22 @@ void fit_servers_of(ExperimentConfig& config) {
   replace_options(config.network, std::move(options));
 }
 
+// The names that the miners have if their groups have these sizes. Those that the seed assigns are left out.
+std::vector<std::string> names_in_trace(const ExperimentConfig& config, std::span<const std::uint64_t> counts) {
+  constexpr std::uint64_t kMostNamedMiners = 10'000'000;  // Nothing has checked the memory yet.
+  NodeTexts names{config, NodeTexts::BeyondRows::empty};
+  std::uint64_t total = 0;
+  auto count = counts.begin();
+  for (const MinerGroup& group : config.miners) {
+    if (group.first_member > 0 || count == counts.end()) continue;
+    if (*count > kMostNamedMiners - total) return {};
+    total += *count;
+    names.add(group, *count++ / group.identities, group.identities,
+              are_drawn(group.rows) ? ListedTexts{} : names_of_rows(group));
+  }
+  return names.take();
+}
+
 }  // namespace
 
 std::vector<std::string> names_of_miners(const ExperimentConfig& config) {
@@ -142,16 +157,23 @@ std::vector<std::string> listed_places(const ExperimentConfig& config) {
   return places.take();
 }
 
+std::vector<std::uint64_t> miners_by_group(const ExperimentConfig& config) {
+  std::vector<std::uint64_t> counts;
+  for (const MinerGroup& group : config.miners) {
+    if (group.first_member == 0 || counts.empty()) counts.push_back(0);
+    counts.back() += group.nodes();
+  }
+  return counts;
+}
+
 void name_miners_in_traces(ExperimentConfig& config) {
-  constexpr std::uint64_t kMostNamedMiners = 10'000'000;  // Nothing has checked the memory yet.
   for (network::ChurnConfig& churn : config.faults.churn) {
     const auto* const trace = churn.process.options_as<network::TraceOutages::Options>();
-    if (trace == nullptr || churn.aggregators || config.miner_count() > kMostNamedMiners) continue;
-    NodeTexts names{config, NodeTexts::BeyondRows::empty};
-    for (const MinerGroup& group : config.miners)
-      names.add(group, are_drawn(group.rows) ? ListedTexts{} : names_of_rows(group));
+    if (trace == nullptr || churn.aggregators) continue;
     network::TraceOutages::Options named = *trace;
-    named.names = std::make_shared<const std::vector<std::string>>(names.take());
+    named.present_counts = miners_by_group(config);
+    named.names = std::make_shared<const std::vector<std::string>>(
+        names_in_trace(config, named.recorded_counts.value_or(named.present_counts)));
     replace_options(churn.process, std::move(named));
   }
 }

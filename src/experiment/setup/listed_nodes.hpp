@@ -18,8 +18,11 @@ namespace stakemine::experiment {
 /// [miners + validators], or empty. A group with more nodes than rows repeats their places.
 [[nodiscard]] std::vector<std::string> listed_places(const ExperimentConfig& config);
 
-/// Gives the traces of outages the miners' names. Those that the seed assigns are left out. Call it whenever counts
-/// change.
+/// The number of miners in each group. The parts of a group that a variant has divided count together.
+[[nodiscard]] std::vector<std::uint64_t> miners_by_group(const ExperimentConfig& config);
+
+/// Gives the traces of outages the sizes of the groups, and the miners' names. Those that the seed assigns are left
+/// out. Call it whenever counts change.
 void name_miners_in_traces(ExperimentConfig& config);
 
 /// Changes the counts of regions, or of a graph's nodes, in proportion, so that they hold the nodes of the groups.

@@ -1,13 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/config/description.hpp"
+#include "stakemine/core/error.hpp"
 #include "stakemine/core/input_notes.hpp"
 #include "stakemine/network/outage.hpp"
 
 #include "network/outage/trace_table.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include <fmt/core.h>
 
 namespace stakemine::network {
+namespace {
+
+// The index that a recorded miner has now; nothing if its group has become too small for it.
+std::optional<std::uint64_t> present_index(const TraceOutages::Options& options, std::uint64_t recorded) {
+  if (!options.recorded_counts) return recorded;
+  const std::vector<std::uint64_t>& counts = *options.recorded_counts;
+  std::uint64_t member = recorded, first = 0;
+  for (std::size_t group = 0; group < counts.size(); ++group) {
+    if (member < counts[group])
+      return member < options.present_counts[group] ? std::optional{first + member} : std::nullopt;
+    member -= counts[group];
+    first += options.present_counts[group];
+  }
+  throw UserError(fmt::format(R"({}: has outages of miner {}; expected indices below {}, the sum of "recorded_counts")",
+                              options.path.path, recorded, recorded - member));
+}
+
+}  // namespace
 
 const config::ObjectDescription& TraceOutages::Options::description() {
   static const auto described =
@@ -25,14 +50,24 @@ const config::ObjectDescription& TraceOutages::Options::description() {
                  "the order of their first rows.")
           .field("shift_times", &Options::shift_times,
                  "Whether the run starts at the file's earliest time. Times may then be dates, or count from 1970.")
+          .field("recorded_counts", &Options::recorded_counts,
+                 "The number of miners in each group when the trace was recorded. A group that is smaller now loses "
+                 "its last miners, together with their outages. The further miners of a larger group have none. "
+                 "`scale` sets it for other sizes. Default: the present numbers.")
           .field("format", &Options::format, "How the table is written. Default: as the file shows.");
   return described;
 }
 
 TraceOutages::TraceOutages(const Options& options) {
+  if (options.recorded_counts && options.recorded_counts->size() != options.present_counts.size())
+    throw UserError(fmt::format(R"({}: "recorded_counts" needs one number for each group of miners, and is not for )"
+                                "aggregators; correct it, or remove it",
+                                options.path.path));
   for (const TracedOutage& row : read_trace(options).outages) {
-    if (nodes_.empty() || nodes_.back() != row.node) {
-      nodes_.push_back(row.node);
+    const std::optional<std::uint64_t> node = present_index(options, row.node);
+    if (!node) continue;
+    if (nodes_.empty() || nodes_.back() != *node) {
+      nodes_.push_back(*node);
       first_.push_back(outages_.size());
     }
     outages_.push_back(row.outage);
