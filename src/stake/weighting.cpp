@@ -4,6 +4,7 @@
 #include "stakemine/core/assert.hpp"
 
 #include "config/member_calls.hpp"
+#include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -58,9 +59,15 @@ const config::Family<Weighting>& Weighting::family() {
           member<CappedWeighting, Weighting>(
               "capped",
               "The stake, limited to a share of the total stake. The weight is min(s, max(1, ⌊m·S⌋)), where m is "
-              "`maximum_share`. Strength: It limits one identity above the cap. Weakness: It does not limit several "
-              "identities below the cap.",
+              "`maximum_share`. Strength: It limits one identity above the cap. Weakness: The cut lowers the total, so "
+              "a miner's share of the work can exceed m. It does not limit several identities below the cap.",
               "Brünjes et al. 2020, Reward sharing schemes for stake pools"),
+          member<CappedShareWeighting, Weighting>(
+              "capped_share",
+              "The stake, cut until no miner has more than `maximum_share` of all weights. The weight is min(s, L), "
+              "with the largest limit L that achieves this. Strength: It holds one identity's share of the work to "
+              "the cap. Weakness: It does not limit several identities below the cap.",
+              "capped stock indices"),
           member<EqualWeighting, Weighting>("equal",
                                             "The same weight for every miner, whatever its stake. Even a miner without "
                                             "stake has the weight 1. Strength: Wealth has no influence. Weakness: "

@@ -329,7 +329,8 @@ const config::ObjectDescription& ExperimentConfig::description() {
               "allocation", &ExperimentConfig::allocation,
               "How shards are allocated to miners. Default: by stake, with systematic sampling. Not allowed if "
               "miners hold the data."
-              R"( Example: "allocation": {/* by stake, but */ "weighting": {"type": "capped", "maximum_share": 0.1}})")
+              R"( Example: "allocation": {/* by stake, but */ "weighting": {"type": "capped_share", )"
+              R"("maximum_share": 0.1}})")
           .field("aggregation", &ExperimentConfig::aggregation,
                  "How updates are combined."
                  R"( Example: "aggregation": {"type": "trimmed_mean", "byzantine_share": 0.2})")

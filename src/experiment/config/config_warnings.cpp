@@ -270,6 +270,18 @@ void warn_of_unused_hosts(const ExperimentConfig& config, Warnings& warnings) {
                             config::shown_text(key)));
 }
 
+void warn_of_unpriced_group(const ExperimentConfig& config, Warnings& warnings) {
+  const auto has_price = [](const MinerGroup& group) { return group.miner_hour > 0.0; };
+  if (!config.prices || config.prices->miner_hour > 0 || std::ranges::none_of(config.miners, has_price)) return;
+  const auto group =
+      std::ranges::find_if(config.miners, [](const MinerGroup& one) { return !one.miner_hour && one.nodes() > 0; });
+  if (group != config.miners.end())
+    add_warning(warnings, "unpriced_group",
+                fmt::format(R"(the miners of "{}" cost nothing, unlike others; give the group a "miner_hour", which )"
+                            "may be 0, or set /prices/miner_hour",
+                            config::shown_text(group->name)));
+}
+
 }  // namespace
 
 std::vector<std::string> config_warnings(const ExperimentConfig& config) {
@@ -295,6 +307,7 @@ Warnings config_notes(const ExperimentConfig& config, std::uint64_t rounds) {
   warn_of_incentives(config, rounds, warnings);
   warn_of_overridden_link(config, warnings);
   warn_of_unused_hosts(config, warnings);
+  warn_of_unpriced_group(config, warnings);
   warn_of_uncovered_parts(config, warnings);
   warn_of_shared_start(config, warnings);
   warn_of_few_clients(config, warnings);

@@ -39,6 +39,7 @@ constexpr WarningKind kWarningKinds[] = {
     {"sorted_stakes"},
     {"stake_counted_twice"},
     {"unpaid_rounds"},
+    {"unpriced_group"},
     {"unused_setting"},
     {"waiting_aggregators", "warning", NoteUse::warning, Remedies::by_scale},
     // A run.
@@ -50,6 +51,7 @@ constexpr WarningKind kWarningKinds[] = {
     {"coarse_shards", "warning", NoteUse::one_warning, Remedies::by_scale},
     {"control_variates"},
     {"exceeded_budget"},
+    {"exceeded_cap", "warning", NoteUse::one_warning},
     {"few_miners_in_buffer"},
     {"free_retransmissions"},
     {"hub_link_left_out"},

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
 #include "stakemine/config/cell_text.hpp"
+#include "stakemine/core/running_sum.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
@@ -17,6 +18,7 @@
 #include "experiment/summary/training_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/as_model_workload.hpp"
+#include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -52,6 +54,19 @@ std::string unused_trace(const config::Choice<network::OutageProcess>& process, 
       used, all.size());
 }
 
+// A network that is smaller than the recorded one may seem faster only because it has fewer outages.
+std::string shortened_trace(const config::Choice<network::OutageProcess>& process, double /*end_s*/) {
+  const auto* options = process.options_as<network::TraceOutages::Options>();
+  if (options == nullptr || !options->recorded_counts) return {};
+  network::TraceOutages::Options whole = *options;
+  whole.recorded_counts.reset();
+  const std::size_t all = network::TraceOutages{whole}.outages().size();
+  const std::size_t kept = network::TraceOutages{*options}.outages().size();
+  if (kept == all) return {};
+  return fmt::format("the network lacks the miners of {} of the trace's {} outages, so these do not happen", all - kept,
+                     all);
+}
+
 // A Weibull process begins with a new uptime, so a short run has other outages than a network that has long been
 // running. A sample of processes with a fixed seed tells by how much.
 std::string unsettled_outages(const config::Choice<network::OutageProcess>& process, double end_s) {
@@ -82,7 +97,7 @@ void add_outage_warnings(const network::FaultsConfig& faults, const NetworkRun& 
   const double end_s = run.rounds.back()["virtual_time_s"].value_or(0);
   const auto check = [&](std::string_view key, const auto& list) {
     for (std::size_t index = 0; index < list.size(); ++index)
-      for (const auto find : {late_trace, unused_trace, unsettled_outages})
+      for (const auto find : {late_trace, unused_trace, shortened_trace, unsettled_outages})
         if (const std::string warning = find(list[index].process, end_s); !warning.empty())
           add_warning(warnings, "unusual_outages", fmt::format("/faults/{}/{}: {}", key, index, warning));
   };
@@ -242,11 +257,41 @@ std::string refused_honest_miners(const Network& network) {
                          : fmt::format("{} groups", groups.size()));
 }
 
+// The largest share of the weights with which a run begins.
+double largest_share_of_weights(const Network& network) {
+  const std::span<const std::uint64_t> weights = network.allocation_weights();
+  RunningSum total;
+  for (const std::uint64_t weight : weights) total.add(static_cast<double>(weight));
+  return static_cast<double>(std::ranges::max(weights)) / total.value();
+}
+
+std::string exceeded_cap(const Network& network) {
+  constexpr double kNotableFactor = 1.05;
+  const config::Choice<stake::Weighting> weighting = network.config.allocation_or_default().weighting;
+  double cap = 1;
+  if (const auto* const of_stake = weighting.options_as<stake::CappedWeighting::Options>()) {
+    cap = of_stake->maximum_share;
+  } else if (const auto* const of_weights = weighting.options_as<stake::CappedShareWeighting::Options>()) {
+    cap = of_weights->maximum_share;
+  }
+  if (cap == 1) return {};
+  const double share = largest_share_of_weights(network);
+  if (!(share > kNotableFactor * cap)) return {};
+  const auto miners = std::ranges::count_if(network.allocation_weights(), [](std::uint64_t one) { return one > 0; });
+  return fmt::format(
+      "one miner has {:.3g} % of the weights although /allocation/weighting/maximum_share is {:.3g} %, because {}",
+      100 * share, 100 * cap,
+      cap * static_cast<double>(miners) < 1
+          ? fmt::format("the miners with stake are too few for this cap: it needs {:.0f}", std::ceil(1 / cap))
+          : R"("capped" refers to the total stake before the cut; the weighting "capped_share" limits the share itself)");
+}
+
 }  // namespace
 
 Warnings find_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
   Warnings warnings = config_notes(network.config, run.totals.rounds());
   add_warning(warnings, "shut_out", refused_honest_miners(network));
+  add_warning(warnings, "exceeded_cap", exceeded_cap(network));
   add_warning(warnings, "long_shard", shard_beyond_deadline(network, run, workload.lengths()));
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);

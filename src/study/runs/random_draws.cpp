@@ -20,11 +20,11 @@ namespace {
 
 // The members of families that draw nothing themselves. The rules of allocation are judged separately.
 constexpr auto kMembersWithoutDraws = std::to_array<std::string_view>(
-    {"synthetic",  "timing", "constant",      "zipf",          "by_stake",   "explicit", "csv",        "none",
-     "honest",     "star",   "regions",       "graph",         "full_mesh",  "drawn",    "window",     "trace",
-     "polynomial", "hinge",  "hub",           "all_gather",    "all_reduce", "tree",     "top_k",      "quantize",
-     "sign",       "cast",   "stake",         "power",         "capped",     "equal",    "collateral", "mean",
-     "work",       "weight", "nominal_speed", "measured_speed"});
+    {"synthetic",  "timing", "constant",      "zipf",           "by_stake",    "explicit", "csv",        "none",
+     "honest",     "star",   "regions",       "graph",          "full_mesh",   "drawn",    "window",     "trace",
+     "polynomial", "hinge",  "hub",           "all_gather",     "all_reduce",  "tree",     "top_k",      "quantize",
+     "sign",       "cast",   "stake",         "power",          "capped",      "equal",    "collateral", "mean",
+     "work",       "weight", "nominal_speed", "measured_speed", "capped_share"});
 
 // Looks at each member of a family that a config names, and at the scatter of "by_stake".
 class RandomMemberFinder final : public config::JsonWriter {

@@ -82,7 +82,7 @@ bool pays_without_work(const Json& config) {
 bool stake_of_absent_counts(const Json& config) {
   const Json weighting = at(config, "/allocation/weighting/type");
   return pays_without_work(config) || weighting == "capped" || weighting == "power" || weighting == "collateral" ||
-         at(config, "/task/training/type") == "scaffold" || config.contains("privacy") ||
+         weighting == "capped_share" || at(config, "/task/training/type") == "scaffold" || config.contains("privacy") ||
          at(config, "/incentives/slashing/correlated/correlation") > 0;
 }
 
