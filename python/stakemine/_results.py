@@ -189,7 +189,7 @@ class Scale(Study):
     runs, summary, limits, fits  scale.csv, summary.csv, limits.csv and fits.csv as DataFrames
     decision, hardware           the decision and the line "With more hardware" as dicts, or None: `nodes`, `set`,
                                  the promised `time_s` with `low` and `high`, and the file name `config`
-    config                       the config with all defaults
+    config                       the config with its defaults
     """
 
     _TABLES = ("scale", "summary", "limits", "fits", "times", "times_summary", "times_fits", "failures")
@@ -232,7 +232,7 @@ class Incentives(Study):
 
     summary                          the content of summary.json
     deviations, coalitions, repairs  the CSV files of these names as DataFrames
-    config                           the config with all defaults
+    config                           the config with its defaults
     """
 
     _TABLES = ("deviations", "pairs", "coalitions", "path", "repairs")

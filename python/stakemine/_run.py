@@ -28,7 +28,7 @@ class Run:
     summary     the content of summary.json
     answer      the sentences with which the page begins; None after pickling
     findings    the content of findings.json; empty after pickling
-    config      the config with all defaults
+    config      the config with its defaults
     rounds      a DataFrame with the columns of rounds.csv, and the metrics of a TorchModel
     waits       a DataFrame with the columns of waits.csv; None for a run of a release before 0.7.0
     miners      a DataFrame with the columns of miners.csv

@@ -113,6 +113,7 @@ stakemine_module(NAME report
     store/fill_folder.cpp
     store/graph_files.cpp
     store/history_file.cpp
+    store/implied_defaults.cpp
     store/joining_columns.cpp
     store/lane_stack.cpp
     store/manifest.cpp

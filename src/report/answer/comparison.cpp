@@ -15,6 +15,7 @@
 #include "report/answer/key_columns.hpp"
 #include "report/answer/run_topics.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "report/store/implied_defaults.hpp"
 #include "report/store/old_formats.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/useful_work.hpp"
@@ -37,7 +38,7 @@ using experiment::Judgement;
 std::vector<ConfigDifference> effective_differences(const std::vector<StoredRun>& runs) {
   std::vector<const config::Value*> configs;
   for (const StoredRun& run : runs) configs.push_back(&run.config);
-  std::vector<ConfigDifference> differences = config_differences(configs);
+  std::vector<ConfigDifference> differences = network_differences(configs);
   std::erase_if(differences, [](const ConfigDifference& one) { return !one.changes_results; });
   return differences;
 }

@@ -13,6 +13,7 @@
 #include "experiment/config/changed_in_code.hpp"
 #include "report/answer/goal.hpp"
 #include "report/job/work_metric_names.hpp"
+#include "report/store/implied_defaults.hpp"
 
 #include <fmt/core.h>
 
@@ -92,6 +93,7 @@ config::Value resolved_values(const ConfigInput& input, ConfigKind kind) {
     stress::write_stress_config(stress::read_stress_config(input.file, input.overrides), builder);
   } else {
     experiment::write_config(input.read_network(), builder);
+    return with_implied_defaults(builder.take());
   }
   return builder.take();
 }

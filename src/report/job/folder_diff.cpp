@@ -13,6 +13,7 @@
 #include "report/answer/stress_comparison.hpp"
 #include "report/job/stored_history.hpp"
 #include "report/page_data/scale_comparison.hpp"
+#include "report/store/implied_defaults.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_names.hpp"
 #include "report/store/stored_summary.hpp"
@@ -170,7 +171,7 @@ class DifferenceSearch {
                                 (run.directory / "config.json").string());
     };
     const config::Value left = config_of(0), right = config_of(1);
-    write_configs(config_differences({&left, &right}));
+    write_configs(network_differences({&left, &right}));
   }
 
   void compare_definitions(const char* name) {

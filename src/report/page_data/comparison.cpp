@@ -13,6 +13,7 @@
 #include "report/answer/findings_of.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/page_data/shares.hpp"
+#include "report/store/implied_defaults.hpp"
 #include "report/store/replacing.hpp"
 #include "report/text/judgement_words.hpp"
 
@@ -33,7 +34,7 @@ constexpr std::size_t kRoundsOfAllRuns = 24'000, kLeastRoundsOfARun = 50, kMostR
 std::vector<ConfigDifference> differences_of(const std::vector<StoredRun>& runs) {
   std::vector<const config::Value*> configs;
   for (const StoredRun& run : runs) configs.push_back(&run.config);
-  return config_differences(configs);
+  return network_differences(configs);
 }
 
 std::string plain(const std::string& json) {
@@ -112,11 +113,11 @@ std::vector<std::string> names_of(const std::vector<StoredRun>& runs) {
       if (!difference.values[i].empty())
         names[i] +=
             fmt::format("{}{} {}", names[i].empty() ? "" : ", ",
-                        name_of_field(runs[i].config, difference.pointer), plain(difference.values[i]));
+                        name_of_field(with_implied_defaults(runs[i].config), difference.pointer), plain(difference.values[i]));
   const ConfigDifference& first = differences.front();
   for (std::size_t i = 0; i < runs.size(); ++i)
     if (!first.values[i].empty())
-      std::ranges::replace(names, std::string{}, "no " + name_of_field(runs[i].config, first.pointer));
+      std::ranges::replace(names, std::string{}, "no " + name_of_field(with_implied_defaults(runs[i].config), first.pointer));
   return std::set<std::string>(names.begin(), names.end()).size() == names.size() ? names : folders;
 }
 

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/store/implied_defaults.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/config/json_writer.hpp"
+#include "stakemine/learning/config.hpp"
+#include "stakemine/protocol/protocol_config.hpp"
+#include "stakemine/stake/allocation_config.hpp"
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace stakemine::report {
+namespace {
+
+template <class Section>
+config::Value defaults_of_section() {
+  const Section section{};
+  config::ValueBuilder builder;
+  Section::description().write(&section, builder);
+  return builder.take();
+}
+
+// Null if the config has nothing there.
+const config::Value* setting_at(const config::Value& config, const std::string& pointer) {
+  const config::Value* value = &config;
+  for (const std::string& key : config::pointer_tokens(pointer))
+    value = value != nullptr && value->is_object() ? value->find(key) : nullptr;
+  return value;
+}
+
+}  // namespace
+
+config::Value with_implied_defaults(config::Value config) {
+  const auto has = [&](const std::string& pointer) { return setting_at(config, pointer) != nullptr; };
+  const auto is = [&](const std::string& pointer, std::string_view text) {
+    const config::Value* const value = setting_at(config, pointer);
+    return value != nullptr && value->is_string() && value->string() == text;
+  };
+  const auto imply = [&](const std::string& pointer, config::Value value) {
+    if (!has(pointer)) config::apply_override(config, {config::pointer_tokens(pointer), std::move(value)});
+  };
+  if (!has("/task/type")) return config;
+  const bool learns = is("/task/type", "learning");
+  const bool miners_hold_data =
+      (learns && !is("/task/placement/type", "coordinator")) || (is("/task/type", "timing") && !has("/task/shards"));
+  if (!miners_hold_data) imply("/allocation", defaults_of_section<stake::AllocationConfig>());
+  if (learns) imply("/task/evaluation", defaults_of_section<learning::EvaluationConfig>());
+  if (is("/protocol/mode", "asynchronous"))
+    imply("/protocol/asynchronous", defaults_of_section<protocol::AsynchronousConfig>());
+  if (has("/protocol/quorum")) imply("/protocol/quorum_of", "miners");
+  if (has("/aggregation/type")) imply("/aggregation/weighting", "samples");
+  if (has("/incentives") && !has("/consensus")) imply("/incentives/rounds_per_epoch", std::uint64_t{1});
+  return config;
+}
+
+std::vector<ConfigDifference> network_differences(const std::vector<const config::Value*>& configs) {
+  std::vector<config::Value> whole;
+  whole.reserve(configs.size());
+  std::vector<const config::Value*> pointers;
+  for (const config::Value* const one : configs) pointers.push_back(&whole.emplace_back(with_implied_defaults(*one)));
+  return config_differences(pointers);
+}
+
+}  // namespace stakemine::report
