@@ -4,6 +4,7 @@
 #include "core/input_transcript.hpp"
 #include "core/input_warnings.hpp"
 #include "core/printable.hpp"
+#include "core/trial_reading.hpp"
 
 #include <mutex>
 #include <utility>
@@ -33,6 +34,11 @@ InputTranscript*& open_transcript() {
   return transcript;
 }
 
+bool& is_trial_reading() {
+  thread_local bool is_trial = false;
+  return is_trial;
+}
+
 bool& are_notes_muted() {
   thread_local bool are_muted = false;
   return are_muted;
@@ -60,13 +66,19 @@ InputTranscript transcribe_input(const std::function<void()>& read) {
 void note_input(std::string_view file, std::string_view what) {
   if (InputTranscript* const lines = open_transcript())
     lines->emplace_back(std::bind_front(note_input, std::string{file}, std::string{what}));
-  if (!are_notes_muted()) InputListener::tell_all(input_line("note", file, what));
+  if (!are_notes_muted() && !is_trial_reading()) InputListener::tell_all(input_line("note", file, what));
 }
 
 MutedInputNotes::MutedInputNotes() : outer_(std::exchange(are_notes_muted(), true)) {}
 
 MutedInputNotes::~MutedInputNotes() {
   are_notes_muted() = outer_;
+}
+
+TrialReading::TrialReading() : outer_(std::exchange(is_trial_reading(), true)) {}
+
+TrialReading::~TrialReading() {
+  is_trial_reading() = outer_;
 }
 
 void warn_of_input(std::string_view file, std::string_view what) {
@@ -76,6 +88,7 @@ void warn_of_input(std::string_view file, std::string_view what) {
 void warn_with_kind(std::string_view file, std::string_view what, std::string_view kind) {
   if (InputTranscript* const lines = open_transcript())
     lines->emplace_back(std::bind_front(warn_with_kind, std::string{file}, std::string{what}, std::string{kind}));
+  if (is_trial_reading()) return;
   if (InputWarnings* const scope = InputWarnings::current()) scope->add(file, what, kind);
   InputListener::tell_all(input_line("warning", file, what));
 }

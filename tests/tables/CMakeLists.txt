@@ -5,7 +5,8 @@ if(STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the prog
 endif()
 set(environment "STAKEMINE_PROGRAM=$<TARGET_FILE:stakemine>")
 foreach(name IN ITEMS forms learning limits law groups nodes topology doubts kinds remedies columns
-                     columns_law defaults tasks shapes journeys decisions warnings spellings patients comments nested)
+                     columns_law defaults tasks shapes journeys decisions warnings spellings patients comments nested
+                     inventories resized_traces guesses allocation)
   add_test(NAME Tables.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   set_tests_properties(Tables.${name} PROPERTIES TIMEOUT 300 ENVIRONMENT "${environment}")
 endforeach()

@@ -26,6 +26,9 @@ constexpr std::string_view kSpread =
 constexpr std::string_view kNoBandwidth =
     "std stddev stdev sd var variance count samples rank ratio unit units note label type used usage utilization "
     "utilisation memory mem disk latency time cost price traffic";
+constexpr std::string_view kNoProcessors =
+    "cuda tensor socket used usage free idle load alloc allocated requested req memory mem model type speed clock ghz "
+    "mhz price cost";
 
 constexpr std::array kRoleRules{
     RoleRule{.role = ColumnRole::name,
@@ -62,6 +65,14 @@ constexpr std::array kRoleRules{
              .parts = "download downlink downstream bandwidthdown downbandwidth bwdown downbw downspeed ingress",
              .excluded = kNoBandwidth},
     RoleRule{.role = ColumnRole::place, .usual = "region place location zone datacenter"},
+    RoleRule{.role = ColumnRole::cores,
+             .usual = "cores cpucores cpus vcpus vcpu cpu numcpus cpucount cpumilli",
+             .parts = "cores ncores corecount cpus ncpus vcpus cpucount numcpu ncpu nproc",
+             .excluded = kNoProcessors},
+    RoleRule{.role = ColumnRole::gpus,
+             .usual = "gpus gpu numgpus gpucount",
+             .parts = "gpus ngpus gpucount numgpu ngpu accelerators acceleratorcount",
+             .excluded = kNoProcessors},
     RoleRule{.role = ColumnRole::latency,
              .dimension = Dimension::duration,
              .usual = "latency delay rtt ping roundtrip roundtriptime ms",

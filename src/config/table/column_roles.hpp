@@ -27,6 +27,8 @@ enum class ColumnRole : std::uint8_t {
   upload,
   download,
   place,
+  cores,
+  gpus,
   // These columns describe nodes and links.
   latency,
   // These columns describe links.

@@ -4,6 +4,7 @@
 #include "stakemine/config/table_units.hpp"
 #include "stakemine/core/input_notes.hpp"
 
+#include "config/known_units.hpp"
 #include "config/table/written_number.hpp"
 
 #include <algorithm>
@@ -209,6 +210,26 @@ std::string LineList::text() const {
   return size_ > first_.size() ? fmt::format("{} and {} more", text, size_ - first_.size()) : text;
 }
 
+std::optional<std::size_t> column_of_units(const TableReader& table, std::size_t column, Dimension dimension) {
+  constexpr std::size_t kNear = 4;
+  if (dimension == Dimension::none || dimension == Dimension::share) return std::nullopt;
+  const std::vector<std::string>& header = table.header();
+  const std::string own = name_key(header[column]);
+  for (std::size_t other = column - std::min(column, kNear); other < std::min(header.size(), column + kNear); ++other) {
+    const std::string key = name_key(header[other]);
+    // A table often has several times, each in another unit.
+    const bool may_be_plain = dimension != Dimension::duration || other == column + 1;
+    const auto is_name = [&](const char* word) { return key == own + word || (may_be_plain && key == word); };
+    const auto has_unit = [&](const auto& row) {
+      return !row[other].empty() && in_base_unit(1, row[other], dimension).has_value();
+    };
+    if (std::ranges::any_of(std::array{"unit", "units", "metric"}, is_name) &&
+        2 * std::ranges::count_if(table.sample(), has_unit) > std::ssize(table.sample()))
+      return other;
+  }
+  return std::nullopt;
+}
+
 QuantityCells::QuantityCells(const TableReader& table, std::size_t column, Dimension dimension,
                              const std::optional<std::string>& unit)
     : table_(table),
@@ -217,6 +238,20 @@ QuantityCells::QuantityCells(const TableReader& table, std::size_t column, Dimen
       unit_(unit ? *unit : unit_of_column(table, column, dimension)),
       must_tell_unit_(!unit && !unit_.empty() && in_base_unit(1, unit_, dimension) != 1.0) {
   if (!unit_.empty()) check_unit(table.path(), unit_, dimension);
+  const std::optional<std::size_t> units = column_of_units(table, column, dimension);
+  if (!unit && unit_.empty()) units_ = units;
+  if (units && unit && !unit->empty())
+    warn_of_input(table.path(),
+                  fmt::format(R"(column "{}" is read in {}, as "unit" says; without that key, "{}" gives its units)",
+                              shown_text(table.header()[column]), *unit, shown_text(table.header()[*units])));
+}
+
+std::string QuantityCells::unit_beside_cell() const {
+  if (!units_ || is_gap(table_.text(*units_))) return {};
+  const std::string_view unit = table_.text(*units_);
+  if (in_base_unit(1, unit, dimension_)) return std::string{unit};
+  throw table_.error(*units_, fmt::format(R"("{}" is not legal; expected a unit such as "{}")", shown_text(unit),
+                                          base_unit(dimension_)));
 }
 
 std::optional<double> QuantityCells::in_base(const NumberWithUnit& number) const {
@@ -235,6 +270,7 @@ std::optional<double> QuantityCells::duration_in(std::string_view text) const {
 std::optional<double> QuantityCells::value() {
   std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
   if (const auto number = cell ? std::nullopt : number_of_python(table_.text(column_))) cell = NumberWithUnit{*number};
+  if (cell && cell->unit.empty()) cell->unit = unit_beside_cell();
   is_bare_ = cell && cell->unit.empty();
   if (cell && !is_bare_ && dimension_ == Dimension::none) {
     const std::optional<double> factor = factor_of_amount(cell->unit);
@@ -278,7 +314,8 @@ std::vector<double> QuantityCells::sample() const {
     const std::string& text = row[column_];
     if (is_gap(text)) continue;
     ++filled;
-    const WrittenNumber written = read_written_number(text);
+    WrittenNumber written = read_written_number(text);
+    if (units_ && written.unit.empty()) written.unit = row[*units_];
     std::optional<double> number = table_.parse(column_, text);
     if (!number) number = number_of_python(text);
     if (const auto factor = dimension_ == Dimension::none ? factor_of_amount(written.unit) : std::nullopt)
@@ -293,7 +330,7 @@ std::vector<double> QuantityCells::sample() const {
 }
 
 bool QuantityCells::sample_lacks_unit() const {
-  return unit_.empty() && std::ranges::any_of(table_.sample(), [&](const std::vector<std::string>& row) {
+  return unit_.empty() && !units_ && std::ranges::any_of(table_.sample(), [&](const std::vector<std::string>& row) {
            const WrittenNumber written = read_written_number(row[column_]);
            return (written.exists() && written.unit.empty()) || number_of_python(row[column_]);
          });

@@ -56,8 +56,13 @@ class LineList {
   std::uint64_t size_ = 0;
 };
 
-/// A cell's own unit comes first, then the given one, then that in the column's name, and last the base unit. Durations
-/// may also be written as "2-03:04:05", "04:05", "2 days, 3:04:05" and "1h 2m 3s".
+/// The column that has the units of another one's values. It stands near it, has a name such as "unit" or
+/// "bandwidth_unit", and most of its cells are units of this dimension.
+[[nodiscard]] std::optional<std::size_t> column_of_units(const TableReader& table, std::size_t column,
+                                                         Dimension dimension);
+
+/// A cell's own unit comes first, then the given one, then that in the column's name, then that in a column of units,
+/// and last the base unit. Durations may also be written as "2-03:04:05", "04:05", "2 days, 3:04:05" and "1h 2m 3s".
 class QuantityCells {
  public:
   /// \param table must outlive this. \param unit if it is empty, the column's name has no effect either.
@@ -68,6 +73,9 @@ class QuantityCells {
   [[nodiscard]] std::size_t column() const { return column_; }
   /// The unit of bare numbers; empty if nothing states one.
   [[nodiscard]] const std::string& unit() const { return unit_; }
+
+  /// The column that has the units of bare numbers, if one is used.
+  [[nodiscard]] std::optional<std::size_t> unit_column() const { return units_; }
 
   /// Whether the cell is a gap, or says that a measurement failed: by a word, or by an illegal number ≤ 0.
   [[nodiscard]] bool is_missing(const Range& legal);
@@ -85,12 +93,14 @@ class QuantityCells {
 
  private:
   [[nodiscard]] std::optional<double> in_base(const NumberWithUnit& number) const;
+  [[nodiscard]] std::string unit_beside_cell() const;
   [[nodiscard]] std::optional<double> duration_in(std::string_view text) const;
 
   const TableReader& table_;
   std::size_t column_;
   Dimension dimension_;
   std::string unit_;
+  std::optional<std::size_t> units_;  // the column of units, unless unit_ replaces it
   bool is_bare_ = false, must_tell_unit_ = false, has_told_clock_ = false;
 };
 

@@ -49,7 +49,9 @@ std::string config_unit(std::string_view unit, Dimension dimension) {
   if (dimension != Dimension::bandwidth) return std::string{unit};
   if (is_one_of({"bit", "bits", "bit/s", "bits/s", "bit/sec", "bits/sec", "bitps"})) return prefix + "bit/s";
   if (is_one_of({"byte/s", "bytes/s", "bytes/sec"})) return prefix + "B/s";
-  if (!is_one_of({"bps", "b/s", "b/sec"})) return std::string{unit};
+  // In small letters or in capitals, "mbs" and "GBS" are rather sizes of batches.
+  const bool lacks_slash = !prefix.empty() && key == "bs" && unit.ends_with('s') && unit != spelling_key(unit);
+  if (!lacks_slash && !is_one_of({"bps", "b/s", "b/sec"})) return std::string{unit};
   // A capital B means bytes, unless all letters are capitals.
   const bool is_bytes = unit.find('B') != std::string_view::npos && !unit.ends_with("BPS");
   return prefix + (is_bytes ? "B/s" : "bit/s");

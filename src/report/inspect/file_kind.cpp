@@ -7,6 +7,7 @@
 #include "config/table/log_formats.hpp"
 #include "config/table/slurm_rows.hpp"
 #include "config/table/task_times.hpp"
+#include "core/shell_words.hpp"
 #include "network/outage/trace_table.hpp"
 #include "network/outage/trace_words.hpp"
 #include "report/inspect/proposal.hpp"
@@ -14,6 +15,7 @@
 #include <algorithm>
 #include <array>
 #include <set>
+#include <span>
 
 #include <fmt/core.h>
 
@@ -137,6 +139,66 @@ bool names_stakes(const config::TableReader& table, const std::string& column) {
          std::ranges::any_of(table.header(), speaks_of_chain);
 }
 
+// Data to learn from may have a "duration" too, but hardly its start and its end as well.
+KindFit fit_of_tasks(const config::TableReader& table) {
+  using enum config::ColumnRole;
+  const std::vector<std::string>& header = table.header();
+  const std::optional<std::size_t> times = config::usual_column_for(header, task_time);
+  const bool has_durations = times && config::name_key(header[*times]) != "time" &&
+                             !config::QuantityCells{table, *times, config::Dimension::duration}.sample().empty();
+  const bool has_period = config::column_for(header, task_start) && config::column_for(header, task_end);
+  if (has_durations && has_period) return KindFit::likely;
+  return has_durations || has_period ? KindFit::possible : KindFit::none;
+}
+
+// Some places measured their way to others: names in the first column, and only numbers beside them. The header has
+// names too, and either shares some with that column, or its corner or the file's name says what was measured.
+bool looks_like_part_of_matrix(const config::TableReader& table) {
+  constexpr std::size_t kFewestColumns = 4;
+  const std::vector<std::string>& header = table.header();
+  const auto has_numbers = [&](std::size_t column) {
+    return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
+  };
+  if (header.size() < kFewestColumns || has_numbers(0) || holds_times(table, 0)) return false;
+  const std::span<const std::string> destinations = std::span{header}.subspan(1);
+  using enum config::ColumnRole;
+  for (const config::ColumnRole role : {measurement, latency, link_bandwidth, upload, download})
+    if (config::column_for(destinations, role)) return false;
+  std::set<std::string> sources;
+  for (const auto& row : table.sample()) sources.insert(config::name_key(row[0]));
+  std::size_t common = 0, numeric = 0;
+  for (std::size_t column = 1; column < header.size(); ++column) {
+    common += sources.count(config::name_key(header[column]));
+    numeric += has_numbers(column) ? 1U : 0U;
+  }
+  if (sources.size() < table.sample().size() || numeric + 1 < destinations.size()) return false;
+  const auto tells_of_paths = [](const std::string& word) {
+    constexpr std::string_view kWords = "latency latencies ping pings rtt bandwidth bandwidths destination dst";
+    return std::ranges::count(config::listed_keys(kWords), config::name_key(word)) > 0;
+  };
+  const std::string title = header[0] + " " + table.path().substr(table.path().rfind('/') + 1);
+  return common >= 2 || std::ranges::any_of(config::words_of_name(title), tells_of_paths);
+}
+
+FileKind sure_kind(const config::TableReader& table, const InspectOptions& options) {
+  if (!config::times_of_headless_sacct(table).empty()) return FileKind::tasks;
+  if (config::log_format_of(table.header()) != nullptr &&
+      !config::column_for(table.header(), config::ColumnRole::label))
+    return FileKind::tasks;
+  if (!options.more_files.empty()) return options.column.empty() ? FileKind::data : FileKind::tasks;
+  if (looks_like_weights(table)) return FileKind::weights;
+  if (looks_like_trace(table)) return FileKind::trace;
+  if (config::looks_like_edge_list(table) && !has_times_as_ends(table)) {
+    // A small matrix below a row of IP addresses looks like links without a header.
+    const bool may_be_matrix = table.header()[0] == "column_1" && !table.parse(0, table.sample()[0][0]);
+    const bool is_matrix = may_be_matrix && looks_like_matrix(table, options.format);
+    return is_matrix || looks_like_pings(options) ? FileKind::pings : FileKind::links;
+  }
+  if (looks_like_matrix(table, options.format)) return FileKind::pings;
+  if (looks_like_nodes(table) || names_stakes(table, options.column)) return FileKind::nodes;
+  return !options.column.empty() || looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
+}
+
 }  // namespace
 
 std::optional<FileKind> parse_file_kind(std::string_view name) {
@@ -152,25 +214,34 @@ std::string guess_in_words(FileKind kind) {
                      std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind)->words, names_of_kinds(FileKind::data));
 }
 
-FileKind guess_file_kind(const InspectOptions& options) {
-  if (options.more_files.empty() && config::is_graph_document(options.file, options.format)) return FileKind::links;
+std::string other_kind_in_words(FileKind kind, const InspectOptions& options) {
+  const KindOfFile& row = *std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind);
+  return fmt::format("It may also be {}: {}\n", row.words, shell_words(command_to_inspect(options, row.name)));
+}
+
+std::vector<FittingKind> fitting_kinds(const InspectOptions& options) {
+  if (options.more_files.empty() && config::is_graph_document(options.file, options.format)) return {{FileKind::links}};
   const config::TableReader table = open_head(options.file, options.format);
-  if (!config::times_of_headless_sacct(table).empty()) return FileKind::tasks;
-  if (config::log_format_of(table.header()) != nullptr &&
-      !config::column_for(table.header(), config::ColumnRole::label))
-    return FileKind::tasks;
-  if (!options.more_files.empty()) return options.column.empty() ? FileKind::data : FileKind::tasks;
-  if (looks_like_weights(table)) return FileKind::weights;
-  if (looks_like_trace(table)) return FileKind::trace;
-  if (config::looks_like_edge_list(table)) {
-    // A small matrix below a row of IP addresses looks like links without a header.
-    const bool may_be_matrix = table.header()[0] == "column_1" && !table.parse(0, table.sample()[0][0]);
-    const bool is_matrix = may_be_matrix && looks_like_matrix(table, options.format);
-    return is_matrix || looks_like_pings(options) ? FileKind::pings : FileKind::links;
-  }
-  if (looks_like_matrix(table, options.format)) return FileKind::pings;
-  if (looks_like_nodes(table) || names_stakes(table, options.column)) return FileKind::nodes;
-  return !options.column.empty() || looks_like_tasks(table) ? FileKind::tasks : FileKind::data;
+  const FileKind sure = sure_kind(table, options);
+  std::vector<FittingKind> kinds{{sure}};
+  if (!options.more_files.empty() || !options.column.empty() || table.sample().empty()) return kinds;
+  const bool has_label = config::column_for(table.header(), config::ColumnRole::label).has_value();
+  const bool has_pairs = looks_like_measured_pairs(table);
+  const auto add = [&](FileKind kind, KindFit fit) {
+    // A column of names also makes a log of pings look like a list of nodes.
+    const bool is_open = sure == FileKind::data || (sure == FileKind::nodes && has_pairs && kind == FileKind::pings);
+    if (kind != sure && fit != KindFit::none) kinds.push_back({kind, is_open && !has_label ? fit : KindFit::possible});
+  };
+  add(FileKind::pings, has_pairs || looks_like_part_of_matrix(table) ? KindFit::likely : KindFit::none);
+  add(FileKind::links,
+      has_pairs && config::end_columns(table.header()) && !holds_times(table, 0) ? KindFit::possible : KindFit::none);
+  add(FileKind::tasks, fit_of_tasks(table));
+  add(FileKind::nodes, has_pairs ? KindFit::none : fit_of_nodes(table));
+  add(FileKind::trace, network::find_trace_columns(table) ? KindFit::possible : KindFit::none);
+  add(FileKind::data, has_label && !has_pairs ? KindFit::possible : KindFit::none);
+  constexpr std::array kOrder{KindFit::likely, KindFit::sure, KindFit::possible};
+  std::ranges::stable_sort(kinds, {}, [&](const FittingKind& one) { return std::ranges::find(kOrder, one.fit); });
+  return kinds;
 }
 
 }  // namespace stakemine::report

@@ -15,6 +15,7 @@
 #include "core/input_warnings.hpp"
 #include "core/printable.hpp"
 #include "core/text_stream.hpp"
+#include "core/trial_reading.hpp"
 #include "learning/data/libsvm_proposal.hpp"
 #include "report/inspect/proposal.hpp"
 
@@ -356,8 +357,36 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
 Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try {
   return inspect_as(kind, options);
 } catch (const UserError& error) {
-  if (options.kind || error.lines().size() != 1 || error.lines().front().find(" --as") != std::string::npos) throw;
+  if (error.lines().size() != 1 || error.lines().front().find(" --as") != std::string::npos) throw;
   throw UserError(fmt::format("{} ({})", error.lines().front(), guess_in_words(kind)));
+}
+
+std::string line_of_guess(FileKind kind, const InspectOptions& options) {
+  return fmt::format("{}: {}.\n", printable(options.file), guess_in_words(kind));
+}
+
+bool can_propose(FileKind kind, const InspectOptions& options) {
+  const TrialReading silently;
+  try {
+    (void)propose_as(kind, options);
+  } catch (const UserError&) {
+    return false;
+  }
+  return true;
+}
+
+// Proposes the kind that fits best. Of the others, it names only those whose command works.
+Inspection inspect_unknown_kind(const InspectOptions& options) {
+  std::vector<FittingKind> kinds = fitting_kinds(options);
+  while (kinds.front().fit != KindFit::sure && !can_propose(kinds.front().kind, options)) kinds.erase(kinds.begin());
+  const FileKind kind = kinds.front().kind;
+  if (kind == FileKind::data && !options.more_files.empty()) return inspect_as(kind, options);
+  Inspection inspection = inspect_as_guessed(kind, options);
+  inspection.guess = line_of_guess(kind, options);
+  for (const FittingKind& other : kinds)
+    if (other.kind != kind && can_propose(other.kind, options))
+      inspection.description += other_kind_in_words(other.kind, options);
+  return inspection;
 }
 
 Inspection inspect_list(const config::ProposedList& list, InspectOptions options) {
@@ -395,10 +424,10 @@ Inspection inspect(const InspectOptions& options) {
   const bool may_be_libsvm = can_be_read_again && options.more_files.empty() && options.column.empty();
   const auto libsvm =
       may_be_libsvm ? learning::propose_for_libsvm(options.file, options.format, stated_target(options)) : std::nullopt;
-  const FileKind kind = libsvm || options.kind || !can_be_read_again ? FileKind::data : guess_file_kind(options);
-  if (kind == FileKind::data && (!can_be_read_again || !options.more_files.empty())) return inspect_as(kind, options);
-  Inspection inspection = libsvm ? inspect_libsvm(*libsvm) : inspect_as_guessed(kind, options);
-  if (!options.kind) inspection.guess = fmt::format("{}: {}.\n", printable(options.file), guess_in_words(kind));
+  if (!libsvm)
+    return options.kind || !can_be_read_again ? inspect_as(FileKind::data, options) : inspect_unknown_kind(options);
+  Inspection inspection = inspect_libsvm(*libsvm);
+  if (!options.kind) inspection.guess = line_of_guess(FileKind::data, options);
   return inspection;
 }
 

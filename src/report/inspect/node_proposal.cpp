@@ -47,7 +47,7 @@ class NodeColumns {
     judge_bare_speed();
     if (!stake) find_stake();
     find_name();
-    if (!stake && quantities.empty()) find_processors();
+    if (!quantities.contains(ColumnRole::speed)) find_processors();
     if (!stake && quantities.empty() && table.header().size() <= kMostGuessedColumns) guess_stake();
   }
 
@@ -57,15 +57,24 @@ class NodeColumns {
     const std::size_t columns = table_.header().size();
     if (config::column_for(table_.header(), ColumnRole::label)) return false;
     if (processors && table_.header().front() == "NODELIST") return true;  // Slurm's sinfo
-    if (processors)
-      return name && columns <= kSomeColumns && has_distinct_texts(*name) &&
-             has_word_of(table_.header()[*name], {"host", "hostname", "node", "nodename", "machine", "server", "sn"});
+    if (is_inventory() && columns <= kSomeColumns) return true;
     if (is_stake_guessed) return name && columns <= (has_addresses_ ? kSomeColumns : 2) && is_stake_plausible_;
     if (lacks_header() && name && !sure_.empty() && columns <= sure_.size() + 2) return true;
     if (has_sure_stake_) return name || columns <= kFewColumns || !quantities.empty() || !ends_with_outcome();
     if (has_usual_name_ && (stake || !sure_.empty())) return true;
     const bool has_both_directions = sure_.contains(ColumnRole::upload) && sure_.contains(ColumnRole::download);
     return columns <= kSomeColumns && (has_both_directions || (name && sure_.contains(ColumnRole::bandwidth)));
+  }
+
+  // Whether each row is another machine, with the number of its processors.
+  [[nodiscard]] bool is_inventory() const {
+    return processors && name && has_distinct_texts(*name) &&
+           has_word_of(table_.header()[*name], {"host", "hostname", "node", "nodename", "machine", "server", "sn"});
+  }
+
+  [[nodiscard]] KindFit fit() const {
+    if (processors && name && has_distinct_texts(*name)) return KindFit::likely;
+    return processors || has_sure_stake_ || !sure_.empty() ? KindFit::possible : KindFit::none;
   }
 
   [[nodiscard]] double largest_in(std::size_t column) const {
@@ -75,8 +84,9 @@ class NodeColumns {
 
   std::optional<std::size_t> name, stake;
   std::map<ColumnRole, std::size_t> quantities;
-  std::optional<std::size_t> bare_speed;  // It has no unit, so it may be that of a link or of a processor.
-  std::optional<std::size_t> processors;  // Their number stands in for a speed.
+  std::optional<std::size_t> bare_speed;    // It has no unit, so it may be that of a link or of a processor.
+  std::optional<std::size_t> processors;    // Their number stands in for a speed.
+  std::optional<std::size_t> gpus_of_some;  // Other machines have none, so these give no speed.
   bool is_stake_guessed = false;
 
  private:
@@ -158,22 +168,25 @@ class NodeColumns {
     quantities[ColumnRole::bandwidth] = column;
   }
 
-  // An inventory of a cluster counts processors. GPUs count only if all machines have some.
+  // An inventory of a cluster counts processors. GPUs count only if all machines have some. Cores may have gaps.
   void find_processors() {
-    const std::vector<std::string>& header = table_.header();
-    for (const std::string_view key : {"gpus", "gpu", "numgpus", "gpucount", "cores", "cpucores", "cpus", "vcpus",
-                                       "vcpu", "cpu", "numcpus", "cpucount", "cpumilli"}) {
-      const auto column = static_cast<std::size_t>(std::ranges::find(header, key, config::name_key) - header.begin());
-      const auto has_some = [&](const auto& row) {
-        double count = 0;
-        return config::parse_number(row[column], count) && count >= 1;
-      };
-      if (column == header.size() || !std::ranges::all_of(table_.sample(), has_some)) continue;
-      processors = column;
-      quantities[ColumnRole::speed] = column;
-      if (!name && has_distinct_texts(0)) name = 0;
-      return;
-    }
+    for (const ColumnRole role : {ColumnRole::gpus, ColumnRole::cores})
+      for (const config::ColumnMatch& match : config::columns_for(table_.header(), role)) {
+        const auto has_some = [&](const auto& row) {
+          double count = 0;
+          if (role == ColumnRole::cores && config::is_gap(row[match.column])) return true;
+          return config::parse_number(row[match.column], count) && count >= 1;
+        };
+        if (is_taken(match.column) || largest_in(match.column) < 1) continue;
+        if (!std::ranges::all_of(table_.sample(), has_some)) {
+          if (role == ColumnRole::gpus) gpus_of_some = match.column;
+          continue;
+        }
+        processors = match.column;
+        quantities[ColumnRole::speed] = match.column;
+        if (!name && has_distinct_texts(0) && !holds_times(table_, 0)) name = 0;
+        return;
+      }
   }
 
   // No column is called stake, so the largest amount is taken, or else the one number beside a name.
@@ -284,6 +297,10 @@ class MinerProposal {
       warn_of_input(table_.path(), fmt::format("speeds follow \"{}\", as if all processors were alike; \"unit\" and "
                                                "\"divide_by\" set the speed of one",
                                                name_of(*columns.processors)));
+    if (columns.gpus_of_some)
+      warn_of_input(table_.path(), fmt::format(R"(only some machines have "{}", so the speeds ignore these; to count )"
+                                               R"(them, add a column "speed", with cells such as "30 Tflop/s")",
+                                               name_of(*columns.gpus_of_some)));
     if (!columns.stake) return;
     if (columns.is_stake_guessed)
       made_.description += fmt::format("It is a guess that \"{}\" has stakes.\n", name_of(*columns.stake));
@@ -385,6 +402,10 @@ config::Value::Array regions_in_column(const InspectOptions& options, std::size_
 
 bool looks_like_nodes(const config::TableReader& table) {
   return !table.sample().empty() && NodeColumns{table}.is_likely();
+}
+
+KindFit fit_of_nodes(const config::TableReader& table) {
+  return table.sample().empty() ? KindFit::none : NodeColumns{table}.fit();
 }
 
 ListedMiners propose_miners(const config::TableReader& table, const config::TableFormat& format,

@@ -52,10 +52,60 @@ Distances distances_of(const std::vector<std::string>& names, const std::vector<
   return std::ranges::all_of(names, is_machine) ? Distances::within_cluster : distances_of_pings(sample);
 }
 
+// The ends by their names. "from" and "to" may also be the ends of a period.
+std::optional<config::EndColumns> named_ends(const config::TableReader& table) {
+  const std::optional<config::EndColumns> ends = config::end_columns(table.header());
+  return ends && !holds_times(table, ends->from) && !holds_times(table, ends->to) ? ends : std::nullopt;
+}
+
+bool has_values(const config::TableReader& table, std::size_t column) {
+  return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
+}
+
+// The first two columns that may have the names of places.
+std::vector<std::size_t> columns_of_texts(const config::TableReader& table) {
+  std::vector<std::size_t> texts;
+  for (std::size_t column = 0; column < table.header().size() && texts.size() < 2; ++column)
+    if (!table.is_empty_column(column) && !holds_times(table, column) && !has_values(table, column))
+      texts.push_back(column);
+  return texts;
+}
+
+// These columns, if they have places in common or are both named like ends.
+std::optional<config::EndColumns> likely_ends(const config::TableReader& table) {
+  const std::vector<std::size_t> texts = columns_of_texts(table);
+  if (texts.size() < 2) return std::nullopt;
+  const config::EndColumns ends{texts[0], texts[1]};
+  std::set<std::string_view> sources;
+  for (const auto& row : table.sample()) sources.insert(row[ends.from]);
+  const auto reaches_source = [&](const auto& row) {
+    return row[ends.to] != row[ends.from] && sources.contains(row[ends.to]);
+  };
+  const auto is_named_like_end = [&](std::size_t column) {
+    constexpr std::string_view kEnds = "client server local remote source src target destination dest dst probe";
+    return std::ranges::any_of(config::words_of_name(table.header()[column]), [&](const std::string& word) {
+      return std::ranges::count(config::listed_keys(kEnds), config::name_key(word)) > 0;
+    });
+  };
+  const bool fit = std::ranges::any_of(table.sample(), reaches_source) ||
+                   (is_named_like_end(ends.from) && is_named_like_end(ends.to));
+  return fit ? std::optional{ends} : std::nullopt;
+}
+
+// Without names, the ends are the first two columns, unless these have times or number the rows.
+config::EndColumns ends_of_pairs(const config::TableReader& table) {
+  if (const auto ends = named_ends(table)) return *ends;
+  const bool has_times = holds_times(table, 0) || holds_times(table, 1);
+  if (!has_times && has_values(table, 0) == has_values(table, 1)) return {0, 1};
+  const std::vector<std::size_t> texts = columns_of_texts(table);
+  if (texts.size() >= 2) return {texts[0], texts[1]};
+  if (has_times) refuse_times_as_places(table);
+  return {0, 1};
+}
+
 // The columns of a list of pairs.
 struct PairColumns {
-  explicit PairColumns(const config::TableReader& table)
-      : ends(config::end_columns(table.header()).value_or(config::EndColumns{0, 1})) {
+  PairColumns(const config::TableReader& table, config::EndColumns of_places) : ends(of_places) {
     using enum config::ColumnRole;
     const auto first_of = [&](config::ColumnRole role, config::Dimension dimension) -> std::optional<std::size_t> {
       for (const config::ColumnMatch& match : config::columns_for(table.header(), role))
@@ -70,7 +120,8 @@ struct PairColumns {
     if (times || rates) return;
     times = first_of(measurement, config::Dimension::duration);
     is_round_trip = times.has_value();
-    if (!times && table.header().size() >= 3 && table.header()[2] == "column_3") times = 2;
+    const std::size_t next = std::max<std::size_t>(2, ends.to + 1);
+    if (!times && next < table.header().size() && table.header()[next].starts_with("column_")) times = next;
   }
 
   config::EndColumns ends;
@@ -142,6 +193,7 @@ network::MatrixFile matrix_file_of(const config::TableReader& table, const confi
 
 MeasuredValues values_of_matrix(const config::TableReader& table, const config::TableFormat& format) {
   const network::MatrixLayout layout = network::matrix_layout(table, format);
+  if (layout.first_value > 0 && holds_times(table, layout.first_value - 1)) refuse_times_as_places(table);
   const bool begins_with_numbers = !config::QuantityCells{table, 0, config::Dimension::duration}.sample().empty();
   if (layout.destinations.size() <= (begins_with_numbers ? 1 : 0))
     throw UserError(fmt::format(
@@ -167,7 +219,7 @@ MeasuredValues values_of_matrix(const config::TableReader& table, const config::
 // The latencies come first.
 std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, const config::TableFormat& format,
                                             const InspectOptions& options, std::string& remarks) {
-  PairColumns columns{table};
+  PairColumns columns{table, ends_of_pairs(table)};
   if (!options.column.empty()) {
     const std::size_t chosen = table.column_index(options.column);
     if (chosen == columns.rates || speaks_of_bandwidth(options.column)) {
@@ -197,10 +249,10 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
   }
   if (all.empty()) ask_for_column(table, options, "pings", "no column's name says that it has latencies or bandwidths");
   remarks = unused_columns(table, used);
-  const auto has_numbers = [&](std::size_t column) {
-    return !config::QuantityCells{table, column, config::Dimension::duration}.sample().empty();
-  };
-  if (!config::end_columns(table.header()) && has_numbers(0) && has_numbers(1))
+  if (!named_ends(table) && columns.ends.to > 1)
+    remarks += fmt::format("The places are taken from \"{}\" and \"{}\".\n",
+                           printable(table.header()[columns.ends.from]), printable(table.header()[columns.ends.to]));
+  if (!named_ends(table) && columns.ends.from == 0 && has_values(table, 0) && has_values(table, 1))
     warn_of_input(table.path(),
                   "the numbers in the first two columns are taken for names of regions; if the file is a matrix, "
                   "make it square, or name its rows and columns");
@@ -210,7 +262,7 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
 bool has_pairs_in_rows(const config::TableReader& table, const config::TableFormat& format) {
   if (config::end_columns(table.header())) return true;
   if (table.header().size() < 3 || looks_like_matrix(table, format)) return false;
-  return table.header().size() == 3 || config::QuantityCells{table, 1, config::Dimension::duration}.sample().empty();
+  return table.header().size() == 3 || holds_times(table, 0) || !has_values(table, 1);
 }
 
 // The coordinator's region, and the regions with which it has a value.
@@ -243,12 +295,21 @@ bool looks_like_matrix(const config::TableReader& table, const config::TableForm
   return network::matrix_layout(table, format).is_evident || network::corrected_matrix_format(table, format);
 }
 
+bool looks_like_measured_pairs(const config::TableReader& table) {
+  std::optional<config::EndColumns> ends = named_ends(table);
+  if (!ends) ends = likely_ends(table);
+  if (!ends) return false;
+  const PairColumns columns{table, *ends};
+  return columns.times || columns.rates;
+}
+
 // Cables join few of all pairs, and have a capacity. Pings join many, and have a round trip.
 bool looks_like_pings(const InspectOptions& options) {
   constexpr std::size_t kMostPairs = 1'000'000;
   config::TableReader table{options.file, {.text = {.format = config::format_of_pairs(options.file, options.format)}}};
-  const PairColumns columns{table};
+  const PairColumns columns{table, ends_of_pairs(table)};
   if (!columns.times && !columns.rates) return false;
+  if (table.header().size() > 3 && holds_times(table, 0)) return true;  // Only measurements have a time.
   std::map<std::string, std::size_t, std::less<>> ids;
   std::set<std::pair<std::size_t, std::size_t>> pairs;
   std::set<std::size_t> sources;
@@ -292,12 +353,12 @@ Inspection propose_pings(const InspectOptions& options) {
   ChosenRegions regions{all.front().table(), options.file};
   for (std::size_t column = 0; column < head.header().size(); ++column)
     if (head.is_empty_column(column)) std::erase(regions.omitted, head.header()[column]);
-  const bool has_guessed_names = has_pairs && !config::end_columns(table.header()) &&
-                                 config::QuantityCells{table, 0, config::Dimension::duration}.sample().empty();
+  const bool has_guessed_names = has_pairs && !named_ends(table) && !has_values(table, ends_of_pairs(table).from);
   if (has_guessed_names && regions.omitted.size() >= regions.kept.size())
-    throw UserError(fmt::format(R"({}: the pairs in the first two columns form no network; name the columns of the )"
-                                R"(places "from" and "to", or use --as nodes if each row is one host)",
-                                options.file));
+    throw UserError(
+        fmt::format(R"({}: the pairs in the first two columns of names form no network; name the columns of the )"
+                    R"(places "from" and "to", or use --as nodes if each row is one host)",
+                    options.file));
 
   std::string text = fmt::format("{}: {} between {}\n", printable(options.file), has_pairs ? "pairs" : "a matrix",
                                  plural(regions.kept.size() + regions.omitted.size(), "region"));

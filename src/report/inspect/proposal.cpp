@@ -9,6 +9,8 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/known_units.hpp"
+#include "config/table/column_roles.hpp"
+#include "config/table/dates.hpp"
 #include "config/table/json_table.hpp"
 #include "config/table/written_number.hpp"
 #include "core/printable.hpp"
@@ -46,6 +48,20 @@ Inspection round_of_example(const std::string& description, const ExampleTask& t
                       {"miners", fmt::format("[{}]", config::to_json(group))}});
 }
 
+// Scripts write times in many ways, such as "2024-03-31_14-05-00", so a day at the beginning is enough.
+bool is_date_or_clock(const std::string& text) {
+  constexpr std::size_t kLengthOfDay = 10;
+  if (config::measured_number(text)) return false;
+  return config::DateEvidence{}.add(text) || config::seconds_of_date(text.substr(0, kLengthOfDay)) ||
+         (std::ranges::count(text, ':') == 2 && config::seconds_of_parts(text, 1));
+}
+
+// The years from 2001 to 2039, in seconds or in milliseconds.
+bool is_unix_time(const std::string& text) {
+  const double number = config::measured_number(text).value_or(0);
+  return (number >= 1e9 && number < 2.2e9) || (number >= 1e12 && number < 2.2e12);
+}
+
 }  // namespace
 
 config::TableReader open_head(const std::string& path, const config::TableFormat& format) {
@@ -68,17 +84,43 @@ config::TableReader open_rows(const InspectOptions& options, std::string_view ro
   throw UserError(fmt::format("{}: has no rows; expected one for each {}", options.file, row));
 }
 
-void ask_for_column(const config::TableReader& table, const InspectOptions& options, const std::string& kind,
-                    std::string_view cause, std::optional<std::size_t> likely) {
-  constexpr std::size_t kShownColumns = 60;
-  const std::vector<std::string_view> names(table.header().begin(), table.header().end());
+std::vector<std::string> command_to_inspect(const InspectOptions& options, std::string_view kind) {
   std::vector<std::string> words{"stakemine", "inspect", options.file};
   words.insert(words.end(), options.more_files.begin(), options.more_files.end());
   const config::Value section = section_of_file(options.file, options.format);
   if (const config::Value* const format = section.find("format"))
     for (const config::Entry& entry : format->object())
       words.insert(words.end(), {"--format", entry.key + "=" + config::text_of_value(entry.value)});
-  words.insert(words.end(), {"--as", kind, "--column", likely ? table.header()[*likely] : "NAME"});
+  words.insert(words.end(), {"--as", std::string{kind}});
+  return words;
+}
+
+bool holds_times(const config::TableReader& table, std::size_t column) {
+  const auto most_cells = [&](std::size_t in, const auto& test) {
+    return 2 * std::ranges::count_if(table.sample(), [&](const auto& row) { return test(row[in]); }) >
+           std::ssize(table.sample());
+  };
+  const auto is_word_for_time = [](const std::string& word) {
+    return std::ranges::count(config::listed_keys("time timestamp date datetime unixtime"), config::name_key(word)) > 0;
+  };
+  if (std::ranges::any_of(config::words_of_name(table.header()[column]), is_word_for_time)) return true;
+  if (most_cells(column, is_date_or_clock)) return true;
+  // Nodes may have such numbers too, but then both ends of a pair have them.
+  return column == 0 && table.header().size() > 2 && most_cells(0, is_unix_time) && !most_cells(1, is_unix_time);
+}
+
+void refuse_times_as_places(const config::TableReader& table) {
+  throw UserError(fmt::format(R"({}: has times where places are expected; give each row two columns of places, and )"
+                              R"(name them "from" and "to")",
+                              table.path()));
+}
+
+void ask_for_column(const config::TableReader& table, const InspectOptions& options, const std::string& kind,
+                    std::string_view cause, std::optional<std::size_t> likely) {
+  constexpr std::size_t kShownColumns = 60;
+  const std::vector<std::string_view> names(table.header().begin(), table.header().end());
+  std::vector<std::string> words = command_to_inspect(options, kind);
+  words.insert(words.end(), {"--column", likely ? table.header()[*likely] : "NAME"});
   throw UserError(fmt::format("{}: {}; choose one of {}, as in: {}", options.file, cause,
                               printable(quoted_list(names, kShownColumns)), shell_words(words)));
 }
@@ -179,9 +221,14 @@ std::optional<std::size_t> column_with_units(const config::TableReader& table, c
 }
 
 std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used) {
+  using enum config::Dimension;
+  std::set<std::optional<std::size_t>> units;
+  for (const std::size_t column : used)
+    for (const config::Dimension dimension : {duration, bandwidth, speed})
+      units.insert(config::column_of_units(table, column, dimension));
   std::string names;
   for (std::size_t column = 0; column < table.header().size(); ++column)
-    if (!used.contains(column) && !table.is_empty_column(column))
+    if (!used.contains(column) && !units.contains(column) && !table.is_empty_column(column))
       names += (names.empty() ? "" : ", ") + printable(table.header()[column]);
   return names.empty() ? "" : fmt::format("Not used: {}.\n", names);
 }

@@ -19,7 +19,23 @@
 
 namespace stakemine::report {
 
-[[nodiscard]] FileKind guess_file_kind(const InspectOptions& options);
+/// How well the columns of a table fit a kind of file.
+enum class KindFit : std::uint8_t {
+  none,
+  possible,  ///< some column is recognised; the kind is only named
+  likely,    ///< the kind is proposed, unless its proposal fails
+  sure,      ///< the kind is proposed, and a failure is an error of the file
+};
+
+struct FittingKind {
+  FileKind kind = FileKind::data;
+  KindFit fit = KindFit::sure;
+};
+
+/// The kinds that a file may have, the preferred one first. Exactly one is sure, and the possible ones follow it.
+[[nodiscard]] std::vector<FittingKind> fitting_kinds(const InspectOptions& options);
+/// A line with another kind, and the command that proposes it.
+[[nodiscard]] std::string other_kind_in_words(FileKind kind, const InspectOptions& options);
 /// Names the guess, and the option that replaces it.
 [[nodiscard]] std::string guess_in_words(FileKind kind);
 
@@ -34,8 +50,13 @@ enum class LinksAre : std::uint8_t { cables, paths };
 [[nodiscard]] Inspection propose_weights(const InspectOptions& options);
 
 [[nodiscard]] bool looks_like_nodes(const config::TableReader& table);
+[[nodiscard]] KindFit fit_of_nodes(const config::TableReader& table);
+/// Whether each row has two places and a measurement, as in a log of pings.
+[[nodiscard]] bool looks_like_measured_pairs(const config::TableReader& table);
 /// Whether rows and columns have the same names, or the values form a square with a distinct diagonal.
 [[nodiscard]] bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format);
+/// Whether the columns that a topology takes for the ends of its links have times.
+[[nodiscard]] bool has_times_as_ends(const config::TableReader& table);
 /// Whether a table of pairs has measurements from end to end, and no cables.
 [[nodiscard]] bool looks_like_pings(const InspectOptions& options);
 
@@ -55,6 +76,11 @@ struct ListedMiners {
 [[nodiscard]] config::TableReader open_head(const std::string& path, const config::TableFormat& format);
 /// As open_head(), but refuses a table without readable rows. \param row what a row stands for.
 [[nodiscard]] config::TableReader open_rows(const InspectOptions& options, std::string_view row);
+/// The words of the command `inspect` for these files, with their format and this kind.
+[[nodiscard]] std::vector<std::string> command_to_inspect(const InspectOptions& options, std::string_view kind);
+/// Whether a column has points in time, by its name or by its cells. Such a column names no places.
+[[nodiscard]] bool holds_times(const config::TableReader& table, std::size_t column);
+[[noreturn]] void refuse_times_as_places(const config::TableReader& table);
 /// Refuses the file with the cause, its columns, and the command that chooses one.
 [[noreturn]] void ask_for_column(const config::TableReader& table, const InspectOptions& options,
                                  const std::string& kind, std::string_view cause,

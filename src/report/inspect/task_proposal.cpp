@@ -219,7 +219,7 @@ Inspection propose_tasks(const InspectOptions& options) {
   config::Value times = section_of_file(options.file, options.format, config::Value::make_object({{"type", "csv"}}));
   times.set("column", file.column);
   if (columns.start) times.set("start_column", file.start_column.emplace(names[*columns.start]));
-  times.set("unit", unit);
+  if (!config::QuantityCells{table, columns.time, config::Dimension::duration}.unit_column()) times.set("unit", unit);
   times.set("order_by", *file.order_by);
   if (!options.more_files.empty()) {
     times.set("more_paths", config::Value::Array(options.more_files.begin(), options.more_files.end()));

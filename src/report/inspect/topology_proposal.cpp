@@ -5,6 +5,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "config/graph/graph_file.hpp"
+#include "config/table/column_roles.hpp"
 #include "core/printable.hpp"
 #include "network/readers/topology.hpp"
 #include "report/inspect/proposal.hpp"
@@ -84,7 +85,15 @@ std::optional<ListedMiners> hosts_of(const InspectOptions& options, const networ
 
 }  // namespace
 
+bool has_times_as_ends(const config::TableReader& table) {
+  const auto [from, to] = config::end_columns(table.header()).value_or(config::EndColumns{0, 1});
+  return table.header().size() > 1 && (holds_times(table, from) || holds_times(table, to));
+}
+
 Inspection propose_topology(const InspectOptions& options, LinksAre links) {
+  if (!config::is_graph_document(options.file, options.format))
+    if (const config::TableReader table = open_head(options.file, options.format); has_times_as_ends(table))
+      refuse_times_as_places(table);
   network::TopologyConfig file{.path = config::InputFile{options.file, options.file}, .format = options.format};
   auto topology = network::load_topology(file);
   const bool has_hosts = !topology->host_bandwidth_key.empty();
