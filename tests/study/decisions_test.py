@@ -189,7 +189,7 @@ class Decisions(Case):
         # The full link of the coordinator hides TCP's slow start, until more servers remove that limit.
         far = {**STAR, "network": {**STAR["network"], "link": {"bandwidth": "1 Gbit/s", "latency": "100 ms"}}}
         as_written, _, with_hardware = self.on(far, "scale", "--nodes", "400").partition("With more hardware")
-        self.assertNotIn("with tcp", as_written.lower())
+        self.assertNotIn("with tcp", as_written.partition("With a trade-off")[0].lower())
         said_s = float(re.search(r"With TCP, it takes ([\d.]+) s\.", with_hardware)[1])
         self.call("run", "out/decision-hardware.json", "--set", "/network/tcp={}", "--out", "run")
         self.assertAlmostEqual(said_s, self.read("run/summary.json")["round_s"], delta=0.05)

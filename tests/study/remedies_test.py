@@ -53,7 +53,7 @@ class Remedies(StudyCase):
 
     def test_machines_without_a_price_are_not_free(self) -> None:
         narrow = {"task": TASK | {"result_size": "50 MB"}, "network": {"hub": {"bandwidth": "100 Mbit/s"}}}
-        for priced, unpriced, field in (("server", "aggregator", "/exchange/type"), ("aggregator", "server", "/network/hub/servers")):
+        for priced, unpriced, field in (("server", "aggregator", "/exchange/bandwidth"), ("aggregator", "server", "/network/hub/servers")):
             for one in self.advice(narrow | {"prices": {f"{priced}_hour": 6}}):
                 self.assertEqual("lacks_price" in one, field in one["set"], one)
             self.assertIn(f"set `/prices/{unpriced}_hour`", self.printed)

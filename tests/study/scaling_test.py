@@ -223,7 +223,8 @@ class Advice(Case):
         self.assertAlmostEqual(gain, self.read("out/advice.json")[0]["times_as_fast"], delta=0.1)
 
     def test_a_deadline_follows_the_size(self):
-        lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": {"loss": {"rate": 0.02}}}
+        crashes = {"churn": [{"type": "exponential", "up": 100, "down": 1}]}
+        lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": crashes}
         self.scale(JOB | lossy, "5,10,100")
         firsts = {one["nodes"]: one for one in reversed(self.read("out/advice.json"))}
         self.assertNotEqual(*(firsts[nodes]["set"]["/protocol/deadline"] for nodes in (10, 100)))

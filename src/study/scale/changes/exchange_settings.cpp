@@ -152,12 +152,16 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   const auto add = [&](const char* name, std::string_view type, const std::string& flag) {
     values.push_back({.name = name,
                       .change = other_exchange(draft, is_direct ? kOtherRing : kRing, type, flag),
-                      .role = role_of_other_exchange(config)});
+                      .role = role_of_other_exchange(config),
+                      .group = name});
     if (!is_direct) values.back().relieves = {name_of(Limit::hub)};
     if (draft.has_shards() && type == "all_reduce") values.back().companions.push_back({{"sums", "on"}});
   };
   add("ring", "all_reduce", "");
+  // As a trade-off, the ring stands for all direct exchanges.
+  if (role_of_other_exchange(config) != DesignRole::setting && !is_direct) return;
   add("all to all", "all_reduce", "all_to_all");
+  values.back().steps = 1.5;
   if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");  // Such updates have no sums.
 }
 

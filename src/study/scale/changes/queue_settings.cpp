@@ -83,9 +83,10 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   const std::string_view name =
       std::ranges::find(names, order, &std::pair<std::string_view, QueueOrder>::second)->first;
   Change change = set_fields(field, {{"/protocol/dispatch/queue", name}});
+  change = change + (queue.sizes_chunks ? tuning<std::uint64_t>("chunk", rules.chunk, 1) : without_factor(draft));
   if (queue.is_shared) change = change + tuning("steal", rules.steal, true);
   if (is_written && queue.probes_by_default) change = change + tuning("probe", rules.probe, true);
-  return change + (queue.sizes_chunks ? tuning<std::uint64_t>("chunk", rules.chunk, 1) : without_factor(draft));
+  return change;
 }
 
 SettingValue guided_queue(const Draft& draft) {
@@ -137,7 +138,9 @@ bool has_single_chunks(const experiment::ExperimentConfig& config) {
 }
 
 bool has_too_many_messages(const Draft& draft) {
-  constexpr double kTurnsOfGuided = 12, kPiecesForOneChunk = 10;  // The latter take equally long to simulate.
+  constexpr double kTurnsOfGuided = 12;
+  // A piece of an all-to-all exchange takes as long to simulate as so many chunks.
+  const double chunks_for_piece = draft.written().faults.any() ? 40 : 0.25;
   const auto miners = static_cast<double>(draft.written().miner_count());
   double chunks = 0;
   if (const std::optional<protocol::DispatchConfig> rules = draft.queue()) {
@@ -147,7 +150,7 @@ bool has_too_many_messages(const Draft& draft) {
     chunks = std::min(draft.shards(), std::max(wanted, miners));
   }
   if (const config::Value* const all = draft.changed("/exchange/all_to_all"); all != nullptr && !all->is_null())
-    chunks += miners * miners / kPiecesForOneChunk;
+    chunks += miners * miners * chunks_for_piece;
   return chunks > std::max(draft.size().run.messages / 2, affordable_chunks(draft.written()));
 }
 
@@ -172,13 +175,13 @@ SettingValues chunk_values(const Draft& draft) {
   if (!draft.queue() || has_queue(draft, QueueOrder::guided)) return {};
   const double of_core = draft.shards() / cores_of(draft.written());
   const double finest = has_single_chunks(draft.written()) ? 1 : draft.shards() / affordable_chunks(draft.written());
-  const std::uint64_t written = written_rules(draft).chunk;
+  const std::uint64_t written = draft.written().protocol.dispatch ? written_rules(draft).chunk : 0;
   SettingValues values;
   for (const auto& [name, shards] :
        {std::pair{"1 turn", of_core}, std::pair{"4 turns", of_core / 4},
         std::pair{"32 turns", std::max(finest, of_core / 32)}, std::pair{"finest", finest}}) {
     const auto chunk = static_cast<std::uint64_t>(std::ceil(std::clamp(shards, 1.0, 1e9)));
-    const bool sends_less = draft.written().protocol.dispatch && chunk > written;
+    const bool sends_less = written > 0 && chunk > written;
     values.push_back({.name = name,
                       .change = set_field(kChunk, "/protocol/dispatch/chunk", written, chunk),
                       .role = role_of_chunks(draft),

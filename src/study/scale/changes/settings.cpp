@@ -60,7 +60,8 @@ Setting constant_setting(std::string name, SettingValues values) {
 std::vector<Setting> settings_of(const WrittenSize& size) {
   std::vector<Setting> settings = setting_table();
   for (const FieldChange& parts : multipliers_of(size.config))
-    settings.push_back(constant_setting(config::pointer_of(parts.path), server_values(parts)));
+    settings.insert(std::ranges::find(settings, "exchange", &Setting::name),
+                    constant_setting(config::pointer_of(parts.path), server_values(parts)));
   for (const FieldChange& field : size.reliefs) {
     const std::string name = config::pointer_of(field.path);
     const bool has_row = name == "/protocol/deadline" || name == "/exchange/wait";

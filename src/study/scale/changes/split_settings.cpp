@@ -214,10 +214,11 @@ SettingValues rounding_values(const Draft& draft) {
   static const config::FieldOptions kSystematic{.relief = config::becomes("", kRoundingLimit)};
   const stake::AllocationConfig allocation = draft.written().allocation_or_default();
   if (!draft.has_shards() || !allocation.rule.info().is_built_in) return {};
-  return {{.name = "systematic",
+  // A few rounds may hide the rare, long round of the random rule, so the other one wins a tie.
+  return {{"D'Hondt", dhondt_rule(draft.written())},
+          {.name = "systematic",
            .change = set_field<std::string_view>(kSystematic, "/allocation/type", allocation.rule.name(), "systematic"),
-           .is_default = true},
-          {"D'Hondt", dhondt_rule(draft.written())}};
+           .is_default = true}};
 }
 
 }  // namespace stakemine::study

@@ -31,10 +31,10 @@ ClimbResult climb_along(Designs& designs, const Route& route, DesignRole role) {
     if (std::isinf(result.end.score) || !designs.adds_wrong_work(result.end.design)) break;
     result.end = {};
   }
-  // Another start is one more change of the user's config.
-  if (route.start.values.empty()) return result;
-  result.end.score *= kPriceOfStep;
-  for (Screened& one : result.seen) one.score *= kPriceOfStep;
+  // Another start changes at least one setting of the user's config, and loses a tie against a single change.
+  const double price = route.start.values.empty() ? 1 : std::pow(kPriceOfStep, 1.25);
+  result.end.score *= price;
+  for (Screened& one : result.seen) one.score *= price;
   return result;
 }
 
@@ -59,7 +59,8 @@ Screened at_best_listed_size(Designs& designs, const ScaleDesign& start) {
   return std::ranges::min(sizes, {}, &Screened::score);
 }
 
-// The settings that relieve an overloaded size may be the wrong ones for a smaller size, and the reverse.
+// Each start climbs from its best size. Settings may help a size that is overloaded without them, so the last start,
+// which leaves most to choose, also climbs from the largest size.
 std::vector<Route> routes_of(Designs& designs) {
   const std::vector<ScaleDesign> starts = starts_of(designs);
   const std::vector<Screened> best =
@@ -71,8 +72,10 @@ std::vector<Route> routes_of(Designs& designs) {
     // If a network loses no work, no setting brings it to a target that it misses.
     const bool is_hopeless = designs.evaluator().scorer().has_target() && std::isinf(largest.cost) &&
                              mean_of_runs(largest.runs, &Probe::loss) == 0;
-    if (!is_hopeless) routes.push_back({start, start});
-    if (std::isfinite(best[place].score) && best[place].design != start) routes.push_back({start, best[place].design});
+    const bool has_best = std::isfinite(best[place].score);
+    if (has_best) routes.push_back({start, best[place].design});
+    if (!is_hopeless && (!has_best || (place + 1 == starts.size() && best[place].design != start)))
+      routes.push_back({start, start});
   }
   return routes;
 }
