@@ -151,7 +151,8 @@ py::dict sweep_axes(const py::dict& given, const py::dict& sweep, const py::obje
 
 py::dict scale_network(const py::dict& given, const py::object& request, const std::vector<std::uint64_t>& nodes,
                        const std::vector<std::uint32_t>& threads, std::optional<std::uint64_t> repetitions,
-                       std::optional<double> target, bool advice, const Strings& metrics, const py::dict& figures) {
+                       std::optional<double> target, bool advice, const Strings& metrics, const py::dict& figures,
+                       std::optional<std::uint64_t> miniature, std::optional<std::uint64_t> budget) {
   StudyCall call{given};
   const study::ScaleOptions options{.nodes = nodes,
                                     .threads = threads,
@@ -159,7 +160,9 @@ py::dict scale_network(const py::dict& given, const py::object& request, const s
                                     .target_accuracy = target,
                                     .seeks_advice = advice,
                                     .metrics = metrics,
-                                    .figures = figures_in(figures, call)};
+                                    .figures = figures_in(figures, call),
+                                    .miniature = miniature,
+                                    .budget = budget};
   return call.run([&] { return report::ScaleJob{call.config_of(request), options, call.options()}.run(call.stop()); });
 }
 

@@ -182,6 +182,8 @@ def scale(
     target: float | None = None,
     advice: bool = True,
     metrics: Metric | Iterable[Metric] | None = None,
+    miniature: float | None = None,
+    budget: float | None = None,
 ) -> Scale:
     """Runs a network with different numbers of miners, and finds what limits it at each size.
 
@@ -192,6 +194,8 @@ def scale(
     target       a test accuracy; sizes and advice are ranked by the time until it is reached
     advice       False makes only the curve
     metrics      further columns, as for `sweep`: names of figures, or functions of a Run
+    miniature    the miners of the small copies on which designs are screened; default: 400
+    budget       the messages that the search may simulate; default: ten times the curve's, and at least 4e6
     resume       also adds `nodes` to those of the stored study
 
     The other arguments are those of `run`. Ctrl-C raises Interrupted, whose `result` has the completed runs.
@@ -203,11 +207,13 @@ def scale(
     accuracy = None if target is None else real_number("target", target)
     chosen = metrics_of(metrics)
     columns = (chosen.names, chosen.of_parts())
+    effort = (None if miniature is None else whole_number("miniature", miniature),
+              None if budget is None else whole_number("budget", budget))
     with _shard_work.session(workers) as session:
         session.add(request.functions)
         return run_job(
             Scale,
-            lambda given: _core.scale(given, request, sizes, counts, seeds, accuracy, bool(advice), *columns),
+            lambda given: _core.scale(given, request, sizes, counts, seeds, accuracy, bool(advice), *columns, *effort),
             request.rules,
             objects={**request.objects, **chosen.objects()},
             out=out,

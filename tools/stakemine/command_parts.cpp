@@ -168,7 +168,13 @@ void StudyTerminal::show(const report::StudyProgress& progress) {
       line.begin_at(progress.share.value_or(0));
     }
     if (progress.what.empty()) return;
-    progress.share ? line.step(*progress.share, progress.what) : line.note(progress.what);
+    if (!progress.share) {
+      line.note(progress.what);
+    } else if (progress.is_rough) {
+      line.rough_step(*progress.share, progress.what);
+    } else {
+      line.step(*progress.share, progress.what);
+    }
   });
 }
 

@@ -46,7 +46,7 @@ struct ScaleArguments {
   std::string config;
   std::string nodes, threads;  ///< comma-separated
   std::vector<std::string> sets, metrics;
-  std::optional<std::uint64_t> seed, rounds, repetitions;
+  std::optional<std::uint64_t> seed, rounds, repetitions, miniature, budget;
   std::optional<double> target;
   bool no_advice = false, verbose = false;
   StudyArguments study;

@@ -2,11 +2,29 @@
 #include "stakemine/command_parts.hpp"
 #include "stakemine/core/ids.hpp"
 #include "stakemine/profile_command.hpp"
+#include "stakemine/report/manifest.hpp"
 #include "stakemine/report/scale_job.hpp"
 
 #include "report/text/scale_terminal.hpp"
 
 namespace stakemine::tools {
+namespace {
+
+// A config from standard input cannot be repeated by a command alone.
+std::string resume_text(const ScaleArguments& arguments, const std::filesystem::path& folder) {
+  if (folder.empty()) return {};
+  const std::vector<std::string>& given = arguments.study.command_line;
+  if (arguments.config == "-" || given.empty()) return resume_hint(folder);
+  std::vector<std::string> words;
+  for (std::size_t place = 0; place < given.size(); ++place) {
+    const std::string& word = given[place];
+    const bool names_folder = word == "--out" || word.starts_with("--out=") || (place > 0 && given[place - 1] == "--out");
+    if (!names_folder && word != "--force" && word != "--resume") words.push_back(word);
+  }
+  return resume_hint(folder) + "  " + report::shell_command(words) + " " + resume_options(folder) + "\n";
+}
+
+}  // namespace
 
 int scale_command(const ScaleArguments& arguments) {
   const auto config = read_network(arguments.config, arguments.sets, arguments.seed, arguments.rounds);
@@ -17,6 +35,8 @@ int scale_command(const ScaleArguments& arguments) {
   scale.target_accuracy = arguments.target;
   scale.seeks_advice = !arguments.no_advice;
   scale.metrics = arguments.metrics;
+  scale.miniature = arguments.miniature;
+  scale.budget = arguments.budget;
   StudyTerminal terminal{arguments.study};
   report::ScaleJob job{config, scale, terminal.options()};
 
@@ -27,7 +47,7 @@ int scale_command(const ScaleArguments& arguments) {
     advise_profile(config);
     print_files_of_study(done.directory, "scale.csv");
   }
-  return end_study(done);
+  return end_study(done, resume_text(arguments, done.directory));
 }
 
 }  // namespace stakemine::tools

@@ -2,8 +2,9 @@
 /// Decides on the size and the settings of a scaling study, and finds its limits, by simulating changes of its config
 /// (as the causal profiler Coz does: Curtsinger and Berger 2015).
 ///
-/// 1. A climb tries sizes and settings under the first two seeds, and then again with servers, aggregators and faster
-///    shared links. Its best few results race on new seeds, and further seeds measure the winners (DecidedDesign).
+/// 1. Climbs from several starts try sizes and settings under the first two seeds, and then with servers, aggregators
+///    and faster shared links. A large network is replaced by a miniature for this. The best few results race at their
+///    real sizes on new seeds, and further seeds measure the winners (DecidedDesign).
 /// 2. The largest size also gets each change alone (Remedy): each setting, the worst group, link or region at the level
 ///    of the others, and the fields of each limit (config/relief.hpp). Halving finds the few fields that bring 90 % of
 ///    a limit's gain. These change by at most a factor of ten.
@@ -164,7 +165,8 @@ struct DecidedDesign {
   double time_s = 0;  ///< the mean time of a round; with a target, the total time over the runs that reach it
   std::optional<statistics::Interval> interval{};  ///< 95 %; absent for one seed
   std::uint64_t seeds = 0;
-  bool is_confirmed = false;  ///< false if the time is uncertain, a run misses the target, or a time limit is tight
+  /// False if the time is uncertain, a run misses the target, or a time limit is tight.
+  bool is_confirmed = false;
   double lost_share = 0;                ///< of the shards
   std::vector<std::string> cautions{};  ///< sentences that say what the settings cost
   double lost_work_share = 0;           ///< of the work
@@ -178,6 +180,8 @@ struct LimitSearch {
   std::optional<DecidedDesign> decided{};
   /// The best design with further servers, aggregators or shared links, if it scores 1.25 times better.
   std::optional<DecidedDesign> with_hardware{};
+  /// Only if the search is incomplete: the best design that has run at its real size. It is never confirmed.
+  std::optional<DecidedDesign> best_so_far{};
   [[nodiscard]] bool is_complete() const;
   /// That of the unchanged network of this size; 0 if it is unknown.
   [[nodiscard]] double lost_share_with(std::uint64_t nodes) const;
@@ -191,7 +195,7 @@ struct SizedRemedy {
 /// `search`.
 [[nodiscard]] std::vector<SizedRemedy> ranked_remedies(const LimitSearch& search);
 
-/// Is called after each run of the search. \param share an estimate of the finished part, in [0, 1).
+/// Is called after each run of the search. \param share an estimate of the finished part, in [0, 1). It never falls.
 using SearchObserver = std::function<void(double share, std::uint64_t nodes)>;
 
 /// Simulates what the search needs and the journal lacks, and appends the records. Call it after run_study(), with the

@@ -38,6 +38,12 @@ struct ScaleOptions {
   /// Further columns of the curve. A ScaleJob takes the name of any metric of a sweep, such as "rewards/gini".
   std::vector<std::string> metrics{};
   std::vector<OwnFigure> figures{};  ///< further columns, behind those of `metrics`
+  /// The search screens designs on copies of the network with about so many miners. Default: 400. If this is at least
+  /// the largest size, all runs have their real size, and there is no default budget.
+  std::optional<std::uint64_t> miniature{};
+  /// The messages that the search divides among its questions. Default: ten times those of the curve, and at least
+  /// four million.
+  std::optional<std::uint64_t> budget{};
 };
 
 /// Changes the counts of all groups proportionally to a total of `nodes`, rounded by largest remainder (Hamilton).

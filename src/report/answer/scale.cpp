@@ -183,7 +183,8 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
 
 void add_changes(const ScaleReport& report, Findings& findings) {
   if (!report.search.is_complete())
-    findings.add_warning("unfinished_study", "the search was interrupted, so there is no decision yet");
+    findings.add_warning("unfinished_study", report.search.best_so_far ? "the search was interrupted, so a better design may exist"
+                                                                       : "the search was interrupted, so there is no decision yet");
   const std::vector<SizedRemedy> rows = study::ranked_remedies(report.search);
   // The finished studies of early releases have only this table in place of a decision.
   const bool is_only_answer = report.search.is_complete() && report.search.decision == nullptr;

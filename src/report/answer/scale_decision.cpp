@@ -15,6 +15,7 @@
 #include "study/judge/figure_estimate.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 
 #include <fmt/core.h>
@@ -26,14 +27,17 @@ using study::DecidedDesign;
 using study::DecisionLine;
 
 // The promise is the first time in the sentence.
-Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
-  const DecidedDesign& design = line.design;
+Clause promise_of_design(const ScaleReport& report, const DecidedDesign& design, std::optional<double> long_run_s) {
   Clause text =
       say("{}, {} {}", plural(design.nodes, "node"), number_cell("round_s", design.time_s, design.interval).text,
           report.target ? "to " + target_words(report) : "a round");
-  if (line.long_run_s) text += say(" ({} in longer runs)", format_result("round_s", *line.long_run_s));
+  if (long_run_s) text += say(" ({} in longer runs)", format_result("round_s", *long_run_s));
   return text +=
          design.set.empty() ? ", as written" : ", with " + listed_words(names_in_change(design.set, naming_of(report)));
+}
+
+Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
+  return promise_of_design(report, line.design, line.long_run_s);
 }
 
 Clause time_as_written(const DecisionLine& line) {
@@ -152,10 +156,37 @@ std::string untried_words(std::vector<study::Untried> all, Naming naming) {
   return listed_words(names);
 }
 
+void add_best_so_far(const ScaleReport& report, const DecidedDesign& design, const std::string& folder,
+                     Findings& findings) {
+  findings.add({.topic = "best so far",
+                .rank = FindingRank::answer,
+                .clause = say("Best so far, not confirmed: {}.", promise_of_design(report, design, std::nullopt)),
+                .values = values_of_design(design, kBestSoFarName)},
+               Verbosity::brief);
+  if (design.lost_work_share > 0)
+    findings.add("best so far", FindingRank::basis,
+                 say("{} of the work is lost.", format_percent(design.lost_work_share)));
+  add_run_command(folder, kBestSoFarName, {}, findings);
+}
+
+// Rounds up to one digit, as in "3e7".
+std::string budget_word(double messages) {
+  const double power = std::floor(std::log10(messages));
+  return fmt::format("{}e{}", std::ceil(messages / std::pow(10, power)), power);
+}
+
 void add_untried(const study::Decision& decision, Naming naming, Findings& findings) {
   if (!decision.too_slow.empty())
-    findings.add("limit", FindingRank::line, untried_words(decision.too_slow, naming) + " (too slow to simulate)",
-                 "untried");
+    findings.add(
+        "limit", FindingRank::line,
+        say("{} (too slow to simulate without `--budget {}`)", untried_words(decision.too_slow, naming),
+            budget_word(std::ranges::min(decision.too_slow, {}, &study::Untried::needed_budget).needed_budget)),
+        "untried");
+  if (decision.unlisted_changes > 0)
+    findings.add("limit", FindingRank::detail,
+                 say("{} that may gain; a larger `--budget` confirms and lists more",
+                     plural(decision.unlisted_changes, "single change")),
+                 "not listed");
   if (decision.runs_without_memory > 0)
     findings.add_warning(
         "unfinished_study",
@@ -171,6 +202,7 @@ Naming naming_of(const ScaleReport& report) {
 }
 
 void add_decision(const ScaleReport& report, const std::string& folder, Findings& findings) {
+  if (report.search.best_so_far) add_best_so_far(report, *report.search.best_so_far, folder, findings);
   if (report.search.decision == nullptr) return;
   const study::Decision& decision = *report.search.decision;
   if (!decision.own)

@@ -91,7 +91,7 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
 
 // A study that is resumed with further sizes may come to another answer.
 void remove_outdated_configs(const StudyDirectory& directory, const std::vector<NamedHash>& written) {
-  std::vector<std::string> names{kDecisionName, kHardwareDecisionName};
+  std::vector<std::string> names{kDecisionName, kHardwareDecisionName, kBestSoFarName};
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator{directory.path(), ignored})
     if (std::string name = entry.path().filename().string(); is_advice_base(name)) names.push_back(std::move(name));
@@ -137,6 +137,7 @@ std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const
   for (const std::uint64_t nodes : sizes) write_config(advice_base_name(nodes), study::base_of_size(study, nodes));
   if (search.decided) write_config(kDecisionName, study::config_of_design(study, *search.decided));
   if (search.with_hardware) write_config(kHardwareDecisionName, study::config_of_design(study, *search.with_hardware));
+  if (search.best_so_far) write_config(kBestSoFarName, study::config_of_design(study, *search.best_so_far));
   remove_outdated_configs(directory, files);
   files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
   return files;

@@ -22,6 +22,7 @@
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/runs/random_draws.hpp"
+#include "study/scale/progress.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>
@@ -65,6 +66,12 @@ study::ScaleOptions checked_options(study::ScaleOptions scale, const experiment:
                                     const StudyJobOptions& job) {
   if (scale.target_accuracy) check_target(*scale.target_accuracy, config);
   if (scale.repetitions == std::uint64_t{0}) throw UserError("--repetitions: 0 is not legal; expected at least 1");
+  constexpr std::uint64_t kSmallestMiniature = 16;
+  if (scale.miniature.value_or(kSmallestMiniature) < kSmallestMiniature)
+    throw UserError(
+        fmt::format("--miniature: {} is not legal; expected at least {} miners", *scale.miniature, kSmallestMiniature));
+  if (scale.budget == std::uint64_t{0})
+    throw UserError("--budget: 0 is not legal; expected at least 1 message, or --no-advice for only the curve");
   scale.nodes = distinct_counts(scale.nodes, "nodes", 1, kMaximumMiners);
   scale.threads = scale.threads.empty() ? std::vector{config.runtime.threads}
                                         : distinct_counts(scale.threads, "threads", 0, ScaleJob::kMostThreads);
@@ -141,16 +148,17 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
   return trials;
 }
 
-// Makes the longer runs, and searches for advice. The number of runs is not known in advance, so no time is promised.
+// Makes the longer runs, and searches for advice.
 void examine_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
                    const StudyJobOptions& options) {
-  auto show_next_run = [&, run = 0U]() mutable {
-    const std::string what = fmt::format("searching for advice, run {} (--no-advice omits this)", ++run);
-    show_progress(options, {.what = study.options().seeks_advice ? what : "repeating sizes for longer", .share = {}});
+  const auto show = [&](const study::SearchProgress& progress, std::uint64_t /*nodes*/) {
+    if (!study.options().seeks_advice)
+      return show_progress(options, {.what = "repeating sizes for longer", .share = {}});
+    show_progress(options, {.what = progress_text(progress), .share = progress.share(), .is_rough = true});
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});
-  show_next_run();
-  study::search_limits(study, journal, trials, [&](double /*share*/, std::uint64_t /*nodes*/) { show_next_run(); });
+  show({}, 0);
+  study::search_with_progress(study, journal, trials, show);
 }
 
 // Returns 0 for one thread per core.

@@ -362,6 +362,7 @@ struct StoredOptions {
   std::optional<double> target;
   std::optional<bool> advice;
   std::optional<std::vector<std::string>> metrics;
+  std::optional<std::uint64_t> miniature, budget;
 
   static const config::ObjectDescription& description() {
     static const auto described =
@@ -376,6 +377,10 @@ struct StoredOptions {
                    {.range = config::between(0, 1)})
             .field("advice", &StoredOptions::advice, "Whether the study searches for advice. Default: true.")
             .field("metrics", &StoredOptions::metrics, "The names of further columns.")
+            .field("miniature", &StoredOptions::miniature, "The miners of the networks that screen designs.",
+                   {.range = config::at_least(1)})
+            .field("budget", &StoredOptions::budget, "The messages that the search may simulate.",
+                   {.range = config::at_least(1)})
             .check([](const StoredOptions& options, const config::ReportError& report_error) {
               if (!are_distinct(options.nodes)) report_error("nodes", "expected at least one, each once");
               if (!are_distinct(options.threads)) report_error("threads", "expected at least one, each once");
@@ -392,7 +397,9 @@ void write_scale_options(std::ostream& out, const ScaleStudy& study) {
                        study.options().repetitions,
  study.options().target_accuracy,
  study.options().seeks_advice ? std::nullopt : std::optional{false},
-                       study.options().metrics.empty() ? std::nullopt : std::optional{study.options().metrics}};
+                       study.options().metrics.empty() ? std::nullopt : std::optional{study.options().metrics},
+                       study.options().miniature,
+                       study.options().budget};
   config::JsonTextWriter json{out, config::Layout::indented};
   StoredOptions::description().write(&stored, json);
   out << '\n';
@@ -408,7 +415,9 @@ study::ScaleOptions read_scale_options(const std::filesystem::path& file) {
           .repetitions = stored.repetitions,
           .target_accuracy = stored.target,
           .seeks_advice = stored.advice.value_or(true),
-          .metrics = stored.metrics.value_or(std::vector<std::string>{})};
+          .metrics = stored.metrics.value_or(std::vector<std::string>{}),
+          .miniature = stored.miniature,
+          .budget = stored.budget};
 }
 
 void begin_scale_files(const StudyDirectory& directory, const ScaleStudy& study, std::string_view resolved_config,

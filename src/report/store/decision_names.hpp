@@ -5,5 +5,7 @@
 namespace stakemine::report {
 
 inline constexpr const char *kDecisionName = "decision.json", *kHardwareDecisionName = "decision-hardware.json";
+/// Only an interrupted study has this one.
+inline constexpr const char* kBestSoFarName = "best-so-far.json";
 
 }  // namespace stakemine::report

@@ -39,10 +39,10 @@ constexpr std::string_view kRunFiles[] = {"summary.json",   "timeline.json", "ro
                                           "recording.csv",  "waits.csv"};
 constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",   "summary.csv",   "times.csv",  "failures.csv",
                                             kAdviceName,  kFindingsName, kStoredBaseName, kNewSeedsName};
-constexpr std::string_view kScaleFiles[] = {"scale.json",         "scale.csv", "summary.csv",       "limits.csv",
-                                            "fits.csv",           "times.csv", "times_summary.csv", "times_fits.csv",
-                                            "failures.csv",       kAdviceName, kFindingsName,       kDecisionName,
-                                            kHardwareDecisionName};
+constexpr std::string_view kScaleFiles[] = {
+    "scale.json",  "scale.csv",         "summary.csv",         "limits.csv",   "fits.csv",
+    "times.csv",   "times_summary.csv", "times_fits.csv",      "failures.csv", kAdviceName,
+    kFindingsName, kDecisionName,       kHardwareDecisionName, kBestSoFarName};
 constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName, kStoredBaseName};
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
                                                  "path.csv",     "repairs.csv",    kAdviceName, kFindingsName};

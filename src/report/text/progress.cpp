@@ -6,6 +6,7 @@
 #include "core/printable.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
 #include <string_view>
 #include <utility>
@@ -87,6 +88,11 @@ void Progress::step(double share, std::string_view what) {
     if (share > begin_share_ && share < 1) text += time_left(elapsed_s * (1 - share) / (share - begin_share_));
     return text;
   });
+}
+
+void Progress::rough_step(double share, std::string_view what) {
+  latest_.what = what;
+  update(share, [&](double /*elapsed_s*/) { return fmt::format("{:.0f} %, {}", std::floor(100 * share), what); });
 }
 
 void Progress::note(std::string_view what) {

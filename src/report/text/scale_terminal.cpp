@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/text/scale_terminal.hpp"
 
+#include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
@@ -8,6 +9,8 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/text/result_text.hpp"
 #include "report/text/table.hpp"
+
+#include <array>
 
 namespace stakemine::report {
 
@@ -32,6 +35,14 @@ std::string curve_text(const ScaleReport& report) {
 std::string advice_text(const ScaleReport& report, const std::string& folder) {
   const std::string text = result_text(with_advice(report, long_run_findings(report), folder));
   return text.empty() ? text : '\n' + text;
+}
+
+std::string progress_text(const study::SearchProgress& progress) {
+  constexpr std::array kStages{"removing limits", "trying settings", "racing designs", "confirming", "listing changes"};
+  const std::string stage = kStages.at(static_cast<std::size_t>(progress.stage()));
+  const std::optional<study::DecidedDesign>& best = progress.best();
+  if (!best) return stage;
+  return stage + "; best so far: " + plural(best->nodes, "node") + ", " + format_result("round_s", best->time_s);
 }
 
 std::string limits_table(const ScaleReport& report) {

@@ -5,6 +5,7 @@
 #include "stakemine/report/scale_report.hpp"
 
 #include "report/answer/finding.hpp"
+#include "study/scale/progress.hpp"
 
 #include <string>
 #include <vector>
@@ -16,6 +17,8 @@ namespace stakemine::report {
 /// Returns what longer runs have found, the decision and the bottleneck, after an empty line. It may be empty.
 /// \param folder of the study, for the commands.
 [[nodiscard]] std::string advice_text(const ScaleReport& report, const std::string& folder);
+/// Names the stage of the search, and its best design so far. It is short, so that a bar fits beside it.
+[[nodiscard]] std::string progress_text(const study::SearchProgress& progress);
 /// The cells of scale_table_line().
 [[nodiscard]] std::vector<Clause> simulator_row(const ScaleReport& report, std::uint64_t cell);
 /// What these two leave out, and the cost of the simulator.

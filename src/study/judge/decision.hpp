@@ -42,6 +42,7 @@ struct DecisionLine {
 struct Untried {
   std::uint64_t nodes = 0;
   std::vector<config::Override> set{};
+  double needed_budget = 0;  ///< if it is too slow to simulate
 };
 
 struct Decision {
@@ -49,6 +50,7 @@ struct Decision {
   std::optional<DecisionLine> trade_off{};  ///< it changes the job, or upgrades the weakest machines
   std::vector<Untried> too_slow{}, too_large{};
   std::uint64_t runs_without_memory = 0;  ///< of the whole search
+  std::uint64_t unlisted_changes = 0;     ///< they gain in short runs, but the budget allowed no confirmation
   /// These sizes missed the target, but their runs ended before the promised time.
   std::vector<std::uint64_t> undecided{};
   bool has_quorum = false;        ///< the config as written drops work on purpose

@@ -63,8 +63,10 @@ class StudySearch {
 
   LimitSearch run() && {
     for (SizeLimits& size : search_.sizes) describe(size);
+    probes_.check_miniature();
     together({[this] { advise(); }, [this] { check_curve(); }});
     for (SizeLimits& size : search_.sizes) size.is_complete = probes_.missing() == 0;
+    if (probes_.missing() > 0) search_.best_so_far = probes_.progress().best();
     return std::move(search_);
   }
 
@@ -94,6 +96,8 @@ class StudySearch {
     SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
     Evaluator evaluator{study_, probes_, main.nodes};
     Designs designs{evaluator, tuned_fields(evaluator)};
+    if (!evaluator.scorer().has_target())
+      for (const std::uint64_t nodes : study_.sizes()) designs.offer({nodes}, evaluator.on_curve(nodes, {}));
     DecisionWithAdvice found;
     SizeAdvice advice;
     together({[&] { found = decide(designs); }, [&] { advice = advise_size(designs, main.nodes); },
@@ -110,6 +114,7 @@ class StudySearch {
     main.only_faster_miners_help = advice.only_faster_miners_help && main.remedies.empty();
     for (const LimitGain& gain : advice.gains)
       if (std::ranges::count(main.gains, gain.limit, &LimitGain::limit) == 0) main.gains.push_back(gain);
+    found.decision.unlisted_changes = advice.unlisted_changes;
     found.decision.slow_parts = std::move(advice.slow_parts);
     if (probes_.missing() == 0) conclude(std::move(found));
   }
@@ -212,6 +217,13 @@ bool LimitSearch::is_complete() const {
 
 LimitSearch search_limits(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
                           const SearchObserver& observer) {
+  return search_with_progress(study, journal, options, [&](const SearchProgress& progress, std::uint64_t nodes) {
+    if (observer) observer(progress.share(), nodes);
+  });
+}
+
+LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
+                                 const SearchProgress::Observer& observer) {
   if (study.base().runtime.clock == experiment::Clock::wall) return {};
   StudyOptions fixed = options;  // The free memory must be measured before any run takes a part of it.
   fixed.memory_limit_bytes = options.memory_limit_bytes.value_or(usable_memory_bytes());

@@ -4,6 +4,7 @@
 
 #include "protocol/dispatch/queue_properties.hpp"
 #include "study/scale/changes/setting_values.hpp"
+#include "study/scale/evaluate/budget.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -137,7 +138,7 @@ bool has_single_chunks(const experiment::ExperimentConfig& config) {
   return protocol.dispatch && !protocol::queue_of(protocol).sizes_chunks && protocol.dispatch->chunk == 1;
 }
 
-bool has_too_many_messages(const Draft& draft) {
+double needed_budget(const Draft& draft) {
   constexpr double kTurnsOfGuided = 12;
   // A piece of an all-to-all exchange takes as long to simulate as so many chunks.
   const double chunks_for_piece = draft.written().faults.any() ? 40 : 0.25;
@@ -151,7 +152,8 @@ bool has_too_many_messages(const Draft& draft) {
   }
   if (const config::Value* const all = draft.changed("/exchange/all_to_all"); all != nullptr && !all->is_null())
     chunks += miners * miners * chunks_for_piece;
-  return chunks > std::max(draft.size().run.messages / 2, affordable_chunks(draft.written()));
+  return 2 * chunks <= draft.size().run.messages ? 0
+                                                 : kLeastDefaultBudget * chunks / affordable_chunks(draft.written());
 }
 
 SettingValues queue_values(const Draft& draft) {

@@ -41,7 +41,7 @@ const AppliedDesign& SettingMenu::apply(const ScaleDesign& design) {
   applied.text = text_of_changes(overrides_of(applied.change));
   applied.has_queue = draft.queue().has_value();
   applied.has_heartbeats = applied.has_queue && draft.queue()->heartbeat;
-  applied.is_too_slow = !applied.change.empty() && has_too_many_messages(draft);
+  applied.needed_budget = applied.change.empty() ? 0 : needed_budget(draft);
   return applied;
 }
 

@@ -22,7 +22,7 @@ struct AppliedDesign {
   std::string text{};            ///< is equal for designs that give equal configs
   DesignRole role = DesignRole::setting;
   bool has_queue = false, has_heartbeats = false;
-  bool is_too_slow = false;  ///< to simulate
+  double needed_budget = 0;  ///< of a study that can afford to simulate it
 };
 
 /// Holds a design that differs from another one in one setting, and in the companions of its value.

@@ -22,8 +22,9 @@ namespace stakemine::study {
 [[nodiscard]] SettingValues sum_values(const Draft& draft);
 /// Whether the user hands out single shards, and may thus need a result for each.
 [[nodiscard]] bool has_single_chunks(const experiment::ExperimentConfig& config);
-/// Whether a round of this design has too many chunks, or too many pieces of a direct exchange, to simulate it.
-[[nodiscard]] bool has_too_many_messages(const Draft& draft);
+/// Counts the chunks of a design and the pieces of its direct exchange, and returns the budget (evaluate/budget.hpp)
+/// that can afford them. It is 0 if the config as written has as many messages.
+[[nodiscard]] double needed_budget(const Draft& draft);
 
 // recovery_settings.cpp
 [[nodiscard]] SettingValues deadline_values(const Draft& draft);

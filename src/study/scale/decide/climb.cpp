@@ -28,7 +28,7 @@ std::vector<std::uint64_t> middles_around(std::uint64_t nodes, const std::set<st
 Screened Climb::from(const ScaleDesign& first) {
   Screened best = designs_.screen(first, start_);
   // The neighbours of a vetoed design only need to beat the config as written.
-  if (wrong_work_ == WrongWork::vetoed && designs_.adds_wrong_work(first)) {
+  if (vetoes_ == Vetoes::obeyed && designs_.is_vetoed(first)) {
     best.score = std::max(best.score, designs_.screen({first.nodes}).score);
   } else if (std::isfinite(best.score)) {
     seen_.push_back(best);
@@ -49,7 +49,7 @@ Screened Climb::best_of(Screened best, std::vector<Screened> others) {
   std::ranges::stable_sort(others, {}, &Screened::score);
   for (const Screened& other : others) {
     if (other.score < best.score) {
-      if (wrong_work_ == WrongWork::vetoed && designs_.adds_wrong_work(other.design)) continue;
+      if (vetoes_ == Vetoes::obeyed && designs_.is_vetoed(other.design)) continue;
       best = other;
     }
     seen_.push_back(other);

@@ -11,11 +11,11 @@ namespace stakemine::study {
 
 class Climb {
  public:
-  enum class WrongWork : std::uint8_t { ignored, vetoed };
+  enum class Vetoes : std::uint8_t { ignored, obeyed };
 
   /// \param role of the designs that it may take.
-  Climb(Designs& designs, ScaleDesign start, DesignRole role, WrongWork wrong_work)
-      : designs_(designs), start_(std::move(start)), role_(role), wrong_work_(wrong_work) {}
+  Climb(Designs& designs, ScaleDesign start, DesignRole role, Vetoes vetoes)
+      : designs_(designs), start_(std::move(start)), role_(role), vetoes_(vetoes) {}
 
   /// Takes the best values, and then the best size, until nothing changes. Returns the design at which it ends.
   Screened from(const ScaleDesign& first);
@@ -33,7 +33,7 @@ class Climb {
   Designs& designs_;
   ScaleDesign start_;
   DesignRole role_;
-  WrongWork wrong_work_;
+  Vetoes vetoes_;
   std::vector<Screened> seen_;
 };
 

@@ -22,6 +22,7 @@ class DecisionSearch {
   DecisionWithAdvice run() {
     const Winners winners = choose_winners(designs_);
     const Winner &own = winners.own, &hardware = winners.hardware, &trade_off = winners.trade_off;
+    evaluator_.progress().begin(SearchStage::advice);
     DecisionWithAdvice found;
     Decision& decision = found.decision;
     together({[&] { decision.own = line_of(own); }, [&] { decision.hardware = line_of(hardware); },
@@ -67,16 +68,11 @@ class DecisionSearch {
   }
 
   [[nodiscard]] DecidedDesign design_of(const Promise& promise) const {
-    DecidedDesign design{.nodes = promise.nodes,
-                         .set = overrides_of(promise.change),
-                         .rounds = evaluator_.rounds(Length::whole),
-                         .time_s = promise.time_s.value,
-                         .interval = promise.time_s.interval,
-                         .seeds = promise.runs.size(),
-                         .is_confirmed = promise.ruling == Ruling::confirmed,
-                         .lost_share = mean_of_runs(promise.runs, &Probe::lost_share),
-                         .cautions = cautions_of(promise.change, study_.base()),
-                         .lost_work_share = mean_of_runs(promise.runs, &Probe::lost_work)};
+    DecidedDesign design = design_of_runs(evaluator_, promise.nodes, promise.change, promise.runs);
+    design.time_s = promise.time_s.value;
+    design.interval = promise.time_s.interval;
+    design.is_confirmed = promise.ruling == Ruling::confirmed;
+    design.cautions = cautions_of(promise.change, study_.base());
     if (const std::optional<std::string>& written = study_.base().stop_when;
         written && study_.options().target_accuracy)
       design.cautions.push_back(fmt::format("The target replaces your `stop_when`, which was `{}`.", *written));
@@ -98,7 +94,7 @@ class DecisionSearch {
       return has_other_time || after->lost_work > before->lost_work + kLeastDifference ? after : std::nullopt;
     };
     if (!if_changed(1, kNotableChange / 2)) return std::nullopt;
-    return if_changed(promise.seeds.count, kNotableChange);
+    return if_changed(promise.extent.seeds.count, kNotableChange);
   }
 
   std::optional<DecisionLine> line_of(const Winner& winner) {
@@ -117,7 +113,10 @@ class DecisionSearch {
     if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
     const auto compare_with_written = [&] {
       if (promise.change.empty()) return;
-      const std::vector<Probe> written = evaluator_.beside(promise, {}, promise.seeds.count);
+      // The budget may have left a promise too few rounds and seeds to show the faults that it avoids.
+      const std::vector<Probe> written = evaluator_.has_miniature(promise.nodes)
+                                             ? evaluator_.on_curve(promise.nodes, {})
+                                             : evaluator_.beside(promise, {}, promise.extent.seeds.count);
       line.as_written = point_of(promise.nodes, written);
       line.pay_moved = {mean_of_runs(written, &Probe::pay_moved), mean_of_runs(runs, &Probe::pay_moved)};
       line.curve = curve_of(winner);
@@ -133,7 +132,11 @@ class DecisionSearch {
     for (const std::uint64_t nodes : study_.sizes())
       all.push_back(resized(own.promise.change.empty() ? hardware.design : own.design, nodes));
     all.push_back(resized(hardware.design, evaluator_.largest()));
-    if (const std::optional<ScaleDesign> with_all = best_trade_off(designs_, hardware)) all.push_back(*with_all);
+    if (is_large(study_)) {
+      std::erase_if(all, [&](const ScaleDesign& one) { return one != own.design && one != hardware.design; });
+    } else if (const std::optional<ScaleDesign> with_all = best_trade_off(designs_, hardware)) {
+      all.push_back(*with_all);
+    }
     const std::vector<std::optional<Remedy>> remedies = map_together(all, [&](const ScaleDesign& one) {
       for (const Winner* const winner : {&own, &hardware})
         if (one == winner->design)

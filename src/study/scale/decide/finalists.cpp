@@ -21,14 +21,14 @@ struct ClimbResult {
   std::vector<Screened> seen{};
 };
 
-// A climb may pass through designs that add wrong work. Only if it ends at one is it repeated without them.
+// A climb may pass through designs that are vetoed. Only if it ends at one is it repeated without them.
 ClimbResult climb_along(Designs& designs, const Route& route, DesignRole role) {
   ClimbResult result{route.start};
-  for (const Climb::WrongWork wrong_work : {Climb::WrongWork::ignored, Climb::WrongWork::vetoed}) {
-    Climb climb{designs, route.start, role, wrong_work};
+  for (const Climb::Vetoes vetoes : {Climb::Vetoes::ignored, Climb::Vetoes::obeyed}) {
+    Climb climb{designs, route.start, role, vetoes};
     result.end = climb.from(route.first);
     result.seen = climb.seen();
-    if (std::isinf(result.end.score) || !designs.adds_wrong_work(result.end.design)) break;
+    if (std::isinf(result.end.score) || !designs.is_vetoed(result.end.design)) break;
     result.end = {};
   }
   // Another start changes at least one setting of the user's config, and loses a tie against a single change.

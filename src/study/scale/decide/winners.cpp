@@ -21,18 +21,23 @@ double most_messages(std::span<const Screened> field) {
 
 // \param messages decide how long the runs are.
 Entrant entrant_of(Designs& designs, const Screened& one, double price, double messages) {
-  const Change change = designs.change_of(one.design).value_or(Change{});
-  return {price, one.runs, designs.evaluator().entrant(one.design.nodes, change, messages)};
+  return {price, one.runs, [&designs, design = one.design, messages](std::uint64_t seeds) {
+            const std::optional<Change> change = designs.change_of(design);
+            if (!change) return std::vector<Probe>{};
+            std::vector<Probe> runs = designs.evaluator().entrant(design.nodes, *change, messages)(seeds);
+            designs.offer(design, runs);
+            return runs;
+          }};
 }
 
-// Only a winner is tested for wrong work. The config as written needs no such test, so the loop ends.
+// Only a winner is tested for a veto.
 std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field, double messages) {
   for (;;) {
     std::vector<Entrant> entrants;
     for (const Screened& one : field) entrants.push_back(entrant_of(designs, one, one.score / one.cost, messages));
     const std::optional<std::size_t> place = race(entrants, designs.evaluator().scorer());
     if (!place) return std::nullopt;
-    if (!designs.adds_wrong_work(field[*place].design)) return field[*place];
+    if (!designs.is_vetoed(field[*place].design)) return field[*place];
     field.erase(field.begin() + static_cast<std::ptrdiff_t>(*place));
   }
 }
@@ -50,14 +55,14 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   ScaleDesign design = winner.design;
   design.values.erase(entry.setting);
   const AppliedDesign& applied = designs.applied(design);
-  if (applied.role != designs.applied(winner.design).role || applied.is_too_slow) return std::nullopt;
+  if (applied.role != designs.applied(winner.design).role) return std::nullopt;
   const Screened rest = designs.screen(design);
   if (std::isinf(rest.cost)) return std::nullopt;
   Entrant changed = entrant_of(designs, winner, 1, messages);
   const bool must_gain = entry.value.steps > 0 || (entry.value.is_fitted && has_observed_faults(changed));
   changed.price = std::pow(kPriceOfStep, must_gain ? 1 : entry.value.steps);
   const std::array field{changed, entrant_of(designs, rest, 1, messages)};
-  if (race(field, designs.evaluator().scorer()) != 1U || designs.adds_wrong_work(design)) return std::nullopt;
+  if (race(field, designs.evaluator().scorer()) != 1U || designs.is_vetoed(design)) return std::nullopt;
   return rest;
 }
 
@@ -74,8 +79,15 @@ ScaleDesign with_fewest_changes(Designs& designs, Screened winner, double messag
 }
 
 Winner promised(Designs& designs, const ScaleDesign& design) {
-  Winner winner{design, designs.evaluator().promise(design.nodes, designs.change_of(design).value_or(Change{}))};
-  winner.cost = designs.evaluator().scorer().cost(winner.promise.runs);
+  Evaluator& evaluator = designs.evaluator();
+  const std::optional<Change> change = designs.change_of(design);
+  if (!change) return {};
+  const bool is_decision = designs.applied(design).role == DesignRole::setting;
+  if (is_decision) evaluator.progress().begin(SearchStage::promise);
+  Winner winner{design, evaluator.promise(design.nodes, *change)};
+  winner.cost = evaluator.scorer().cost(winner.promise.runs);
+  if (is_decision && std::isfinite(winner.cost) && evaluator.has_all_runs())
+    evaluator.progress().offer(0, design_of_runs(evaluator, design.nodes, winner.promise.change, winner.promise.runs));
   return winner;
 }
 
@@ -106,12 +118,15 @@ std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner
   }
   std::ranges::stable_sort(good, {}, &Screened::score);
   for (const Screened& one : good)
-    if (!designs.adds_wrong_work(one.design)) return with_fewest_changes(designs, one, most_messages({&one, 1}));
+    if (!designs.is_vetoed(one.design)) return with_fewest_changes(designs, one, most_messages({&one, 1}));
   return std::nullopt;
 }
 
 Winners choose_winners(Designs& designs) {
+  SearchProgress& progress = designs.evaluator().progress();
+  progress.begin(SearchStage::climb);
   Finalists finalists = find_finalists(designs);
+  progress.begin(SearchStage::race);
   // New seeds may add to a gain, but hardly half of it on a logarithmic scale.
   const auto gains_little = [&](const Screened& one) {
     return std::sqrt(kGainOfFurtherLine) * one.cost > finalists.own.front().cost;

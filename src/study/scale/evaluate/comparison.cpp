@@ -18,8 +18,14 @@ std::optional<Comparison> Comparison::of(Evaluator& evaluator, std::uint64_t nod
   return base ? std::optional{Comparison{evaluator, nodes, *base}} : std::nullopt;
 }
 
+Comparison Comparison::in_miniature() const {
+  Comparison small = *this;
+  small.fidelity_ = Fidelity::miniature;
+  return small;
+}
+
 Comparison Comparison::in_short_runs() const {
-  Comparison quick = *this;
+  Comparison quick = in_miniature();
   if (evaluator_->rounds(Length::timing) < evaluator_->rounds(Length::own)) quick.length_ = Length::timing;
   return quick;
 }
@@ -29,12 +35,12 @@ std::optional<Probe> Comparison::run(const Change& change) const {
 }
 
 double Comparison::gain(const Change& change) const {
-  return gain_in(length_, change);
+  return gain_in(length_, fidelity_, change);
 }
 
-double Comparison::gain_in(Length length, const Change& change) const {
-  const std::optional<Probe> before = evaluator_->first_run(nodes_, {}, length);
-  const std::optional<Probe> after = evaluator_->first_run(nodes_, change, length);
+double Comparison::gain_in(Length length, Fidelity fidelity, const Change& change) const {
+  const std::optional<Probe> before = evaluator_->first_run(nodes_, {}, length, fidelity);
+  const std::optional<Probe> after = evaluator_->first_run(nodes_, change, length, fidelity);
   if (!before || !after || !has_not_failed(*before, *after)) return 0;
   const std::array pair{ProbePair{*before, *after}};
   if (loses_work(pair) || (length == Length::own && changes_design(change) && learns_less(pair))) return 0;
@@ -52,8 +58,12 @@ std::optional<SpeedFactor> Comparison::first_factor(const Change& change) const 
 }
 
 double Comparison::saved_share(const Change& change, const Change& complete) const {
-  const Probe after = run(change).value_or(base_);
-  return 1 - std::min(after.time_s, run(complete).value_or(after).time_s) / base_.time_s;
+  const auto time_s = [&](const Change& one, double otherwise_s) {
+    const std::optional<Probe> found = evaluator_->first_run(nodes_, one, Length::own, fidelity_);
+    return found ? found->time_s : otherwise_s;
+  };
+  const double before_s = time_s({}, base_.time_s), after_s = time_s(change, before_s);
+  return 1 - std::min(after_s, time_s(complete, after_s)) / before_s;
 }
 
 std::optional<FieldChange> Comparison::tuned(FieldChange time_limit) const {
@@ -65,11 +75,11 @@ std::optional<FieldChange> Comparison::tuned(FieldChange time_limit) const {
     return time_limit;
   };
   const int first = step_at_most(0.9 * time_limit.current);
-  if (gain_in(Length::own, {at(first)}) <= 1) return std::nullopt;
+  if (gain_in(Length::own, Fidelity::real, {at(first)}) <= 1) return std::nullopt;
   int safe = first;
   for (int unsafe = first - kMostSteps; safe - unsafe > 1;) {
     const int middle = unsafe + (safe - unsafe) / 2;
-    if (gain_in(Length::own, {at(middle)}) > 1) {
+    if (gain_in(Length::own, Fidelity::real, {at(middle)}) > 1) {
       safe = middle;
     } else {
       unsafe = middle;

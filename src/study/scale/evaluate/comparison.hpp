@@ -13,7 +13,9 @@ class Comparison {
  public:
   /// Returns nothing if the unchanged network has no result.
   [[nodiscard]] static std::optional<Comparison> of(Evaluator& evaluator, std::uint64_t nodes);
-  /// Returns a comparison whose gain() uses Length::timing, and thus does not look at what is learned.
+  /// Returns a comparison whose gain() and saved_share() use the miniature, if the size has one.
+  [[nodiscard]] Comparison in_miniature() const;
+  /// The same, but gain() uses Length::timing, and thus does not look at what is learned.
   [[nodiscard]] Comparison in_short_runs() const;
 
   /// Whether the unchanged network does no useful work. Gains then only compare changes with each other.
@@ -41,13 +43,15 @@ class Comparison {
       : evaluator_(&evaluator), nodes_(nodes), base_(std::move(base)) {}
 
   [[nodiscard]] std::optional<Probe> run(const Change& change) const;
-  [[nodiscard]] double gain_in(Length length, const Change& change) const;
+  [[nodiscard]] double gain_in(Length length, Fidelity fidelity, const Change& change) const;
   [[nodiscard]] std::optional<FieldChange> lengthened(FieldChange time_limit) const;
 
   Evaluator* evaluator_;
   std::uint64_t nodes_;
   Probe base_;
-  Length length_ = Length::own;  // of gain()
+  // These two are those of gain().
+  Length length_ = Length::own;
+  Fidelity fidelity_ = Fidelity::real;
 };
 
 }  // namespace stakemine::study

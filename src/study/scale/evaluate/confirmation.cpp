@@ -16,13 +16,11 @@ namespace {
 constexpr double kLossOnSlowerHardware = 0.01;
 // A promise gets this many seeds at most, and only to observe a rare fault.
 constexpr std::uint64_t kMostSeedsOfPromise = 320;
+// So many seeds still give a useful interval.
+constexpr std::uint64_t kFewestSeedsOfPromise = 3;
 
 bool can_be_lengthened(const FieldChange& field) {
   return is_time_limit(field) && field.set.empty();
-}
-
-double messages_of(const Probe& run) {
-  return std::max(1.0, run.messages * run.rounds.value_or(1));
 }
 
 // With a target, the time of the runs that miss it is shared among those that reach it.
@@ -70,11 +68,13 @@ class Evaluator::ChangeTest final : public CandidateSource {
   /// Measures the present change. It may set `is_tight`.
   using Question = std::function<std::optional<Sample>(SeedRange)>;
 
-  /// \param most_seeds unless the budget allows fewer.
-  ChangeTest(Evaluator& evaluator, std::uint64_t nodes, Change& change, const Probe& first, std::uint64_t most_seeds)
-      : evaluator_(evaluator), nodes_(nodes), change_(change), seeds_(evaluator.unused_seeds(nodes, change)) {
-    const auto affordable = static_cast<std::uint64_t>(kMostAssignments / messages_of(first));
-    rules_ = {.is_stochastic = !evaluator.is_exact(nodes, change),
+  /// \param messages of one run. \param most_seeds unless the budget allows fewer.
+  ChangeTest(Evaluator& evaluator, std::uint64_t nodes, Change& change, SeedRange first, double messages,
+             std::uint64_t most_seeds)
+      : evaluator_(evaluator), nodes_(nodes), change_(change), seeds_(first) {
+    const double most_messages = is_large(evaluator.study_) ? evaluator.budget().of_extras() : kMostAssignments;
+    const auto affordable = static_cast<std::uint64_t>(std::min(most_messages, kMostAssignments) / messages);
+    rules_ = {.is_stochastic = !evaluator.is_exact(nodes, change, Fidelity::real),
               .tests_margin = std::ranges::any_of(change, is_time_limit) && can_be_slowed(evaluator.study_.base()),
               .most_seeds = seeds_.count == 1 ? 1 : std::max(seeds_.count, std::min(most_seeds, affordable)),
               .is_at_boundary = false};
@@ -128,21 +128,26 @@ class Evaluator::ChangeTest final : public CandidateSource {
   int steps_ = 0;
 };
 
+Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length) {
+  return within_budget(nodes, change, {unused_seeds(nodes, change), rounds(length)}, kFewestSeedsOfPromise);
+}
+
 Promise Evaluator::promise(std::uint64_t nodes, Change change) {
   Promise promise{nodes, std::move(change)};
-  const std::optional<Probe> first = first_run(nodes, promise.change, Length::screening);
+  const std::optional<Probe> first = first_run(nodes, promise.change, Length::screening, Fidelity::miniature);
   if (!first) return promise;
+  promise.extent = extent_of_confirmation(nodes, promise.change, Length::whole);
   Probe whole = *first;
-  if (!keeps_rounds_) whole.rounds = static_cast<double>(whole_rounds_);
-  ChangeTest test{*this, nodes, promise.change, whole, kMostSeedsOfPromise};
+  if (!keeps_rounds_) whole.rounds = static_cast<double>(promise.extent.rounds);
+  ChangeTest test{*this, nodes, promise.change, promise.extent.seeds, messages_of(whole), kMostSeedsOfPromise};
   promise.ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
-    promise.seeds = seeds;
-    promise.runs = run(nodes, promise.change, seeds, whole_rounds_);
+    promise.extent.seeds = seeds;
+    promise.runs = run(nodes, promise.change, promise.extent);
     if (std::isinf(scorer_.cost(promise.runs))) return std::nullopt;
     return sample_of_promise(promise, scorer_);
   });
   if (promise.ruling == Ruling::untested) return {};
-  if (promise.seeds.count == 1 && test.rules().is_stochastic)
+  if (promise.extent.seeds.count == 1 && test.rules().is_stochastic)
     promise.ruling = std::min(promise.ruling, Ruling::by_chance);
 
   // The longer runs have the seeds of the curve, so they count only if they also differ from the promise.
@@ -160,7 +165,7 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
 }
 
 std::vector<Probe> Evaluator::beside(const Promise& promise, const Change& change, std::uint64_t seeds) {
-  return run(promise.nodes, change, {promise.seeds.first, seeds}, whole_rounds_);
+  return run(promise.nodes, change, {{promise.extent.seeds.first, seeds}, promise.extent.rounds});
 }
 
 // Returns whether the gain of a change is more than an effect of the warm-up. `remedy` gets the figures that differ in
@@ -176,15 +181,26 @@ bool Evaluator::keeps_gain(std::uint64_t nodes, const Change& change, Remedy& re
          (!base.is_decided_by_start && !first_run(nodes, change, Length::own).value_or(base).is_decided_by_start);
 }
 
+// The first seed has the config's rounds, because advice.json replays it.
+double Evaluator::messages_to_confirm(std::uint64_t nodes, const Change& change) {
+  const Extent extent = extent_of_confirmation(nodes, change, Length::own);
+  const std::uint64_t of_new_seeds = study_.repetitions(nodes) == 1 ? 0 : extent.seeds.count * extent.rounds;
+  return messages_of_round(nodes, change) * static_cast<double>(rounds(Length::own) + of_new_seeds);
+}
+
 // An advice has two constraints: it achieves an aim, and it does no harm. A size with one repetition has no new seeds.
 std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Evidence evidence) {
   const std::optional<Probe> base = first_run(nodes, {}, Length::own), first = first_run(nodes, change, Length::own);
   if (!base || !first) return std::nullopt;
   const bool has_one_seed = study_.repetitions(nodes) == 1;
-  ChangeTest test{*this, nodes, change, *first, evidence == Evidence::longer_runs ? kMostNewSeeds : 0};
+  const Extent extent = has_one_seed ? Extent{unused_seeds(nodes, change), rounds(Length::own)}
+                                     : extent_of_confirmation(nodes, change, Length::own);
+  const double messages =
+      messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::own));
+  ChangeTest test{*this, nodes, change, extent.seeds, messages, evidence == Evidence::longer_runs ? kMostNewSeeds : 0};
   std::vector<ProbePair> tested;
   const Ruling ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
-    tested = pairs(nodes, change, has_one_seed ? SeedRange{} : seeds, rounds(Length::own));
+    tested = pairs(nodes, change, {has_one_seed ? SeedRange{} : seeds, extent.rounds});
     if (tested.empty()) return std::nullopt;
     // A time limit or a quorum may cut off much work only under a rare seed.
     const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };

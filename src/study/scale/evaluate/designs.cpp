@@ -36,11 +36,9 @@ Change cause_of_messages(const AppliedDesign& applied) {
 
 SettingMenu* Designs::menu(std::uint64_t nodes) {
   if (!menus_.contains(nodes)) {
-    const std::optional<Probe> base = evaluator_.first_run(nodes, {}, Length::screening);
-    if (!base) {
-      (void)evaluator_.screen(nodes, {});  // It notes a lack of memory.
-      return nullptr;
-    }
+    const bool has_run = evaluator_.has_miniature(nodes) && std::ranges::count(evaluator_.study().sizes(), nodes) > 0;
+    const std::optional<Probe> base = evaluator_.first_run(nodes, {}, has_run ? Length::own : Length::screening);
+    if (!base) return nullptr;
     experiment::ExperimentConfig config = base_of_size(evaluator_.study(), nodes);
     Change reliefs = reliefs_of(config);
     menus_.try_emplace(
@@ -54,19 +52,20 @@ const AppliedDesign& Designs::applied(const ScaleDesign& design) {
   return menu(design.nodes)->apply(design);
 }
 
-std::optional<Change> Designs::change_of(const ScaleDesign& design) {
+std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fidelity) {
   constexpr double kSilencesOfRound = 6;  // With heartbeats, a deadline limits only a silence.
   if (menu(design.nodes) == nullptr || !menu(design.nodes)->is_legal(design)) return std::nullopt;
   const AppliedDesign& values = applied(design);
-  if (values.is_too_slow) {
+  if (values.needed_budget > evaluator_.budget().total()) {
     const std::vector<config::Override> cause = overrides_of(cause_of_messages(values));
-    too_slow_[{design.nodes, text_of_changes(cause)}] = {design.nodes, cause};
+    Untried& untried = too_slow_[{design.nodes, text_of_changes(cause)}];
+    untried = {design.nodes, cause, std::max(untried.needed_budget, values.needed_budget)};
     return std::nullopt;
   }
   Change change = values.change;
   for (const auto& [setting, value] : values.entries) {
     if (!value.is_fitted) continue;
-    const std::optional<double> round_s = evaluator_.calm_round_s(design.nodes, values.change);
+    const std::optional<double> round_s = evaluator_.calm_round_s(design.nodes, values.change, fidelity);
     if (!round_s) return std::nullopt;
     FieldChange& limit = *std::ranges::find(change, value.change.front().path, &FieldChange::path);
     limit.target = with_digits(limit.target * *round_s / (values.has_heartbeats ? kSilencesOfRound : 1), 2);
@@ -75,21 +74,30 @@ std::optional<Change> Designs::change_of(const ScaleDesign& design) {
 }
 
 Screened Designs::screen(const ScaleDesign& design, const ScaleDesign& start) {
-  const std::optional<Change> change = change_of(design);
+  const std::optional<Change> change = change_of(design, Fidelity::miniature);
   if (!change) return {design};
   std::vector<Probe> runs = evaluator_.screen(design.nodes, *change);
-  if (evaluator_.learns_less(design.nodes, runs)) return {design};
+  if (!evaluator_.has_miniature(design.nodes)) offer(design, runs);
   const double cost = evaluator_.scorer().cost(runs);
   return {design, std::move(runs), cost, cost * menu(design.nodes)->price(design, start)};
+}
+
+void Designs::offer(const ScaleDesign& design, std::span<const Probe> runs) {
+  if (runs.empty() || menu(design.nodes) == nullptr || applied(design).role != DesignRole::setting) return;
+  const bool may_be_vetoed = evaluator_.may_veto() || mean_of_runs(runs, wrong_share_of) > kToleratedWrongShare;
+  if (may_be_vetoed && !applied(design).change.empty()) return;
+  if (const std::optional<Change> change = change_of(design))
+    evaluator_.progress().offer(evaluator_.scorer().cost(runs) * menu(design.nodes)->price(design, {}),
+                                design_of_runs(evaluator_, design.nodes, *change, runs));
 }
 
 // In a small network, one crash or straggler under the first seed can hide a gain.
 bool Designs::deserves_second_seed(const Screened& from, const ScaleDesign& changed, const ScaleDesign& start) {
   if (!evaluator_.has_dear_runs() || from.runs.empty()) return true;
-  const std::optional<Change> change = change_of(changed);
+  const std::optional<Change> change = change_of(changed, Fidelity::miniature);
   const std::optional<Probe> after =
-      change ? evaluator_.first_run(changed.nodes, *change, Length::screening) : std::nullopt;
-  if (!after) return true;  // The screening notes why it has no result.
+      change ? evaluator_.first_run(changed.nodes, *change, Length::screening, Fidelity::miniature) : std::nullopt;
+  if (!after) return false;
   const Probe& before = from.runs.front();
   const auto score = [&](const ScaleDesign& design, const Probe& run) {
     return menu(design.nodes)->price(design, start) * evaluator_.scorer().cost({&run, 1});
@@ -120,15 +128,27 @@ std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, 
   return tried;
 }
 
-bool Designs::adds_wrong_work(const ScaleDesign& design) {
-  const std::optional<Change> change = change_of(design);
-  return change && evaluator_.adds_wrong_work(design.nodes, *change);
+bool Designs::is_vetoed(const ScaleDesign& design) {
+  const std::optional<Change> change = change_of(design, Fidelity::miniature);
+  return change && evaluator_.is_vetoed(design.nodes, *change);
 }
 
 void Designs::name_untried(Decision& decision) const {
   for (const auto& one : too_slow_) decision.too_slow.push_back(one.second);
   decision.too_slow = simplest_untried(decision.too_slow);
   decision.too_large = simplest_untried(evaluator_.too_large());
+}
+
+DecidedDesign design_of_runs(const Evaluator& evaluator, std::uint64_t nodes, const Change& change,
+                             std::span<const Probe> runs) {
+  const Scorer& scorer = evaluator.scorer();
+  return {.nodes = nodes,
+          .set = overrides_of(change),
+          .rounds = evaluator.rounds(Length::whole),
+          .time_s = scorer.has_target() ? scorer.cost(runs) : mean_of_runs(runs, &Probe::round_s),
+          .seeds = runs.size(),
+          .lost_share = mean_of_runs(runs, &Probe::lost_share),
+          .lost_work_share = mean_of_runs(runs, &Probe::lost_work)};
 }
 
 }  // namespace stakemine::study

@@ -15,7 +15,7 @@ namespace stakemine::study {
 /// Holds a design with its runs under the seeds of the search.
 struct Screened {
   ScaleDesign design{};
-  std::vector<Probe> runs{};  ///< none if it is illegal or untried, or if it learns less
+  std::vector<Probe> runs{};  ///< of its miniature; none if it is illegal or untried
   double cost = INFINITY, score = INFINITY;
 };
 
@@ -32,7 +32,7 @@ class Designs {
   /// Returns null for a size that cannot be run.
   [[nodiscard]] SettingMenu* menu(std::uint64_t nodes);
   /// Returns nothing if the design is illegal or too slow to simulate, or if a time limit cannot be fitted.
-  [[nodiscard]] std::optional<Change> change_of(const ScaleDesign& design);
+  [[nodiscard]] std::optional<Change> change_of(const ScaleDesign& design, Fidelity fidelity = Fidelity::real);
   /// Requires a size that can be run.
   [[nodiscard]] const AppliedDesign& applied(const ScaleDesign& design);
 
@@ -43,7 +43,9 @@ class Designs {
   [[nodiscard]] std::vector<ScreenedNeighbour> screen_neighbours(const Screened& from, const ScaleDesign& start,
                                                                  std::pair<DesignRole, DesignRole> roles,
                                                                  double least_gain = kPriceOfStep);
-  [[nodiscard]] bool adds_wrong_work(const ScaleDesign& design);
+  [[nodiscard]] bool is_vetoed(const ScaleDesign& design);
+  /// Lets the progress know of a design that has run at its real size, unless it may still be vetoed.
+  void offer(const ScaleDesign& design, std::span<const Probe> runs);
 
   /// Lists what could not be simulated.
   void name_untried(Decision& decision) const;
@@ -58,6 +60,10 @@ class Designs {
   std::map<std::uint64_t, SettingMenu> menus_;
   std::map<std::pair<std::uint64_t, std::string>, Untried> too_slow_;
 };
+
+/// Describes a change by its runs, without a confirmation.
+[[nodiscard]] DecidedDesign design_of_runs(const Evaluator& evaluator, std::uint64_t nodes, const Change& change,
+                                           std::span<const Probe> runs);
 
 /// Returns the same settings at another size.
 [[nodiscard]] inline ScaleDesign resized(const ScaleDesign& design, std::uint64_t nodes) {

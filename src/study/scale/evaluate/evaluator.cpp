@@ -16,8 +16,10 @@ constexpr double kMessagesOfScreening = 2e4, kMessagesOfRace = 1e5;
 // The seeds of races and of the veto lie so far behind those of the curve that no promise reaches them.
 constexpr std::uint64_t kDistantSeeds = 10'000;
 
-std::uint64_t rounds_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
-  return std::min(most, std::max(fewest, static_cast<std::uint64_t>(most_messages / std::max(1.0, messages))));
+// Returns how many rounds or seeds of so many messages fit.
+std::uint64_t count_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
+  const double fitting = std::min(static_cast<double>(most), most_messages / std::max(1.0, messages));
+  return std::min(most, std::max(fewest, static_cast<std::uint64_t>(fitting)));
 }
 
 // Whether the first rounds of a run can stand for all of them.
@@ -56,19 +58,20 @@ Evaluator::Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t larg
       whole_rounds_(study.base().rounds),
       timing_rounds_(whole_rounds_),
       keeps_rounds_(depends_on_rounds(study.base())),
-      has_alike_rounds_(has_alike_rounds(base_of_size(study, largest))) {
+      has_alike_rounds_(has_alike_rounds(base_of_size(study, largest))),
+      has_cheats_(has_cheats(study.base())) {
   constexpr std::uint64_t kPatience = 16;
   const std::optional<Probe> base = probes.run({.nodes = largest});
   if (!base) return;
   if (scorer_.has_target() && !keeps_rounds_ && probes.run({largest, 0, with_rounds({}, kPatience * whole_rounds_)}))
     whole_rounds_ *= kPatience;
   trains_model_ = base->measure != experiment::Measure::time;
-  choose_short_runs(*base);
-  // The quality of a model, which the veto reads, depends on the rounds too.
-  keeps_rounds_ = keeps_rounds_ || scorer_.has_target() || study.base().stop_when || trains_model_;
+  choose_short_runs(first_run(largest, {}, Length::own, Fidelity::miniature).value_or(*base));
+  keeps_rounds_ = keeps_rounds_ || scorer_.has_target() || study.base().stop_when;
 }
 
 // The first round sends a model uncompressed, and the first updates of an asynchronous run are those of the fastest.
+// The hundreds of miners of a miniature meet in one round what a small network meets in several.
 void Evaluator::choose_short_runs(const Probe& base) {
   constexpr double kMessagesOfGuidedMiner = 24;
   constexpr std::uint64_t kFewestUnlikeRounds = 5;
@@ -76,9 +79,44 @@ void Evaluator::choose_short_runs(const Probe& base) {
       std::max(base.messages, std::min(2 * base.shards, kMessagesOfGuidedMiner * static_cast<double>(largest_)));
   has_dear_runs_ = trains_model_ || messages * base.rounds.value_or(1) > kMessagesOfScreening;
   if (keeps_rounds_ || study_.base().protocol.is_asynchronous()) return;
-  const std::uint64_t rounds = rounds_within(trains_model_ ? 0 : kMessagesOfScreening, messages,
-                                             has_alike_rounds_ ? 1 : kFewestUnlikeRounds, timing_rounds_);
-  if (is_like_whole_run(probes_.run({largest_, 0, with_rounds({}, rounds)}), base)) timing_rounds_ = rounds;
+  const std::uint64_t fewest = has_alike_rounds_ || has_miniature(largest_) ? 1 : kFewestUnlikeRounds;
+  std::uint64_t rounds = count_within(trains_model_ ? 0 : kMessagesOfScreening, messages, fewest, timing_rounds_);
+  const auto start = [&] {
+    return probes_.run({largest_, 0, with_rounds({}, rounds), Hardware::as_described, Fidelity::miniature});
+  };
+  while (rounds < timing_rounds_ && !is_like_whole_run(start(), base)) rounds *= 4;
+  timing_rounds_ = std::min(timing_rounds_, rounds);
+}
+
+bool Evaluator::has_miniature(std::uint64_t nodes) {
+  return probes_.simulated_miners({.nodes = nodes, .fidelity = Fidelity::miniature}) < nodes;
+}
+
+double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
+  return first_run(nodes, change, Length::screening, Fidelity::miniature).value_or(Probe{}).messages;
+}
+
+// The miniature shows how many of the first rounds stand for all. A price is that of a whole run.
+std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
+  constexpr double kSameCost = 1.1;
+  const auto cost = [&](std::uint64_t rounds) {
+    return scorer_.cost(run(nodes, change, {{0, kSearchSeeds}, rounds, Fidelity::miniature}));
+  };
+  if (study_.base().prices) return std::max(affordable, whole_rounds_);
+  std::uint64_t rounds = affordable;
+  for (; rounds < whole_rounds_; rounds = std::min(2 * rounds, whole_rounds_))
+    if (std::abs(std::log(cost(rounds) / cost(whole_rounds_))) <= std::log(kSameCost)) break;
+  return rounds;
+}
+
+Extent Evaluator::within_budget(std::uint64_t nodes, const Change& change, Extent wanted, std::uint64_t fewest_seeds) {
+  if (!has_miniature(nodes)) return wanted;
+  const double messages = messages_of_round(nodes, change), most = budget().of_sample();
+  const auto seeds = static_cast<double>(std::min(wanted.seeds.count, study_.repetitions(nodes)));
+  wanted.rounds = fewest_rounds(nodes, change, count_within(most, seeds * messages, 1, wanted.rounds));
+  wanted.seeds.count =
+      count_within(most, static_cast<double>(wanted.rounds) * messages, fewest_seeds, wanted.seeds.count);
+  return wanted;
 }
 
 std::uint64_t Evaluator::rounds(Length length) const {
@@ -112,38 +150,43 @@ std::vector<config::Override> Evaluator::with_rounds(const Change& change, std::
   return set;
 }
 
-std::optional<Probe> Evaluator::first_run(std::uint64_t nodes, const Change& change, Length length) {
-  return probes_.run({nodes, 0, with_rounds(change, rounds(length))});
+std::optional<Probe> Evaluator::first_run(std::uint64_t nodes, const Change& change, Length length, Fidelity fidelity) {
+  return try_seeds(nodes, change, {{}, rounds(length), fidelity}).front();
 }
 
 // Only the first seed tells it. A change may add draws, such as the lots among miners that are free at once.
-bool Evaluator::is_exact(std::uint64_t nodes, const Change& change) {
-  if (trains_model_) return false;
-  const std::optional<Probe> first = first_run(nodes, change, Length::screening);
-  return first && !first->facts.has_random_draws;
+bool Evaluator::is_exact(std::uint64_t nodes, const Change& change, Fidelity fidelity) {
+  const auto has_no_draws = [&](Fidelity one) {
+    const std::optional<Probe> first = first_run(nodes, change, Length::screening, one);
+    return first && !first->facts.has_random_draws;
+  };
+  return !trains_model_ && has_no_draws(Fidelity::miniature) && has_no_draws(fidelity);
 }
 
-std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, const Change& change, SeedRange seeds,
-                                                       std::uint64_t rounds) {
-  const std::uint64_t count = seeds.count;
-  if (seeds.end() > 1 && is_exact(nodes, change)) seeds = {0, 1};
+std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, const Change& change, Extent extent) {
+  const bool needs_one = extent.seeds.end() > 1 && is_exact(nodes, change, extent.fidelity);
+  const SeedRange seeds = needs_one ? SeedRange{} : extent.seeds;
   std::vector<ProbeRequest> batch;
-  const std::vector<config::Override> set = with_rounds(change, rounds);
-  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) batch.push_back({nodes, seed, set});
+  const std::vector<config::Override> set = with_rounds(change, extent.rounds);
+  for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
+    batch.push_back({nodes, seed, set, Hardware::as_described, extent.fidelity});
   probes_.prepare(batch);
   std::vector<std::optional<Probe>> runs;
-  for (const ProbeRequest& request : batch) runs.push_back(probes_.run(request));
-  runs.resize(count, std::optional{runs.front()});
+  for (const ProbeRequest& request : batch) {
+    runs.push_back(probes_.run(request));
+    if (probes_.has_lacked_memory(request))
+      too_large_[{nodes, text_of_changes(overrides_of(change))}] = {nodes, overrides_of(change)};
+  }
+  runs.resize(extent.seeds.count, std::optional{runs.front()});
   return runs;
 }
 
-std::vector<Probe> Evaluator::run(std::uint64_t nodes, const Change& change, SeedRange seeds, std::uint64_t rounds) {
-  const std::uint64_t count = seeds.count;
-  if (study_.repetitions(nodes) == 1) seeds.count = 1;
+std::vector<Probe> Evaluator::run(std::uint64_t nodes, const Change& change, Extent extent) {
+  const std::uint64_t count = extent.seeds.count;
+  if (study_.repetitions(probes_.simulated_miners({.nodes = nodes, .fidelity = extent.fidelity})) == 1)
+    extent.seeds.count = 1;
   std::vector<Probe> runs;
-  for (std::optional<Probe>& one : try_seeds(nodes, change, seeds, rounds)) {
-    if (!one && probes_.has_lacked_memory({nodes, seeds.first + runs.size(), with_rounds(change, rounds)}))
-      too_large_[{nodes, text_of_changes(overrides_of(change))}] = {nodes, overrides_of(change)};
+  for (std::optional<Probe>& one : try_seeds(nodes, change, extent)) {
     if (!one || !one->round_s) return {};
     runs.push_back(std::move(*one));
   }
@@ -151,31 +194,32 @@ std::vector<Probe> Evaluator::run(std::uint64_t nodes, const Change& change, See
   return runs;
 }
 
-std::vector<ProbePair> Evaluator::pairs(std::uint64_t nodes, const Change& change, SeedRange seeds,
-                                        std::uint64_t rounds) {
-  const auto runs = map_together(std::array{Change{}, change},
-                                 [&](const Change& one) { return try_seeds(nodes, one, seeds, rounds); });
+std::vector<ProbePair> Evaluator::pairs(std::uint64_t nodes, const Change& change, Extent extent) {
+  const auto runs =
+      map_together(std::array{Change{}, change}, [&](const Change& one) { return try_seeds(nodes, one, extent); });
   std::vector<ProbePair> found;
-  for (std::size_t seed = 0; seed < seeds.count; ++seed)
+  for (std::size_t seed = 0; seed < extent.seeds.count; ++seed)
     if (const std::optional<Probe>& before = runs[0][seed])
       found.emplace_back(*before, runs[1][seed].value_or(failed_run()));
   return found;
 }
 
 std::vector<Probe> Evaluator::screen(std::uint64_t nodes, const Change& change) {
-  return run(nodes, change, {0, kSearchSeeds}, rounds(Length::screening));
+  return run(nodes, change, {{0, kSearchSeeds}, rounds(Length::screening), Fidelity::miniature});
 }
 
 std::vector<Probe> Evaluator::on_curve(std::uint64_t nodes, const Change& change) {
-  return run(nodes, change, {0, study_.repetitions(nodes)}, whole_rounds_);
+  const Extent of_curve{{0, study_.repetitions(nodes)}, whole_rounds_};
+  const bool is_known = change.empty() && std::ranges::count(study_.sizes(), nodes) > 0;
+  return run(nodes, change, is_known ? of_curve : within_budget(nodes, change, of_curve, 1));
 }
 
 std::vector<ProbePair> Evaluator::pairs_on_curve(std::uint64_t nodes, const Change& change) {
-  return pairs(nodes, change, {0, study_.repetitions(nodes)}, rounds(Length::own));
+  return pairs(nodes, change, {{0, study_.repetitions(nodes)}, rounds(Length::own)});
 }
 
 // A single round is illegal if an epoch has several.
-std::optional<double> Evaluator::calm_round_s(std::uint64_t nodes, Change change) {
+std::optional<double> Evaluator::calm_round_s(std::uint64_t nodes, Change change, Fidelity fidelity) {
   constexpr double kNoDeadlineS = 1e7;
   std::erase_if(change, is_time_limit);
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
@@ -185,7 +229,7 @@ std::optional<double> Evaluator::calm_round_s(std::uint64_t nodes, Change change
     for (std::size_t group = 0; group < groups.size(); ++group)
       if (!groups[group].slowdown.make()->keeps_speed())
         set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
-    if (const std::optional<Probe> calm = probes_.run({nodes, 0, set}))
+    if (const std::optional<Probe> calm = probes_.run({nodes, 0, set, Hardware::as_described, fidelity}))
       return calm->round_s < kNoDeadlineS ? calm->round_s : std::nullopt;
   }
   return std::nullopt;
@@ -197,10 +241,11 @@ std::shared_ptr<const LongRun> Evaluator::longer_runs(std::uint64_t nodes, const
 
 // Faults would strike other updates on the other hardware, and hide the effect of the time limits.
 double Evaluator::share_kept_on(Hardware hardware, std::uint64_t nodes, const Change& change, SeedRange seeds) {
-  const std::vector<config::Override> set = without_faults(with_rounds(change, rounds(Length::screening)));
+  const Extent extent = within_budget(nodes, change, {seeds, rounds(Length::screening)}, 1);
+  const std::vector<config::Override> set = without_faults(with_rounds(change, extent.rounds));
   const auto run_on = [&](Hardware one) {
     std::vector<ProbeRequest> batch;
-    for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed) batch.push_back({nodes, seed, set, one});
+    for (std::uint64_t seed = seeds.first; seed < extent.seeds.end(); ++seed) batch.push_back({nodes, seed, set, one});
     probes_.prepare(batch);
     std::vector<Probe> runs;
     for (const ProbeRequest& request : batch) runs.push_back(probes_.run(request).value_or(failed_run()));
@@ -210,31 +255,44 @@ double Evaluator::share_kept_on(Hardware hardware, std::uint64_t nodes, const Ch
   return kept_share(runs[0], runs[1]);
 }
 
+// If the budget allows fewer seeds than a lap has, further laps add none.
 SeedRuns Evaluator::entrant(std::uint64_t nodes, const Change& change, double messages) {
   constexpr std::uint64_t kMostTimes = 8, kFewestRounds = 3;
+  const std::uint64_t most_rounds = has_alike_rounds_ || trains_model_ ? whole_rounds_ : kMostTimes * whole_rounds_;
   const std::uint64_t rounds = keeps_rounds_ || has_users_code(study_.base())
                                    ? whole_rounds_
-                                   : rounds_within(kMessagesOfRace, messages, std::max(kFewestRounds, timing_rounds_),
-                                                   has_alike_rounds_ ? whole_rounds_ : kMostTimes * whole_rounds_);
+                                   : count_within(trains_model_ ? 0 : kMessagesOfRace, messages,
+                                                  std::max(kFewestRounds, timing_rounds_), most_rounds);
   return [this, nodes, change, rounds](std::uint64_t count) {
-    std::vector<Probe> runs = run(nodes, change, seeds_of_race(count), rounds);
-    if (trains_model_ && scorer_.learns_less(run(nodes, {}, seeds_of_race(count), rounds), runs)) runs.clear();
+    Extent extent = within_budget(nodes, change, {seeds_of_race(kSeedsOfLap), rounds}, 1);
+    if (extent.seeds.count == kSeedsOfLap) extent.seeds.count = count;
+    std::vector<Probe> runs = run(nodes, change, extent);
+    for (std::size_t place = 0; !runs.empty() && runs.size() < count; ++place) runs.push_back(Probe{runs[place]});
     return runs;
   };
 }
 
-bool Evaluator::learns_less(std::uint64_t nodes, std::span<const Probe> runs) {
-  return trains_model_ && scorer_.learns_less(screen(nodes, {}), runs);
+bool Evaluator::is_vetoed(std::uint64_t nodes, const Change& change) {
+  return !scorer_.has_target() && (harms_model(nodes, change) || adds_wrong_work(nodes, change));
+}
+
+bool Evaluator::harms_model(std::uint64_t nodes, const Change& change) {
+  const auto is_worse = [&](SeedRange seeds) {
+    const auto runs = map_together(std::array{Change{}, change}, [&](const Change& one) {
+      return run(nodes, one, {seeds, whole_rounds_});
+    });
+    return std::isinf(scorer_.cost(runs[1])) || scorer_.learns_less(runs[0], runs[1]);
+  };
+  return trains_model_ && (is_worse({0, kSearchSeeds}) || (!change.empty() && is_worse(seeds_of_race(kSeedsOfLap))));
 }
 
 // Without cheats, work can still be of no use if validators or a rule of aggregation reject it.
 bool Evaluator::adds_wrong_work(std::uint64_t nodes, const Change& change) {
   constexpr std::uint64_t kFirstLook = 4;
-  if (scorer_.has_target() || change.empty()) return false;
-  if (!has_cheats(study_.base()) && mean_of_runs(screen(nodes, change), wrong_share_of) <= kToleratedWrongShare)
-    return false;
+  if (change.empty()) return false;
+  if (!has_cheats_ && mean_of_runs(screen(nodes, change), wrong_share_of) <= kToleratedWrongShare) return false;
   const auto tested = [&](std::uint64_t seeds) {
-    return pairs(nodes, change, seeds_of_veto(seeds), rounds(Length::screening));
+    return pairs(nodes, change, {seeds_of_veto(seeds), rounds(Length::screening), Fidelity::miniature});
   };
   // A large run has so many checks that a few seeds often leave no doubt.
   if (has_dear_runs_)

@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Chooses the seeds and rounds for every question that `scale` asks about a change of one size:
+/// Chooses the network, the seeds and the rounds for every question that `scale` asks about a change of one size:
 ///
-/// | question                   | seeds                         | rounds                                          |
-/// | -------------------------- | ----------------------------- | ----------------------------------------------- |
-/// | first_run()                | the first                     | as asked                                        |
-/// | screen(), calm_round_s()   | the first two, the first      | Length::screening, one                          |
-/// | on_curve(), longer_runs()  | those of the curve            | those of decision.json; long_run.hpp            |
-/// | pairs_on_curve()           | those of the curve            | the config's                                    |
-/// | entrant()                  | 3 to 12 that only races use   | up to eight times the config's                  |
-/// | adds_wrong_work()          | 24 that only this test uses   | Length::screening                               |
-/// | promise(), confirm()       | some that have chosen nothing | those of decision.json, the config's            |
+/// | question                  | network   | seeds                         | rounds                                 |
+/// | ------------------------- | --------- | ----------------------------- | -------------------------------------- |
+/// | first_run()               | as asked  | the first                     | as asked                               |
+/// | calm_round_s()            | as asked  | the first                     | one                                    |
+/// | screen()                  | miniature | the first two                 | Length::screening                      |
+/// | is_vetoed(): wrong work   | miniature | 24 that only this test uses   | Length::screening                      |
+/// | is_vetoed(): a model      | real      | five of the search and races  | the config's                           |
+/// | entrant()                 | real      | 3 to 12 that only races use   | up to eight times the config's         |
+/// | promise(), confirm()      | real      | some that have chosen nothing | those of decision.json, the config's   |
+/// | on_curve(), longer_runs() | real      | those of the curve            | those of decision.json; long_run.hpp   |
+/// | pairs_on_curve()          | real      | those of the curve            | the config's                           |
 ///
-/// One run stands for all seeds only if its config has no random draws. Parts of a search (batch/together.hpp) may
-/// share one object, because none of its answers depends on earlier calls.
+/// A size that has a miniature gets fewer rounds if these exceed the budget, and then fewer seeds. One run stands for
+/// all seeds only if its config has no random draws. Parts of a search (batch/together.hpp) may share one object,
+/// because none of its answers depends on earlier calls.
 #pragma once
 
 #include "study/judge/decision.hpp"
@@ -28,7 +31,7 @@ namespace stakemine::study {
 
 enum class Length : std::uint8_t {
   timing,     ///< as few rounds as show the time of a round
-  screening,  ///< the same, unless the quality of a model or a target counts too
+  screening,  ///< the same, unless a target or `stop_when` decides the length
   own,        ///< the config's rounds
   whole,      ///< those of decision.json: the config's, or more to reach a target
 };
@@ -36,12 +39,19 @@ enum class Length : std::uint8_t {
 /// Says how far an advice is tested.
 enum class Evidence : std::uint8_t { new_seeds, longer_runs };
 
+/// Says how much is simulated for a question.
+struct Extent {
+  SeedRange seeds{};
+  std::uint64_t rounds = 0;
+  Fidelity fidelity = Fidelity::real;
+};
+
 /// Holds what a change achieves under seeds that have chosen nothing.
 struct Promise {
   std::uint64_t nodes = 0;
   Change change{};            ///< with longer time limits, if those that were asked for lack a margin
   std::vector<Probe> runs{};  ///< none if it does no useful work
-  SeedRange seeds{};
+  Extent extent{};
   FigureEstimate time_s{};    ///< of a round, or the total time over the successes
   std::uint64_t reached = 0;  ///< the runs that reach the target
   Ruling ruling = Ruling::untested;
@@ -53,33 +63,37 @@ class Evaluator {
   /// \param largest the largest size that has a result, or that reaches the target in the config's own rounds.
   Evaluator(const ScaleStudy& study, Probes& probes, std::uint64_t largest);
 
-  [[nodiscard]] std::optional<Probe> first_run(std::uint64_t nodes, const Change& change, Length length);
+  [[nodiscard]] std::optional<Probe> first_run(std::uint64_t nodes, const Change& change, Length length,
+                                               Fidelity fidelity = Fidelity::real);
   /// These two return a run for each seed, or none if one fails.
   [[nodiscard]] std::vector<Probe> screen(std::uint64_t nodes, const Change& change);
   [[nodiscard]] std::vector<Probe> on_curve(std::uint64_t nodes, const Change& change);
   /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
   [[nodiscard]] std::vector<ProbePair> pairs_on_curve(std::uint64_t nodes, const Change& change);
   /// Returns the time of a round without faults, stragglers and time limits.
-  [[nodiscard]] std::optional<double> calm_round_s(std::uint64_t nodes, Change change);
+  [[nodiscard]] std::optional<double> calm_round_s(std::uint64_t nodes, Change change, Fidelity fidelity);
   /// Returns null if this network has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
 
-  /// Returns a function that makes the runs of a race, unless the change lowers the quality of the model.
-  /// \param messages the most that any entrant has in a round.
+  /// Returns a function that makes the runs of a race. \param messages the most that any entrant has in a round.
   [[nodiscard]] SeedRuns entrant(std::uint64_t nodes, const Change& change, double messages);
-  /// Whether these runs of a change have a worse model than the same size as written. \param runs of screen().
-  [[nodiscard]] bool learns_less(std::uint64_t nodes, std::span<const Probe> runs);
-  /// Whether a change clearly gives more wrong work than the same size as written (Scorer::adds_wrong_work()).
-  [[nodiscard]] bool adds_wrong_work(std::uint64_t nodes, const Change& change);
+  /// Whether a change gives a worse model, or clearly more wrong work, than the same size as written. A training that
+  /// diverges is vetoed too.
+  [[nodiscard]] bool is_vetoed(std::uint64_t nodes, const Change& change);
+  /// False if is_vetoed() can hold only for a change whose runs have wrong work.
+  [[nodiscard]] bool may_veto() const { return trains_model_ || has_cheats_; }
 
-  // confirmation.cpp has these three.
+  // confirmation.cpp has these four.
   [[nodiscard]] Promise promise(std::uint64_t nodes, Change change);
   /// Runs another change of the same size as a promise has run. \param seeds so many of its seeds.
   [[nodiscard]] std::vector<Probe> beside(const Promise& promise, const Change& change, std::uint64_t seeds);
   /// Returns the figures of an advice, or nothing if new seeds reject it. It lengthens the time limits that are too
   /// tight, except those that are given as FieldChange::set.
   [[nodiscard]] std::optional<Remedy> confirm(std::uint64_t nodes, Change& change, Evidence evidence);
+  /// Estimates the messages that confirm() simulates at the real size.
+  [[nodiscard]] double messages_to_confirm(std::uint64_t nodes, const Change& change);
 
+  [[nodiscard]] bool has_miniature(std::uint64_t nodes);
   [[nodiscard]] std::uint64_t rounds(Length length) const;
   /// Whether a screening takes so long that a change should first show a gain under one seed.
   [[nodiscard]] bool has_dear_runs() const { return has_dear_runs_; }
@@ -89,6 +103,10 @@ class Evaluator {
   [[nodiscard]] const ScaleStudy& study() const { return study_; }
   [[nodiscard]] const Scorer& scorer() const { return scorer_; }
   [[nodiscard]] std::uint64_t largest() const { return largest_; }
+  [[nodiscard]] const Budget& budget() const { return probes_.budget(); }
+  [[nodiscard]] SearchProgress& progress() const { return probes_.progress(); }
+  /// Whether every run that was asked for has a record.
+  [[nodiscard]] bool has_all_runs() const { return probes_.missing() == 0; }
 
  private:
   class ChangeTest;
@@ -99,15 +117,21 @@ class Evaluator {
   [[nodiscard]] SeedRange unused_seeds(std::uint64_t nodes, const Change& change) const;
   [[nodiscard]] bool has_chosen_with(std::uint64_t nodes, const Change& change, SeedRange seeds) const;
 
+  /// \param fewest_seeds that the question needs, whatever they cost.
+  [[nodiscard]] Extent within_budget(std::uint64_t nodes, const Change& change, Extent wanted,
+                                     std::uint64_t fewest_seeds);
+  [[nodiscard]] Extent extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length);
+  [[nodiscard]] std::uint64_t fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable);
+  [[nodiscard]] double messages_of_round(std::uint64_t nodes, const Change& change);
+
   [[nodiscard]] std::vector<config::Override> with_rounds(const Change& change, std::uint64_t rounds) const;
-  [[nodiscard]] bool is_exact(std::uint64_t nodes, const Change& change);
-  [[nodiscard]] std::vector<std::optional<Probe>> try_seeds(std::uint64_t nodes, const Change& change, SeedRange seeds,
-                                                            std::uint64_t rounds);
-  /// A size with one repetition gets one run, which is repeated.
-  [[nodiscard]] std::vector<Probe> run(std::uint64_t nodes, const Change& change, SeedRange seeds,
-                                       std::uint64_t rounds);
-  [[nodiscard]] std::vector<ProbePair> pairs(std::uint64_t nodes, const Change& change, SeedRange seeds,
-                                             std::uint64_t rounds);
+  [[nodiscard]] bool is_exact(std::uint64_t nodes, const Change& change, Fidelity fidelity);
+  [[nodiscard]] std::vector<std::optional<Probe>> try_seeds(std::uint64_t nodes, const Change& change, Extent extent);
+  /// A real size with one repetition gets one run, which is repeated.
+  [[nodiscard]] std::vector<Probe> run(std::uint64_t nodes, const Change& change, Extent extent);
+  [[nodiscard]] std::vector<ProbePair> pairs(std::uint64_t nodes, const Change& change, Extent extent);
+  [[nodiscard]] bool adds_wrong_work(std::uint64_t nodes, const Change& change);
+  [[nodiscard]] bool harms_model(std::uint64_t nodes, const Change& change);
   [[nodiscard]] double share_kept_on(Hardware hardware, std::uint64_t nodes, const Change& change, SeedRange seeds);
   [[nodiscard]] bool keeps_gain(std::uint64_t nodes, const Change& change, Remedy& remedy);
 
@@ -115,7 +139,7 @@ class Evaluator {
   Probes& probes_;
   Scorer scorer_;
   std::uint64_t largest_, whole_rounds_, timing_rounds_;
-  bool keeps_rounds_, has_alike_rounds_, trains_model_ = false, has_dear_runs_ = false;
+  bool keeps_rounds_, has_alike_rounds_, has_cheats_, trains_model_ = false, has_dear_runs_ = false;
   std::map<std::pair<std::uint64_t, std::string>, Untried> too_large_;
 };
 

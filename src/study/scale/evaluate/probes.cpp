@@ -9,8 +9,8 @@
 #include "study/scale/evaluate/limit_trials.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <functional>
-#include <numeric>
 #include <string>
 #include <utility>
 
@@ -19,9 +19,26 @@
 namespace stakemine::study {
 namespace {
 
-std::uint64_t probe_number(const ProbeRequest& one) {
-  return search_trial_number(
-      fmt::format("{} {}{}{}", one.nodes, one.repetition, text_of_changes(one.set), mark_of(one.hardware)));
+std::string text_of_network(const ProbeRequest& request, std::uint64_t simulated_miners) {
+  return fmt::format("{}{}{}", text_of_changes(request.set), mark_of(request.hardware),
+                     simulated_miners < request.nodes ? fmt::format(" miniature {}", simulated_miners) : "");
+}
+
+RecordLayout layout_of_long_runs() {
+  return {RecordLayout::Kind::scale, {"round_s", "lost_share", "lost_work_share"}};
+}
+
+double messages_of_curve(const ScaleStudy& study, std::span<const TrialRecord> records) {
+  std::map<std::pair<std::uint64_t, std::uint64_t>, double> by_size_and_seed;
+  for (const TrialRecord& record : records) {
+    if (record.trial >= study.grid_trials()) continue;
+    const Trial trial = study.trial(record.trial);
+    by_size_and_seed[{study.cell(trial.cell).nodes, trial.repetition}] =
+        messages_of(probe_of(record).value_or(Probe{}));
+  }
+  double messages = 0;
+  for (const auto& one : by_size_and_seed) messages += one.second;
+  return messages;
 }
 
 }  // namespace
@@ -48,8 +65,23 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
                                                .options = simulator->options,
                                                .measure = std::bind_front(&ScaleStudy::measure, &study),
                                                .observer = std::bind_front(&Probes::observe, this),
-                                               .estimates_tcp = false}}) {
+                                               .estimates_tcp = false}}),
+      budget_(study, messages_of_curve(study, records)) {
   reuse_trials(records);
+  for (const TrialRecord& record : records)
+    if (record.trial >= study.grid_trials()) spend(record);
+}
+
+std::uint64_t Probes::simulated_miners(const ProbeRequest& request) {
+  if (request.fidelity == Fidelity::real || !has_miniatures_ || !keeps_miniature(request.set)) return request.nodes;
+  const auto [place, is_new] = miniatures_.try_emplace(request.nodes);
+  if (is_new) place->second = miners_of_miniature(study_, request.nodes);
+  return place->second;
+}
+
+std::uint64_t Probes::number_of(const ProbeRequest& request) {
+  return search_trial_number(
+      fmt::format("{} {}{}", request.nodes, request.repetition, text_of_network(request, simulated_miners(request))));
 }
 
 // The search reuses the study's own trials: the unchanged networks, and most of those without a limit. With a target
@@ -64,18 +96,28 @@ void Probes::reuse_trials(std::span<const TrialRecord> records) {
     if (!limit && trial.repetition == 0) curve_[nodes] = probe_of(record);
     if (study_.options().target_accuracy || limit == Limit::speed) continue;  // No relief gives equal speeds.
     if (limit && !lifted.contains(limit)) lifted[limit] = changes_without(*limit, base_of_size(study_, nodes));
-    if (!limit || !lifted[limit].empty()) runs_.alias(probe_number({nodes, trial.repetition, lifted[limit]}), record);
+    if (!limit || !lifted[limit].empty()) runs_.alias(number_of({nodes, trial.repetition, lifted[limit]}), record);
   }
+}
+
+// A rule that counts miners may refuse so few, or give them another amount of work.
+void Probes::check_miniature() {
+  constexpr double kSameShards = 1.25;
+  const ProbeRequest largest{.nodes = study_.sizes().back(), .fidelity = Fidelity::miniature};
+  if (simulated_miners(largest) == largest.nodes) return;
+  const std::optional<Probe> small = run(largest), real = of_curve(largest.nodes);
+  has_miniatures_ = small && (!real || std::abs(std::log(small->shards / real->shards)) < std::log(kSameShards));
 }
 
 void Probes::run_limit_trials() {
   if (simulator_ != nullptr && prepare_limit_trials(study_, runs_)) reuse_trials(simulator_->journal.records());
 }
 
-experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request) const {
+experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request, std::uint64_t miners) const {
   const MutedInputNotes of_changed_config;
   experiment::ExperimentConfig changed =
       on_hardware(with_overrides(base_of_size(study_, request.nodes), request.set), request.hardware, request.set);
+  if (miners < request.nodes) changed = miniature_of(std::move(changed), miners);
   changed.runtime.threads = study_.threads().back();
   skip_work(changed, study_.work_outline());
   return changed;
@@ -85,14 +127,14 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
   if (simulator_ == nullptr || simulator_->options.stop.stop_requested()) return;
   std::vector<RunRequest> requests;
   std::map<std::uint64_t, std::size_t> places;  // by the number under the first seed
-  for (const auto& [nodes, repetition, set, hardware] : batch) {
-    const std::uint64_t number = probe_number({nodes, repetition, set, hardware}),
-                        key = probe_number({nodes, 0, set, hardware});
+  for (const ProbeRequest& request : batch) {
+    const std::uint64_t number = number_of(request);
     if (runs_.find(number) != nullptr) continue;
-    const Trial trial{nodes, repetition, study_.base().seed + repetition};
+    const std::uint64_t key = number_of({request.nodes, 0, request.set, request.hardware, request.fidelity});
+    const Trial trial{request.nodes, request.repetition, study_.base().seed + request.repetition};
     try {
       if (!places.contains(key)) {
-        experiment::ExperimentConfig changed = config_of({nodes, repetition, set, hardware});
+        experiment::ExperimentConfig changed = config_of(request, simulated_miners(request));
         places[key] = requests.size();
         requests.push_back({[kept = std::move(changed)] { return kept; }});
       }
@@ -106,28 +148,34 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
 
 std::optional<Probe> Probes::run(const ProbeRequest& request) {
   prepare({&request, 1});
-  const std::uint64_t number = probe_number(request);
+  const std::uint64_t number = number_of(request);
   const TrialRecord* const record = runs_.find(number);
   if (record == nullptr) {
     ++missing_;
     return std::nullopt;
   }
   if (lacks_memory(*record)) without_memory_.insert(number);
-  return probe_of(*record);
+  const std::optional<Probe> found = probe_of(*record);
+  if (!found) return std::nullopt;
+  return enlarged(*found, static_cast<double>(request.nodes) / static_cast<double>(simulated_miners(request)));
 }
 
-bool Probes::has_lacked_memory(const ProbeRequest& request) const {
-  return without_memory_.contains(probe_number(request));
+bool Probes::has_lacked_memory(const ProbeRequest& request) {
+  return without_memory_.contains(number_of(request));
 }
 
 std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
                                      const std::vector<config::Override>& set) {
+  return run_seeds({nodes, 0, set}, seeds);
+}
+
+std::vector<Probe> Probes::run_seeds(ProbeRequest request, std::uint64_t seeds) {
   std::vector<ProbeRequest> batch;
-  for (std::uint64_t seed = 0; seed < seeds; ++seed) batch.push_back({nodes, seed, set});
+  for (request.repetition = 0; request.repetition < seeds; ++request.repetition) batch.push_back(request);
   prepare(batch);
   std::vector<Probe> found;
-  for (const ProbeRequest& request : batch) {
-    const std::optional<Probe> probe = run(request);
+  for (const ProbeRequest& one : batch) {
+    const std::optional<Probe> probe = run(one);
     if (!probe || !probe->round_s) return {};
     found.push_back(*probe);
   }
@@ -137,19 +185,26 @@ std::vector<Probe> Probes::run_seeds(std::uint64_t nodes, std::uint64_t seeds,
 std::shared_ptr<const LongRun> Probes::long_run(std::uint64_t nodes, std::uint64_t seeds,
                                                 const std::vector<config::Override>& set) {
   if (target_of(study_) || run_seeds(nodes, study_.repetitions(nodes)).empty()) return nullptr;
-  const RecordLayout layout{RecordLayout::Kind::scale, {"round_s", "lost_share", "lost_work_share"}};
-  const RunView unchanged = layout.view(*runs_.find(probe_number({.nodes = nodes})));
-  if (!stored_longer_length(unchanged.figures) || run_seeds(nodes, seeds, set).empty()) return nullptr;
-  LongRunSubject subject{.name = std::to_string(nodes) + text_of_changes(set),
-                         .config =
-                             [&] {
-                               return config_of({nodes, 0, set});
-                             },
-                         .first_trial = {nodes, 0, study_.base().seed},
-                         .layout = layout,
+  if (!stored_longer_length(layout_of_long_runs().view(*runs_.find(number_of({.nodes = nodes}))).figures))
+    return nullptr;
+  if (const ProbeRequest small{nodes, 0, set, Hardware::as_described, Fidelity::miniature};
+      simulated_miners(small) < nodes)
+    if (auto found = long_run(small, kSearchSeeds); found != nullptr && !found->misleads() && found->failure.empty())
+      return found;
+  return long_run({nodes, 0, set}, seeds);
+}
+
+std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std::uint64_t seeds) {
+  if (run_seeds(request, seeds).empty()) return nullptr;
+  const std::uint64_t miners = simulated_miners(request);
+  LongRunSubject subject{.name = std::to_string(request.nodes) + text_of_network(request, miners),
+                         .config = [&] { return config_of(request, miners); },
+                         .first_trial = {request.nodes, 0, study_.base().seed},
+                         .layout = layout_of_long_runs(),
                          .figures = {{"round_s"}, {"lost_share"}, {"lost_work_share"}}};
-  for (std::uint64_t seed = 0; seed < seeds; ++seed)
-    subject.short_runs.push_back(layout.view(*runs_.find(probe_number({nodes, seed, set}))));
+  for (ProbeRequest one = request; one.repetition < seeds; ++one.repetition)
+    subject.short_runs.push_back(subject.layout.view(*runs_.find(number_of(one))));
+  if (is_large(study_)) subject.most_assignments = budget_.of_extras() / 2;
   if (!study_.options().seeks_advice) subject.most_assignments = kQuickAssignments;
   std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
   if (found != nullptr && found->lacks_runs) ++missing_;
@@ -160,13 +215,14 @@ std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {
   return curve_.contains(nodes) ? curve_[nodes] : run({.nodes = nodes});
 }
 
+void Probes::spend(const TrialRecord& record) {
+  progress_.spend(messages_of(probe_of(record).value_or(Probe{})) / budget_.expected());
+}
+
 void Probes::observe(const TrialRecord& record, const Trial& trial) {
-  const std::uint64_t nodes = is_search_trial(record.trial) ? trial.cell : study_.sizes().back();
-  // The number of runs is not known in advance, so the share approaches 1 without reaching it.
-  constexpr double kUsualRuns = 4;
-  const double usual_nodes = kUsualRuns * std::accumulate(study_.sizes().begin(), study_.sizes().end(), 0.0);
-  simulated_nodes_ += static_cast<double>(nodes);
-  if (simulator_->observer) simulator_->observer(simulated_nodes_ / (simulated_nodes_ + usual_nodes), nodes);
+  spend(record);
+  if (simulator_->observer)
+    simulator_->observer(progress_, is_search_trial(record.trial) ? trial.cell : study_.sizes().back());
 }
 
 }  // namespace stakemine::study

@@ -9,6 +9,9 @@
 #include "study/runs/changes.hpp"
 #include "study/runs/scale_record.hpp"
 #include "study/runs/search_runs.hpp"
+#include "study/scale/evaluate/budget.hpp"
+#include "study/scale/evaluate/miniature.hpp"
+#include "study/scale/progress.hpp"
 
 #include <array>
 #include <cstdint>
@@ -29,6 +32,7 @@ struct ProbeRequest {
   std::uint64_t nodes = 0, repetition = 0;
   std::vector<config::Override> set{};
   Hardware hardware = Hardware::as_described;
+  Fidelity fidelity = Fidelity::real;  ///< the run of a miniature has the work and the messages of its real size
 };
 
 class Probes {
@@ -36,11 +40,13 @@ class Probes {
   struct Simulator {
     Journal& journal;
     const StudyOptions& options;
-    const SearchObserver& observer;
+    const SearchProgress::Observer& observer;
   };
   /// \param simulator null: only the records are used.
   Probes(const ScaleStudy& study, std::span<const TrialRecord> records, const Simulator* simulator);
 
+  /// Gives up all miniatures if that of the largest size is unlike its network. Call it before any other run.
+  void check_miniature();
   /// Simulates those of the study's trials that limit_trials.hpp chooses, so that the search can reuse them.
   void run_limit_trials();
   /// Simulates those of these independent runs that are not known yet. All runs of the search take place here.
@@ -50,7 +56,8 @@ class Probes {
   /// The study's own trial of this size, under the first seed. Absent if it has failed or is missing.
   [[nodiscard]] std::optional<Probe> of_curve(std::uint64_t nodes);
   /// Repeats a network for longer, beside its runs under so many of the first seeds. Returns null if this network, or
-  /// the unchanged one, has no longer run.
+  /// the unchanged one, has no longer run. A warm-up does not depend on the size, so a miniature answers if it has
+  /// none.
   [[nodiscard]] std::shared_ptr<const LongRun> long_run(std::uint64_t nodes, std::uint64_t seeds,
                                                         const std::vector<config::Override>& set = {});
   /// Returns the runs of a network under so many of the first seeds; none if one of them fails or is missing.
@@ -59,21 +66,33 @@ class Probes {
   /// Number of calls whose run was neither recorded nor simulated.
   [[nodiscard]] std::uint64_t missing() const { return missing_; }
   /// Whether run() has found that this run does not fit into the memory. That says nothing about its network.
-  [[nodiscard]] bool has_lacked_memory(const ProbeRequest& request) const;
+  [[nodiscard]] bool has_lacked_memory(const ProbeRequest& request);
   [[nodiscard]] std::uint64_t runs_without_memory() const { return without_memory_.size(); }
 
+  /// Returns the miners that a request really simulates.
+  [[nodiscard]] std::uint64_t simulated_miners(const ProbeRequest& request);
+  [[nodiscard]] const Budget& budget() const { return budget_; }
+  [[nodiscard]] SearchProgress& progress() { return progress_; }
+
  private:
-  [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request) const;
+  [[nodiscard]] std::uint64_t number_of(const ProbeRequest& request);
+  [[nodiscard]] std::vector<Probe> run_seeds(ProbeRequest request, std::uint64_t seeds);
+  [[nodiscard]] std::shared_ptr<const LongRun> long_run(const ProbeRequest& request, std::uint64_t seeds);
+  [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request, std::uint64_t miners) const;
   void reuse_trials(std::span<const TrialRecord> records);
+  void spend(const TrialRecord& record);
   void observe(const TrialRecord& record, const Trial& trial);
 
   const ScaleStudy& study_;
   const Simulator* simulator_;
   SearchRuns runs_;
   std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
+  std::map<std::uint64_t, std::uint64_t> miniatures_;    ///< their miners, by size
   std::set<std::uint64_t> without_memory_;
   std::uint64_t missing_ = 0;
-  double simulated_nodes_ = 0;
+  bool has_miniatures_ = true;
+  Budget budget_;
+  SearchProgress progress_;
 };
 
 }  // namespace stakemine::study

@@ -59,7 +59,8 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
                                        const Comparison& comparison, Evidence evidence) {
   std::optional<Remedy> remedy = comparison.evaluator().confirm(comparison.nodes(), change.moderate, evidence);
   if (!remedy) return remedy;
-  name_relieved_limit(change, config, comparison);
+  const Comparison small = comparison.in_miniature();
+  name_relieved_limit(change, config, small);
   remedy->kind = change.kind;
   remedy->adds_hardware = change.adds_hardware || (change.kind != AdviceKind::design);
   remedy->caution = fmt::to_string(fmt::join(cautions_of(change.moderate, config), " "));
@@ -69,19 +70,20 @@ std::optional<Remedy> remedy_of_change(ProposedChange change, const experiment::
     if (missing_price(field, config) != nullptr) remedy->check->lacks_price = true;
   }
   if (!change.limit.empty()) remedy->limits = {std::string{change.limit}};
-  name_links(change, config, comparison, remedy->limits);
+  name_links(change, config, small, remedy->limits);
   // A change of the design may also save time that belongs to other limits.
   if (remedy->metric == "virtual_time_s")
-    remedy->time_share =
-        comparison.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
+    remedy->time_share = small.saved_share(change.limit.empty() ? change.moderate : change.complete, change.complete);
   return remedy;
 }
 
-std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design) {
+std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design, bool is_promised) {
+  if (designs.menu(design.nodes) == nullptr || designs.applied(design).change.empty()) return std::nullopt;
+  const std::vector<ProbePair> pairs = paired_runs(designs.screen({design.nodes}).runs, designs.screen(design).runs);
+  if (pairs.empty()) return std::nullopt;
+  if (!is_promised && (!best_aim(pairs).second.holds || designs.is_vetoed(design))) return std::nullopt;
   const Change fields = designs.change_of(design).value_or(Change{});
   if (fields.empty()) return std::nullopt;
-  const std::vector<ProbePair> pairs = paired_runs(designs.screen({design.nodes}).runs, designs.screen(design).runs);
-  if (pairs.empty() || !best_aim(pairs).second.holds || designs.adds_wrong_work(design)) return std::nullopt;
   ProposedChange change{.complete = fields,
                         .moderate = fields,
                         .gain = mean_factor(pairs).value_or(SpeedFactor{}).value,
@@ -99,7 +101,7 @@ std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& d
 
 std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
                                        const Change* promised) {
-  std::optional<ProposedChange> change = proposal_of(designs, design);
+  std::optional<ProposedChange> change = proposal_of(designs, design, promised != nullptr);
   const std::optional<Comparison> comparison =
       change ? Comparison::of(designs.evaluator(), design.nodes) : std::nullopt;
   if (!comparison) return std::nullopt;

@@ -16,7 +16,9 @@ namespace stakemine::study {
                                                      const Comparison& comparison, Evidence evidence);
 
 /// Returns the change of a design; nothing unless it achieves an aim under the seeds of the search.
-[[nodiscard]] std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design);
+/// \param is_promised a winner has passed better tests than that.
+[[nodiscard]] std::optional<ProposedChange> proposal_of(Designs& designs, const ScaleDesign& design,
+                                                        bool is_promised = false);
 /// Does both steps. \param promised replaces the design's change if it is not null. Its time limits stay as they are.
 [[nodiscard]] std::optional<Remedy> remedy_of_design(Designs& designs, const ScaleDesign& design, Evidence evidence,
                                                      const Change* promised = nullptr);

@@ -107,6 +107,23 @@ void name_slow_parts(const ProposedChange& change, const experiment::ExperimentC
   advice.slow_parts.merge(parts);
 }
 
+// Keeps the best change, and the next ones as far as the budget can confirm them. Returns how many it has removed.
+std::size_t keep_affordable(std::vector<ProposedChange>& changes, Evaluator& evaluator, std::uint64_t nodes) {
+  std::ranges::stable_sort(changes, std::greater{}, [](const ProposedChange& one) {
+    return std::pair{!grows_job(one.moderate), one.gain};
+  });
+  std::vector<ProposedChange> kept;
+  double left = evaluator.budget().of_extras();
+  for (const ProposedChange& change : changes) {
+    const double messages = evaluator.messages_to_confirm(nodes, change.moderate);
+    if (!kept.empty() && messages > left) continue;
+    left -= messages;
+    kept.push_back(change);
+  }
+  std::swap(changes, kept);
+  return kept.size() - changes.size();
+}
+
 }  // namespace
 
 Change tuned_fields(Evaluator& evaluator) {
@@ -115,8 +132,9 @@ Change tuned_fields(Evaluator& evaluator) {
   const experiment::ExperimentConfig config = base_of_size(evaluator.study(), evaluator.largest());
   const Change reliefs = reliefs_of(config);
   Change tuned;
-  if (const Change links = shared_links_among(reliefs); !links.empty() && comparison->gain(links) >= kLeastGain)
-    tuned = ReliefSearch{config, *comparison}.smallest(links, kLargestPurchase).complete;
+  const Comparison small = comparison->in_miniature();
+  if (const Change links = shared_links_among(reliefs); !links.empty() && small.gain(links) >= kLeastGain)
+    tuned = ReliefSearch{config, small}.smallest(links, kLargestPurchase).complete;
   for (const FieldChange& limit : of_limit(reliefs, "time limits"))
     if (std::optional<FieldChange> own = comparison->tuned(limit)) tuned.push_back(std::move(*own));
   return tuned;
@@ -146,6 +164,7 @@ SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
       if (const std::optional<SpeedFactor> factor = comparison.factor(change.moderate))
         advice.gains.push_back({std::string{limit.limit()}, *factor, overrides_of(change.moderate)});
   changes.insert(changes.end(), settings.begin(), settings.end());
+  if (is_large(evaluator.study())) advice.unlisted_changes = keep_affordable(changes, evaluator, nodes);
 
   using Rank = std::tuple<bool, bool, double>;
   auto ranked = map_together(changes, [&](const ProposedChange& change) {
@@ -158,7 +177,8 @@ SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
   std::ranges::stable_sort(ranked, {}, [](const auto& one) { return one.first; });
   for (auto& [rank, remedy] : ranked)
     if (remedy) advice.remedies.push_back(std::move(*remedy));
-  advice.only_faster_miners_help = advice.remedies.empty() && comparison.gain(faster_miners(config)) >= kLeastGain;
+  advice.only_faster_miners_help = advice.remedies.empty() && advice.unlisted_changes == 0 &&
+                                   comparison.in_miniature().gain(faster_miners(config)) >= kLeastGain;
   return advice;
 }
 

@@ -16,6 +16,7 @@ struct SizeAdvice {
   std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores
   std::vector<LimitGain> gains{};                                ///< of the time limits, if they are too short
   std::map<std::string, std::vector<std::string>> slow_parts{};  ///< as in Decision
+  std::uint64_t unlisted_changes = 0;                            ///< as in Decision
   bool only_faster_miners_help = false;
 };
 [[nodiscard]] SizeAdvice advise_size(Designs& designs, std::uint64_t nodes);

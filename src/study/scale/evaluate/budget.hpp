@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Divides the budget of `scale` among its questions. It counts simulated messages and not seconds, and each question
+/// has a fixed share. So neither the threads nor an interruption can change an answer.
+#pragma once
+
+#include "stakemine/study/scale.hpp"
+
+#include "study/runs/scale_record.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace stakemine::study {
+
+inline constexpr double kLeastDefaultBudget = 4e6;
+
+class Budget {
+ public:
+  Budget(const ScaleStudy& study, double messages_of_curve)
+      : expected_(std::max(kLeastDefaultBudget, kCurvesOfBudget * messages_of_curve)), total_(expected_) {
+    const ScaleOptions& options = study.options();
+    if (options.miniature >= study.sizes().back()) total_ = INFINITY;
+    if (options.budget) total_ = expected_ = static_cast<double>(*options.budget);
+  }
+
+  /// Is infinite if the user has asked for real sizes throughout, and has set no budget.
+  [[nodiscard]] double total() const { return total_; }
+  /// Returns a finite total, against which the progress is shown.
+  [[nodiscard]] double expected() const { return expected_; }
+  /// For the first seeds of one design in one stage.
+  [[nodiscard]] double of_sample() const { return total_ / kSamples; }
+  /// For further seeds that confirm a design, for one longer run, or for the further changes in advice.json.
+  [[nodiscard]] double of_extras() const { return total_ / kExtras; }
+
+ private:
+  static constexpr double kCurvesOfBudget = 10, kSamples = 40, kExtras = 10;
+
+  double expected_, total_;
+};
+
+/// Counts the messages of a whole run.
+[[nodiscard]] inline double messages_of(const Probe& run) {
+  return std::max(1.0, run.messages * run.rounds.value_or(1));
+}
+
+}  // namespace stakemine::study

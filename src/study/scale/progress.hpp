@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Follows the search of `scale`: its stage, the part of its budget that it has used, and its best design so far.
+/// Nothing in the search reads it, so it cannot change an answer.
+#pragma once
+
+#include "stakemine/study/limit_search.hpp"
+
+#include <cmath>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace stakemine::study {
+
+/// Lists the stages in their order. With several threads, later ones run beside earlier ones.
+enum class SearchStage : std::uint8_t { limits, climb, race, promise, advice };
+
+class SearchProgress {
+ public:
+  /// Is called after each run. \param nodes of that run.
+  using Observer = std::function<void(const SearchProgress& progress, std::uint64_t nodes)>;
+
+  /// Ignores a stage that has passed.
+  void begin(SearchStage stage);
+  void spend(double share_of_budget) { spent_ += share_of_budget; }
+  /// Keeps the design with the lowest score. \param design has run at its real size, and needs no veto.
+  void offer(double score, DecidedDesign design);
+
+  [[nodiscard]] SearchStage stage() const { return stage_; }
+  /// Returns an estimate of the finished part, in [0, 1). Most studies leave much of their budget, so each stage also
+  /// moves it forward.
+  [[nodiscard]] double share() const;
+  [[nodiscard]] const std::optional<DecidedDesign>& best() const { return best_; }
+
+ private:
+  SearchStage stage_ = SearchStage::limits;
+  double spent_ = 0;
+  std::pair<double, std::string> rank_{INFINITY, ""};
+  std::optional<DecidedDesign> best_;
+};
+
+/// Does the same as search_limits().
+LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
+                                 const SearchProgress::Observer& observer);
+
+}  // namespace stakemine::study
