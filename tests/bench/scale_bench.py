@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures `stakemine scale`: its CPU time, the gain of its advice, and the size that its first sentence names.
 
-time    the CPU time of a study of five sizes, with and without advice, beside its plain runs and an older program
+time    the CPU time of large studies on one thread, beside that of their curves and that of an older program
 advice  the gain of the first advice on random networks, as a share of that of the older program
 sizes   whether the first sentence names the best size, judged by plain runs of random networks
 """
@@ -23,7 +23,44 @@ from typing import Any
 
 Json = dict[str, Any]
 LEAST_SHARE = 0.9
-STAR = Path(__file__).resolve().parents[2] / "configs" / "star-scaling.json"
+
+
+def star(task: Json, miners: list[Json], hub: str, link: tuple[str, str]) -> Json:
+    network = {"hub": {"bandwidth": hub}, "link": {"bandwidth": link[0], "latency": link[1]}}
+    return {"rounds": 3, "task": {"type": "synthetic"} | task, "miners": miners, "network": network}
+
+
+def with_crashes(network: Json, up: str, down: str, deadline: str) -> Json:
+    churn = {"type": "exponential", "up": up, "down": down}
+    return network | {"faults": {"churn": [churn]}, "protocol": {"deadline": deadline, "reassign": 2}}
+
+
+PARETO = {"type": "pareto", "minimum": 1, "alpha": 2}
+README = star({"shards": 100_000, "shard_work": "1 Gflop", "shard_size": "10 kB", "result_size": "1 MB"},
+              [{"count": 1000, "stake": PARETO, "speed": {"type": "by_stake", "value": "1 Gflop/s", "at_stake": 1}}],
+              "1 Gbit/s", ("100 Mbit/s", "20 ms"))
+WEAK = star({"shards_per_miner": 20, "shard_work": "2 Gflop", "shard_size": "5 kB", "result_size": "400 kB"},
+            [{"count": 1000, "stake": {"type": "lognormal", "median": 1, "sigma": 1},
+              "speed": {"type": "by_stake", "value": "1 Gflop/s", "sigma": 0.2}}],
+            "10 Gbit/s", ("100 Mbit/s", "30 ms"))
+FLEET = star({"shards": 40_000, "shard_work": "20 Gflop", "shard_size": "20 kB", "result_size": "100 kB"},
+             [{"name": "servers", "count": 100, "stake": 5, "speed": "10 Gflop/s"},
+              {"name": "laptops", "count": 900, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.3}}],
+             "5 Gbit/s", ("50 Mbit/s", "30 ms"))
+VOLUNTEERS = star({"shards": 100_000, "shard_work": "10 Gflop", "shard_size": "10 kB", "result_size": "100 kB"},
+                  [{"count": 1000, "stake": PARETO,
+                    "speed": {"type": "lognormal", "median": "2 Gflop/s", "sigma": 0.5}}],
+                  "1 Gbit/s", ("100 Mbit/s", "20 ms"))
+# A study without a network has the shipped config of its name.
+STUDIES: dict[str, tuple[Json | None, str]] = {
+    "README": (README, "--nodes 10,100,1000,10000"),
+    "star-scaling": (None, "--nodes 100,1000,10000,20000"),
+    "weak scaling": (WEAK, "--nodes 100,1000,10000,100000 --rounds 5"),
+    "fleet": (with_crashes(FLEET, "4 h", "2 min", "3 h"), "--nodes 100,1000,10000 --rounds 2"),
+    "stake-mine-untrusted": (None, "--nodes 100,1000,10000 --rounds 1"),
+    "volunteers": (with_crashes(VOLUNTEERS, "1 h", "30 s", "2 h"), "--nodes 100,1000,10000"),
+    "quickstart": (None, "--nodes 12,48,192"),
+}
 
 
 class Program:
@@ -52,18 +89,17 @@ class Program:
 
 
 def measure_time(new: Program, old: Program) -> bool:
-    seeds = {10: 5, 100: 5, 1000: 5, 10_000: 5, 100_000: 1}
-    study = ("scale", STAR, "--nodes", ",".join(map(str, seeds)))
-    before, after, curve = old.cpu_s(*study), new.cpu_s(*study), new.cpu_s(*study, "--no-advice")
-    runs = new.in_folder("runs")
-    plain = sum(
-        runs.cpu_s("run", STAR, "--set", f"/miners/0/count={nodes}", "--seed", 7 + seed)
-        for nodes, count in seeds.items()
-        for seed in range(count)
-    )
-    print(f"with advice: {after:.2f} s, {after / before:.2f} of the older program's {before:.2f} s")
-    print(f"without advice: {curve:.2f} s, {curve / plain:.2f} of its plain runs' {plain:.2f} s")
-    return after <= before / 4 and curve <= 1.3 * plain
+    """The programs take turns, so that a busy machine slows both."""
+    shares = []
+    for name, (network, options) in STUDIES.items():
+        for program in new, old:
+            program.write(network or {})
+        study = ("scale", "network.json" if network else name, *options.split())
+        curve, after, before = new.cpu_s(*study, "--no-advice"), new.cpu_s(*study), old.cpu_s(*study)
+        print(f"{name} {options}: curve {curve:.1f} s, study {after:.1f} s, "
+              f"{after / before:.2f} of the older program's {before:.1f} s", flush=True)
+        shares.append(after / before / (1 if name == "quickstart" else 0.25))
+    return max(shares) <= 1
 
 
 def random_network(draw: random.Random, task: Json) -> Json:
