@@ -145,8 +145,9 @@ std::string untried_words(std::vector<study::Untried> all, Naming naming) {
   constexpr std::size_t kMostNamed = 3;
   std::vector<std::string> names;
   std::ranges::reverse(all);
-  for (const auto& [nodes, set] : all) {
-    const std::string name = (set.empty() ? "" : name_of_change(set, naming) + " at ") + plural(nodes, "node");
+  for (const study::Untried& one : all) {
+    const std::string name =
+        (one.set.empty() ? "" : name_of_change(one.set, naming) + " at ") + plural(one.nodes, "node");
     if (std::ranges::count(names, name) == 0) names.push_back(name);
   }
   if (names.size() > kMostNamed) {
