@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`scale` screens a large network on a miniature, keeps to its budget, and shows how far it is."""
+
+import json
+import os
+import pty
+import re
+import shlex
+import signal
+import subprocess
+import unittest
+
+from study_case import PROGRAM, StudyCase
+
+# A miniature of 32 miners makes networks of a few hundred large.
+SMALL_MINIATURE = "--miniature=32"
+TASK = {"type": "synthetic", "shards": 2560, "shard_time": 1, "shard_size": "1 kB", "result_size": "10 kB"}
+FLEET = [{"name": "new", "count": 8, "speed": "4 Gflop/s"}, {"name": "old", "count": 8}]
+STRAGGLERS = [{"count": 16, "slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 5}}]
+
+
+class Case(StudyCase):
+    def scale(self, *flags, out="out", **config):
+        self.write("network.json", {"rounds": 2, "task": TASK, "miners": FLEET} | config)
+        self.said = self.call("scale", "network.json", "--nodes=32,256", f"--out={out}", "--force", *flags)
+        return self.decided(out=out)
+
+    def summary(self, file, *changes):
+        self.call("run", file, *changes, "--out=run", "--force")
+        return self.read("run/summary.json")
+
+
+class Miniatures(Case):
+    def test_it_decides_as_the_oracle_does(self):
+        for miners in FLEET, STRAGGLERS:
+            oracle = self.scale("--miniature=256", miners=miners)
+            decided = self.scale(SMALL_MINIATURE, miners=miners)
+            self.assertEqual(decided["nodes"], oracle["nodes"], self.said)
+            self.assertLess(decided["time_s"], 1.1 * oracle["time_s"], self.said)
+
+    def test_the_promise_has_the_extremes_of_the_real_size(self):
+        # The slowest of 256 miners is much slower than the slowest of 32, and no setting can split a single shard.
+        miners = [{"count": 16, "slowdown": {"type": "lognormal", "sigma": 0.6}}]
+        decided = self.scale(SMALL_MINIATURE, miners=miners, task=TASK | {"shards": 1024}, rounds=6)
+        replayed_s = self.summary("out/decision.json", "--rounds=60", "--seed=900")["round_s"]
+        self.assertAlmostEqual(decided["time_s"] / replayed_s, 1, delta=0.12, msg=self.said)
+
+    def test_a_slow_group_is_named(self):
+        miners = [{"name": "new", "count": 12}, {"name": "old", "count": 4, "speed": "100 Mflop/s"}]
+        self.scale(SMALL_MINIATURE, miners=miners)
+        self.assertRegex(self.said, r"ottleneck[^.]*`old`")
+
+    def test_a_slow_region_is_named(self):
+        regions = [{"name": "near", "share": 0.5}, {"name": "far", "share": 0.5, "uplink": "100 kbit/s"}]
+        self.scale(SMALL_MINIATURE, miners=[{"count": 16}], network={"type": "regions", "regions": regions})
+        self.assertRegex(self.said, r"ottleneck[^.]*`far`")
+
+    def test_the_advice_replays_at_the_real_size(self):
+        self.scale(SMALL_MINIATURE, miners=STRAGGLERS)
+        advice = self.read("out/advice.json")
+        self.assertTrue(advice[0]["confirmed"])
+        for one in advice:
+            changes = [f"--set={pointer}={json.dumps(value)}" for pointer, value in one["set"].items()]
+            self.assertEqual(self.summary("out/" + one["base"])[one["metric"]], one["before"])
+            self.assertEqual(self.summary("out/" + one["base"], *changes)[one["metric"]], one["after"])
+
+    def test_threads_change_nothing(self):
+        for threads in 1, 3:
+            self.scale(SMALL_MINIATURE, "--budget=5e5", f"--threads={threads}", out=f"out{threads}", miners=STRAGGLERS)
+        for name in "findings.json", "advice.json", "limits.csv":
+            self.assertEqual(self.text(f"out1/{name}"), self.text(f"out3/{name}"))
+
+    def test_a_report_follows_the_stored_options(self):
+        self.scale(SMALL_MINIATURE, "--budget=5e5")
+        self.assertEqual(self.read("out/scale.json") | {"miniature": 32, "budget": 500_000}, self.read("out/scale.json"))
+        self.assertNotIn("interrupted", self.call("report", "out"))
+
+    def test_options_out_of_range_are_refused(self):
+        self.write("network.json", {"task": TASK, "miners": FLEET})
+        for option in "--miniature=3", "--budget=0":
+            said = self.call("scale", "network.json", "--nodes=32", option, status=2)
+            self.assertIn(option.replace("=", ": ") + " is not legal; expected at least", said)
+
+
+class Budget(Case):
+    def test_a_design_beyond_it_is_named_with_the_budget_that_it_needs(self):
+        poor = self.scale(SMALL_MINIATURE, "--budget=20000", miners=STRAGGLERS)
+        self.assertRegex(self.said, r"untried:? .* at 256 nodes.* without `--budget \de\d`")
+        rich = self.scale(SMALL_MINIATURE, miners=STRAGGLERS)
+        self.assertNotIn("untried", self.said)
+        self.assertLess(rich["time_s"], 0.8 * poor["time_s"])
+
+    def test_a_larger_one_confirms_more_changes_and_keeps_the_stored_runs(self):
+        self.scale(SMALL_MINIATURE, "--budget=1e5", "--verbose")
+        self.assertIn("a larger `--budget` confirms and lists more", self.said)
+        few, runs = self.read("out/advice.json"), self.text("out/trials.journal").splitlines()[1:]
+        self.assertTrue(any(one["confirmed"] for one in few))
+        self.call("scale", "network.json", "--nodes=32,256", SMALL_MINIATURE, "--budget=1e8", "--out=out", "--resume")
+        self.assertGreater(len(self.read("out/advice.json")), len(few))
+        self.assertLessEqual(set(runs), set(self.text("out/trials.journal").splitlines()))
+
+
+class Interruption(Case):
+    def interrupt_at(self, pattern, *words):
+        """Runs the program on a terminal, and presses Ctrl-C when that shows the pattern. Returns all that it wrote."""
+        reader, terminal = pty.openpty()
+        process = subprocess.Popen([PROGRAM, *words], cwd=self.folder, stdout=terminal, stderr=terminal,
+                                   env=os.environ | {"TERM": "xterm", "NO_COLOR": "1"})
+        os.close(terminal)
+        shown, is_pressed = b"", False
+        with open(reader, "rb", buffering=0) as screen:
+            try:
+                while text := screen.read(4096):
+                    shown += text
+                    if not is_pressed and re.search(pattern, shown.decode(errors="replace")):
+                        process.send_signal(signal.SIGINT)
+                        is_pressed = True
+            except OSError:  # The program has closed its terminal.
+                pass
+        self.assertEqual(process.wait(), 130, shown)
+        return shown.decode()
+
+    def test_ctrl_c_leaves_the_best_design_so_far_and_the_command_that_resumes(self):
+        self.write("network.json", {"rounds": 2, "task": TASK | {"shards": 10_000}, "miners": STRAGGLERS})
+        study = ["scale", "network.json", "--nodes=100,1000", "--threads=1"]
+        bar = r"\[=* +\] \d+ %, trying settings; best so far: [\d,]+ nodes, [\d.]+ s"
+        shown = self.interrupt_at(bar, *study, "--out=out", "--force")
+        self.assertIn("Best so far, not confirmed: ", shown)
+        self.assertIn("run out/best-so-far.json", shown)
+        self.assertFalse((self.folder / "out/decision.json").exists())
+        so_far = self.decided("best so far")
+        self.assertFalse(so_far["confirmed"])
+        self.assertAlmostEqual(self.summary("out/best-so-far.json")["round_s"] / so_far["time_s"], 1, delta=0.2)
+
+        self.call(*shlex.split(shown.splitlines()[-1])[1:])
+        self.assertFalse((self.folder / "out/best-so-far.json").exists())
+        self.call(*study[:-1], "--out=whole")
+        self.assertEqual(self.text("out/findings.json"), self.text("whole/findings.json"))
+
+
+if __name__ == "__main__":
+    unittest.main()
