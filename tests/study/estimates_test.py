@@ -122,7 +122,7 @@ class Verdicts(Case):
         self.assertIn("rests on one seed, so it is undecided against 2 nodes", self.scale(NOISY, "2,40", 1))
         self.assertNotIn("undecided", self.scale(NOISY, "2,40", 5))
         self.assertNotIn("undecided", self.scale(JOB, "2,40", 1))
-        axis = ("/task/shard_size", [0, "100 MB"], "round_s")
+        axis = ("/protocol/message_time", [0, "20 s"], "round_s")
         text = self.sweep(NOISY, *axis, repetitions=1)
         self.assertIn("rests on one seed", text)
         self.assertNotIn("Confirmed", text)
@@ -130,7 +130,7 @@ class Verdicts(Case):
         self.assertNotIn("undecided", self.sweep(JOB, *axis, repetitions=1))
 
     def test_seeds_that_escape_a_rare_fault_confirm_nothing(self):
-        doubt, axis = "not confirmed: faults strike by chance", ("/task/shard_size", [0, "100 MB"], "round_s")
+        doubt, axis = "not confirmed: faults strike by chance", ("/protocol/message_time", [0, "20 s"], "round_s")
         for network in (JOB, NOISY):
             rare = STALLS | network | {"faults": {"loss": {"rate": 1e-6}}}
             text = self.sweep(rare, *axis, repetitions=5)

@@ -34,7 +34,7 @@ def may_lift_the_rule(figure, sign):
     name = figure.rpartition("/")[2]
     if sign == ">=":
         return figure.startswith("useful_") or name in SCORES
-    return figure.startswith("useful_") or name in {"lost_share", "train_loss", "test_loss", "test_rmse"}
+    return figure.startswith("useful_") or name in {"lost_share", "lost_work_share", "train_loss", "test_loss", "test_rmse"}
 
 
 def conditions_that_always_hold(figures):
@@ -121,7 +121,7 @@ class Answers(GoalCase):
     def test_an_error_rate_does_not_excuse_lost_work(self):
         alone = self.answer(CHECKED, "10,100", "round_s <= 40 s")
         self.assertGreaterEqual(self.answer(CHECKED, "10,100", "round_s <= 40 s", "verification/error_rate <= 5 %"), alone)
-        for lifting in ("lost_share <= 90 %", "useful_shards >= 0"):
+        for lifting in ("lost_share <= 90 %", "lost_work_share <= 90 %", "useful_shards >= 0"):
             self.assertLess(self.answer(CHECKED, "10,100", "round_s <= 40 s", lifting), alone)
 
     def test_each_share_of_the_attackers_is_tested_in_longer_runs(self):

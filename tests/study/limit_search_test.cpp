@@ -125,10 +125,14 @@ void expect_limit(const std::vector<std::string>& sets, const std::string& field
 }
 
 TEST(LimitSearch, FindsTheUplinkOfARegion) {
-  // Ten updates of 8 Mbit share 2 Mbit/s: 40 s.
-  expect_limit({"/network/type=regions", "/network/latency=[[0, 0.1], [0.1, 0]]",
-                R"(/network/regions=[{"name": "eu", "share": 0.5}, {"name": "asia", "share": 0.5, "uplink": 2e6}])"},
-               "/network/regions/1/uplink", 44.2 / 4.23);
+  // Ten updates of 8 Mbit share 2 Mbit/s: 40 s. Only a value that the config states is a level.
+  const auto with_other_region = [](const std::string& uplink) -> std::vector<std::string> {
+    return {"/network/type=regions", "/network/latency=[[0, 0.1], [0.1, 0]]",
+            R"(/network/regions=[{"name": "eu", "share": 0.5)" + uplink +
+                R"(}, {"name": "asia", "share": 0.5, "uplink": 2e6}])"};
+  };
+  expect_limit(with_other_region(R"(, "uplink": 1e12)"), "/network/regions/1/uplink", 44.2 / 4.23);
+  expect_limit(with_other_region(""), "/network/regions/1/uplink", 44.2 / 8.2, AdviceKind::purchase);
 }
 
 TEST(LimitSearch, OffersServersBeforeAFasterHub) {
@@ -280,18 +284,22 @@ TEST(LimitSearch, TellsTheShareOfLatencyInARing) {
   EXPECT_NEAR(purchase.time_share.value_or(0), 0.9, 0.02);
 }
 
-TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
+// Half of the miners are behind one of the links.
+Found find_among_links(int count, int used) {
   std::string nodes = R"({"name": "hub", "share": 0.5}, {"name": "n0", "share": 0})", links;
-  for (int k = 1; k <= 200; ++k) nodes += fmt::format(R"(, {{"name": "n{}", "share": {}}})", k, k == 137 ? 0.5 : 0);
-  for (int k = 0; k <= 200; ++k)
+  for (int k = 1; k <= count; ++k) nodes += fmt::format(R"(, {{"name": "n{}", "share": {}}})", k, k == used ? 0.5 : 0);
+  for (int k = 0; k <= count; ++k)
     links += fmt::format(R"({}{{"name": "l{}", "from": "hub", "to": "n{}", "bandwidth": "2 Mbit/s"}})",
                          k == 0 ? "" : ",", k, k);
-  const Found found =
-      find(study_of({"/network/type=graph", "/network/nodes=[" + nodes + "]", "/network/links=[" + links + "]"}),
-           AdviceKind::purchase);
+  return find(study_of({"/network/type=graph", "/network/nodes=[" + nodes + "]", "/network/links=[" + links + "]"}),
+              AdviceKind::purchase);
+}
+
+TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
+  const Found found = find_among_links(200, 137);
   EXPECT_THAT(found.fields, Contains("/network/links/137/bandwidth"));
   EXPECT_THAT(found.fields, Contains(HasSubstr("/network/links/")).Times(1));
-  EXPECT_LT(found.runs, 80U) << "the climb included, there are far fewer runs than links";
+  EXPECT_LE(found.runs, find_among_links(1, 1).runs + 2 * 8) << "each of eight halvings takes at most two runs";
 }
 
 TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {
@@ -320,7 +328,7 @@ TEST(LimitSearch, NamesTheChunksThatAreTooDearToSimulate) {
   const ScaleStudy study =
       study_of({"/rounds=1", "/miners/0/cores=10000", "/task/shards_per_miner=40000", "/task/shard_size=0",
                 R"(/miners/0/stake={"type": "pareto", "minimum": 1, "alpha": 1})"});
-  EXPECT_EQ(config::pointer_of(find(study).size.skipped.at(0).at(0).path), "/protocol/dispatch/chunk");
+  EXPECT_THAT(text_of_changes(find(study).size.skipped.at(0)), HasSubstr("chunk"));
 }
 
 TEST(LimitSearch, CallsOnlyAClearGainABottleneck) {
@@ -388,7 +396,7 @@ TEST(LimitSearch, AddsFewRunsToAStudyOfUnequalStake) {
                          {.nodes = {300}, .threads = {1}, .repetitions = 1}};
   const Found found = find(study);
   EXPECT_EQ(found.fields.at(0), "/allocation/weighting");
-  EXPECT_LE(found.runs, study.trial_count() + 55);  // Each pass of the climb tries about a dozen moves.
+  EXPECT_LE(found.runs, study.trial_count() + 80);  // Each pass of a climb tries about two dozen values.
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "stakemine/protocol/protocol_config.hpp"
 #include "stakemine/stake/allocation_config.hpp"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -60,7 +61,13 @@ std::vector<ConfigDifference> network_differences(const std::vector<const config
   whole.reserve(configs.size());
   std::vector<const config::Value*> pointers;
   for (const config::Value* const one : configs) pointers.push_back(&whole.emplace_back(with_implied_defaults(*one)));
-  return config_differences(pointers);
+  // A field that no config has differs only as a result of another difference, such as that of the mode.
+  const std::vector<ConfigDifference> stored = config_differences(configs);
+  std::vector<ConfigDifference> differences = config_differences(pointers);
+  std::erase_if(differences, [&](const ConfigDifference& one) {
+    return std::ranges::count(stored, one.pointer, &ConfigDifference::pointer) == 0;
+  });
+  return differences;
 }
 
 }  // namespace stakemine::report
