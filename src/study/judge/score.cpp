@@ -42,6 +42,11 @@ double Scorer::most_gain(std::span<const Probe> runs) const {
   return efficiency > 0 ? weight_of_loss(runs) / efficiency : INFINITY;
 }
 
+double Scorer::time_without_loss(std::span<const Probe> runs) const {
+  if (has_target_ || std::isinf(cost(runs))) return INFINITY;
+  return cost(runs) * mean_of_runs(runs, &Probe::work) / mean_of_runs(runs, &Probe::useful_share);
+}
+
 bool Scorer::learns_less(std::span<const Probe> before, std::span<const Probe> after) const {
   const std::vector<ProbePair> pairs = paired_runs(before, after);
   return !has_target_ && !pairs.empty() && study::learns_less(pairs);

@@ -23,6 +23,8 @@ class Scorer {
   [[nodiscard]] double cost(std::span<const Probe> runs) const;
   /// Returns the largest factor by which the same machines could lower that cost. It is infinite if it is unknown.
   [[nodiscard]] double most_gain(std::span<const Probe> runs) const;
+  /// Returns the round time that has the same cost if nothing is lost. It is infinite if it is unknown.
+  [[nodiscard]] double time_without_loss(std::span<const Probe> runs) const;
 
   /// Whether a change gives a worse model. A target measures the quality itself. The runs are paired by their places.
   [[nodiscard]] bool learns_less(std::span<const Probe> before, std::span<const Probe> after) const;

@@ -140,6 +140,16 @@ DesignRole role_of_other_exchange(const experiment::ExperimentConfig& config) {
   return trains_model && !config.privacy ? DesignRole::setting : DesignRole::trade_off;
 }
 
+// A sum passes the link of each miner twice, and half of these links have at least the median latency.
+double least_time_in_ring(const experiment::ExperimentConfig& config) {
+  double latency_s = INFINITY;
+  for (const Peer& peer : peers_of(config))
+    if (const std::vector<std::string>& path = peer.change.path;
+        path.back() == "latency" && (path.front() == "miners" || path[1] == "link"))
+      latency_s = std::min(latency_s, peer.change.current);
+  return std::isinf(latency_s) ? 0 : latency_s;
+}
+
 void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kRing{
       .relief = config::becomes("", name_of(Limit::hub),
@@ -159,7 +169,10 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   };
   add("ring", "all_reduce", "");
   // As a trade-off, the ring stands for all direct exchanges.
-  if (role_of_other_exchange(config) != DesignRole::setting && !is_direct) return;
+  if (role_of_other_exchange(config) != DesignRole::setting && !is_direct) {
+    values.back().least_s_of_miner = least_time_in_ring(config);
+    return;
+  }
   add("all to all", "all_reduce", "all_to_all");
   values.back().steps = 1.5;
   if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");  // Such updates have no sums.

@@ -31,6 +31,7 @@ struct Neighbour {
   NamedValues step;   ///< the values that differ, the main one first
   std::string group;  ///< of the main value
   bool needs_loss = false;
+  double least_s_of_miner = 0;
 };
 
 class SettingMenu {

@@ -48,6 +48,7 @@ struct SettingValue {
   std::string group{};      ///< the advice lists one change for each setting, or for each such group of its values
   bool is_fitted = false;   ///< its first field is a time limit, in multiples of a round without faults and stragglers
   bool needs_loss = false;  ///< it can only help a network that loses work
+  double least_s_of_miner = 0;  ///< a round with this value takes at least so long for each miner with work
 };
 using SettingValues = std::vector<SettingValue>;
 

@@ -112,11 +112,14 @@ std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, 
   if (all == nullptr) return {};
   const bool loses_work = mean_of_runs(from.runs, [](const Probe& run) { return 1 - run.useful_share; }) > 0;
   const double most_gain = evaluator_.scorer().most_gain(from.runs), price = all->price(from.design, start);
+  const double longest_round_s = evaluator_.scorer().time_without_loss(from.runs) / least_gain;
+  const double miners = mean_of_runs(from.runs, &Probe::participants);
   std::vector<Neighbour> neighbours = all->neighbours(from.design);
   std::erase_if(neighbours, [&](const Neighbour& one) {
     const DesignRole role = all->apply(one.design).role;
     const bool cannot_gain =
         role != DesignRole::levelling && most_gain < least_gain && all->price(one.design, start) > price;
+    if (one.least_s_of_miner * (miners - 1) > longest_round_s) return true;
     return role < roles.first || role > roles.second || cannot_gain || (one.needs_loss && !loses_work);
   });
   std::vector<ScreenedNeighbour> tried = map_together(neighbours, [&](const Neighbour& one) {

@@ -39,7 +39,7 @@ class Designs {
   /// \param start the design against which its changes are priced. By default, that is the config as written.
   [[nodiscard]] Screened screen(const ScaleDesign& design, const ScaleDesign& start = {});
   /// Screens the neighbours whose roles lie in this range, and returns those with a result, the best first. It skips
-  /// those that cannot gain `least_gain`, because they would need an efficiency above 100 %.
+  /// those that cannot gain `least_gain`, because they would need an efficiency above 100 %, or a faster ring.
   [[nodiscard]] std::vector<ScreenedNeighbour> screen_neighbours(const Screened& from, const ScaleDesign& start,
                                                                  std::pair<DesignRole, DesignRole> roles,
                                                                  double least_gain = kPriceOfStep);
