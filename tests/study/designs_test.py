@@ -18,9 +18,9 @@ class Designs(StudyCase):
         self.write("network.json", {"seed": 1, "rounds": 2, "miners": UNEQUAL, "network": LINKS} | network)
         return self.call("scale", "network.json", "--nodes", nodes, "--repetitions=2", "--out", "out", "--force")
 
-    def advice_with(self, pointer: str) -> dict:
+    def advice_with(self, pointer: str, value: str | None = None) -> dict:
         advice = self.read("out/advice.json")
-        found = [one for one in advice if pointer in one["set"]]
+        found = [one for one in advice if pointer in one["set"] and value in (None, one["set"][pointer])]
         self.assertTrue(found, [one["set"] for one in advice])
         return min(found, key=lambda one: len(one["set"]))
 
@@ -44,7 +44,7 @@ class Designs(StudyCase):
         network = {"type": "regions", "link": LINKS["link"], "regions": [{"name": "home", "share": 0.5}, far]}
         task = {"type": "synthetic", "shards": 40, "shard_time": "10 s", "result_size": "100 MB"}
         self.scale("40", task=task, miners=[{"count": 40}], network=network | {"latency": "20 ms"})
-        tree = self.advice_with("/exchange/type")
+        tree = self.advice_with("/exchange/type", "tree")
         self.assertLess(tree["round_s_after"], 16)  # One sum crosses the border in 2.7 s, instead of twenty in 53 s.
 
     def test_shards_let_stake_divide_a_batch(self) -> None:
@@ -72,7 +72,7 @@ class Designs(StudyCase):
     def test_guided_chunks_under_a_deadline_come_with_heartbeats(self) -> None:
         miners = [group | {"stake": 1} for group in UNEQUAL]
         self.scale("8", task=LARGE_BATCH, miners=miners, protocol={"deadline": "100 s"})
-        guided = self.advice_with("/protocol/dispatch/queue")["set"]
+        guided = self.advice_with("/protocol/dispatch/queue", "guided")["set"]
         self.assertTrue(guided["/protocol/dispatch/heartbeat"] and guided["/protocol/accumulate"])
 
 

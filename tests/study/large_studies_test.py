@@ -52,7 +52,8 @@ class Miniatures(Case):
 
     def test_a_slow_region_is_named(self):
         regions = [{"name": "near", "share": 0.5}, {"name": "far", "share": 0.5, "uplink": "100 kbit/s"}]
-        self.scale(SMALL_MINIATURE, miners=[{"count": 16}], network={"type": "regions", "regions": regions})
+        network = {"type": "regions", "regions": regions, "latency": "20 ms"}
+        self.scale(SMALL_MINIATURE, miners=[{"count": 16}], network=network)
         self.assertRegex(self.said, r"ottleneck[^.]*`far`")
 
     def test_the_advice_replays_at_the_real_size(self):
@@ -76,7 +77,7 @@ class Miniatures(Case):
         self.assertNotIn("interrupted", self.call("report", "out"))
 
     def test_options_out_of_range_are_refused(self):
-        self.write("network.json", {"task": TASK, "miners": FLEET})
+        self.write("network.json", {"rounds": 1, "task": TASK, "miners": FLEET})
         for option in "--miniature=3", "--budget=0":
             said = self.call("scale", "network.json", "--nodes=32", option, status=2)
             self.assertIn(option.replace("=", ": ") + " is not legal; expected at least", said)
@@ -84,7 +85,7 @@ class Miniatures(Case):
 
 class Budget(Case):
     def test_a_design_beyond_it_is_named_with_the_budget_that_it_needs(self):
-        poor = self.scale(SMALL_MINIATURE, "--budget=20000", miners=STRAGGLERS)
+        poor = self.scale(SMALL_MINIATURE, "--budget=2000", miners=STRAGGLERS)
         self.assertRegex(self.said, r"untried:? .* at 256 nodes.* without `--budget \de\d`")
         rich = self.scale(SMALL_MINIATURE, miners=STRAGGLERS)
         self.assertNotIn("untried", self.said)

@@ -225,10 +225,13 @@ class Advice(Case):
     def test_a_deadline_follows_the_size(self):
         crashes = {"churn": [{"type": "exponential", "up": 100, "down": 1}]}
         lossy = {"miners": [{}], "protocol": {"deadline": 100, "reassign": 3}, "faults": crashes}
-        self.scale(JOB | lossy, "5,10,100")
-        firsts = {one["nodes"]: one for one in reversed(self.read("out/advice.json"))}
-        self.assertNotEqual(*(firsts[nodes]["set"]["/protocol/deadline"] for nodes in (10, 100)))
-        self.assertEqual(firsts[10]["lost_share"], 0)
+        fitted = {}
+        for nodes in (10, 100):
+            self.scale(JOB | lossy, str(nodes), out=f"out{nodes}")
+            fitted[nodes] = next(one for one in self.read(f"out{nodes}/advice.json") if "/protocol/deadline" in one["set"])
+        deadlines_s = [float(fitted[nodes]["set"]["/protocol/deadline"].removesuffix("s")) for nodes in (10, 100)]
+        self.assertGreater(deadlines_s[0], 5 * deadlines_s[1])
+        self.assertEqual(fitted[10]["lost_share"], 0)
 
     def test_a_larger_job_is_not_the_first_advice(self):
         self.scale(JOB | {"rounds": 1, "miners": [{"latency": 0.2}]}, "400")
