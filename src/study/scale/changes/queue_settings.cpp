@@ -171,7 +171,7 @@ SettingValues queue_values(const Draft& draft) {
           queue_of_fixed_chunks(draft, "shared", QueueOrder::shared)};
 }
 
-// The mean core gets so many chunks in a round. The two finest sizes go only as far as they can be simulated.
+// The mean core gets so many chunks in a round. The three finest sizes go only as far as they can be simulated.
 SettingValues chunk_values(const Draft& draft) {
   static const config::FieldOptions kChunk{.relief = config::becomes("", "the division of the work")};
   if (!draft.queue() || has_queue(draft, QueueOrder::guided)) return {};
@@ -181,7 +181,8 @@ SettingValues chunk_values(const Draft& draft) {
   SettingValues values;
   for (const auto& [name, shards] :
        {std::pair{"1 turn", of_core}, std::pair{"4 turns", of_core / 4},
-        std::pair{"32 turns", std::max(finest, of_core / 32)}, std::pair{"finest", finest}}) {
+        std::pair{"8 turns", std::max(finest, of_core / 8)}, std::pair{"32 turns", std::max(finest, of_core / 32)},
+        std::pair{"finest", finest}}) {
     const auto chunk = static_cast<std::uint64_t>(std::ceil(std::clamp(shards, 1.0, 1e9)));
     const bool sends_less = written > 0 && chunk > written;
     values.push_back({.name = name,
