@@ -2,7 +2,7 @@
 stakemine_module(NAME protocol
   SOURCES apply_attacks.cpp assigner.cpp asynchronous_coordinator.cpp attack_meter.cpp build_pipeline.cpp
           coordinator.cpp differential_privacy.cpp exchange_config.cpp faulty_transport.cpp in_flight_work.cpp
-          intermittent_attackers.cpp link_delay.cpp miner_clocks.cpp network_transport.cpp nodes.cpp
+          intermittent_attackers.cpp link_delay.cpp miner.cpp miner_clocks.cpp network_transport.cpp nodes.cpp
           old_round_members.cpp population.cpp protocol_config.cpp protocol_run.cpp redundancy.cpp reputations.cpp
           round_aggregator.cpp round_history.cpp round_metrics.cpp round_state.cpp run_parts.cpp stake_lottery.cpp
           staleness.cpp update_store.cpp validator_population.cpp verification.cpp work_exchange.cpp work_plan.cpp
@@ -31,7 +31,8 @@ stakemine_module(NAME protocol
           dispatch/chunk_sizer.cpp dispatch/dispatcher.cpp dispatch/failure_detector.cpp dispatch/piece_size.cpp dispatch/worker_pool.cpp
           books/downtime.cpp dispatch/extra_work.cpp dispatch/guided_chunks.cpp books/load_imbalance.cpp dispatch/scheduler.cpp
           books/held_results.cpp dispatch/miner_speeds.cpp books/model_holders.cpp books/node_faults.cpp books/offence_book.cpp
-          books/open_assignment.cpp checks/overlap_verification.cpp dispatch/presence.cpp checks/residual_fetch.cpp
+          books/ended_assignment.cpp checks/overlap_verification.cpp dispatch/presence.cpp checks/residual_fetch.cpp
           dispatch/shard_lengths.cpp books/spare_copies.cpp dispatch/sum_requests.cpp books/work_book.cpp
+          books/work_tally.cpp
   DEPENDS core config engine network learning stake aggregation adversary consensus incentive privacy
   PRIVATE_LIBRARIES Boost::headers)

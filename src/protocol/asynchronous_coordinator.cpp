@@ -410,7 +410,7 @@ bool AsynchronousCoordinator::finish_round(engine::Context& context) {
   parts_.workload.accept(round_.plan);
   // An audit needs single updates, so aggregate_updates merges them after it.
   if (parts_.setup.verification == nullptr) {
-    parts_.exchange.count_accepted(round_);
+    parts_.tally.count_accepted(round_);
     if (!std::exchange(round_.one_update_per_miner, true)) parts_.aggregator.merge_miners(round_.plan, round_.updates);
   }
   for (std::size_t update = 0; update < round_.plan.size(); ++update) {
@@ -419,7 +419,7 @@ bool AsynchronousCoordinator::finish_round(engine::Context& context) {
       round_.record.metrics.add(kParticipants, 1);
     round_.record.metrics.add(kShards, shards);
     shards_counted_ += shards;
-    parts_.exchange.count_assigned(round_.plan.miner[update], shards);
+    parts_.tally.count_assigned(round_.plan.miner[update], shards);
   }
   parts_.aggregator.apply_attacks(round_, 0, runner_of(context), {});
   stake_version_ = parts_.payroll.stake_version();

@@ -73,8 +73,9 @@ void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
 VirtualTime InFlightWork::work(MinerIndex miner, VirtualTime now) {
   Assignment& own = miners_[miner].assignment;
   own.reached = now;
-  own.open.serve(parts_.exchange, work_on(parts_.workload, miner, own.shards, parts_.population.work_share(miner)),
-                 miners_[miner].computed + 1, {.sent = own.sent, .begins = now - own.head_start});
+  const AssignedWork assigned = parts_.miner(miner).assignment(own.shards, parts_.population.work_share(miner));
+  own.open = parts_.miner(miner).work(assigned, miners_[miner].computed + 1,
+                                      {.sent = own.sent, .begins = now - own.head_start});
   const VirtualTime done = own.open.times.done;
   if (done != kNever) ++miners_[miner].computed;
   const VirtualTime departure = std::max(now, done);
@@ -91,7 +92,7 @@ EndedAssignment InFlightWork::end_assignment(Wait wait) {
                         .round = miners_[miner].computed + (own.open.times.done == kNever ? 1 : 0),
                         .share = parts_.population.work_share(miner),
                         .from = own.sent};
-  EndedAssignment ended = own.open.judge(parts_.exchange, wait, usual);
+  EndedAssignment ended = parts_.judge.decide(own.open, wait, usual);
   ended.record.shards = own.shards;
   return ended;
 }

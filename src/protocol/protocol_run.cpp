@@ -107,7 +107,7 @@ RunOutcome ProtocolRun::outcome() const {
   const State& run = *state_;
   RunOutcome outcome;
   outcome.failure = run.round.failure;
-  run.parts.exchange.report(outcome);
+  run.parts.tally.report(outcome);
   run.parts.book.report(outcome);
   for (std::size_t stage = 0; stage < run.stages.size(); ++stage) {
     run.stages[stage]->report(run.round, outcome);

@@ -10,8 +10,11 @@
 
 #include "protocol/differential_privacy.hpp"
 #include "protocol/books/downtime.hpp"
+#include "protocol/books/ended_assignment.hpp"
+#include "protocol/books/work_tally.hpp"
 #include "protocol/dispatch/extra_work.hpp"
 #include "protocol/leader/leadership.hpp"
+#include "protocol/miner.hpp"
 #include "protocol/miner_clocks.hpp"
 #include "protocol/dispatch/miner_speeds.hpp"
 #include "protocol/dispatch/presence.hpp"
@@ -42,6 +45,9 @@ struct RunParts {
   std::optional<Scheduler> scheduler;  ///< absent without a policy and the queue "guided"
   WorkBook book;
   std::optional<MinerClocks> clocks;  ///< absent if the coordinator's messages begin and end each miner's work
+  MinerParts miners;
+  AssignmentJudge judge;
+  WorkTally tally;
   WorkExchange exchange;
   RoundAggregator aggregator;
   incentive::Payroll payroll;              ///< accounts of the miners, followed by those of the validators
@@ -54,6 +60,11 @@ struct RunParts {
   CriticalPath path{*this};
   ExtraWork extra_work{*this};
 
+  [[nodiscard]] Miner miner(MinerIndex index) const { return {miners, index}; }
+  /// The miner that gets assignment `target` of the round's current request.
+  [[nodiscard]] Miner recipient(const RoundState& round, std::size_t target) const {
+    return miner(miner_of(round.assignments.actor[target]));
+  }
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
   /// Whether the validator had left when the round began. It then has no turn and no vote in this round.

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "protocol/asynchronous/pending_updates.hpp"
-#include "protocol/books/open_assignment.hpp"
+#include "protocol/books/ended_assignment.hpp"
 
 #include <deque>
 #include <map>

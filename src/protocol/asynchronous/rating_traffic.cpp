@@ -71,7 +71,7 @@ std::optional<Duration> RatingTraffic::serve(const Errand& errand, VirtualTime a
   const bool responds = busy_s >= 0;
   round_.record.metrics.add(kMessages, responds ? 2 : 1);
   round_.record.metrics.add(kBytes, errand.bytes + (responds ? body.response_bytes : 0));
-  if (arrival > body.latest_arrival) ++parts_.exchange.shortfalls().late_ratings;
+  if (arrival > body.latest_arrival) ++parts_.tally.shortfalls().late_ratings;
   return responds ? std::optional{duration_from_seconds(busy_s)} : std::nullopt;
 }
 

@@ -3,8 +3,8 @@
 /// each assignment with a *receipt*, which is a hash of the result.
 #pragma once
 
+#include "protocol/books/ended_assignment.hpp"
 #include "protocol/books/node_faults.hpp"
-#include "protocol/books/open_assignment.hpp"
 
 #include <set>
 #include <span>
@@ -12,8 +12,6 @@
 #include <vector>
 
 namespace stakemine::protocol {
-
-inline constexpr std::uint64_t kReceiptBytes = 256;
 
 /// Tracks which models and results the miners hold during one round.
 class HeldResults {

@@ -1,74 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Follows one assignment from the start of its miner's work to its entry in the WorkBook. Whole rounds, chunks and
-/// asynchronous runs all use this code. They differ only in when they send, and in how long they wait.
-///
-/// A miner is not always to blame if a sized chunk is late. The late chunk counts as the miner's downtime only if a
-/// typical miner with the same weight would have finished it in time. A typical miner is one with the median ratio of
-/// speed to weight.
+/// The assignments on which miners work. When one has ended, the AssignmentJudge decides its outcome.
 #pragma once
 
-#include "stakemine/network/tcp_config.hpp"
+#include "stakemine/core/archive.hpp"
+#include "stakemine/protocol/messages.hpp"
+#include "stakemine/protocol/round_stage.hpp"
 #include "stakemine/protocol/work_plan.hpp"
 
 #include "protocol/books/node_faults.hpp"
 #include "protocol/books/work_book.hpp"
 
-#include <cstdint>
-#include <optional>
-#include <span>
+#include <cstddef>
+#include <vector>
 
 namespace stakemine::protocol {
 
-class WorkExchange;
-
-/// Describes the work on one range. \param shards must outlive the result. \param share is AssignedWork::share.
-[[nodiscard]] inline AssignedWork work_on(const Workload& workload, MinerIndex miner, const ShardRange& shards,
-                                          double share) {
-  return {.miner = miner,
-          .flops = workload.flops(miner, shards),
-          .shards = shards.count,
-          .share = share,
-          .ranges = {&shards, 1}};
-}
-
-/// The work that a miner must be able to do within a deadline. Its lateness is an offence only if its own machine and
-/// link would have been too slow for this, with shards of the mean length.
-struct UsualWork {
-  ShardRange shards{};  ///< its own allocation, or one chunk
-  Round round = 0;      ///< the key for the random draw of the miner's slowdown
-  double share = 1;     ///< This field and the next are those of AssignedWork.
-  bool is_on_one_core = false;
-  std::optional<std::uint64_t> model_bytes{};    ///< the bytes to download; absent means the whole model
-  VirtualTime from{};                            ///< when the deadline began
-  std::optional<network::TcpConnections> tcp{};  ///< absent: as in a usual round
-};
-
-/// An assignment that has ended, and is not in the book yet.
-struct EndedAssignment {
-  AssignmentRecord record;
-  Effort effort;
-  double share_done = 0;
-
-  /// Enters the computing time once, and one record for each range of shards.
-  void enter(WorkBook& book, RoundState& round, std::span<const ShardRange> ranges) const;
-  void serialize(Archive& archive) { archive(record, effort, share_done); }
-};
-
+/// What Miner::work() says about an assignment.
 struct OpenAssignment {
-  struct Start {
-    VirtualTime sent{}, begins{};
-  };
-
   WorkTimes times;
   Effort effort;
 
-  /// Computes when the miner begins and finishes. It may run in parallel for different miners.
-  /// \param round is the key for the random draw of the miner's slowdown.
-  void serve(const WorkExchange& exchange, const AssignedWork& work, Round round, const Start& start);
-  /// Decides the outcome, on the coordinator's thread. It fills in `wait.times` itself. The record has no shards yet.
-  [[nodiscard]] EndedAssignment judge(const WorkExchange& exchange, Wait wait, const UsualWork& usual) const;
-
   void serialize(Archive& archive) { archive(times, effort); }
+};
+
+/// Returns the updates of the plan that assignment `target` asks for.
+[[nodiscard]] inline IndexRange updates_of(const Assignments& assignments, std::size_t target) {
+  return {assignments.first_update_of(target), assignments.end_of(target)};
+}
+
+/// A request for updates. The coordinator fills it in, and then each miner records its own work.
+struct WorkRequest : Request {
+  VirtualTime sent{};
+  /// [assignments] Empty if all will count and nobody needs their times. Their effort then goes straight to the book.
+  std::vector<OpenAssignment> work;
+  WorkBook* book = nullptr;
+
+  [[nodiscard]] bool is_overdue(VirtualTime time) const { return timeout && time >= later(sent, *timeout); }
+  /// Whether the first responses end the request, as with a quorum.
+  [[nodiscard]] bool takes_first_updates() const {
+    return condition != nullptr || (required > 0 && required < targets.size());
+  }
+
+  struct Messages {
+    VirtualTime arrives{};  ///< the assignment
+    VirtualTime departs{};  ///< the response; kNever if there is none
+  };
+  /// Records a miner's work. It may run in parallel for different targets.
+  void record(Assignments& assignments, std::size_t target, const OpenAssignment& open, const Messages& messages) {
+    if (!assignments.began.empty()) assignments.began[target] = messages.arrives;
+    if (!work.empty()) work[target] = open;
+    if (messages.departs == kNever) return;
+    if (!assignments.done.empty()) assignments.done[target] = messages.departs;
+    if (work.empty()) book->count_effort(miner_of(assignments.actor[target]), open.effort, 1);
+  }
 };
 
 }  // namespace stakemine::protocol

@@ -35,7 +35,7 @@ class BalancedDraw {
   void end_batch();
 
  private:
-  struct Miner {
+  struct MinerState {
     std::uint64_t stake = 0, load = 0;
     std::size_t group = 0, place = 0;  // in that group
     bool is_available = false;
@@ -54,14 +54,14 @@ class BalancedDraw {
   };
 
   [[nodiscard]] std::size_t group_with_room(std::uint64_t shards) const;
-  void set_drawn_stake(const Miner& miner, std::uint64_t stake);
+  void set_drawn_stake(const MinerState& miner, std::uint64_t stake);
   /// Writes the miner's current stake to its group, and its load to `loads_`.
   void update(std::uint32_t index);
   void add_load(std::uint32_t index, std::uint64_t shards);
   [[nodiscard]] double least_load_with(std::size_t node, double shards) const;
   void find_least_loaded(std::size_t node, Search& search) const;
 
-  std::vector<Miner> miners_;
+  std::vector<MinerState> miners_;
   std::vector<Group> groups_;
   WeightTree of_groups_{1};
   std::size_t leaves_;

@@ -18,7 +18,7 @@ const MetricId kAttackLetThrough{"attack_let_through"}, kAttackRejected{"attack_
 }  // namespace
 
 std::optional<Request> AggregateUpdates::begin(RoundState& round, engine::Context& context) {
-  parts_.exchange.count_accepted(round);
+  parts_.tally.count_accepted(round);
   merge_and_weight(round);
   const std::vector<bool> is_attack = find_attacks(round);
   round.aggregate = {};

@@ -53,7 +53,7 @@ void AssignWork::add_copies(RoundState& round, VirtualTime now) {
   const std::uint64_t tie_seed = parts_.tie_seed(RunParts::Tie::stake, round.number);
   std::vector<MinerIndex> miners;
   if (participants > 0 && participants < copies) miners = parts_.presence.idle_miners(round.plan.miner, now, tie_seed);
-  if (participants > 0 && participants + miners.size() < copies) ++parts_.exchange.shortfalls().missing_copies;
+  if (participants > 0 && participants + miners.size() < copies) ++parts_.tally.shortfalls().missing_copies;
   if (miners.empty())
     return replicate(copies, parts_.population, parts_.workload, parts_.assigner, round.plan, round.assignments, tie_seed);
   const WorkPlan once = std::exchange(round.plan, {});

@@ -72,7 +72,7 @@ void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now)
   static constexpr AssignmentRecord kDestroyed{.outcome = WorkOutcome::down, .is_missed = true};
   for (const MinerSum& sum : sums_)
     if (sum.record.outcome == WorkOutcome::late || sum.record.outcome == WorkOutcome::lost)
-      ++parts_.exchange.shortfalls().late_sums;
+      ++parts_.tally.shortfalls().late_sums;
   std::vector<std::size_t> kept;
   for (std::size_t update = 0; update < round.plan.size(); ++update) {
     const AssignmentRecord& sum = carried_[update] != nullptr ? carried_[update]->record : kDestroyed;
@@ -84,12 +84,11 @@ void CollectSums::remove_results_without_sum(RoundState& round, VirtualTime now)
     if (carried_[update] == nullptr)
       parts_.setup.availability->note_strikes(round.plan.miner[update], network::WhenDown::crash, {round.began, now});
     parts_.book.revise(round, update, {.outcome = sum.outcome, .is_missed = sum.is_missed});
-    if (sum.outcome != WorkOutcome::late) parts_.exchange.count_destroyed(round, update);
+    if (sum.outcome != WorkOutcome::late) parts_.tally.count_destroyed(round, update, parts_.exchange.held());
     ModelHolders* const holders = parts_.exchange.holders();
     if (holders != nullptr && !parts_.exchange.held()->has_model(round.plan.miner[update], now))
       holders->forget(round.plan.miner[update]);
-    if (sum.outcome == WorkOutcome::down)
-      parts_.exchange.shortfalls().destroyed_held += round.plan.shards[update].count;
+    if (sum.outcome == WorkOutcome::down) parts_.tally.shortfalls().destroyed_held += round.plan.shards[update].count;
     round.record.metrics.add(kLostShards, round.plan.shards[update].count);
   }
   if (kept.empty() && round.plan.size() > 0) round.why_no_update = "no sum arrived";

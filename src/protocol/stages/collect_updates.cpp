@@ -168,7 +168,7 @@ std::vector<MinerIndex> CollectUpdates::responsive_miners(const WorkPlan& plan) 
 
 void CollectUpdates::finish(RoundState& round) {
   for (std::size_t update = 0; update < round.plan.size(); ++update)
-    parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
+    parts_.tally.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   if (has_arrival_lists_ && arrived_.size() < round.plan.size()) keep_updates(round.plan, round.updates, arrived_);
   if (parts_.setup.protocol.replication.copies > 1 || reassignments_ > 0) round.one_update_per_miner = false;
 }

@@ -40,7 +40,7 @@ class CollectUpdates final : public RoundStage {
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override;
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override {
-    return parts_.exchange.respond(round, target, now);
+    return parts_.recipient(round, target).respond(round, parts_.exchange.current(), target, now);
   }
 
  private:

@@ -45,7 +45,7 @@ std::optional<Request> DispatchChunks::begin(RoundState& round, engine::Context&
   if (shards == 0)
     return Request{.timeout = parts_.presence.nobody_can_work() ? protocol.deadline() : std::nullopt,
                    .waits_for = WaitKind::queue};
-  if (own.size() < protocol.replication.copies) ++parts_.exchange.shortfalls().missing_copies;
+  if (own.size() < protocol.replication.copies) ++parts_.tally.shortfalls().missing_copies;
   return request;
 }
 

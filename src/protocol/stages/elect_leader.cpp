@@ -24,7 +24,7 @@ std::optional<Request> ElectLeader::begin(RoundState& round, engine::Context& co
   if (parts_.reputations) reputations(*parts_.reputations);
   leadership_.committed = {.rule_memory = parts_.aggregator.memory(),
                            .downtime = parts_.downtime,
-                           .accepted_flops = parts_.exchange.accepted_flops(),
+                           .accepted_flops = parts_.tally.accepted_flops(),
                            .surviving_s = parts_.book.surviving_s(),
                            .reputations = std::move(reputations).bytes(),
                            .checks_passed = round.checks_passed};

@@ -56,7 +56,7 @@ void JudgeLeader::undo_leaders_work(RoundState& round) {
   parts_.book.count_destroyed(parts_.book.surviving_s() - committed.surviving_s);
   parts_.aggregator.restore(committed.rule_memory);
   parts_.downtime = committed.downtime;
-  parts_.exchange.accepted_flops() = committed.accepted_flops;
+  parts_.tally.accepted_flops() = committed.accepted_flops;
   round.checks_passed = committed.checks_passed;
   if (!round.checks_passed.empty())
     for (const MinerIndex miner : round.new_identities) round.checks_passed[miner] = 0;

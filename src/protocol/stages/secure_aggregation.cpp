@@ -28,7 +28,7 @@ std::optional<Request> SecureAggregation::begin(RoundState& round, engine::Conte
   present_.resize(asked_.size());
   std::iota(present_.begin(), present_.end(), std::size_t{0});
   for (std::size_t update = 0; update < round.plan.size(); ++update)
-    parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
+    parts_.tally.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   round.record.metrics.set(kGivenUp, 0);
   if (const auto plan = config_.plan(asked_.size())) {
     plan_ = *plan;
@@ -79,7 +79,7 @@ Request SecureAggregation::begin_phase(std::uint8_t phase, RoundState& round, Vi
 std::optional<Duration> SecureAggregation::respond(RoundState& round, std::size_t target, VirtualTime now) {
   Duration training{};
   if (phase_ == privacy::kUpdatePhase) {
-    const auto busy = parts_.exchange.respond(round, target, now);
+    const auto busy = parts_.recipient(round, target).respond(round, parts_.exchange.current(), target, now);
     if (!busy) return std::nullopt;
     training = *busy;
   }
@@ -174,7 +174,7 @@ void SecureAggregation::give_up(RoundState& round, std::string reason, VirtualTi
     if (phase_ < privacy::kUpdatePhase) {
       enter_unstarted(round, update, {.sent = now, .ended = now, .outcome = WorkOutcome::lost});
     } else {
-      parts_.exchange.count_destroyed(round, update);
+      parts_.tally.count_destroyed(round, update, parts_.exchange.held());
       parts_.book.revise(round, update, {.outcome = WorkOutcome::lost, .ended = now});
     }
   }

@@ -224,11 +224,11 @@ std::optional<Request> VerifyUpdates::request_copies(RoundState& round, std::spa
     has_copies = assign_copies(round, open_ranges);
   }
   if (!has_copies) {
-    if (!parts_.setup.protocol.is_asynchronous()) parts_.exchange.shortfalls().missing_copies += open_ranges.size();
+    if (!parts_.setup.protocol.is_asynchronous()) parts_.tally.shortfalls().missing_copies += open_ranges.size();
     return std::nullopt;
   }
   for (std::size_t update = round.assignments.first_update; update < round.plan.size(); ++update)
-    parts_.exchange.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
+    parts_.tally.count_assigned(round.plan.miner[update], round.plan.shards[update].count);
   return parts_.exchange.request(round, WorkExchange::Reason::verification,
                                  {.timeout = parts_.setup.protocol.deadline()}, now);
 }

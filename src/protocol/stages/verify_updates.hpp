@@ -42,7 +42,8 @@ class VerifyUpdates final : public RoundStage {
   std::optional<Request> on_responses(RoundState& round, const engine::Responses& responses,
                                       engine::Context& context) override;
   std::optional<Duration> respond(RoundState& round, std::size_t target, VirtualTime now) override {
-    return residuals_ ? residuals_->respond(round, target, now) : parts_.exchange.respond(round, target, now);
+    if (residuals_) return residuals_->respond(round, target, now);
+    return parts_.recipient(round, target).respond(round, parts_.exchange.current(), target, now);
   }
   void serialize(Archive& archive) override { archive(failed_checks_, verified_); }
   void report(const RoundState& round, RunOutcome& outcome) const override;

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "protocol/miner.hpp"
+
+#include "stakemine/protocol/link_delay.hpp"
+
+#include "protocol/dispatch/shard_lengths.hpp"
+#include "protocol/exchange/releases.hpp"
+#include "protocol/miner_clocks.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace stakemine::protocol {
+namespace {
+
+// `work` may stand for the busiest core alone, and `total_flops` is that of all.
+double idle_share_of_cores(const Population& population, const Computing& work, double total_flops) {
+  if (population.groups[population.group[work.miner]].host.cores == 1 || work.flops <= 0) return 0;
+  return std::max(0.0, 1 - total_flops / population.nominal_speed_flops(work.miner) / population.usual_compute_s(work));
+}
+
+}  // namespace
+
+[[gnu::flatten]] std::optional<Duration> Miner::respond(RoundState& round, WorkRequest& request, std::size_t target,
+                                                        VirtualTime now) const {
+  const AssignedWork assigned = assignment(round, target);
+
+  const OpenAssignment open = parts_.clocks == nullptr ? work(assigned, round.number, {request.sent, now})
+                                                       : work_by_own_clock(assigned, round.number, request, now);
+  const VirtualTime departs = departure(request, open.times.done);
+  request.record(round.assignments, target, open, {.arrives = now, .departs = departs});
+  if (departs == kNever) return std::nullopt;
+
+  // On real threads, the arithmetic follows at once, and needs the noise of a private update.
+  if (parts_.releases != nullptr && parts_.is_live) parts_.releases->make_update(index_);
+  if (!request.may_end_early()) compute(round, updates_of(round.assignments, target));
+
+  return departs - now;
+}
+
+AssignedWork Miner::assignment(const RoundState& round, std::size_t target) const {
+  AssignedWork assigned = assigned_work(round.plan, round.assignments, target, parts_.workload);
+  assigned.share = work_share(round);
+  return assigned;
+}
+
+OpenAssignment Miner::work(const AssignedWork& assigned, Round round, const Start& start) const {
+  const Effort needed = effort(assigned, round);
+  return {parts_.faults.work(index_, start.sent, start.begins, duration_from_seconds(needed.compute_s)), needed};
+}
+
+// A miner that has the model and the data does not wait for its assignment, so it may have begun before `now`.
+OpenAssignment Miner::work_by_own_clock(const AssignedWork& assigned, Round round, const WorkRequest& request,
+                                        VirtualTime now) const {
+  if (engine::requests_travel(request.travelling)) {
+    const OpenAssignment open = work(assigned, round, {request.sent, now});
+    parts_.clocks->set(index_, open.times.done);
+    return open;
+  }
+  const Effort needed = effort(assigned, round);
+  const Duration takes = duration_from_seconds(needed.compute_s);
+  return {parts_.clocks->work({.miner = index_, .round = round, .count = assigned.steps, .takes = takes}, now), needed};
+}
+
+Effort Miner::effort(const AssignedWork& assigned, Round round) const {
+  const Population& population = parts_.population;
+  Computing computing{.miner = index_, .round = round, .flops = assigned.flops, .shards = assigned.shards};
+  auto shards = static_cast<double>(assigned.shards);
+  if (assigned.is_on_one_core) computing.shards = 1;
+  if (parts_.unequal_work != nullptr && !assigned.ranges.empty()) {
+    // The miner takes as long as one core would for a single shard with the work of its busiest core.
+    const double cores = assigned.is_on_one_core ? 1 : population.groups[population.group[index_]].host.cores;
+    computing.flops = work_of_busiest_core(*parts_.unequal_work, assigned.ranges, static_cast<std::uint64_t>(cores));
+    computing.shards = 1;
+    shards = assigned.flops / parts_.unequal_work->mean();
+  }
+  computing.flops *= assigned.share;
+  // A chunk on one core counts as that core's share of the machine, so no other core is idle in it.
+  const bool may_idle = !population.has_plain_hosts && !assigned.is_on_one_core;
+  return {.compute_s = population.compute_s(computing),
+          .shards = assigned.share * shards,
+          .idle_cores = may_idle ? idle_share_of_cores(population, computing, assigned.share * assigned.flops) : 0};
+}
+
+void Miner::compute(RoundState& round, IndexRange updates) const {
+  for (std::size_t update = updates.begin; update < updates.end; ++update) {
+    if (parts_.releases != nullptr && !parts_.is_live) parts_.releases->make_update(index_);
+    round.updates.compute(update, index_, round.plan.shards[update]);
+  }
+}
+
+// A miner with its own clock may begin to upload during its backward pass. That does not help it to meet a deadline or
+// a quorum before it is done.
+VirtualTime Miner::departure(const WorkRequest& request, VirtualTime done) const {
+  if (parts_.clocks == nullptr || done == kNever) return done;
+  const VirtualTime earliest = parts_.clocks->departure(index_);
+  if (earliest >= done) return earliest;
+  if (request.is_overdue(done)) return kNever;
+  if (done >= parts_.faults.leader_fails()) return done;  // The leader does not get the end of this update.
+  if (!request.takes_first_updates()) return earliest;
+  if (!engine::responses_travel(request.travelling)) return done;
+  const auto bytes = static_cast<double>(parts_.workload.update_message_bytes());
+  const double upload_s = own_link_s(parts_.population, {}, index_, {.from_node = bytes});
+  return std::max(earliest, done - duration_from_seconds(upload_s));
+}
+
+}  // namespace stakemine::protocol
