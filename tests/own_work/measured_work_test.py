@@ -131,6 +131,14 @@ class Costs(WithOptions):
                 self.assertAlmostEqual(summary["speed_up"], 30.5 / round_s, places=3)
         self.assertEqual(summary["bytes"], 3 * (16 + 8 * 16))
 
+    def test_lost_shards_weigh_by_their_costs(self):
+        # The first of 4 miners has 18 s of the 30 s, and misses the deadline.
+        self.measured(4, protocol={"deadline": "10 s"}, allocation="largest_remainder")
+        self.run_it()
+        summary = self.stored("summary")
+        self.assertEqual(summary["lost_share"], 0.25)
+        self.assertAlmostEqual(summary["lost_work_share"], 18 / 30)
+
     def test_costs_of_something_else_are_refused(self):
         self.measured(4)
         self.assertIn("option factor = 0.5, not 0.1", self.run_it("--set", "/task/options/factor=0.1", status=2))

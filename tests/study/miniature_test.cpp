@@ -19,7 +19,7 @@ experiment::ExperimentConfig network_with(const std::vector<std::string>& change
   return experiment::read_config_text(R"({"rounds": 1, "miners": [{"count": 1600}],
     "task": {"type": "synthetic", "shards": 6400, "shard_time": 1, "shard_size": "50 kB", "result_size": "1 MB"},
     "network": {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "1 Gbit/s", "latency": "1 ms"}}})",
-                                  "network.json", ".", set);
+                                      "network.json", ".", set);
 }
 
 std::uint64_t miners_with(const std::vector<std::string>& changes, ScaleOptions options = {.nodes = {1600}}) {
