@@ -91,15 +91,18 @@ Screened Climb::without_idle_values(Screened from) {
   return from;
 }
 
+// A size that is twice as slow even at full efficiency needs no run: the price of its nodes cannot make up for that.
 Screened Climb::at_best_size(const Screened& from) {
+  constexpr double kMostGainOfFewerNodes = 2;
   const std::span<const std::uint64_t> listed = designs_.evaluator().study().sizes();
   Screened best = from;
   std::set<std::uint64_t> sizes{from.design.nodes};
   for (std::vector next(listed.begin(), listed.end()); !next.empty();) {
     sizes.insert(next.begin(), next.end());
-    std::vector<ScaleDesign> others;
-    for (const std::uint64_t nodes : next) others.push_back(resized(from.design, nodes));
-    best = best_of(best, others);
+    best = best_of(best, map_together(next, [&](std::uint64_t nodes) {
+                     if (designs_.least_cost(nodes) > kMostGainOfFewerNodes * best.cost) return Screened{};
+                     return designs_.screen(resized(from.design, nodes), start_);
+                   }));
     if (std::isinf(best.score)) break;
     next = middles_around(best.design.nodes, sizes);
   }

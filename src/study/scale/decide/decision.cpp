@@ -40,6 +40,7 @@ class DecisionSearch {
  private:
   // Runs the winner's settings at any size.
   [[nodiscard]] std::vector<Probe> on_curve(const Winner& winner, std::uint64_t nodes) {
+    if (nodes == winner.design.nodes && evaluator_.has_miniature(nodes)) return winner.promise.runs;
     const std::optional<Change> change =
         nodes == winner.design.nodes ? winner.promise.change : designs_.change_of(resized(winner.design, nodes));
     return change ? evaluator_.on_curve(nodes, *change) : std::vector<Probe>{};

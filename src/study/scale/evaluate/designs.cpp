@@ -131,6 +131,13 @@ std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, 
   return tried;
 }
 
+// Settings may also change the number of rounds to a target.
+double Designs::least_cost(std::uint64_t nodes) {
+  const Scorer& scorer = evaluator_.scorer();
+  const Screened written = scorer.has_target() ? Screened{} : screen({nodes});
+  return std::isinf(written.cost) ? 0 : written.cost / scorer.most_gain(written.runs);
+}
+
 bool Designs::is_vetoed(const ScaleDesign& design) {
   const std::optional<Change> change = change_of(design, Fidelity::miniature);
   return change && evaluator_.is_vetoed(design.nodes, *change);

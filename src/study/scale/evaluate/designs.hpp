@@ -43,6 +43,8 @@ class Designs {
   [[nodiscard]] std::vector<ScreenedNeighbour> screen_neighbours(const Screened& from, const ScaleDesign& start,
                                                                  std::pair<DesignRole, DesignRole> roles,
                                                                  double least_gain = kPriceOfStep);
+  /// Returns the cost that a size would have at an efficiency of 100 %; 0 if it is unknown. No setting can beat it.
+  [[nodiscard]] double least_cost(std::uint64_t nodes);
   [[nodiscard]] bool is_vetoed(const ScaleDesign& design);
   /// Lets the progress know of a design that has run at its real size, unless it may still be vetoed.
   void offer(const ScaleDesign& design, std::span<const Probe> runs);

@@ -146,7 +146,8 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
   }
   auto [mismatch, rounding] = imbalance_limits(config_, comparison_.base());
   // Finer shards give more miners work, and their results may cost more than the better balance gains.
-  if (rounding.size() > 1 && comparison_.gain({rounding.front()}) > comparison_.gain(rounding)) rounding.resize(1);
+  const Comparison small = comparison_.in_miniature();
+  if (rounding.size() > 1 && small.gain({rounding.front()}) > small.gain(rounding)) rounding.resize(1);
   Change slowdowns = joined_changes(limits_);
   std::erase_if(slowdowns, [](const FieldChange& one) { return one.path.back() != "slowdown"; });
   for (const auto& [name, limit] :
