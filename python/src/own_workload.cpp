@@ -101,13 +101,19 @@ std::optional<double> OwnWorkload::call_train(MinerIndex miner, Caller caller, s
   };
   // In round 1, such numbers are a mistake in the code. Later, an attack or noise may have ruined the model.
   const auto read_update = [&](const py::object& update) {
-    if (round == 1 || !is_diverged_update(update, change.size())) return read_answer(update, change);
+    if (round == 1 || !is_diverged_update(update, change.size())) {
+      read_answer(update, change);
+      return;
+    }
     std::ranges::fill(change, std::numeric_limits<double>::quiet_NaN());
     task_.code.callable.attr("note")(
         "some updates were not finite in a run or baseline, as when the model diverges; they count as invalid");
   };
   session_.train(round, argument, [&](const py::object& answer) {
-    if (!has_sample_count(answer)) return read_update(answer);
+    if (!has_sample_count(answer)) {
+      read_update(answer);
+      return;
+    }
     read_update(py::object{answer[py::int_(0)]});
     count = number_in(py::object{answer[py::int_(1)]}, "the number of samples");
     if (!std::isfinite(*count) || *count < 0)
@@ -136,7 +142,10 @@ bool OwnWorkload::learn(const LocalWork& work, std::span<double> update) {
 }
 
 void OwnWorkload::recompute(MinerIndex miner, protocol::ShardRange shards, std::span<double> update) const {
-  if (shards.count == 0) return std::fill(update.begin(), update.end(), 0.0);
+  if (shards.count == 0) {
+    std::fill(update.begin(), update.end(), 0.0);
+    return;
+  }
   call_train(miner, Caller::auditor, shared_parameters(), update);
   round_to_precision(update);
   compress(update);

@@ -24,20 +24,30 @@ std::shared_ptr<py::object> shared_object(py::object object) {
 
 // \param value as `_values.Plain` returns it.
 void write_plain_value(py::handle value, config::JsonWriter& json) {
-  if (value.is_none()) return json.null();
-  if (py::isinstance<py::bool_>(value)) return json.boolean(value.cast<bool>());
-  if (py::isinstance<py::float_>(value)) return json.number(value.cast<double>());
-  if (py::isinstance<py::str>(value)) return json.string(value.cast<std::string>());
-  if (py::isinstance<py::int_>(value))
-    return value < py::int_{0} ? json.integer(value.cast<std::int64_t>())
-                               : json.unsigned_integer(value.cast<std::uint64_t>());
-  const bool is_object = py::isinstance<py::dict>(value);
-  is_object ? json.begin_object() : json.begin_array();
-  for (const py::handle item : value) {
-    if (is_object) json.key(item.cast<std::string>());
-    write_plain_value(is_object ? py::handle{PyDict_GetItem(value.ptr(), item.ptr())} : item, json);
+  if (value.is_none()) {
+    json.null();
+  } else if (py::isinstance<py::bool_>(value)) {
+    json.boolean(value.cast<bool>());
+  } else if (py::isinstance<py::float_>(value)) {
+    json.number(value.cast<double>());
+  } else if (py::isinstance<py::str>(value)) {
+    json.string(value.cast<std::string>());
+  } else if (py::isinstance<py::int_>(value) && value < py::int_{0}) {
+    json.integer(value.cast<std::int64_t>());
+  } else if (py::isinstance<py::int_>(value)) {
+    json.unsigned_integer(value.cast<std::uint64_t>());
+  } else if (py::isinstance<py::dict>(value)) {
+    json.begin_object();
+    for (const py::handle key : value) {
+      json.key(key.cast<std::string>());
+      write_plain_value(PyDict_GetItem(value.ptr(), key.ptr()), json);
+    }
+    json.end_object();
+  } else {
+    json.begin_array();
+    for (const py::handle item : value) write_plain_value(item, json);
+    json.end_array();
   }
-  is_object ? json.end_object() : json.end_array();
 }
 
 // The default decides the type. \param usual a bool, an int, a float or a str.
@@ -156,7 +166,11 @@ class PythonWork final : public tasks::ShardCode {
  private:
   [[nodiscard]] bool has_member(const char* name) const { return py::hasattr(code_->attr("work"), name); }
   void for_miner(const std::function<void()>& work) const {
-    runner_ ? calls_->call_on_this_thread("/task", 0, work) : calls_->call_as_one("/task", 0, work);
+    if (runner_) {
+      calls_->call_on_this_thread("/task", 0, work);
+    } else {
+      calls_->call_as_one("/task", 0, work);
+    }
   }
   static const py::object& object_of(const tasks::ShardResult& result) {
     return *static_cast<const py::object*>(result.get());

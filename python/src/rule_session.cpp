@@ -30,7 +30,10 @@ void RuleSession::call(Round round, const Work& work) {
           rule.callable.attr("begin")(config::to_json(options_.given), rule.place, rule.calls->rules()).release().ptr();
     work(session_);
   };
-  if (config::interpreter().scripts.empty()) return rule.call(round, with_session);
+  if (config::interpreter().scripts.empty()) {
+    rule.call(round, with_session);
+    return;
+  }
   const py::gil_scoped_acquire locked;
   const py::object mistake = rule.callable.attr("mistake_in")(py::cpp_function{with_session});
   if (!mistake.is_none()) throw MemberError(printable(mistake.cast<std::string>()));
@@ -48,7 +51,8 @@ void RuleSession::serialize(Archive& archive) {
 // After Ctrl-C or an exception, no call is served. The finished rounds still need the rule's state.
 void RuleSession::call_even_after_failure(const Work& work) {
   try {
-    return call(0, work);
+    call(0, work);
+    return;
   } catch (const Interrupted&) {
     if (session_ == nullptr) throw;
   }

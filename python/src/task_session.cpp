@@ -47,8 +47,11 @@ TaskSession::~TaskSession() {
 
 void TaskSession::train(Round round, const std::function<py::object()>& argument, const Read& read) const {
   const auto work = [&] { read(miners_.attr("train")(argument())); };
-  if (threads_ > 0) return calls_->call_on_this_thread(place_of_train(), round, std::cref(work));
-  calls_->call(place_of_train(), round, std::cref(work));
+  if (threads_ > 0) {
+    calls_->call_on_this_thread(place_of_train(), round, std::cref(work));
+  } else {
+    calls_->call(place_of_train(), round, std::cref(work));
+  }
 }
 
 void TaskSession::evaluate(Round changes, std::span<const double> parameters, const Read& read) const {
@@ -85,7 +88,10 @@ bool TaskSession::has_leaked() const {
 }
 
 void TaskSession::compute_together(Round round, const std::function<void()>& computations) const {
-  if (threads_ > 0) return computations();
+  if (threads_ > 0) {
+    computations();
+    return;
+  }
   calls_->call_as_one(place_of_train(), round, [&] {
     const py::object batch = miners_.attr("batch")();
     try {

@@ -148,10 +148,16 @@ class TorchModel final : public learning::ExternalModel {
 
   void compute_update(const learning::Training& training, const learning::LocalTask& task, ModelScratch& scratch,
                       std::span<double> update) const override {
-    if (const TorchJobs* const workers = jobs()) return workers->compute_update(task, *context_, place(), update);
+    if (const TorchJobs* const workers = jobs()) {
+      workers->compute_update(task, *context_, place(), update);
+      return;
+    }
     const auto steps = [&] { training.compute_update(task, scratch, update); };
     const auto* const sequential = dynamic_cast<const learning::SequentialTraining*>(&training);
-    if (sequential != nullptr && sequential->computes_in_order()) return steps();  // A Python function makes the steps.
+    if (sequential != nullptr && sequential->computes_in_order()) {
+      steps();  // A Python function makes the steps.
+      return;
+    }
     session().calls->call_as_one(place(), context_->round, steps);
   }
 
@@ -238,7 +244,10 @@ class TorchModel final : public learning::ExternalModel {
         });
       work();
     };
-    if (session().calls == nullptr) return with_parameters();
+    if (session().calls == nullptr) {
+      with_parameters();
+      return;
+    }
     session().calls->call(place(), context_ != nullptr ? context_->round : 0, std::cref(with_parameters));
   }
 

@@ -65,7 +65,10 @@ void read_entry(const Field& field, const Entry& entry, const Value& source, voi
     if (entry.value.boolean()) field.read(object, defaults, reader);
     return;
   }
-  if (!is_old) return field.read(object, entry.value, reader);
+  if (!is_old) {
+    field.read(object, entry.value, reader);
+    return;
+  }
   Value translated = entry.value;
   translate_texts(translated, old_name);
   field.read(object, translated, reader);

@@ -93,11 +93,13 @@ void doubt_bare_number(const Value& number, Dimension dimension, const Reader& r
   // A config may list a million numbers or groups, and equal lines are shown once.
   constexpr std::size_t kShortIndex = 1;
   for (std::string_view outer = place; outer.size() > 1; outer = without_last_token(outer))
-    if (is_index(last_token(outer)) && last_token(outer).size() > kShortIndex)
-      return warn_of_input(reader.file(),
-                           fmt::format(R"({} has "{}" without a unit, which means {} and is unlikely; add one, such )"
-                                       "as {}",
-                                       without_last_token(outer), last_token(place), base_unit(dimension), unit));
+    if (is_index(last_token(outer)) && last_token(outer).size() > kShortIndex) {
+      warn_of_input(reader.file(),
+                    fmt::format(R"({} has "{}" without a unit, which means {} and is unlikely; add one, such )"
+                                "as {}",
+                                without_last_token(outer), last_token(place), base_unit(dimension), unit));
+      return;
+    }
   warn_of_input(
       reader.file(),
       is_in_list ? fmt::format(R"({} has numbers without a unit, which mean {} and are unlikely; write them )"

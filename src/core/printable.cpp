@@ -25,7 +25,9 @@ std::size_t ControlFilter::apply(std::string_view piece, std::span<char> out) {
       out[size++] = character;
       continue;
     }
-    missing_bytes_ = byte >= 0xF0 ? 3 : byte >= 0xE0 ? 2 : byte > 0xC2 ? 1 : 0;
+    missing_bytes_ = 0;
+    for (const int first_lead : {0xC3, 0xE0, 0xF0})
+      if (byte >= first_lead) ++missing_bytes_;
     holds_lead_ = byte == 0xC2;
     const bool is_control = (byte < 0x20 && byte != '\n' && byte != '\t') || byte == 0x7F || is_high_control;
     if (!holds_lead_) out[size++] = is_control ? '?' : character;

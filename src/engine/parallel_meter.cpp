@@ -18,7 +18,10 @@ ParallelMeter::Seconds ParallelMeter::least_s() const {
 
 void ParallelMeter::run(std::size_t count, const BlockWork& task) {
   constexpr std::size_t kMostReadings = 256;  // Reading the clock costs more than a tiny task.
-  if (count < 2) return run_blocks({}, count, task);
+  if (count < 2) {
+    run_blocks({}, count, task);
+    return;
+  }
   const Seconds began = least_s();
   Seconds now = began, longest{};
   const std::size_t together = (count + kMostReadings - 1) / kMostReadings;

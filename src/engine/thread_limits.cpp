@@ -77,7 +77,10 @@ DedicatedThread::~DedicatedThread() {
 }
 
 void on_coordinators_thread(const std::function<void()>& coordinate) {
-  if (role_of_thread().is_dedicated) return coordinate();
+  if (role_of_thread().is_dedicated) {
+    coordinate();
+    return;
+  }
   std::exception_ptr failure;
   start_thread([&, abandoned = Interruptible::flag(), caller = thread_of_run()] {
     role_of_thread().waiting_thread = caller;

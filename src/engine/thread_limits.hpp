@@ -30,13 +30,14 @@ class OutOfThreads final : public std::runtime_error {
 
 /// \param body takes a stop token, or nothing. \throws OutOfThreads
 [[nodiscard]] std::jthread start_thread(auto body) try {
-  return std::jthread{[own = std::make_unique<platform::OwnThreads>(), body = std::move(body)](std::stop_token stop) {
-    if constexpr (std::invocable<decltype(body), std::stop_token>) {
-      body(std::move(stop));
-    } else {
-      body();
-    }
-  }};
+  return std::jthread{
+      [own = std::make_unique<platform::OwnThreads>(), body = std::move(body)](const std::stop_token& stop) {
+        if constexpr (std::invocable<decltype(body), std::stop_token>) {
+          body(stop);
+        } else {
+          body();
+        }
+      }};
 } catch (const std::system_error&) {
   throw OutOfThreads{};
 }

@@ -88,10 +88,15 @@ class EpsilonList {
 
   // Halves the exposures until they lie on a line.
   void add_lines(std::span<const Exposure> exposures) {
-    if (exposures.size() <= kFewestOfPiece) return add_each(exposures);
+    if (exposures.size() <= kFewestOfPiece) {
+      add_each(exposures);
+      return;
+    }
     const ExposureLine line{exposures.front(), exposures.back()};
-    if (std::ranges::all_of(exposures, [&](const Exposure& one) { return line.rises_through(one); }))
-      return add_line(exposures);
+    if (std::ranges::all_of(exposures, [&](const Exposure& one) { return line.rises_through(one); })) {
+      add_line(exposures);
+      return;
+    }
     add_lines(exposures.first(exposures.size() / 2));
     add_lines(exposures.subspan(exposures.size() / 2));
   }
@@ -127,15 +132,22 @@ class EpsilonList {
 
   // Halves the exposures until a polynomial fits. The highest one is always computed.
   void add_piece(std::span<const Exposure> exposures) {
-    if (exposures.size() <= kFewestOfPiece) return add_each(exposures);
+    if (exposures.size() <= kFewestOfPiece) {
+      add_each(exposures);
+      return;
+    }
     const ExposureLine line{exposures.front(), exposures.back()};
     const double low = ExposureLine::place_of(line.low), high = ExposureLine::place_of(line.high);
-    if (low >= high) return add_each(exposures);
+    if (low >= high) {
+      add_each(exposures);
+      return;
+    }
     const EpsilonAtPlace curve = [&](double place) { return computed(line.at(place)); };
     const CurvePiece piece{curve, low, high};
     if (!piece.follows(curve)) {
       add_piece(exposures.first(exposures.size() / 2));
-      return add_piece(exposures.subspan(exposures.size() / 2));
+      add_piece(exposures.subspan(exposures.size() / 2));
+      return;
     }
     const double highest = computed(line.high);
     for (const Exposure& one : exposures)

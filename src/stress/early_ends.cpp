@@ -63,7 +63,10 @@ class HalfQuorums final : public engine::ActorGroup {
   void outlast_request() {
     constexpr Duration kStep = std::chrono::milliseconds{1}, kPatience = std::chrono::seconds{5};
     for (Duration waited{}; ended_ == 0 && !stop_.stop_requested(); waited += kStep) {
-      if (waited > kPatience) return expect(false, "a response has waited for the work of another node");
+      if (waited > kPatience) {
+        expect(false, "a response has waited for the work of another node");
+        return;
+      }
       std::this_thread::sleep_for(kStep);
     }
   }

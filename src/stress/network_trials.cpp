@@ -231,7 +231,10 @@ void NetworkTrials::run(const RunVariation& variation, experiment::SimulateOptio
 
 void NetworkTrials::replay(std::string_view text, const experiment::SimulateOptions& options, StressCell& cell) {
   const RunVariation recorded = read_recording(text, recording_);
-  if (recorded.is_batched) return compare_with_simulation();
+  if (recorded.is_batched) {
+    compare_with_simulation();
+    return;
+  }
   const experiment::ExperimentConfig config = prepare(recorded);
   CheckedHistory history;
   experiment::SimulateOptions followed{.stop = options.stop};

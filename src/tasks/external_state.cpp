@@ -80,7 +80,10 @@ void ExternalState::receive(MinerIndex miner, protocol::ShardRange shards, std::
 
 void ExternalState::combine(const protocol::AggregatedUpdates& updates) {
   context_.round = updates.round;
-  if (groups_ != nullptr) return average(updates);
+  if (groups_ != nullptr) {
+    average(updates);
+    return;
+  }
   const protocol::WorkPlan& plan = *updates.plan;
   Matrix rows{0, buffers_.size()};
   std::vector<double> weights;

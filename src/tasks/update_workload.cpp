@@ -152,7 +152,10 @@ void UpdateWorkload::compute_on(const protocol::ModelSnapshot* model, MinerIndex
   };
   miner_models_->train({.miner = miner, .shards = shards, .shared = parameters_, .update = update}, std::cref(train));
   if (!has_learned) return;
-  if (!is_honest(miner)) return transmit(update, {});
+  if (!is_honest(miner)) {
+    transmit(update, {});
+    return;
+  }
   if (setup_.protection && setup_.protection->unit == privacy::Unit::miner) {
     learning::clip(update, setup_.protection->clip);
     add_noise(miner, setup_.protection->clip, update);

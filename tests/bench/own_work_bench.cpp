@@ -113,7 +113,8 @@ bool measure_memory(std::uint64_t miners) {
 
 int main(int argc, char** argv) try {
   const bool is_memory = argc > 1 && std::string_view{argv[1]} == "memory";
-  const std::uint64_t size = argc > 2 ? std::stoull(argv[2]) : is_memory ? 100'000 : 1'000'000;
+  std::uint64_t size = is_memory ? 100'000 : 1'000'000;
+  if (argc > 2) size = std::stoull(argv[2]);
   if (is_memory ? measure_memory(size) : compare_k_means(size)) return 0;
   std::puts("a result is wrong");
   return 1;

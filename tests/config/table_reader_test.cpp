@@ -232,7 +232,9 @@ class RandomForm {
     }
     if (flip()) text_.insert(0, "Export" + end_);
     const std::uint64_t encoding = random_.below(4);
-    bytes = encoding == 0 ? test::in_latin_1(text_) : encoding == 1 ? test::in_utf_16(text_) : text_;
+    bytes = text_;
+    if (encoding == 0) bytes = test::in_latin_1(text_);
+    if (encoding == 1) bytes = test::in_utf_16(text_);
     if (encoding == 2) bytes.insert(0, "\uFEFF");
     if (flip()) bytes = test::gzipped(bytes);
   }

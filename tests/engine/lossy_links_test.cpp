@@ -48,9 +48,10 @@ RunReport run_to_end(const Program& program, const Links& links, Clock clock, st
   options.sequential_below = {};
   options.delay = &links;
   options.delay_scale = seed % 7 == 0 ? 0 : 1;
-  const auto runtime = clock == Clock::simulated ? make_virtual_runtime(options, links)
-                       : clock == Clock::wall    ? make_wall_runtime(options)
-                                                 : make_chaotic_wall_runtime(options, {.seed = seed});
+  const auto runtime = [&] {
+    if (clock == Clock::simulated) return make_virtual_runtime(options, links);
+    return clock == Clock::wall ? make_wall_runtime(options) : make_chaotic_wall_runtime(options, {.seed = seed});
+  }();
   RunReport report = runtime->run(program);
   EXPECT_EQ(report.ending, Ending::quiescent);
   EXPECT_EQ(report.undelivered, 0U);

@@ -61,7 +61,10 @@ struct SlowLastRound final : ActorGroup {
                      .quorum = is_last ? last_quorum : 0});
   }
   void on_gathered(const Responses& responses, Context& context) override {
-    if (round < rounds) return ask(context);
+    if (round < rounds) {
+      ask(context);
+      return;
+    }
     arrivals.assign(responses.arrivals.begin(), responses.arrivals.end());
     has_ended = true;
   }

@@ -154,7 +154,8 @@ struct Roots {
     }
     if (kind == "meeting" || kind == "waiting") return wait(range);
     if (kind == "tbb" || kind == "openmp" || kind == "pool") return on_threads(range.first, range.first + range.count);
-    Table& table = kind == "static" || kind == "once" ? of_process : kind == "pointer" ? *pointed : member;
+    Table& of_object = kind == "pointer" ? *pointed : member;
+    Table& table = kind == "static" || kind == "once" ? of_process : of_object;
     if (table.empty()) fill(table);
     return sum_in(table, range);
   }

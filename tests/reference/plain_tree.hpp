@@ -176,7 +176,11 @@ class PlainRound {
       const Message message = in_transit_[first];
       in_transit_.erase(in_transit_.begin() + static_cast<std::ptrdiff_t>(first));
       if (!is_answer(message)) bytes += message.bytes;
-      is_answer(message) ? receive_answer(message) : receive_message(message.to);
+      if (is_answer(message)) {
+        receive_answer(message);
+      } else {
+        receive_message(message.to);
+      }
     }
     for (std::size_t index = 0; index < states_.size(); ++index) {
       if (states_[index].waits && states_[index].fails <= now_) stop(index);

@@ -185,7 +185,8 @@ int main(int count, char** words) {
   try {
     const auto flags = test::read_flags({words, static_cast<std::size_t>(count)});
     if (!flags.at("--stress").empty()) return test::stress_tests_pass(flags) ? 0 : 1;
-    return (flags.at("--folder").empty() ? test::cases_pass(flags) : test::folder_passes(flags.at("--folder"))) ? 0 : 1;
+    if (!flags.at("--folder").empty()) return test::folder_passes(flags.at("--folder")) ? 0 : 1;
+    return test::cases_pass(flags) ? 0 : 1;
   } catch (const std::exception& error) {
     (void)std::fprintf(stderr, "%s\n", error.what());
     return 2;

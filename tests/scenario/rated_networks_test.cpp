@@ -31,8 +31,13 @@ Columns columns_of(const std::filesystem::path& file) {
     std::istringstream cells{line};
     const bool is_head = names.empty();
     std::size_t column = 0;
-    for (std::string cell; std::getline(cells, cell, ','); ++column)
-      is_head ? names.push_back(cell) : columns[names.at(column)].push_back(std::strtod(cell.c_str(), nullptr));
+    for (std::string cell; std::getline(cells, cell, ','); ++column) {
+      if (is_head) {
+        names.push_back(cell);
+      } else {
+        columns[names.at(column)].push_back(std::strtod(cell.c_str(), nullptr));
+      }
+    }
   }
   return columns;
 }

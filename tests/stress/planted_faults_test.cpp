@@ -61,7 +61,10 @@ class Faulty final : public ActorGroup {
   void start(Context& context) override { actors_.start(context); }
   void receive(const Message& message, Context& context) override {
     const int number = message.target == 0 ? ++events_ : 0;
-    if (bug_ && (number == 3 || number == 4)) return bug_(message, actors_, context);
+    if (bug_ && (number == 3 || number == 4)) {
+      bug_(message, actors_, context);
+      return;
+    }
     actors_.receive(message, context);
   }
 

@@ -299,7 +299,7 @@ TEST(LimitSearch, FindsOneLinkAmongManyInFewRuns) {
   const Found found = find_among_links(200, 137);
   EXPECT_THAT(found.fields, Contains("/network/links/137/bandwidth"));
   EXPECT_THAT(found.fields, Contains(HasSubstr("/network/links/")).Times(1));
-  EXPECT_LE(found.runs, find_among_links(1, 1).runs + 2 * 8) << "each of eight halvings takes at most two runs";
+  EXPECT_LE(found.runs, find_among_links(1, 1).runs + 16) << "each of eight halvings takes at most two runs";
 }
 
 TEST(LimitSearch, LetsUpdatesArriveInANetworkWhereNoneDoes) {

@@ -99,7 +99,10 @@ void advise_profile(const experiment::ExperimentConfig& config) {
 
 void advise_profile(const std::string& file, const std::vector<std::string>& sets) {
   if (tasks::WorkScope::current() == nullptr) return;
-  if (!study::is_sweep_file(file)) return advise_profile(read_network(file, sets, {}));
+  if (!study::is_sweep_file(file)) {
+    advise_profile(read_network(file, sets, {}));
+    return;
+  }
   const study::Sweep sweep{study::read_sweep_config(file, parse_overrides(sets))};
   const std::string costs = std::filesystem::absolute("costs.json").string();
   print_profile_advice(sweep.sweep_config().base.path, sweep.config(sweep.valid_cell()),

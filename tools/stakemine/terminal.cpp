@@ -170,7 +170,8 @@ void print_result(std::string_view text, std::FILE* stream) {
     const std::string_view line = text.substr(0, std::min(text.find('\n'), text.size() - 1) + 1);
     constexpr std::string_view kWarning = "warning:";
     const bool is_warning = line.starts_with(kWarning);
-    const std::size_t styled = line.front() == ' ' ? 0 : is_warning ? kWarning.size() : line.size() - 1;
+    std::size_t styled = is_warning ? kWarning.size() : line.size() - 1;
+    if (line.front() == ' ') styled = 0;
     if (styled > 0) set_style(is_warning ? "\x1b[1;33m" : "\x1b[1m");
     (void)std::fwrite(line.data(), 1, styled, stream);
     if (styled > 0) set_style("\x1b[0m");

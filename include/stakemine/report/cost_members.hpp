@@ -44,7 +44,11 @@ void bytes_of(Io& io, std::string_view key, Count& count, Huge& huge) {
     if (!(huge >= 0x1p63)) huge.reset();
     if (huge) count = INT64_MAX;
   }
-  huge ? io(key, huge) : io(key, count);
+  if (huge) {
+    io(key, huge);
+  } else {
+    io(key, count);
+  }
 }
 
 template <class Io>

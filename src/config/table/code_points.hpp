@@ -26,7 +26,10 @@ namespace stakemine::config {
 }
 
 inline void append_utf8(char32_t point, std::string& text) {
-  if (point < 0x80) return text.push_back(static_cast<char>(point));
+  if (point < 0x80) {
+    text.push_back(static_cast<char>(point));
+    return;
+  }
   const unsigned more = 1U + (point >= 0x800 ? 1U : 0U) + (point >= 0x10000 ? 1U : 0U);
   text.push_back(static_cast<char>(0xFF80U >> more | point >> (6 * more)));
   for (unsigned i = more; i > 0; --i) text.push_back(static_cast<char>(0x80U | (point >> (6 * (i - 1)) & 0x3FU)));

@@ -47,7 +47,10 @@ struct NumberEvidence {
   // A number that a workbook stores says nothing about the decimal mark of texts.
   void add_stored(const std::string& text) {
     const std::optional<NumberWithUnit> number = stored_number(text);
-    if (!number) return add(text);
+    if (!number) {
+      add(text);
+      return;
+    }
     ++numbers;
     if (!number->unit.empty()) add_unit(number->unit);
   }

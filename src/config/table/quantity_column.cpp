@@ -65,7 +65,10 @@ class QuantityReader {
       warn_of_input(table_.path(), fmt::format(R"(column "{}": its empty lines are skipped)", name_));
     if (total_line_ != 0) warn_of_total(total_line_);
     empty_line_ = total_line_ = 0;
-    if (is_empty && is_total) return note_total(table_.line());
+    if (is_empty && is_total) {
+      note_total(table_.line());
+      return;
+    }
     values_.push_back(value());
     last_line_ = table_.line();
     if (is_total) total_line_ = last_line_;
@@ -127,11 +130,13 @@ class QuantityReader {
 
   void check_unit_of_bare_numbers() const {
     if (bare_.size() > 0 && stated_.size() > 0 && cell_.dimension != Dimension::none &&
-        cell_.dimension != Dimension::share)
-      return warn_of_input(table_.path(),
-                           fmt::format(R"(column "{}" has no unit in {}, unlike its other lines, so {} is assumed; )"
-                                       R"(write the unit into the file, or add "unit" beside "column")",
-                                       name_, bare_.text(), base_unit(cell_.dimension)));
+        cell_.dimension != Dimension::share) {
+      warn_of_input(table_.path(),
+                    fmt::format(R"(column "{}" has no unit in {}, unlike its other lines, so {} is assumed; )"
+                                R"(write the unit into the file, or add "unit" beside "column")",
+                                name_, bare_.text(), base_unit(cell_.dimension)));
+      return;
+    }
     const double median = median_of(values_);
     const std::string_view likely = values_.empty() ? "" : likely_unit(median, cell_.dimension, field_);
     if (likely.empty()) return;

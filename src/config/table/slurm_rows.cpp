@@ -119,10 +119,12 @@ bool JobSteps::leaves_out_row() {
 void JobSteps::report() const {
   constexpr std::uint64_t kManySteps = 4;
   const std::string& path = table_.path();
-  if (tasks_ == Tasks::steps_of_srun)
-    return warn_of_input(path, fmt::format("it has only one job, so its {} steps of srun are taken for the tasks; if "
-                                           "each step needs the one before, more miners would not help",
-                                           seen_.steps_of_srun));
+  if (tasks_ == Tasks::steps_of_srun) {
+    warn_of_input(path, fmt::format("it has only one job, so its {} steps of srun are taken for the tasks; if "
+                                    "each step needs the one before, more miners would not help",
+                                    seen_.steps_of_srun));
+    return;
+  }
   if (seen_.unclear > 0 && seen_.steps > 0 && !columns_.job_name)
     throw UserError(
         fmt::format("{}: sacct has cut long job IDs, so jobs cannot be told from their steps; export them "

@@ -218,10 +218,12 @@ class TaskLog {
     const LogFormat* const log = log_format_of(table.header());
     if (log == nullptr || log->writer == LogWriter::slurm) return;
     for (const std::string_view name : listed_keys(log->order))
-      if (table.find_column(name))
-        return warn_of_input(
+      if (table.find_column(name)) {
+        warn_of_input(
             table.path(),
             fmt::format(R"(its rows stand in the order in which the tasks ended; add "order_by": "{}")", name));
+        return;
+      }
   }
 
   void warn_of_workflow(const TableReader& table, std::size_t column, std::size_t tasks) {

@@ -137,9 +137,18 @@ class SheetParser {
 
  private:
   void open(const XmlTag& tag) {
-    if (tag.name == "c") return open_cell(tag);
-    if (tag.name == "row") return open_row(tag);
-    if (tag.name == "mergeCell") return add_merged(tag.attribute("ref"));
+    if (tag.name == "c") {
+      open_cell(tag);
+      return;
+    }
+    if (tag.name == "row") {
+      open_row(tag);
+      return;
+    }
+    if (tag.name == "mergeCell") {
+      add_merged(tag.attribute("ref"));
+      return;
+    }
     has_formula_ = has_formula_ || tag.name == "f";
     inline_.open(tag.name);
   }
@@ -177,7 +186,10 @@ class SheetParser {
 
   void close(std::string_view name, std::string_view text) {
     if (!is_in_cell_) return;
-    if (name == "c") return close_cell();
+    if (name == "c") {
+      close_cell();
+      return;
+    }
     if (name == "v") {
       value_ = text;
       has_value_ = true;

@@ -60,7 +60,10 @@ void limit_kept_memory([[maybe_unused]] double bytes) {
 void note_large_array(void* memory, std::size_t bytes) noexcept {
   constexpr std::size_t kTwoHugePagesBytes = std::size_t{4} << 20;
   // The allocator writes behind each array. A page can only become huge before that, so the advice looks ahead.
-  if (heaps_grow_in_steps) return advise_huge_pages(memory, bytes + kHeapStepBytes);
+  if (heaps_grow_in_steps) {
+    advise_huge_pages(memory, bytes + kHeapStepBytes);
+    return;
+  }
   if (bytes >= kTwoHugePagesBytes) advise_huge_pages(memory, bytes);
 }
 

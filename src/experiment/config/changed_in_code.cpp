@@ -188,7 +188,10 @@ ExperimentConfig completed(ExperimentConfig config) {
 
 void despite_mistakes(const ExperimentConfig& config, const std::function<void()>& work) {
   std::vector<std::string> mistakes = config.mistakes_in_code;
-  if (mistakes.empty()) return work();
+  if (mistakes.empty()) {
+    work();
+    return;
+  }
   try {
     const IllegalInput illegal;
     work();

@@ -59,10 +59,12 @@ void check_allocation(const ExperimentConfig& config, config::Reader& reader) {
         R"(is impossible with chunks of a fixed size; set /protocol/dispatch/queue to "guided", or remove it)");
   }
   if (!config.allocation) return;
-  if (config.task.make()->miners_hold_data())
-    return reader.error_at("allocation", place,
-                           R"(has no effect if miners hold the data; remove it, or choose the placement "coordinator" )"
-                           R"(of the task "learning", or give "timing" its "shards")");
+  if (config.task.make()->miners_hold_data()) {
+    reader.error_at("allocation", place,
+                    R"(has no effect if miners hold the data; remove it, or choose the placement "coordinator" )"
+                    R"(of the task "learning", or give "timing" its "shards")");
+    return;
+  }
   if (!config.allocation->has_policy()) return;
   const auto section = reader.enter("allocation");
   const std::string& name = config.allocation->policy.name();

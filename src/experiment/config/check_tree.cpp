@@ -49,10 +49,14 @@ void check_aggregators(const ExperimentConfig& config, std::uint32_t count, conf
 
 void check_tree(const ExperimentConfig& config, config::Reader& reader) {
   const auto* const options = config.exchange.pattern.options_as<network::TreeOptions>();
-  if (options == nullptr) return check_aggregators(config, 0, reader);
-  if (config.miner_count() > kMostMinersOfTree)
-    return refuse(reader, "/miners",
-                  fmt::format("has too many miners for a tree; expected at most {}", kMostMinersOfTree));
+  if (options == nullptr) {
+    check_aggregators(config, 0, reader);
+    return;
+  }
+  if (config.miner_count() > kMostMinersOfTree) {
+    refuse(reader, "/miners", fmt::format("has too many miners for a tree; expected at most {}", kMostMinersOfTree));
+    return;
+  }
   const auto names_aggregators = [](const network::ChurnConfig& churn) { return churn.aggregators.has_value(); };
   // Placing miners throws if the regions do not fit them.
   if (reader.error_count() == 0 && std::ranges::any_of(config.faults.churn, names_aggregators))

@@ -205,12 +205,14 @@ void warn_of_absent_raters(const ExperimentConfig& config, Warnings& warnings) {
 }
 
 void warn_of_waiting_aggregators(const ExperimentConfig& config, Warnings& warnings) {
-  if (config.exchange.is_tree() && !reader_of_single_updates(config).empty())
-    return add_warning(
+  if (config.exchange.is_tree() && !reader_of_single_updates(config).empty()) {
+    add_warning(
         warnings, "relayed_updates",
         fmt::format(
             "{} needs single updates, so the aggregators relay them all, and the tree saves only copies of the model",
             reader_of_single_updates(config)));
+    return;
+  }
   if (config.exchange.is_tree() && config.faults.can_lose_messages() && !config.faults.loss.retransmit &&
       !config.exchange.may_end_early() && !config.protocol.quorum && config.protocol.over_provisioning == 0)
     add_warning(

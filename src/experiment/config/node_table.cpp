@@ -138,7 +138,10 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
 
 void write_group(const config::ObjectDescription& description, const void* group, const NodeTable* table,
                  config::JsonWriter& writer) {
-  if (table == nullptr || config::StructWalk::of(writer) != nullptr) return description.write(group, writer);
+  if (table == nullptr || config::StructWalk::of(writer) != nullptr) {
+    description.write(group, writer);
+    return;
+  }
   writer.begin_object();
   for (const auto& field : description.fields()) {
     if (!config::is_written(description, *field, group)) continue;

@@ -12,8 +12,11 @@ namespace stakemine::experiment {
 inline void refuse(config::Reader& reader, std::string_view pointer, std::string_view message) {
   const std::size_t next = pointer.find('/', 1);
   const auto step = reader.enter(pointer.substr(1, next - 1));
-  if (next == std::string_view::npos) return reader.error(config::Value{}, message);
-  refuse(reader, pointer.substr(next), message);
+  if (next == std::string_view::npos) {
+    reader.error(config::Value{}, message);
+  } else {
+    refuse(reader, pointer.substr(next), message);
+  }
 }
 
 }  // namespace stakemine::experiment

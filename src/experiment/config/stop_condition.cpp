@@ -60,16 +60,20 @@ void check_stop_when(const ExperimentConfig& config, config::Reader& reader) {
   if (!config.stop_when) return;
   const std::string& text = *config.stop_when;
   const std::string_view column = config::figure_of_condition(text);
-  if (text.find_first_of("<>") != std::string::npos && !dimension_of_column(column) && !stops_on_work_metric(config))
-    return refuse(reader, "/stop_when",
-                  unknown_column(column) +
-                      (tasks::own_work_of(config.task) != nullptr ? "; your work can add one in `on_work_round`" : ""));
+  if (text.find_first_of("<>") != std::string::npos && !dimension_of_column(column) && !stops_on_work_metric(config)) {
+    refuse(reader, "/stop_when",
+           unknown_column(column) +
+               (tasks::own_work_of(config.task) != nullptr ? "; your work can add one in `on_work_round`" : ""));
+    return;
+  }
   const std::optional<config::Condition> condition = stop_condition(config);
-  if (!condition)
-    return refuse(reader, "/stop_when",
-                  fmt::format(R"("{}" is not legal; expected a column of rounds.csv, one of <, <=, >= and >, and a )"
-                              R"(limit, such as "test_accuracy >= 0.95" or "virtual_time_s > 2 h")",
-                              config::shown_text(text)));
+  if (!condition) {
+    refuse(reader, "/stop_when",
+           fmt::format(R"("{}" is not legal; expected a column of rounds.csv, one of <, <=, >= and >, and a )"
+                       R"(limit, such as "test_accuracy >= 0.95" or "virtual_time_s > 2 h")",
+                       config::shown_text(text)));
+    return;
+  }
   if ((column == "test_accuracy" || column == "test_auc" || column == "attack_success") && condition->limit > 1)
     refuse(reader, "/stop_when", fmt::format(R"({} is at most 1; expected a limit such as 0.95 or 95 %)", column));
 }

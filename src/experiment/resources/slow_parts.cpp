@@ -96,9 +96,11 @@ class SlowParts {
     if (routes < kFewestRoutes || steps < kManyCostlySteps / 2) return;
     const std::vector<bool> is_used = graph.used_links();
     for (std::size_t link = 0; link < is_used.size(); ++link)
-      if (is_used[link] && graph.options.links[link].sharing == network::GraphSharing::shared)
-        return add("/network/links", R"(with "sharing": "shared", each transfer can change the rate of every route)",
-                   steps, "rates", R"(use "split_duplex", or fewer nodes in the graph)");
+      if (is_used[link] && graph.options.links[link].sharing == network::GraphSharing::shared) {
+        add("/network/links", R"(with "sharing": "shared", each transfer can change the rate of every route)", steps,
+            "rates", R"(use "split_duplex", or fewer nodes in the graph)");
+        return;
+      }
   }
 
   void check_ring() {

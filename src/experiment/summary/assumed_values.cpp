@@ -146,9 +146,9 @@ std::vector<UsedDefault> defaults_of_network(const ExperimentConfig& config) {
   using enum UsedDefault::Effect;
   std::vector<UsedDefault> defaults;
   const auto add = [&](const char* name, const std::string& field, double value, UsedDefault::Effect effect) {
-    const Dimension dimension = effect == latency  ? Dimension::duration
-                                : effect == window ? Dimension::size
-                                                   : Dimension::bandwidth;
+    Dimension dimension = Dimension::bandwidth;
+    if (effect == latency) dimension = Dimension::duration;
+    if (effect == window) dimension = Dimension::size;
     const std::string text = fmt::format("{} {}", name, config::format_quantity(value, dimension));
     if (!is_written(config, "/network/" + field) && std::ranges::count(defaults, text, &UsedDefault::text) == 0)
       defaults.push_back({text, value, effect});

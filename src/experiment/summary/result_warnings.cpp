@@ -154,9 +154,11 @@ class ResultWarnings {
     for (std::size_t miner = 0; miner < miners.shards.size(); ++miner)
       shards[miners.group[miner]] = shards[miners.group[miner]].value_or(0) + miners.shards[miner];
     for (std::size_t group = 0; group < shards.size(); ++group)
-      if (!is_honest(miners.behavior_names[group]) && shards[group] == 0U)
-        return warn_of("untested_attack",
-                       fmt::format("`{}` got no work, so its attack is not tested", miners.group_names[group]));
+      if (!is_honest(miners.behavior_names[group]) && shards[group] == 0U) {
+        warn_of("untested_attack",
+                fmt::format("`{}` got no work, so its attack is not tested", miners.group_names[group]));
+        return;
+      }
   }
 
   void check_attack(const AttackReport& attack) {
@@ -209,9 +211,11 @@ class ResultWarnings {
       warn_of("no_privacy", fmt::format("no privacy is guaranteed, because {}",
                                         privacy.noise_multiplier > 0 ? "the miners also send figures without noise"
                                                                      : "there is no noise"));
-    if (privacy.unprotected && !judge(summary_, *privacy.unprotected).is_usable())
-      return warn_of("unknown_privacy_cost",
-                     "the run without protection fails, so the cost of privacy in quality is not known");
+    if (privacy.unprotected && !judge(summary_, *privacy.unprotected).is_usable()) {
+      warn_of("unknown_privacy_cost",
+              "the run without protection fails, so the cost of privacy in quality is not known");
+      return;
+    }
     // The gradients of a regression grow with its labels, so a clip that suits a classifier can be too small.
     if (judgement_.measure == Measure::rmse && judgement_.outcome == Outcome::not_learned &&
         summary_.rounds_without_update == 0 && summary_.train_loss && summary_.train_loss < summary_.first_train_loss)

@@ -118,8 +118,10 @@ void add_validator_warnings(const Network& network, const NetworkRun& run, Warni
   if (leader->vote_after == consensus::VoteAfter::all)
     add_warning(warnings, "slow_validators", wait_for_slow_validators(network, run));
   if (!run.hub) return;  // The wall clock shares no link.
-  if (leader->link == consensus::LeaderLink::hub)
-    return add_warning(warnings, "leader_link", leaders_exceed_own_links(network, run));
+  if (leader->link == consensus::LeaderLink::hub) {
+    add_warning(warnings, "leader_link", leaders_exceed_own_links(network, run));
+    return;
+  }
   add_warning(warnings, "leader_link_cost", cost_without_own_links(run));
   add_warning(warnings, "unused_setting", unused_hub(network.config));
 }

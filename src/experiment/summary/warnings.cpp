@@ -125,14 +125,12 @@ void add_idle_partitions(const Network& network, Warnings& warnings) {
     const bool has_hub = has_hub_inside(partition, config, network.population, places, place_names);
     if (inside > 0 && inside < nodes.group.size()) continue;
     if (!needs_no_hub && has_hub != (inside > 0)) continue;
-    add_warning(
-        warnings, "idle_partition",
-        fmt::format(
-            "/faults/partitions/{} stops no message, because {}", index,
-            inside == 0
-                ? "no node is inside, and traffic that only passes a place goes on; name the places of the nodes"
-            : has_hub ? "all nodes and the hub are inside; name only some of the places"
-                      : "all miners are inside, and rings do not pass the hub; name only some of them"));
+    const char* cause = "all miners are inside, and rings do not pass the hub; name only some of them";
+    if (has_hub) cause = "all nodes and the hub are inside; name only some of the places";
+    if (inside == 0)
+      cause = "no node is inside, and traffic that only passes a place goes on; name the places of the nodes";
+    add_warning(warnings, "idle_partition",
+                fmt::format("/faults/partitions/{} stops no message, because {}", index, cause));
   }
 }
 

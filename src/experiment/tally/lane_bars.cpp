@@ -42,8 +42,10 @@ void LaneBars::add_assignment(const protocol::LaneLog::Entry& entry, double work
   const protocol::ShardRange shards = entry.record.shards;
   const protocol::AssignmentSteps steps = protocol::steps_of(entry.record, outages_);
   add_bar("timeout", steps.timeout, shards);
-  if (entry.purpose == protocol::LaneLog::Purpose::sum)
-    return add_bar("sum", {steps.download.from, steps.upload.until}, {});
+  if (entry.purpose == protocol::LaneLog::Purpose::sum) {
+    add_bar("sum", {steps.download.from, steps.upload.until}, {});
+    return;
+  }
   add_bar("download", steps.download, shards);
   add_bar(activity_of_computing(entry), steps.computing, shards, 1 / workers);
   add_bar("upload", steps.upload, shards);

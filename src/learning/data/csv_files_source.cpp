@@ -52,7 +52,10 @@ void check_ignored(const FilesOptions& options, const config::ReportError& repor
 }
 
 void check_files(const FilesOptions& options, const config::ReportError& report_error) {
-  if (options.paths.empty()) return report_error("paths", "is empty; expected at least one file");
+  if (options.paths.empty()) {
+    report_error("paths", "is empty; expected at least one file");
+    return;
+  }
   bool is_bad = false;
   const auto report = [&](std::string_view key, std::string_view message) {
     is_bad = true;

@@ -305,9 +305,8 @@ bool is_rare_outcome(const ColumnProfile& label) {
   const auto& [first, first_rows] = *label.values.begin();
   const auto& [second, second_rows] = *label.values.rbegin();
   const bool is_first_larger = sorted_classes({first, second}).class_of[0] == 1;
-  const std::uint64_t others = label.kind != FieldKind::number ? std::max(first_rows, second_rows)
-                               : is_first_larger               ? second_rows
-                                                               : first_rows;
+  std::uint64_t others = std::max(first_rows, second_rows);
+  if (label.kind == FieldKind::number) others = is_first_larger ? second_rows : first_rows;
   return TestRows{.most_frequent_class = static_cast<double>(others) / static_cast<double>(first_rows + second_rows)}
       .has_rare_outcome();
 }

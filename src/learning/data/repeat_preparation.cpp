@@ -21,7 +21,8 @@ namespace {
 using ColumnKinds = std::map<std::string, FieldKind>;
 
 std::string_view contents_of(FieldKind kind) {
-  return kind == FieldKind::number ? "numbers" : kind == FieldKind::text ? "texts" : "dates";
+  if (kind == FieldKind::number) return "numbers";
+  return kind == FieldKind::text ? "texts" : "dates";
 }
 
 void check_same_columns(const std::vector<RawColumn>& columns, const std::vector<Feature>& features) {

@@ -173,11 +173,12 @@ class TracedMiners {
     for (const auto& [name, miners] : by_name_) {
       std::string small = name;
       for (char& letter : small) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-      if (const auto [other, is_new] = by_small_letters.emplace(small, name); !is_new)
-        return warn_of_input(path,
-                             fmt::format(R"(names that differ only in case, such as "{}" and "{}", are taken for )"
-                                         "different miners; if they are one, spell them alike",
-                                         config::shown_text(other->second), config::shown_text(name)));
+      if (const auto [other, is_new] = by_small_letters.emplace(small, name); !is_new) {
+        warn_of_input(path, fmt::format(R"(names that differ only in case, such as "{}" and "{}", are taken for )"
+                                        "different miners; if they are one, spell them alike",
+                                        config::shown_text(other->second), config::shown_text(name)));
+        return;
+      }
     }
   }
 
@@ -372,9 +373,10 @@ void warn_of_nested_events(const std::string& path, const std::vector<TraceRow>&
   for (std::size_t last = 3; last < rows.size(); ++last) {
     const auto four = rows.begin() + static_cast<std::ptrdiff_t>(last - 3);
     if (four[0].node != four[3].node || four[0].is_up || four[1].is_up || !four[2].is_up || !four[3].is_up) continue;
-    return warn_of_input(path, fmt::format("a miner goes down twice and comes back twice. It is taken to be up from "
-                                           "line {} on; if the outages overlap, remove that line",
-                                           four[2].line));
+    warn_of_input(path, fmt::format("a miner goes down twice and comes back twice. It is taken to be up from "
+                                    "line {} on; if the outages overlap, remove that line",
+                                    four[2].line));
+    return;
   }
 }
 
@@ -427,8 +429,10 @@ std::optional<TraceColumns> find_trace_columns(const config::TableReader& table)
 TraceColumns trace_columns(const config::TableReader& table) {
   if (const std::optional<TraceColumns> columns = find_trace_columns(table)) return *columns;
   const auto has = [&](ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
-  if (has(ColumnRole::down_from) || has(ColumnRole::up_at))
-    (void)table.column_index(!has(ColumnRole::miner) ? "miner" : (has(ColumnRole::up_at) ? "down_from" : "up_at"));
+  if (has(ColumnRole::down_from) || has(ColumnRole::up_at)) {
+    const char* const other_time = has(ColumnRole::up_at) ? "down_from" : "up_at";
+    (void)table.column_index(has(ColumnRole::miner) ? other_time : "miner");
+  }
   throw UserError(fmt::format(
       R"({}:1: is no trace; expected the columns "miner", "down_from" and "up_at", or "time", "miner" and an "event" )"
       "whose cells say add or remove; its columns are {}",

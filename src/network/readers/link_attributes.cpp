@@ -133,9 +133,11 @@ void LinkAttributes::find_unit(Attribute& attribute, const std::optional<std::st
                                          config::shown_text(attribute.name), attribute.quantity, usual);
   const auto [least, largest] = std::ranges::minmax(bare);
   if (attribute.dimension == config::Dimension::bandwidth &&
-      (largest <= kLeastLikely_bps || least < kLeastPossible_bps))
-    return warn_of_input(file_.path, fmt::format("{}; the narrowest link then has only {} bit/s", remark, least));
-  remarks_.push_back(remark);
+      (largest <= kLeastLikely_bps || least < kLeastPossible_bps)) {
+    warn_of_input(file_.path, fmt::format("{}; the narrowest link then has only {} bit/s", remark, least));
+  } else {
+    remarks_.push_back(remark);
+  }
 }
 
 std::string_view LinkAttributes::own_unit(const config::GraphItem& link, const Attribute& attribute) {

@@ -215,7 +215,8 @@ PairTable::Direction PairTable::direction(const Region& from, const Region& to) 
 // Tables have zeros for what was not measured: inside a region, or in one half of the matrix.
 std::optional<double> PairTable::value(const Region& from, const Region& to) const {
   const Direction there = direction(from, to), back = direction(to, from);
-  const std::optional<Ends> zero = &from == &to ? std::nullopt : there.zero ? there.zero : back.zero;
+  std::optional<Ends> zero;
+  if (&from != &to) zero = there.zero ? there.zero : back.zero;
   if (there.mean || back.mean) {
     if (zero) warn_of_input(path_, "a 0 counts as not measured where its pair of regions has another value");
     const double known = there.mean ? *there.mean : back.mean.value_or(0);

@@ -73,8 +73,10 @@ void read_matrix_file(network::MatrixFile& file, const Value& value, const Field
   const std::size_t errors_before = reader.error_count();
   Codec<network::MatrixFile>::read(file, value, options, reader);
   if (reader.error_count() > errors_before) return;
-  if (file.round_trip && options.dimension != Dimension::duration)
-    return reader.error_at("round_trip", value, "is only for latencies; remove it");
+  if (file.round_trip && options.dimension != Dimension::duration) {
+    reader.error_at("round_trip", value, "is only for latencies; remove it");
+    return;
+  }
   try {
     file.table = std::make_shared<const network::PairTable>(file, options);
   } catch (const UserError& error) {
@@ -87,10 +89,18 @@ void read_matrix_file(network::MatrixFile& file, const Value& value, const Field
 void Codec<network::RegionMatrix>::read(network::RegionMatrix& out, const Value& value, const FieldOptions& options,
                                         Reader& reader) {
   out = network::RegionMatrix{};
-  if (value.is_object()) return read_matrix_file(out.file.emplace(), value, options, reader);
-  if (value.is_string() && value.string().ends_with(".csv"))
-    return reader.error(value, R"(is not legal; to read this file, write {"path": …, "unit": …})");
-  if (!value.is_array()) return read_number(out.between_all.emplace(), value, options, reader);
+  if (value.is_object()) {
+    read_matrix_file(out.file.emplace(), value, options, reader);
+    return;
+  }
+  if (value.is_string() && value.string().ends_with(".csv")) {
+    reader.error(value, R"(is not legal; to read this file, write {"path": …, "unit": …})");
+    return;
+  }
+  if (!value.is_array()) {
+    read_number(out.between_all.emplace(), value, options, reader);
+    return;
+  }
   OptionalRows rows;
   Codec<OptionalRows>::read(rows, value, options_of_cells(options), reader);
   for (const auto& row : rows) {
@@ -101,8 +111,14 @@ void Codec<network::RegionMatrix>::read(network::RegionMatrix& out, const Value&
 
 void Codec<network::RegionMatrix>::write(const network::RegionMatrix& value, const FieldOptions& options,
                                          JsonWriter& writer) {
-  if (value.file) return Codec<network::MatrixFile>::write(*value.file, options, writer);
-  if (value.between_all) return write_number(*value.between_all, options, writer);
+  if (value.file) {
+    Codec<network::MatrixFile>::write(*value.file, options, writer);
+    return;
+  }
+  if (value.between_all) {
+    write_number(*value.between_all, options, writer);
+    return;
+  }
   OptionalRows rows;
   for (const auto& row : value) {
     rows.emplace_back();

@@ -78,10 +78,11 @@ class TopologyBuilder {
         if (seen.insert(id).second) file_.add_attribute(file_.add_node(link.line), "id", id);
     std::map<std::string, std::string_view> spellings;
     for (const std::string_view id : seen)
-      if (const auto [other, is_new] = spellings.emplace(config::spelling_key(id), id); !is_new)
-        return warn_of_input(file_.path,
-                             fmt::format(R"("{}" and "{}" count as two nodes; if they are one, spell it alike)",
-                                         config::shown_text(other->second), config::shown_text(id)));
+      if (const auto [other, is_new] = spellings.emplace(config::spelling_key(id), id); !is_new) {
+        warn_of_input(file_.path, fmt::format(R"("{}" and "{}" count as two nodes; if they are one, spell it alike)",
+                                              config::shown_text(other->second), config::shown_text(id)));
+        return;
+      }
   }
 
   void add_nodes() {
@@ -198,13 +199,14 @@ class TopologyBuilder {
       for (; next != links_.end() && next->first == first->first; ++next)
         latencies_s.insert(next->second.latency().value_or(options_.latency_s));
       if (latencies_s.size() <= kMostLatencies) continue;
-      return warn_of_input(
+      warn_of_input(
           file_.path,
           fmt::format(R"(the links between "{}" and "{}" have {} different latencies, and shortest routes use only )"
                       R"(the lowest; if these are repeated measurements, keep one mean for each pair, or get a config )"
                       R"(for them from "stakemine inspect --as pings")",
                       config::shown_text(made_.nodes[first->first.first].name),
                       config::shown_text(made_.nodes[first->first.second].name), latencies_s.size()));
+      return;
     }
   }
 

@@ -83,10 +83,12 @@ void check_topology(const Graph::Options& typed, const Graph::Options& whole, co
   for (const TopologyNode& node : topology.nodes) known.insert(node.name);
   for (const GraphLinkConfig& link : typed.links) known.insert({link.from, link.to});
   for (const GraphNodeConfig& node : typed.nodes)
-    if (!known.contains(node.name))
-      return report_error(
-          "nodes", fmt::format(R"("{}" is not in the topology; expected one of {}, or a link to it)",
+    if (!known.contains(node.name)) {
+      report_error("nodes",
+                   fmt::format(R"("{}" is not in the topology; expected one of {}, or a link to it)",
                                config::shown_text(node.name), quoted_list(std::vector(known.begin(), known.end()))));
+      return;
+    }
   std::vector<std::string_view> apart;
   for (std::size_t node = 0; node < routes.size(); ++node)
     if (!routes[node]) apart.push_back(whole.nodes[node].name);

@@ -134,7 +134,8 @@ class LaneTraffic final : public Traffic {
       ++busy_lanes_;
       lane.first = name;
       lane.first_end = need;
-      return start_stream(index, need);
+      start_stream(index, need);
+      return;
     }
     const double left = std::max(0.0, links_->stop(index));
     double end = lane.first_end + (need - left);

@@ -287,8 +287,14 @@ class RouteFilling final : public SharedLinks {
       if (!route.sharing.empty() && route.sharing.top().key < sharing.key) sharing = route.sharing.top();
     }
     const auto room_at = [&](double at) { return link.rest.value() - link.rising_weight.value() * at; };
-    if (bounded.key < 0 && room_at(-bounded.key) < -kSlack * link.capacity) return change_side(bounded.item);
-    if (sharing.key < kUnlimited && room_at(sharing.key) > kSlack * link.capacity) return change_side(sharing.item);
+    if (bounded.key < 0 && room_at(-bounded.key) < -kSlack * link.capacity) {
+      change_side(bounded.item);
+      return;
+    }
+    if (sharing.key < kUnlimited && room_at(sharing.key) > kSlack * link.capacity) {
+      change_side(sharing.item);
+      return;
+    }
     // Rounding must not put the level beyond that of a stream.
     reached_ = std::max({reached_, -bounded.key, std::min(level, sharing.key)});
     link.is_full = true;

@@ -29,7 +29,10 @@ void TreeNetwork::cut_transfers(std::function<VirtualTime(const TreeMessage&, Me
 }
 
 void TreeNetwork::fail_with_hub(std::function<VirtualTime(MessageFate&, VirtualTime, Duration)> arrival) {
-  if (!arrival) return cut_transfers(nullptr);
+  if (!arrival) {
+    cut_transfers(nullptr);
+    return;
+  }
   cut_transfers([this, of_hub = std::move(arrival)](const TreeMessage& message, MessageFate& fate, Duration takes) {
     const bool is_of_hub = !message.child_is_miner && parent_of(message.child) == shape().coordinator();
     return is_of_hub ? of_hub(fate, message.departure, takes) : later(later(message.departure, takes), fate.delay());

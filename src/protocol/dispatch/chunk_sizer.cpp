@@ -63,7 +63,10 @@ VirtualTime ChunkSizer::idles_until(WorkerIndex index) const {
 
 void ChunkSizer::note_responsive(WorkerIndex index, VirtualTime now) {
   if (scheduler_ == nullptr) return;
-  if (parts_.presence.has_left(workers_[index].miner, now)) return note_unresponsive(index);
+  if (parts_.presence.has_left(workers_[index].miner, now)) {
+    note_unresponsive(index);
+    return;
+  }
   if (is_counted_[index]) return;
   is_counted_[index] = true;
   scheduler_->count_worker(workers_[index].miner, 1);

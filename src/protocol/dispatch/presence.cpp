@@ -101,7 +101,10 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   weights_.clear();
   const bool is_plain =
       absent_.empty() && occasion.reputations == nullptr && setup_.speeds == nullptr && setup_.scheduler == nullptr;
-  if (attendance_.all_have_left || is_plain) return assigner.assign(occasion.draw, plan, assignments, occasion.runner);
+  if (attendance_.all_have_left || is_plain) {
+    assigner.assign(occasion.draw, plan, assignments, occasion.runner);
+    return;
+  }
   const auto plain = assigner.weights();
   weights_.assign(plain.begin(), plain.end());
   if (occasion.reputations != nullptr) occasion.reputations->weigh(weights_);

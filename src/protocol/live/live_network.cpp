@@ -132,7 +132,10 @@ void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
   for (std::uint8_t copy = 0; copy < passage.copies; ++copy)
     timers_.at(arrival, [this, errand, passage](VirtualTime due) {
       if (++errand->responses == passage.copies) show_delivery(*errand, network::Direction::to_hub, due);
-      if (errand->responses == 1) return queue_response(errand, due);
+      if (errand->responses == 1) {
+        queue_response(errand, due);
+        return;
+      }
       ++provoked_.duplicates;
     });
 }
@@ -140,7 +143,10 @@ void LiveNetwork::respond(const Handle& errand, VirtualTime finished) {
 // As in virtual time, only the asynchronous coordinator spends time on a response for which it no longer waits.
 void LiveNetwork::queue_response(const Handle& errand, VirtualTime arrival) {
   const bool is_ignored = errand->is_cancelled && !parts_.setup.protocol.is_asynchronous();
-  if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) return hand_over(*errand, arrival);
+  if (!has_queue() || is_ignored || !responses_travel(errand->travelling)) {
+    hand_over(*errand, arrival);
+    return;
+  }
   QueueTimes* const times = parts_.setup.real_time->queue_times;
   if (times != nullptr) times->note_response(errand->node, errand->tag, arrival);
   timers_.at(queue_.receive(arrival, times != nullptr ? &times->depth() : nullptr),

@@ -20,7 +20,10 @@ LiveNetwork::Handle LivePost::open(Conversation& conversation, const Errand& err
   live->serve = [&conversation, errand](VirtualTime arrival) { return conversation.serve(errand, arrival); };
   live->compute = conversation.computation(errand);
   live->on_response = [this, &conversation, errand](const LiveErrand& own, VirtualTime arrival) {
-    if (own.is_cancelled) return conversation.on_late_response(errand, *this, arrival);
+    if (own.is_cancelled) {
+      conversation.on_late_response(errand, *this, arrival);
+      return;
+    }
     ++traffic_.messages;
     traffic_.bytes += static_cast<double>(own.response_bytes);
     conversation.on_response(close(conversation, errand.slot), *this, arrival);

@@ -34,7 +34,10 @@ void EnginePost::start(engine::Context& context) {
 
 void EnginePost::receive(const engine::Message& message, engine::Context& context) {
   context_ = &context;
-  if (message.target != kCoordinator) return serve(message);
+  if (message.target != kCoordinator) {
+    serve(message);
+    return;
+  }
   if (message.origin == engine::Origin::timer) {
     take_timer(message);
   } else {

@@ -55,8 +55,11 @@ void TransferStops::schedule_stop(Slot& slot, engine::ActorId node, VirtualTime 
 // A message may wait behind others, and reach the links only after its errand has ended.
 void TransferStops::note_late_transfer(const engine::Message& message, std::uint32_t transfer) {
   const auto found = stopping_.find(message.sequence);
-  if (found == stopping_.end()) return links_.stop(transfer, message.sequence);
-  found->second = transfer;
+  if (found == stopping_.end()) {
+    links_.stop(transfer, message.sequence);
+  } else {
+    found->second = transfer;
+  }
 }
 
 void TransferStops::stop_due(VirtualTime until) {

@@ -36,7 +36,10 @@ class TransferStops {
   void open(const Errand& errand, VirtualTime now);
   /// The links have taken a message of the errand in this slot (NetworkTransport::OnTransfer).
   void note_transfer(std::uint32_t slot, const engine::Message& message, std::uint32_t transfer) {
-    if (slots_[slot].errand != message.sequence) return note_late_transfer(message, transfer);
+    if (slots_[slot].errand != message.sequence) {
+      note_late_transfer(message, transfer);
+      return;
+    }
     slots_[slot].transfer = transfer;
   }
   /// The coordinator no longer waits for an open errand.

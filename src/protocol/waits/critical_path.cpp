@@ -149,8 +149,10 @@ Duration CriticalPath::lag_of(std::size_t target, const Request& request, const 
 
 void CriticalPath::note_lag_of_last_trip() {
   for (std::size_t index = trips_.size(); index-- > 0;)
-    if (const RoundTrip other = trips_[index]; other.miner != trips_.back().miner)
-      return tally_.add_lag(trips_.back().miner, trips_.back().ended - other.ended);
+    if (const RoundTrip other = trips_[index]; other.miner != trips_.back().miner) {
+      tally_.add_lag(trips_.back().miner, trips_.back().ended - other.ended);
+      return;
+    }
 }
 
 void CriticalPath::follow_target(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
@@ -236,7 +238,10 @@ std::optional<std::uint32_t> CriticalPath::cut_after_last_trip(VirtualTime now) 
 }
 
 void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
-  if (request.asks_for_updates || request.waits_for == WaitKind::queue) return tally_.extend_without_miners(now);
+  if (request.asks_for_updates || request.waits_for == WaitKind::queue) {
+    tally_.extend_without_miners(now);
+    return;
+  }
   for (Stretch stretch : std::exchange(proposed_, {})) {
     stretch.until = std::min(stretch.until, now);
     if (request.waits_for == WaitKind::upload) tally_.extend(stretch);

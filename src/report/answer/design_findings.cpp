@@ -178,13 +178,11 @@ class DesignFindings {
     std::map<RankPlace, std::vector<std::string>> names;
     for (const study::Design* one : ranked_)
       if (is_rival(*one)) names[place_of(*meeting.emplace_back(one))].push_back(study_->name_of(*one));
+    const char* const within = is_safer ? " safely within the conditions" : " within the conditions";
     return say(
         "{} {}{}{}: `{}`{}, {}{}{}", goal_->direction == study::PlanGoal::least ? "Lowest" : "Highest",
-        head_of_figure(goal_->objective.path),
-        goal_->requirements.empty() ? ""
-        : is_safer                  ? " safely within the conditions"
-                                    : " within the conditions",
-        so_far, study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
+        head_of_figure(goal_->objective.path), goal_->requirements.empty() ? "" : within, so_far,
+        study_->name_of(chosen()), as_in_config(*study_->sweep, chosen().changes),
         mean(chosen(), goal_->objective.metric), rows_of(meeting).harms_of_first(asked_),
         close_rivals(names[RankPlace::tie], names[RankPlace::undecided], chosen().estimate(goal_->objective.metric)));
   }

@@ -260,8 +260,10 @@ class PlanFindings {
     const auto& meets = result_->meets;
     if (!meets || std::ranges::count(paths_, "rounds") > 0) return;
     for (const study::RunView& run : design_of(goal_, *meets).runs)
-      if (const double due = run.rounds_if_cut_off; due > 0)
-        return findings_.add_warning("early_end", say(kEarlyEndWarning, fmt::format("{:.0f}", due)));
+      if (const double due = run.rounds_if_cut_off; due > 0) {
+        findings_.add_warning("early_end", say(kEarlyEndWarning, fmt::format("{:.0f}", due)));
+        return;
+      }
   }
 
   const PlanReport* report_;

@@ -111,7 +111,10 @@ void add_own_work_rows(const JudgedRun& run, const tasks::OwnWorkReport& work, F
       run.labelled("own_work/", {"shards", "missing_shards"},
                    {"first_incomplete_round", "empty_shards", "measured_shard_s", "measured_imbalance_s", "merge_s"}),
       "workload");
-  if (work.has_costs) return findings.add("own work", FindingRank::line, "from the profile", "shard_work");
+  if (work.has_costs) {
+    findings.add("own work", FindingRank::line, "from the profile", "shard_work");
+    return;
+  }
   const bool is_measured = work.measured_shard_work_flop.has_value();
   const double flop = std::stod(format_significant(work.measured_shard_work_flop.value_or(work.shard_work_flop)));
   findings.add("own work", line_if(is_measured || work.shard_work_is_assumed),

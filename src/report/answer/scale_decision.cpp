@@ -206,11 +206,13 @@ void add_decision(const ScaleReport& report, const std::string& folder, Findings
   if (report.search.best_so_far) add_best_so_far(report, *report.search.best_so_far, folder, findings);
   if (report.search.decision == nullptr) return;
   const study::Decision& decision = *report.search.decision;
-  if (!decision.own)
-    return findings.add("decision", FindingRank::answer,
-                        report.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
-                                            target_words(report), plural(decision.most_rounds, "round"))
-                                      : "No decision: no size or setting that was tried does useful work.");
+  if (!decision.own) {
+    findings.add("decision", FindingRank::answer,
+                 report.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
+                                     target_words(report), plural(decision.most_rounds, "round"))
+                               : "No decision: no size or setting that was tried does useful work.");
+    return;
+  }
   const DecisionLine& line = *decision.own;
   findings.add({.topic = "decision",
                 .rank = FindingRank::answer,

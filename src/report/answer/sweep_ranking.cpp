@@ -25,9 +25,11 @@ std::string name_on_axes(const study::Sweep& sweep, std::uint64_t cell, const st
   for (const std::size_t index : axes) {
     const config::Axis& axis = sweep.axes()[index];
     const config::AxisPoint& point = axis.points[points[index]];
-    parts.emplace_back(axes.size() > 1 ? fmt::format("{} = {}", axis.name, point.label)
-                       : point.number  ? fmt::format("{} {}", axis.name, point.label)
-                                       : point.label);
+    if (axes.size() > 1) {
+      parts.emplace_back(fmt::format("{} = {}", axis.name, point.label));
+    } else {
+      parts.emplace_back(point.number ? fmt::format("{} {}", axis.name, point.label) : point.label);
+    }
   }
   return join_clauses(parts, ", ").text;
 }

@@ -120,7 +120,9 @@ Clause ruling_text(study::Ruling ruling, std::size_t seeds, study::Hardware hard
   if (ruling == by_chance && what.empty()) what = "it may hold only by chance";
   if (ruling == rare_fault) what = "these seeds are too few to rule out a rare loss";
   if (ruling == same_draws) what = "all gave the same value; if your rule draws random numbers, they ignore the seed";
-  const char* const word = ruling == confirmed ? "Confirmed" : ruling == refuted ? "Refuted" : "Not confirmed";
+  const char* word = "Not confirmed";
+  if (ruling == confirmed) word = "Confirmed";
+  if (ruling == refuted) word = "Refuted";
   Clause text = seeds == 0 ? "The config has no random draws, so other seeds give the same answer."
                            : say("{} on {}.", word, join_clauses({plural(seeds, "new seed"), what}, ": "));
   if (hardware == study::Hardware::slower && ruling >= same_draws)

@@ -45,7 +45,10 @@ void keep_chosen_design(const DesignStudy& designs, Findings& findings) {
     figures.push_back(say("{} {}", figure->path, mean));
   }
   findings.keep("machines", card, format_count(designs.servers + designs.aggregators()));
-  if (!designs.is_met()) return findings.keep("figures", answer, join_clauses(figures, ", "));
+  if (!designs.is_met()) {
+    findings.keep("figures", answer, join_clauses(figures, ", "));
+    return;
+  }
   for (const study::RunView& run : chosen.runs) {
     keep_untimed_messages(run.notes, findings);
     keep_forgery(run.key_figures, findings);

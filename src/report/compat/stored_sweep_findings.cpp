@@ -28,8 +28,10 @@ class SweepTopics {
 
   void keep_all() {
     const std::vector<study::TrialRecord>& records = report_.result.records;
-    if (std::ranges::none_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); }))
-      return findings_.keep("outcome", answer, "no run was finished");
+    if (std::ranges::none_of(records, [](const study::TrialRecord& record) { return record.failure.empty(); })) {
+      findings_.keep("outcome", answer, "no run was finished");
+      return;
+    }
     const std::optional<Ranking> ranking = rank_choices(report_, judged_);
     if (ranking) {
       keep_choice(*ranking);
@@ -109,8 +111,10 @@ class SweepTopics {
     std::erase_if(measured, [](const SweepOption& one) { return one.estimate.by_seed.empty(); });
     std::ranges::stable_sort(measured, std::greater{}, [](const SweepOption& one) { return one.estimate.value; });
     for (std::size_t next = 1; next < measured.size(); ++next)
-      if (!study::is_clearly_more(measured[next - 1].estimate, measured[next].estimate))
-        return findings_.keep("tie", basis, say("{}; {}", named_mean(measured[next - 1]), named_mean(measured[next])));
+      if (!study::is_clearly_more(measured[next - 1].estimate, measured[next].estimate)) {
+        findings_.keep("tie", basis, say("{}; {}", named_mean(measured[next - 1]), named_mean(measured[next])));
+        return;
+      }
   }
 
   void keep_failures() {
@@ -122,8 +126,10 @@ class SweepTopics {
     findings_.keep("cells with failed runs", card,
                    join_clauses({fmt::format("{} of {}", count, cells_.size()), example}, ": "));
     for (const SweepOption& one : cells_)
-      if (one.failures.lossy > 0)
-        return findings_.keep("loss", basis, say("{} {}", one.name, failures_text(one.failures)));
+      if (one.failures.lossy > 0) {
+        findings_.keep("loss", basis, say("{} {}", one.name, failures_text(one.failures)));
+        return;
+      }
   }
 
   void keep_best_and_worst() {

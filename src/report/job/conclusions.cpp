@@ -43,8 +43,11 @@ void StudyFiles::write_json(const std::string& name, const std::function<void(co
 }
 
 void StudyFiles::write_failures(const StudyResult& result) const {
-  if (failure_count(result) == 0) return directory.remove("failures.csv");
-  write("failures.csv", write_failures_csv, result);
+  if (failure_count(result) == 0) {
+    directory.remove("failures.csv");
+  } else {
+    write("failures.csv", write_failures_csv, result);
+  }
 }
 
 void StudyFiles::conclude(const std::function<void(std::ostream&)>& render_page) const {

@@ -152,8 +152,10 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
 void examine_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
                    const StudyJobOptions& options) {
   const auto show = [&](const study::SearchProgress& progress, std::uint64_t /*nodes*/) {
-    if (!study.options().seeks_advice)
-      return show_progress(options, {.what = "repeating sizes for longer", .share = {}});
+    if (!study.options().seeks_advice) {
+      show_progress(options, {.what = "repeating sizes for longer", .share = {}});
+      return;
+    }
     show_progress(options, {.what = progress_text(progress), .share = progress.share(), .is_rough = true});
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});

@@ -83,8 +83,10 @@ experiment::ExperimentConfig repeatable_config(const StoredRun& run) {
 
 void replay_history(const StoredRun& run, Round last, protocol::HistoryObserver& observer,
                     const std::function<void(const std::string&)>& notify) {
-  if (std::filesystem::exists(run.directory / "history.csv"))
-    return read_history_csv(run.directory / "history.csv", last, observer);
+  if (std::filesystem::exists(run.directory / "history.csv")) {
+    read_history_csv(run.directory / "history.csv", last, observer);
+    return;
+  }
   try {
     if (run.result.summary.clock == "wall") throw UserError("it ran on the wall clock");
     if (has_run_python_code(run.manifest)) throw UserError("it ran Python code");

@@ -304,8 +304,14 @@ std::filesystem::path write_stored_page(const StoredPageOptions& options) {
     throw UserError(fmt::format("{}: exists and is not a page of stakemine; choose another --out", page.string()));
   const Manifest manifest = begin_manifest(options.command_line);
   write_file_atomically(page, [&](std::ostream& out) {
-    if (are_stress_tests) return render_stress_comparison(out, options.folders, manifest);
-    if (are_scaling_studies) return render_scale_comparison(out, options.folders, manifest);
+    if (are_stress_tests) {
+      render_stress_comparison(out, options.folders, manifest);
+      return;
+    }
+    if (are_scaling_studies) {
+      render_scale_comparison(out, options.folders, manifest);
+      return;
+    }
     render_comparison(out, runs, page, manifest);
   });
   return page;

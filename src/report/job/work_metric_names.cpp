@@ -59,7 +59,8 @@ study::SweepConfig with_work_metrics(study::SweepConfig sweep, const study::Cell
   if (named.require)
     for (std::string& condition : *named.require) is_changed |= write_out_path(condition);
   if (!is_changed) return sweep;
-  return (make_cell ? tasks::may_have_metrics(make_cell(0).task) : program_has_metrics()) ? named : sweep;
+  const bool has_metrics = make_cell ? tasks::may_have_metrics(make_cell(0).task) : program_has_metrics();
+  return has_metrics ? named : sweep;
 }
 
 PlanQuestion with_work_metrics(PlanQuestion question) {
@@ -68,7 +69,8 @@ PlanQuestion with_work_metrics(PlanQuestion question) {
   for (std::string& condition : named.also_require) is_changed |= write_out_path(condition);
   if (!is_changed) return question;
   const auto& make = question.make_config;
-  return (make ? tasks::may_have_metrics(make(question.range.from).task) : program_has_metrics()) ? named : question;
+  const bool has_metrics = make ? tasks::may_have_metrics(make(question.range.from).task) : program_has_metrics();
+  return has_metrics ? named : question;
 }
 
 std::string with_work_metric(const std::string& condition) {

@@ -125,7 +125,10 @@ void write_miner_rows(std::ostream& out, const MinerTable& miners, std::span<con
   };
   for (std::size_t first = 0; first < count; first += blocks.size() * kRows) {
     run_blocks(count < kFewRows ? BlockRunner{} : runner, 1 + blocks.size(), [&](std::size_t task) {
-      if (task == 0) return write_formatted();
+      if (task == 0) {
+        write_formatted();
+        return;
+      }
       blocks[task - 1].format(miners, columns, first + (task - 1) * kRows, std::min(count, first + task * kRows));
     });
     blocks.swap(formatted);

@@ -60,13 +60,20 @@ void TracedMiners::draw(Round round, const Item& item) {
   };
   if (item.is_sum) {
     if (sent < upload.until) events_.slice(lane, {"sum", "transfer", sent, upload.until}, {{"round", round}});
-    return draw_failure("no result", upload.until);
+    draw_failure("no result", upload.until);
+    return;
   }
-  if (record.began == kNever) return draw_failure(has_whole_requests_ ? "no assignment" : "no result", sent);
+  if (record.began == kNever) {
+    draw_failure(has_whole_requests_ ? "no assignment" : "no result", sent);
+    return;
+  }
   events_.slice(lane, {"assignment", "transfer", sent, download.until}, {{"round", round}, {"bytes", item.bytes}});
   events_.slice(lane, {"compute", "compute", computing.from, computing.until}, {{"shards", record.shards.count}});
-  if (!has_arrived) return draw_failure("no result", computing.until);
-  events_.slice(lane, {"result", "transfer", upload.from, upload.until});
+  if (!has_arrived) {
+    draw_failure("no result", computing.until);
+  } else {
+    events_.slice(lane, {"result", "transfer", upload.from, upload.until});
+  }
 }
 
 // A miner with its own clock may begin before the round does. So its wait at the end of a round is drawn with the next.

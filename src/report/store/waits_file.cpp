@@ -39,7 +39,10 @@ void write_waits_csv(std::ostream& out, const experiment::RunResult& result) {
     csv.cell(waits.deepest_queue);
     csv.end_row();
   };
-  if (result.all_rounds) return result.all_rounds(write_row);
+  if (result.all_rounds) {
+    result.all_rounds(write_row);
+    return;
+  }
   for (const protocol::RoundRecord& round : result.rounds) write_row(round);
 }
 

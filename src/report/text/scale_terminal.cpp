@@ -39,7 +39,7 @@ std::string advice_text(const ScaleReport& report, const std::string& folder) {
 
 std::string progress_text(const study::SearchProgress& progress) {
   constexpr std::array kStages{"removing limits", "trying settings", "racing designs", "confirming", "listing changes"};
-  const std::string stage = kStages.at(static_cast<std::size_t>(progress.stage()));
+  std::string stage = kStages.at(static_cast<std::size_t>(progress.stage()));
   const std::optional<study::DecidedDesign>& best = progress.best();
   if (!best) return stage;
   return stage + "; best so far: " + plural(best->nodes, "node") + ", " + format_result("round_s", best->time_s);

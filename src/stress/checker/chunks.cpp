@@ -122,7 +122,10 @@ class Attempts {
   }
 
   void add_attempt(const Assignment& work, std::optional<Attempt>& earlier) {
-    if (earlier && work.sent_s < earlier->ended_s) return add_copy(work, *earlier);
+    if (earlier && work.sent_s < earlier->ended_s) {
+      add_copy(work, *earlier);
+      return;
+    }
     Attempt own{.ended_s = work.ended_s, .is_free = is_free_};
     if (earlier) {
       own.sendings = earlier->sendings + (earlier->is_free ? 0 : 1);

@@ -31,8 +31,9 @@ void check_named_cause(const CheckedRun& run, const Assignment& work, const LawC
   if (work.outcome == Outcome::down) {
     const double from_s = run.is_secure ? run.rounds[work.round - 1].began_s : work.sent_s;
     const double until_s = work.is_dropped ? run.rounds[work.round - 1].virtual_time_s : work.ended_s;
-    return law.expect(not_after(failed.first_s(from_s - slack_s(from_s)), until_s),
-                      "only a miner that crashed or left is called down", work);
+    law.expect(not_after(failed.first_s(from_s - slack_s(from_s)), until_s),
+               "only a miner that crashed or left is called down", work);
+    return;
   }
   const bool ends_with_run = run.is_asynchronous && same_time(work.ended_s, run.end_s());
   if (work.arrived_s != kNoTime || run.is_tree || ends_with_run) return;

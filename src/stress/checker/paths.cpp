@@ -20,7 +20,10 @@ class PathCheck {
     if (run_.is_secure || round_.is_void || run_.outages.empty() || round_.waits.empty()) return;
     if (!run_.updates_wait) check_computing_of_all();
     if (!round_.sums.empty()) check_time_of_sums();
-    if (run_.is_asynchronous || run_.is_dispatched) return check_last_of_chain();
+    if (run_.is_asynchronous || run_.is_dispatched) {
+      check_last_of_chain();
+      return;
+    }
     if (!run_.overlaps) check_each_wait();
   }
 

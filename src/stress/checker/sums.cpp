@@ -53,9 +53,11 @@ class HeldResultCheck {
 };
 
 void check_deadline_of_sum(const CheckedRun& run, const Assignment& sum, const LawCheck& law) {
-  if (run.has_heartbeats)
-    return law.expect(sum.arrived_s != kNoTime || may_end_in_silence(run, sum) || is_known_to_be_down(run, sum),
-                      "a sum is given up only after a deadline of silence, or with its miner", sum);
+  if (run.has_heartbeats) {
+    law.expect(sum.arrived_s != kNoTime || may_end_in_silence(run, sum) || is_known_to_be_down(run, sum),
+               "a sum is given up only after a deadline of silence, or with its miner", sum);
+    return;
+  }
   const double due_s = sum.sent_s + run.deadline_s;
   law.expect(not_after(sum.ended_s, due_s), "a sum ends by its deadline", sum, due_s);
   if (sum.arrived_s == kNoTime && !run.is_tree)  // An aggregator has its own time limit.

@@ -189,7 +189,10 @@ void check_turns(const ChunkRound& chunks, double waiting_until_s, const LawChec
   // The history does not show which core is overdue.
   for (const auto& [miner, own] : first_work)
     if (run.workers_of(miner) == 1 && !run.has_heartbeats) check_overdue_miner(chunks, own, waiting_until_s, law);
-  if (run.has_sized_chunks) return check_somebody_works(chunks, waiting_until_s, law);
+  if (run.has_sized_chunks) {
+    check_somebody_works(chunks, waiting_until_s, law);
+    return;
+  }
   if (!chunks.rules.steal || run.outages.empty()) return;
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
     if (chunks.takes_part(miner) && chunks.may_steal(miner))

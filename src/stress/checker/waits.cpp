@@ -198,7 +198,10 @@ void check_synchronous_waits(const CheckedRun& run, const CheckedRound& round, c
       check(run, row, (run.is_tree ? row.sent_s : asked_s) + run.deadline_s, law);
     return;
   }
-  if (run.is_dispatched) return check_chunks(run, round, law);
+  if (run.is_dispatched) {
+    check_chunks(run, round, law);
+    return;
+  }
   Need need{run, round.waits.front()};
   for (const Wait& wait : round.waits) check_wait_at_hub(run, wait, follow_arrivals(run, wait, need, law), law);
 }
@@ -258,7 +261,10 @@ bool ends_with_updates(const CheckedRun& run) {
 }  // namespace
 
 void check_waits(const CheckedRun& run, const LawCheck& law) {
-  if (run.is_secure) return check_masked_updates(run, law);
+  if (run.is_secure) {
+    check_masked_updates(run, law);
+    return;
+  }
   if (run.is_asynchronous) check_timeouts(run, law);
   for (const CheckedRound& round : run.rounds) {
     if (run.is_asynchronous) check_buffer(run, round, law);

@@ -24,7 +24,10 @@ class SharedQueue {
   }
 
   void serve(const BatchLimits& limits, const std::function<void()>& search, const BatchRunner& runner) {
-    if (!start(search, std::nullopt)) return search();
+    if (!start(search, std::nullopt)) {
+      search();
+      return;
+    }
     for (wake_parts(); !parts_.empty(); wake_parts()) {
       const bool can_go_on = !is_stopped_ && (failure_ || !runs_.empty());
       STAKEMINE_ASSERT(can_go_on, "parts wait only for runs and for each other");
@@ -164,12 +167,18 @@ class SharedQueue {
 }  // namespace
 
 void with_one_queue(const BatchLimits& limits, const std::function<void()>& search, const BatchRunner& runner) {
-  if (has_shared_queue()) return search();
-  SharedQueue{}.serve(limits, search, runner);
+  if (has_shared_queue()) {
+    search();
+  } else {
+    SharedQueue{}.serve(limits, search, runner);
+  }
 }
 
 void together(const std::vector<std::function<void()>>& parts) {
-  if (has_shared_queue() && parts.size() > 1) return SharedQueue::current()->fork_and_join(parts);
+  if (has_shared_queue() && parts.size() > 1) {
+    SharedQueue::current()->fork_and_join(parts);
+    return;
+  }
   for (const std::function<void()>& part : parts) part();
 }
 

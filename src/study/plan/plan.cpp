@@ -286,7 +286,10 @@ class PlanSearch {
         if (middle.empty()) break;
         if (!attempt(middle.front())) return;
         const PlanAttempt& tried = result_.attempts.back();
-        if (tried.meets) return bisect(tried, preferred);
+        if (tried.meets) {
+          bisect(tried, preferred);
+          return;
+        }
         ((misses_of(tried).bits & misses_of(preferred).bits) != 0 ? preferred : other) = tried;
       }
     }
@@ -323,7 +326,10 @@ class PlanSearch {
       for (auto preferred = before(1); std::next(preferred) != after(2); ++preferred)
         for (const config::Value& middle : next_middles(plan_, preferred->value, std::next(preferred)->value, 1)) {
           if (!attempt(middle)) return;
-          if (result_.attempts.back().meets) return bisect(result_.attempts.back(), *preferred);
+          if (result_.attempts.back().meets) {
+            bisect(result_.attempts.back(), *preferred);
+            return;
+          }
         }
     }
   }

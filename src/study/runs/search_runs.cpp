@@ -36,7 +36,10 @@ class SearchRuns::Batch final : public Study, public TrialObserver {
     const RunRequest::Run& run = request.runs[trials_[record.trial].repetition];
     TrialRecord numbered = record;
     numbered.trial = run.number;
-    if (!request.is_ahead) return runs_.store(numbered, run.trial, share);
+    if (!request.is_ahead) {
+      runs_.store(numbered, run.trial, share);
+      return;
+    }
     runs_.ahead_[run.number] = std::move(numbered);
   }
 
@@ -107,7 +110,10 @@ const TrialRecord* SearchRuns::find(std::uint64_t number) const {
 void SearchRuns::store(const TrialRecord& record, const Trial& trial, double share) {
   simulator_.journal->append(record);
   records_[record.trial] = record;
-  if (simulator_.observer) return simulator_.observer(record, trial);
+  if (simulator_.observer) {
+    simulator_.observer(record, trial);
+    return;
+  }
   if (simulator_.options.observer != nullptr) simulator_.options.observer->trial_finished(record, share);
 }
 

@@ -52,7 +52,10 @@ class JsonOfArchive final : public ArchiveObserver {
   void close() override {
     const Level level = levels_.back();
     levels_.pop_back();
-    if (level.shape == Shape::nothing) return json_.null();
+    if (level.shape == Shape::nothing) {
+      json_.null();
+      return;
+    }
     if (level.parts == 0) begin(level);
     if (level.is_object) {
       json_.end_object();
@@ -65,7 +68,10 @@ class JsonOfArchive final : public ArchiveObserver {
     if (kind == Kind::floating && content.size() == sizeof(float)) epsilon_ = std::numeric_limits<float>::epsilon();
     const bool is_key = !levels_.empty() && levels_.back().shape == Shape::table && levels_.back().parts % 2 == 0;
     begin_part();
-    if (!is_key) return json_.value(scalar_of(kind, content));
+    if (!is_key) {
+      json_.value(scalar_of(kind, content));
+      return;
+    }
     json_.key(kind == Kind::text ? std::string{content} : config::to_json(scalar_of(kind, content)));
   }
 

@@ -14,8 +14,10 @@ namespace stakemine::config {
 template <>
 struct Codec<tasks::WorkOptions> : PlainCodec {
   static void read(tasks::WorkOptions& out, const Value& value, const FieldOptions& /*options*/, Reader& reader) {
-    if (!value.is_object())
-      return reader.error(value, fmt::format(R"(found {}; expected an object such as {{"steps": 5}})", value.kind()));
+    if (!value.is_object()) {
+      reader.error(value, fmt::format(R"(found {}; expected an object such as {{"steps": 5}})", value.kind()));
+      return;
+    }
     for (const Entry& entry : value.object())
       if (!entry.value.is_number() && !entry.value.is_bool() && !entry.value.is_string())
         reader.error_at(entry.key, entry.value,

@@ -38,9 +38,9 @@ std::vector<WorkMetric> metrics_of(const ShardCode& code, Round round) {
   MetricsOfRound set;
   call_users("on_work_round", round, nullptr, [&] { code.set_metrics(set); });
   for (const WorkMetric& metric : set.metrics) {
-    const char* const mistake = !is_metric_name(metric.name) ? "; expected a letter, and then letters, digits or _"
-                                : is_column_of_rounds(metric.name) ? ", which rounds.csv has already; rename it"
-                                                                   : nullptr;
+    const char* mistake = nullptr;
+    if (is_column_of_rounds(metric.name)) mistake = ", which rounds.csv has already; rename it";
+    if (!is_metric_name(metric.name)) mistake = "; expected a letter, and then letters, digits or _";
     if (mistake != nullptr)
       throw WorkFault{fmt::format("your `on_work_round` has set the metric \"{}\" in round {}{}",
                                   printable(metric.name), round, mistake)};

@@ -178,7 +178,10 @@ class ChunkRound {
   void probe(Worker& worker) {
     double limit_s = network_.deadline_s;
     for (std::size_t missed = patience(); missed <= worker.missed_probes; ++missed) limit_s *= 2;
-    if (worker.miner->has_left()) return miss(worker);
+    if (worker.miner->has_left()) {
+      miss(worker);
+      return;
+    }
     const auto call = calls_.emplace_back(caller_.call(*worker.miner, {}, [](Call&) { return true; }));
     open_.push_back({call, nullptr, &worker, now_s() + limit_s, worker.missed_probes < patience()});
   }
@@ -225,7 +228,8 @@ class ChunkRound {
     const Chunk* const chunk = end_copies(worker, kNever);
     if (chunk == nullptr) {
       ++worker.missed_probes;
-      return probe(worker);
+      probe(worker);
+      return;
     }
     worker.machine->free_s = 0;
     worker.is_overdue = true;
@@ -257,7 +261,11 @@ class ChunkRound {
     const bool has_lost_work = end_copies(worker, worker.is_overdue ? kNever : worker.miner->up_s) != nullptr;
     if (has_lost_work) count_failure(*worker.miner);
     queues_.excuse(*worker.miner);
-    !worker.is_missed && (has_lost_work || worker.is_overdue) ? make_free(worker) : employ_waiting_workers();
+    if (!worker.is_missed && (has_lost_work || worker.is_overdue)) {
+      make_free(worker);
+    } else {
+      employ_waiting_workers();
+    }
   }
 
   const Network& network_;

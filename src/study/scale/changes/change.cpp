@@ -168,7 +168,8 @@ class ReliefFinder {
       const config::Value* value = object.find(field->name());
       path_.push_back(field->name());
       if (field->options().relief.kind == ReliefKind::multiplies) {
-        const double parts = value == nullptr ? 1 : value->is_number() ? value->number() : miners_;  // or "per_miner"
+        double parts = 1;
+        if (value != nullptr) parts = value->is_number() ? value->number() : miners_;  // or "per_miner"
         multipliers_.push_back({.path = path_, .field = &field->options(), .current = parts, .target = parts});
       } else if (value != nullptr && field->options().relief.kind != ReliefKind::balances) {
         visit_field(*field, *value);
@@ -180,7 +181,10 @@ class ReliefFinder {
   void visit_member(const config::FamilyBase& family, const config::Value& object) {
     const config::Value* type = object.find("type");
     const std::size_t index = type != nullptr ? family.index_of(type->string()) : family.size();
-    if (index < family.size()) return visit_object(*family.info(index).options, object);
+    if (index < family.size()) {
+      visit_object(*family.info(index).options, object);
+      return;
+    }
     if (const auto* const own =
             type != nullptr ? config::find_unlisted(unlisted_, "", family, type->string()) : nullptr)
       visit_object(*own->member->options, object);

@@ -37,7 +37,7 @@ Screened Climb::from(const ScaleDesign& first) {
     before = best.design;
     const double score = best.score;
     best = at_best_size(without_idle_values(with_best_values(best)));
-    STAKEMINE_ASSERT(best.design == before || best.score < score, "each step of a climb improves its score");
+    if (best.design != before) STAKEMINE_ASSERT(best.score < score, "each step of a climb improves its score");
   }
   return best;
 }

@@ -104,7 +104,7 @@ std::vector<ScaleDesign> with_all_hardware(Designs& designs, const ScaleDesign& 
 }
 
 ClimbResult climb_with_hardware(Designs& designs, const ClimbResult& plain) {
-  Evaluator& evaluator = designs.evaluator();
+  const Evaluator& evaluator = designs.evaluator();
   std::vector<ScaleDesign> firsts;
   for (const std::uint64_t nodes : std::set{plain.end.design.nodes, evaluator.largest()}) {
     const ScaleDesign design = resized(plain.end.design, nodes);

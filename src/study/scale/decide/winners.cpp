@@ -56,7 +56,7 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   design.values.erase(entry.setting);
   const AppliedDesign& applied = designs.applied(design);
   if (applied.role != designs.applied(winner.design).role) return std::nullopt;
-  const Screened rest = designs.screen(design);
+  Screened rest = designs.screen(design);
   if (std::isinf(rest.cost)) return std::nullopt;
   Entrant changed = entrant_of(designs, winner, 1, messages);
   const bool must_gain = entry.value.steps > 0 || (entry.value.is_fitted && has_observed_faults(changed));
@@ -141,8 +141,9 @@ Winners choose_winners(Designs& designs) {
             [&] { hardware = winner_of(designs, finalists.hardware); }});
   for (Winner* const further : {&hardware, &trade_off})
     if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
-  STAKEMINE_ASSERT(std::isinf(own.cost) || designs.applied(own.design).role == DesignRole::setting,
-                   "the decision keeps the machines and the job");
+  if (std::isfinite(own.cost))
+    STAKEMINE_ASSERT(designs.applied(own.design).role == DesignRole::setting,
+                     "the decision keeps the machines and the job");
   return {own, hardware, trade_off};
 }
 

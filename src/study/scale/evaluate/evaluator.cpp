@@ -267,7 +267,7 @@ SeedRuns Evaluator::entrant(std::uint64_t nodes, const Change& change, double me
     Extent extent = within_budget(nodes, change, {seeds_of_race(kSeedsOfLap), rounds}, 1);
     if (extent.seeds.count == kSeedsOfLap) extent.seeds.count = count;
     std::vector<Probe> runs = run(nodes, change, extent);
-    for (std::size_t place = 0; !runs.empty() && runs.size() < count; ++place) runs.push_back(Probe{runs[place]});
+    for (std::size_t place = 0; !runs.empty() && runs.size() < count; ++place) runs.push_back(runs[place]);
     return runs;
   };
 }
