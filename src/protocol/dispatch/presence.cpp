@@ -2,6 +2,7 @@
 #include "protocol/dispatch/presence.hpp"
 
 #include "core/tie_rank.hpp"
+#include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -109,12 +110,19 @@ void Presence::assign(const Occasion& occasion, WorkPlan& plan, Assignments& ass
   weights_.assign(plain.begin(), plain.end());
   if (occasion.reputations != nullptr) occasion.reputations->weigh(weights_);
   if (setup_.speeds != nullptr) setup_.speeds->weigh(weights_);
+  const auto leave_out_absent = [this] {
+    for (MinerIndex miner = 0; miner < absent_.size(); ++miner)
+      if (absent_[miner] != 0) weights_[miner] = 0;
+  };
+  if (setup_.cap != nullptr) {
+    leave_out_absent();
+    setup_.cap->cap_again(weights_);
+  }
   if (setup_.scheduler != nullptr)
     setup_.scheduler->weigh({occasion.round, occasion.draw, occasion.now, assigner.stakes(), occasion.scores, absent_,
                              occasion.reputations},
                             weights_);
-  for (MinerIndex miner = 0; miner < absent_.size(); ++miner)
-    if (absent_[miner] != 0) weights_[miner] = 0;
+  leave_out_absent();
   assigner.use_weights(weights_);
   assigner.assign(occasion.draw, plan, assignments, occasion.runner);
   if (const auto of_clients = assigner.weights_of_clients(); setup_.speeds != nullptr)

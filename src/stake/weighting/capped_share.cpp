@@ -46,6 +46,13 @@ const config::ObjectDescription& CappedShareWeighting::Options::description() {
   return described;
 }
 
+void CappedShareWeighting::cap_again(std::span<std::uint64_t> weights) const {
+  std::vector<double> changed(weights.size());
+  std::ranges::transform(weights, changed.begin(), [](std::uint64_t weight) { return static_cast<double>(weight); });
+  cap_shares(changed, options_.maximum_share);
+  round_weights(changed, weights);
+}
+
 void CappedShareWeighting::do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const {
   do_weigh_miners({.stakes = stakes}, weights);
 }

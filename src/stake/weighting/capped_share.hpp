@@ -22,6 +22,9 @@ class CappedShareWeighting final : public Weighting {
   };
   explicit CappedShareWeighting(const Options& options) : options_(options) {}
 
+  /// Cuts weights [n] again, after something has multiplied them or has set some to 0. O(n log n) if weights are cut.
+  void cap_again(std::span<std::uint64_t> weights) const;
+
  private:
   void do_weigh(std::span<const std::uint64_t> stakes, std::span<std::uint64_t> weights) const override;
   void do_weigh_miners(const WeightingInput& miners, std::span<std::uint64_t> weights) const override;
