@@ -79,6 +79,57 @@ class Caps(InFolder):
         self.assertIn("too few for this cap: it needs 5", said)
 
 
+class CapsOfDoneWork(InFolder):
+    """Ten miners have equal stakes, and the cap is 20 %."""
+
+    FAST = ({"speed": "11 Gflop/s"}, {"count": 9, "speed": "1 Gflop/s"})
+
+    def run_cap(self, rule, miners, allocation=None, shards=1000, **more):
+        """Returns the largest share of the work that was done, and the warnings about the cap."""
+        task = {"type": "synthetic", "shards": shards, "shard_time": "1 s", "shard_size": 0, "result_size": 0}
+        allocation = {"weighting": {"type": rule, "maximum_share": 0.2}} | (allocation or {})
+        self.run_config({"rounds": 5, "task": task, "miners": miners, "allocation": allocation} | more)
+        has_column = "shards_done" in Path("run/miners.csv").read_text()
+        done = column_of("run/miners.csv", "shards_done" if has_column else "shards", float)
+        return max(done) / sum(done), " ".join(one for one in self.summary().get("warnings", []) if "maximum_share" in one)
+
+    def leaving(self, staying):
+        miners = [{"name": "rich", "stake": 2}, {"count": staying - 1}, {"name": "gone", "count": 10 - staying}]
+        churn = [{"type": "window", "from": 0, "until": "100 h", "effect": "leave", "groups": ["gone"]}]
+        return {"miners": miners, "faults": {"churn": churn}, "protocol": {"deadline": "1 h"}}
+
+    def test_capped_share_holds_after_speeds_and_absences(self):
+        self.assertEqual(self.run_cap("capped_share", self.FAST, {"speed": "nominal"}), (0.2, ""))
+        self.assertEqual(self.run_cap("capped_share", self.FAST, {"speed": "measured"})[1], "")
+        self.assertEqual(self.run_cap("capped_share", **self.leaving(7)), (0.2, ""))
+
+    def test_capped_keeps_its_weights_and_names_the_cause(self):
+        share, said = self.run_cap("capped", self.FAST, {"speed": "nominal"})
+        self.assertEqual(share, 11 / 20)
+        self.assertRegex(said, "has 55 % of the work .* because /allocation/speed")
+        share, said = self.run_cap("capped", **self.leaving(7))
+        self.assertEqual(share, 2 / 8)
+        self.assertRegex(said, "has 25 % of the work .* absent miners")
+
+    def test_work_beyond_the_weights_gets_a_warning_with_its_cause(self):
+        lazy = [{"count": 4}, {"count": 6, "behavior": "free_rider"}]
+        for rule in ("capped", "capped_share"):
+            for cause, options in (
+                ("/protocol/dispatch", {"miners": self.FAST, "protocol": {"dispatch": {}}}),
+                ("/protocol/dispatch", {"miners": self.FAST, "protocol": {"dispatch": {"queue": "shared"}}}),
+                ("asynchronous mode", {"miners": self.FAST, "protocol": {"mode": "asynchronous"}, "rounds": 100}),
+                ("absent miners", self.leaving(4)),
+                ("whole shards", {"miners": [{"count": 5}], "allocation": {"type": "dhondt"}, "shards": 4, "rounds": 50}),
+                ("not done all their work", {"miners": lazy}),
+            ):
+                with self.subTest(rule=rule, options=options):
+                    share, said = self.run_cap(rule, **options)
+                    self.assertRegex(said, f"has {100 * share:.3g} % of the work .* because .*{cause}")
+
+    def test_a_shard_or_two_get_no_warning(self):
+        self.assertEqual(self.run_cap("capped_share", [{"count": 5}], shards=8, rounds=1), (0.25, ""))
+
+
 class Prices(InFolder):
     def test_a_group_without_a_price_is_named(self):
         for small, prices, warns in (({}, {}, True), ({"miner_hour": 0}, {}, False), ({}, {"miner_hour": 1}, False)):
