@@ -40,6 +40,22 @@ class Processors(Case):
         self.assertEqual(self.miners("speed_flops"), [7e9, 3e9])
         self.assertIn("Not used: cores", said)
 
+    def test_the_speed_of_one_processor_gets_a_warning(self):
+        for count, speed, factor in (
+            ("gpus", "tflops_per_gpu", '"gpus"'),
+            ("GPU Count", "GPU TFLOPS", '"GPU Count"'),
+            ("cores", "gflops/core", '"cores"'),
+            ("racks", "gflops_per_core", "the number of processors"),
+        ):
+            with self.subTest(speed):
+                config, said = self.run_file(f"name,{count},{speed},stake\na,8,300,1\nb,1,80,2\n")
+                self.assertRegex(said, f'warning: a.csv: "{speed}" .* one processor.* product with {factor}')
+                self.assertIn("one processor", " ".join(config["warnings"]))
+
+    def test_the_speed_of_a_machine_gets_none(self):
+        for speed, gpus in (("tflops", 8), ("total_gpu_tflops", 8), ("tflops_per_gpu", 1)):
+            self.assertNotIn("warning", self.run_file(f"name,gpus,{speed},stake\na,{gpus},300,1\nb,1,80,2\n")[1])
+
     def test_gpus_that_only_some_machines_have_get_a_warning(self):
         _, said = self.run_file("host,cores,gpus,stake\na,2,0,1\nb,4,8,2\n")
         self.assertEqual(self.miners("speed_flops"), [2e9, 4e9])
@@ -49,6 +65,25 @@ class Processors(Case):
         _, said = self.run_file("host,cores,stake\na,2,1\nb,,2\nc,8,2\nd,4,1\n")
         self.assertEqual(self.miners("speed_flops"), [2e9, 4e9, 8e9, 4e9])
         self.assertIn("has no value in line 3", said)
+
+
+class Names(Case):
+    def test_repeated_names_get_a_warning_with_their_counts(self):
+        rows = "".join(f"2026-03-01 10:{i // 3:02}:00,{'abc'[i % 3]},{10 + i}\n" for i in range(180))
+        config, said = self.run_file("timestamp,host,rtt_ms\n" + rows)
+        self.assertRegex(said, "warning: a.csv: 180 rows have only 3 names.* keep one row")
+        self.assertEqual(self.run_config(config).stderr.count("180 rows have only 3 names"), 1)
+
+    def test_all_rows_count_but_empty_names_do_not(self):
+        rows = "name,stake\n,1\n,1\n" + "".join(f"n{i},1\n" for i in range(3000))
+        self.assertNotIn("rows have only", self.run_file(rows)[1])
+        self.assertIn("3001 rows have only 3000 names", self.run_file(rows + "n7,1\n")[1])
+
+    def test_a_run_counts_the_rows_that_it_takes(self):
+        Path("a.csv").write_text("name,stake,day\na,1,mon\nb,2,mon\na,3,tue\nb,4,tue\n")
+        for choice, warns in (({}, True), ({"where": {"day": "tue"}}, False)):
+            done = self.run_config(TIMING | {"miners": [{"table": {"path": "a.csv", "stake": "stake"} | choice}]})
+            self.assertEqual("4 rows have only 2 names" in done.stderr, warns)
 
 
 class Times(Case):
@@ -114,6 +149,18 @@ class Kinds(Case):
                     self.assertNotIn("It may also", self.command(*words).stderr)
                 if other == "nodes":
                     self.assertNotIn("speeds follow", said, "a kind that is only named gives no warnings")
+
+    def test_one_column_about_nodes_does_not_hide_training_data(self):
+        rows = [[f"C{i}", age, 50 << i % 4, pressure, outcome] for i, (_, age, pressure, outcome) in enumerate(patients())]
+        for name, quantity in (("customer_id", "bandwidth"), ("name", "latency_ms"), ("name", "upload"), ("name", "stake")):
+            with self.subTest(quantity):
+                _, said = self.inspect(write_csv("a.csv", [[name, "age", quantity, "fee", "churned"], *rows]))
+                self.assertIn("taken for a list of nodes", said)
+                self.assertEqual(self.other_commands(said), [["inspect", "a.csv", "--as", "data"]])
+        _, said = self.inspect(write_csv("a.csv", [["name", "age", "bandwidth", "fee"], *(row[:4] for row in rows)]))
+        self.assertIn("It may also be data", said, "the label may be an amount")
+        _, said = self.inspect(write_csv("a.csv", [["name", "stake", "bandwidth"], *(row[:3] for row in rows)]))
+        self.assertEqual(self.other_commands(said), [])
 
     def test_a_kind_that_cannot_be_read_is_neither_proposed_nor_named(self):
         rows = [[f"host{i}", 4, age, outcome] for i, (_, age, _, outcome) in enumerate(patients(3000))]

@@ -2,12 +2,14 @@
 #include "experiment/config/node_table.hpp"
 
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/digest.hpp"
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/old_names.hpp"
 #include "config/struct_walk.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
+#include "experiment/config/repeated_names.hpp"
 
 #include <algorithm>
 #include <array>
@@ -54,6 +56,9 @@ void read_names_and_places(NodeTable& nodes) {
     if (nodes.place && nodes.places.emplace_back(table.text(place)).empty()) unplaced.add(table.line());
   }
   if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
+  RepeatedNames repeated;
+  for (const std::string& one : nodes.names) repeated.add(one);
+  repeated.warn(table.path());
   if (unplaced.size() > 0)
     warn_of_input(table.path(), fmt::format("{} of {} rows have no place, so the network places them: {}",
                                             unplaced.size(), nodes.rows, unplaced.text()));
@@ -73,6 +78,20 @@ config::Value distribution_of_column(const config::Value& column, const config::
 }
 
 }  // namespace
+
+void RepeatedNames::add(std::string_view name) {
+  if (!name.empty()) hashes_.push_back(hash_text(name));
+}
+
+void RepeatedNames::warn(const std::string& path) {
+  std::ranges::sort(hashes_);
+  const std::size_t rows = hashes_.size();
+  hashes_.erase(std::unique(hashes_.begin(), hashes_.end()), hashes_.end());
+  if (hashes_.size() == rows) return;
+  warn_of_input(path, fmt::format("{} rows have only {} name{}, but each row becomes a node; if a name means one "
+                                  R"(machine, keep one row for it, or choose the rows with "where")",
+                                  rows, hashes_.size(), hashes_.size() == 1 ? "" : "s"));
+}
 
 const config::ObjectDescription& NodeTable::description() {
   constexpr std::string_view kColumn =

@@ -238,7 +238,8 @@ std::vector<FittingKind> fitting_kinds(const InspectOptions& options) {
   add(FileKind::tasks, fit_of_tasks(table));
   add(FileKind::nodes, has_pairs ? KindFit::none : fit_of_nodes(table));
   add(FileKind::trace, network::find_trace_columns(table) ? KindFit::possible : KindFit::none);
-  add(FileKind::data, has_label && !has_pairs ? KindFit::possible : KindFit::none);
+  const bool may_be_data = has_label || (sure == FileKind::nodes && nodes_may_be_data(table));
+  add(FileKind::data, may_be_data && !has_pairs ? KindFit::possible : KindFit::none);
   constexpr std::array kOrder{KindFit::likely, KindFit::sure, KindFit::possible};
   std::ranges::stable_sort(kinds, {}, [&](const FittingKind& one) { return std::ranges::find(kOrder, one.fit); });
   return kinds;

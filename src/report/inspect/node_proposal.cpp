@@ -5,7 +5,9 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_column.hpp"
+#include "config/table/row_filter.hpp"
 #include "core/printable.hpp"
+#include "experiment/config/repeated_names.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>
@@ -75,6 +77,24 @@ class NodeColumns {
   [[nodiscard]] KindFit fit() const {
     if (processors && name && has_distinct_texts(*name)) return KindFit::likely;
     return processors || has_sure_stake_ || !sure_.empty() ? KindFit::possible : KindFit::none;
+  }
+
+  // Whether the other columns could be a label and features. Lists of stakes and inventories often have more columns.
+  [[nodiscard]] bool may_be_data() const {
+    if (is_inventory()) return false;
+    const std::vector<std::string>& header = table_.header();
+    const std::optional<std::size_t> place = config::column_for(header, ColumnRole::place);
+    const auto is_unused = [&](std::size_t column) { return !is_taken(column) && column != name && column != place; };
+    std::size_t unused = 0;
+    for (std::size_t column = 0; column < header.size(); ++column) unused += is_unused(column) ? 1U : 0U;
+    return (is_unused(header.size() - 1) && ends_with_outcome()) || (unused >= 2 && !has_sure_stake_);
+  }
+
+  // The column with the number of GPUs, or of cores.
+  [[nodiscard]] std::optional<std::size_t> count_of(ColumnRole role) const {
+    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role))
+      if (!is_taken(match.column) && largest_in(match.column) >= 1) return match.column;
+    return std::nullopt;
   }
 
   [[nodiscard]] double largest_in(std::size_t column) const {
@@ -270,6 +290,8 @@ class MinerProposal {
     for (const NodeQuantity& quantity : kNodeQuantities)
       if (!columns.quantities.contains(quantity.role)) warn_of_texts(quantity.key, quantity.role);
     if (!columns.stake) warn_of_texts("stake", ColumnRole::stake);
+    if (columns.name) warn_of_repeated_names(*columns.name);
+    warn_of_speed_of_one_processor(columns);
     tell_of_guesses(columns);
     return std::move(made_);
   }
@@ -310,6 +332,32 @@ class MinerProposal {
           std::ranges::any_of(rows, [&](const auto& row) { return row[column] != rows[0][column]; }))
         made_.description += fmt::format(
             "The rows differ in \"{}\", and all of them count; \"where\" chooses among them.\n", name_of(column));
+  }
+
+  void warn_of_repeated_names(std::size_t column) const {
+    const config::CsvColumn::Options options = options_of(column);
+    config::TableReader all{table_.path(), {.text = {.format = format_, .column = options.column}}};
+    const std::size_t name = all.column_index(options.column);
+    experiment::RepeatedNames repeated;
+    for (config::RowFilter rows{all, options.where}; rows.next();) repeated.add(all.text(name));
+    repeated.warn(table_.path());
+  }
+
+  // A config cannot multiply two columns.
+  void warn_of_speed_of_one_processor(const NodeColumns& columns) const {
+    const auto speed = columns.quantities.find(ColumnRole::speed);
+    if (speed == columns.quantities.end() || columns.processors) return;
+    const std::string& name = table_.header()[speed->second];
+    const bool is_of_gpu = has_word_of(name, {"gpu", "card", "accelerator", "chip"});
+    if (!is_of_gpu && !has_word_of(name, {"core", "cpu", "vcpu", "thread", "socket", "processor"})) return;
+    if (has_word_of(name, {"total", "sum", "all", "node", "machine", "host"})) return;
+    const auto count = columns.count_of(is_of_gpu ? ColumnRole::gpus : ColumnRole::cores);
+    if (count ? columns.largest_in(*count) <= 1 : !has_word_of(name, {"per"})) return;
+    warn_of_input(table_.path(),
+                  fmt::format(R"("{}" seems to be the speed of one processor, but is taken for that of the whole )"
+                              R"(machine; add a column with its product with {}, and name that under "speed")",
+                              printable(name),
+                              count ? '"' + printable(table_.header()[*count]) + '"' : "the number of processors"));
   }
 
   void warn_of_texts(std::string_view key, ColumnRole role) {
@@ -402,6 +450,10 @@ config::Value::Array regions_in_column(const InspectOptions& options, std::size_
 
 bool looks_like_nodes(const config::TableReader& table) {
   return !table.sample().empty() && NodeColumns{table}.is_likely();
+}
+
+bool nodes_may_be_data(const config::TableReader& table) {
+  return !table.sample().empty() && NodeColumns{table}.may_be_data();
 }
 
 KindFit fit_of_nodes(const config::TableReader& table) {

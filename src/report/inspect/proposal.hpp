@@ -51,6 +51,8 @@ enum class LinksAre : std::uint8_t { cables, paths };
 
 [[nodiscard]] bool looks_like_nodes(const config::TableReader& table);
 [[nodiscard]] KindFit fit_of_nodes(const config::TableReader& table);
+/// Whether a list of nodes has other columns that could be a label and features.
+[[nodiscard]] bool nodes_may_be_data(const config::TableReader& table);
 /// Whether each row has two places and a measurement, as in a log of pings.
 [[nodiscard]] bool looks_like_measured_pairs(const config::TableReader& table);
 /// Whether rows and columns have the same names, or the values form a square with a distinct diagonal.
