@@ -30,6 +30,20 @@ namespace {
 
 constexpr std::uint64_t kMinersOfASize = 100'000, kMostRepetitionsOfASize = 5;
 
+// Whether a trace of outages cannot be read without the miners' names.
+bool needs_names(const network::ChurnConfig& churn) {
+  const auto* const trace = churn.process.options_as<network::TraceOutages::Options>();
+  if (trace == nullptr || churn.aggregators) return false;
+  network::TraceOutages::Options nameless = *trace;
+  nameless.names = nullptr;
+  try {
+    (void)network::TraceOutages{nameless};
+  } catch (const UserError&) {
+    return true;
+  }
+  return false;
+}
+
 // Refuses a column of a file that has fewer rows than its group has miners, and shows how to draw from it instead.
 void refuse_short_columns(const experiment::ExperimentConfig& config, std::uint64_t nodes) {
   std::string sets;
@@ -42,6 +56,12 @@ void refuse_short_columns(const experiment::ExperimentConfig& config, std::uint6
       const std::uint64_t length = quantity->length().value_or(0);
       if (length >= group.count.value_or(0)) return;
       rows = length;
+      const bool has_names = group.rows.names != nullptr || (group.table != nullptr && !group.table->names.empty());
+      if (has_names && std::ranges::any_of(config.faults.churn, needs_names))
+        throw UserError(fmt::format(
+            "{}: /miners/{}: a file lists {} values, too few for {} nodes, and drawn rows have no names for the trace "
+            "of outages; choose sizes that give this group at most {} miners, or add rows to the file",
+            config.file, index, rows, nodes, rows));
       if (group.table != nullptr && group.table->derived.contains(std::string{field})) {
         const std::string set = fmt::format(" --set /miners/{}/table/draw=true", index);
         if (sets.find(set) == std::string::npos) sets += set;

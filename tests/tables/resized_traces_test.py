@@ -61,6 +61,31 @@ class ResizedTraces(InFolder):
         self.assertLess(self.summary()["round_s"], 2)
         self.assertIn("lacks the miners of 1 of the trace's 1 outages", self.summary()["warnings"][0])
 
+    def refusal(self, miners, nodes):
+        Path("a.json").write_text(json.dumps(traced(miners)))
+        (line,) = self.command("scale", "a.json", f"--nodes={nodes}", "--out=study", status=2).stderr.splitlines()
+        return line
+
+    def test_no_advice_takes_the_names_from_a_trace(self):
+        self.pause("dogwood")
+        for miners in (FLEET, [{"stake": {"type": "csv", "path": "fleet.csv", "column": "stake"}}]):
+            with self.subTest(miners):
+                line = self.refusal(miners, "4,8")
+                self.assertRegex(line, "drawn rows have no names for the trace.* at most 4 miners")
+                self.assertNotIn("--set", line)
+        self.pause("3")
+        self.assertIn("table/draw=true", self.refusal(FLEET, "4,8"))
+
+    def test_rows_without_names_are_not_told_to_renumber(self):
+        self.pause("dogwood")
+        table = FLEET[0]["table"]
+        for group in ({"table": table | {"draw": True}}, {"table": table, "shuffle": True}, {"table": table, "shuffle": True, "count": 3}):
+            with self.subTest(group):
+                line = self.refusal([group], "2,3")
+                self.assertIn('have no names for a trace; give the file to one group, without "draw"', line)
+                self.assertNotIn("renumber", line)
+        self.assertIn('"renumber": true, which gives the outages to the first miners', self.refusal(GROUPS, "2,3"))
+
     def test_the_trace_must_fit_the_config_as_written(self):
         for miner, config, words in (
             ("elm", traced(FLEET), "no miner has this name"),

@@ -11,6 +11,7 @@
 
 #include "experiment/config/node_table.hpp"
 #include "experiment/setup/row_orders.hpp"
+#include "network/outage/drawn_rows.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -132,7 +133,12 @@ std::vector<std::string> names_in_trace(const ExperimentConfig& config, std::spa
     names.add(group, *count++ / group.identities, group.identities,
               are_drawn(group.rows) ? ListedTexts{} : names_of_rows(group));
   }
-  return names.take();
+  std::vector<std::string> all = names.take();
+  const auto loses_names = [](const MinerGroup& group) {
+    return (group.table != nullptr && group.table->draw) || (are_drawn(group.rows) && !names_of_rows(group).empty());
+  };
+  if (std::ranges::any_of(config.miners, loses_names)) all.emplace_back(network::kMarkOfDrawnRows);
+  return all;
 }
 
 }  // namespace

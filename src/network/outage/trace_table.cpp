@@ -8,6 +8,7 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
+#include "network/outage/drawn_rows.hpp"
 #include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_words.hpp"
 
@@ -151,7 +152,8 @@ class TracedMiners {
  public:
   explicit TracedMiners(const TraceOutages::Options& options) : renumbers_(options.renumber.value_or(false)) {
     if (renumbers_ || options.names == nullptr) return;
-    for (std::size_t miner = 0; miner < options.names->size(); ++miner)
+    has_drawn_rows_ = !options.names->empty() && options.names->back() == kMarkOfDrawnRows;
+    for (std::size_t miner = 0; miner < options.names->size() - (has_drawn_rows_ ? 1 : 0); ++miner)
       if (const std::string& name = (*options.names)[miner]; !name.empty()) by_name_[name].push_back(miner);
   }
 
@@ -161,9 +163,15 @@ class TracedMiners {
     if (text.empty() || (!renumbers_ && table.parse(column, text))) return {index_in(table, column)};
     if (const auto found = by_name_.find(text); found != by_name_.end()) return found->second;
     if (renumbers_) return by_name_.emplace(text, std::vector<std::uint64_t>{by_name_.size()}).first->second;
+    if (has_drawn_rows_)
+      throw table.error(column,
+                        fmt::format(R"(no miner has the name "{}": drawn, shuffled or shared rows have no names )"
+                                    R"(for a trace; give the file to one group, without "draw" and "shuffle", )"
+                                    "and with at most as many miners as it has rows",
+                                    config::shown_text(text)));
     throw table.error(column, fmt::format(R"("{}" is not a number, and no miner has this name; expected an index from )"
                                           R"(0, a name from a "table" whose rows one group takes alone, or )"
-                                          R"("renumber": true)",
+                                          R"("renumber": true, which gives the outages to the first miners)",
                                           config::shown_text(text)));
   }
 
@@ -199,7 +207,7 @@ class TracedMiners {
                                           config::shown_text(table.text(column))));
   }
 
-  bool renumbers_;
+  bool renumbers_, has_drawn_rows_ = false;
   std::map<std::string, std::vector<std::uint64_t>, std::less<>> by_name_;
 };
 
