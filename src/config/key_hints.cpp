@@ -78,6 +78,14 @@ std::string choice_in_words(const FieldPlace& place, std::string_view name) {
   return fmt::format(R"("{}" is a choice of "{}")", choice_for(*place.field, name), place.pointer);
 }
 
+// A number that was written for a guessed key would get another meaning in a field with an unusual unit.
+std::string unit_of_inner_key(const Field& field, std::string_view key) {
+  const Field* const inner = field.nested() != nullptr ? field.nested()->find(key) : nullptr;
+  const std::size_t begin = inner != nullptr ? inner->text().find("in units of ") : std::string::npos;
+  if (begin == std::string::npos) return {};
+  return fmt::format(" ({})", inner->text().substr(begin, inner->text().find_first_of(".,;", begin) - begin));
+}
+
 // Says which keys of an object would be unknown in the field too, so that they cost no further try.
 std::string hint_for_inner_keys(const Value& object, const Field& field) {
   const std::vector<std::string_view> legal = keys_within(field);
@@ -90,6 +98,7 @@ std::string hint_for_inner_keys(const Value& object, const Field& field) {
     const std::optional<std::string_view> meant = same != synonyms.end() ? *same : nearest_name(inner.key, legal);
     text += fmt::format(R"({} "{}" is {})", text.empty() ? " There," : ", and", shown_text(inner.key),
                         meant && object.find(*meant) == nullptr ? fmt::format(R"(called "{}")", *meant) : "not legal");
+    if (meant && object.find(*meant) == nullptr) text += unit_of_inner_key(field, *meant);
   }
   return text.empty() ? text : text + ".";
 }
@@ -117,6 +126,7 @@ class KeyHint {
   [[nodiscard]] std::string text() const {
     if (is_legal(key_.substr(0, key_.find_first_of(".["))))
       return did_you_mean(reader_.pointer() + pointer_of_dotted_key(key_));
+    if (std::string cap = misplaced_cap(); !cap.empty()) return cap;
     if (const std::string meant = with_unit(); !meant.empty()) return did_you_mean_any(meant);
     if (const std::string keys = keys_to_lift(); !keys.empty()) return "write its keys directly here, such as " + keys;
     if (std::string choice = misplaced_choice(); !choice.empty()) return choice;
@@ -222,6 +232,26 @@ class KeyHint {
   [[nodiscard]] const ObjectDescription* root() const {
     const ObjectDescription* const open = OpenSection::root(reader_);
     return open != nullptr ? open : unknown_.section;
+  }
+
+  // In other places, such as the rewards or a slowdown, the same words mean something else.
+  [[nodiscard]] bool may_mean_allocation() const {
+    std::string pointer = reader_.pointer();
+    if (pointer.starts_with("/miners/") && pointer.ends_with("/stake")) pointer = parent_of(pointer);
+    return pointer.empty() || pointer == "/protocol" || pointer == "/allocation" || parent_of(pointer) == "/miners";
+  }
+
+  // Answers a key such as "max_share", also within an unknown object such as "stake".
+  [[nodiscard]] std::string misplaced_cap() const {
+    const Field* const allocation = root() != nullptr ? root()->find("allocation") : nullptr;
+    if (allocation == nullptr || !may_mean_allocation()) return {};
+    const std::string hint = R"(a cap on a miner's share of the work is set in "/allocation/weighting".)";
+    if (is_name_of_cap(key_)) return hint + example_of_field(*allocation);
+    const Value& value = unknown_.entry.value;
+    const auto is_cap = [this](const Entry& inner) { return is_name_of_cap(key_ + "_" + inner.key); };
+    if (!value.is_object() || std::ranges::none_of(value.object(), is_cap)) return {};
+    const std::string others = std::ranges::all_of(value.object(), is_cap) ? "" : meaning_of(key_);
+    return (others.empty() ? "" : did_you_mean_any(others) + " But ") + hint + example_of_field(*allocation);
   }
 
   // A key such as "type" says nothing, but its value may: "type": "asynchronous" means the key "mode".

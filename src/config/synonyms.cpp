@@ -148,6 +148,26 @@ bool is_word_for_choice(std::string_view name) {
   return kWords.find(fmt::format(" {} ", name_key(name))) != std::string_view::npos;
 }
 
+bool is_name_of_cap(std::string_view name) {
+  bool has_limit = false, has_cap = false, has_share = false, has_subject = false;
+  for (const std::string& written : words_of_name(name)) {
+    const std::string word = fmt::format(" {} ", name_key(written));
+    const auto is_in = [&](std::string_view words) { return words.find(word) != std::string_view::npos; };
+    if (is_in(" max maximum limit ")) {
+      has_limit = true;
+    } else if (is_in(" cap capped ")) {
+      has_cap = true;
+    } else if (is_in(" share fraction percent ")) {
+      has_share = true;
+    } else if (is_in(" stake staking work weight allocation ")) {
+      has_subject = true;
+    } else if (!is_in(" per of miner node ")) {
+      return false;
+    }
+  }
+  return ((has_limit || has_cap) && has_share) || (has_cap && has_subject);
+}
+
 std::vector<std::string> synonyms_of(std::string_view name) {
   const std::string styled = in_style_of_keys(name);
   std::vector<std::string> names;

@@ -14,6 +14,9 @@ namespace stakemine::config {
 /// Whether a key, such as "type" or "strategy", says only that something is chosen. It may stand in any section.
 [[nodiscard]] bool is_word_for_choice(std::string_view name);
 
+/// Whether a key, such as "max_share" or "stake_cap", asks for a limit on one miner's share.
+[[nodiscard]] bool is_name_of_cap(std::string_view name);
+
 /// "numRounds" gives "rounds", and "min_stake" gives "minimum_stake".
 [[nodiscard]] std::string in_style_of_keys(std::string_view name);
 

@@ -164,6 +164,32 @@ class Guesses(InFolder):
             with self.subTest(guess):
                 self.assertIn(hint, self.errors(guess))
 
+    def test_a_guessed_cap_leads_to_the_weighting(self):
+        for key in ("max_share", "max_stake_share", "stake_cap", "maxWorkShare"):
+            cap = {key: 0.2}
+            for guess in (cap, group(**cap), group(stake=GROUP["stake"] | cap), *({one: cap} for one in ("stake", "protocol", "allocation"))):
+                with self.subTest(guess):
+                    self.assertRegex(self.errors(guess), 'is set in "/allocation/weighting".*"type": "capped_share"')
+
+    def test_other_limits_are_not_taken_for_that_cap(self):
+        for guess in (
+            {"incentives": {"max_share": 0.2}},
+            {"protocol": {"max_lost_share": 0.2}},
+            group(speed={"type": "uniform", "minimum": 1, "maximum": 2, "max_share": 0.2}),
+            group(bandwidth_cap=1),
+        ):
+            with self.subTest(guess):
+                self.assertNotIn("capped_share", self.errors(guess))
+
+    def test_a_hint_for_the_emission_shows_its_unit(self):
+        for guess in (
+            {"rewards": {"per_round": 100, "slashing": 0.1}},
+            {"incentives": {"per_round": 100}},
+            {"block_reward": 100},
+        ):
+            with self.subTest(guess):
+                self.assertRegex(self.errors(guess), r'"emission_per_epoch"( \(in units of 10\^-9 token\)|: 100000000000 /\* 100 tokens)')
+
     def test_the_words_of_other_systems_find_their_keys(self):
         self.assertIn('"backups"', self.errors({"protocol": {"dispatch": {"speculation": True}}}))
         self.assertIn("/protocol/dispatch/backups", self.errors({"protocol": {"speculation": True}}))
