@@ -234,10 +234,17 @@ void refuse_other_study(const std::filesystem::path& file, std::string_view stor
   if (match.kind == IdentityMatch::Kind::other_results)
     throw UserError(
         fmt::format("{}: its runs cannot be continued, because {}; name another --out", file.string(), changed));
+  // The reason is only the first difference. A user who undoes that one must know that the config differs too.
+  const auto config_of = [](std::string_view hashes) {
+    std::vector<NamedHash> parts = parse_hashes(hashes);
+    std::erase_if(parts, [](const NamedHash& part) { return part.name != "config"; });
+    return parts;
+  };
+  const char* const further = !match.has_other_config && config_of(stored) != config_of(identity) ? "; config" : "";
   throw UserError(
       fmt::format("{}: belongs to another study{}, and the results must not be mixed; undo the change, name "
                   "another --out, or start again with --force",
-                  file.string(), changed.empty() ? "" : fmt::format(" (changed since: {})", changed)));
+                  file.string(), changed.empty() ? "" : fmt::format(" (changed since: {}{})", changed, further)));
 }
 
 }  // namespace

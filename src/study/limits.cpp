@@ -6,6 +6,7 @@
 #include "stakemine/statistics/statistics.hpp"
 #include "stakemine/study/scale.hpp"
 
+#include "core/input_transcript.hpp"
 #include "experiment/config/usable_cores.hpp"
 #include "study/scale/changes/change.hpp"
 #include "study/scale/changes/graph_changes.hpp"
@@ -148,6 +149,7 @@ std::vector<config::Override> changes_without(Limit limit, const ExperimentConfi
 }
 
 void lift(Limit limit, ExperimentConfig& config) {
+  const MutedInputNotes of_changed_config;
   // Every other limit is lifted by its relief. This one also slows down the miners that are faster than the median.
   if (limit == Limit::speed) return give_equal_speeds(config);
   config = with_overrides(config, changes_without(limit, config));
