@@ -5,6 +5,8 @@
 #include "stakemine/study/limit_search.hpp"
 #include "stakemine/study/plan.hpp"
 
+#include "study/judge/fixed_faults.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -27,6 +29,9 @@ struct CurvePoint {
 struct DecisionLine {
   DecidedDesign design;
   double wrong_share = 0, idle_share = 0;
+  double error_rate = 0;  ///< as in the table of the curve; `wrong_share` counts only the wrong part of a shard
+  double run_s = 0;       ///< the duration of its longest run
+  std::optional<FaultEvent> missed_fault{};  ///< it comes after the end of that run
   BeforeAndAfter pay_moved{};
   std::optional<double> cost{}, quality{};
   std::uint64_t reached = 0;
@@ -53,9 +58,10 @@ struct Decision {
   std::uint64_t unlisted_changes = 0;     ///< they gain in short runs, but the budget allowed no confirmation
   /// These sizes missed the target, but their runs ended before the promised time.
   std::vector<std::uint64_t> undecided{};
-  bool has_quorum = false;        ///< the config as written drops work on purpose
-  bool has_regions = false;       ///< a tree then has its aggregators in each region
-  std::uint64_t most_rounds = 0;  ///< that a run had to reach the target
+  bool has_quorum = false;                 ///< the config as written drops work on purpose
+  bool has_regions = false;                ///< a tree then has its aggregators in each region
+  std::uint64_t most_rounds = 0;           ///< that a run had to reach the target
+  std::optional<std::string> stop_when{};  ///< of all designs, if the study's target replaces that of the config
   /// Without a target: the size with the best model as written, if that is better than the decision's.
   std::optional<std::uint64_t> learns_more{};
   /// Names by limit the groups, links or regions of the largest size that cause it.

@@ -30,6 +30,7 @@ class DecisionSearch {
     decision.has_quorum = scorer_.has_quorum();
     decision.has_regions = !study_.base().network.make()->places().empty();
     decision.most_rounds = evaluator_.rounds(Length::whole);
+    if (study_.options().target_accuracy) decision.stop_when = base_of_size(study_, evaluator_.largest()).stop_when;
     if (!decision.own) return found;
     decision.undecided = stopped_early(own);
     decision.learns_more = size_that_learns_more(own);
@@ -110,6 +111,10 @@ class DecisionSearch {
                       .long_run_loss = promise.long_run_loss};
     if (!study_.base().protocol.is_asynchronous())  // Such a round has only a few updates.
       line.idle_share = mean_of_runs(runs, [&](const Probe& run) { return idle_share_of(run, promise.nodes); });
+    line.error_rate = mean_of_runs(
+        runs, [](const Probe& run) { return named_value(run.key_figures, "verification/error_rate").value_or(0); });
+    for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
+    line.missed_fault = fault_event_after(study_.base().faults, line.run_s);
     if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
     if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
     const auto compare_with_written = [&] {
