@@ -92,9 +92,17 @@ function laneSeries(colours, style, seconds) {
           data: style.bars.map(({from, until, row}) => [from / seconds, until / seconds, row])};
 }
 
-function laneLabel(lane) {
+// The name of a miner or of its group is cut short, and loses the signs that would be markup in a label.
+function nameOfLane(row) {
+  const kLongest = 10;
+  const name = [...data.waits?.lanes?.[row]?.match(/\((.*)\)$/)?.[1].replace(/[{}|]/g, '') ?? ''];
+  if (!name.length) return '';
+  return `${name.length > kLongest ? `${name.slice(0, kLongest - 1).join('')}…` : name.join('')} `;
+}
+
+function laneLabel(lane, row) {
   const share = lane.stake_share > 0 && lane.stake_share < 1e-5 ? '<0.001' : significant(100 * lane.stake_share, 2);
-  const miner = `${lane.miner}${lane.is_partial ? '*' : ''}`;
+  const miner = `${nameOfLane(row)}${lane.miner}${lane.is_partial ? '*' : ''}`;
   return lane.is_awaited ? `{awaited|▸ ${miner}}{awaitedShare|${share} %}` : `${miner}{share|${share} %}`;
 }
 

@@ -19,6 +19,14 @@ function frontierOf(points, xSign, ySign) {
   return frontier;
 }
 
+// On an axis from 0, similar designs would lie in a thin band.
+function raisedAxis(heights) {
+  const least = Math.min(...heights), most = Math.max(...heights);
+  if (least <= most / 2 || !varies(heights)) return {};
+  const step = niceStep(most - least);
+  return {least: Number((step * (Math.ceil(least / step) - 1)).toPrecision(12))};
+}
+
 function addTradeOffChart(id, goal, index) {
   const kMostFactor = 4;
   const {figure, text, limit, is_upper: isUpper, label = goalLabel(figure)} = goal.requirements[index];
@@ -54,7 +62,7 @@ function addTradeOffChart(id, goal, index) {
     option: (colours) => pointsOption(colours, {
       series, xName: label, writeX, writeY, xTitle: (x) => writeX(x) + nameAt(x),
       logX: across.every((x) => x > 0) && isWide(across, 10), logY: heights.every((y) => y > 0) && isWide(heights, 30),
-      ...axisEnds(data.figures[goal.objective], heights)}),
+      ...axisEnds(data.figures[goal.objective], heights), ...raisedAxis(heights)}),
   });
 }
 
@@ -62,7 +70,8 @@ function addTradeOff(goal) {
   if (!goal.tightest.length || !goal.designs.some((one) => one.chosen)) return;
   const note = goal.total > goal.designs.length ?
     `These are the best ${count(goal.designs.length)} of ${count(goal.total)} designs.` : '';
-  const id = addPart('trade-off', 'What each condition costs', `The tightest condition is first. ${note}`);
+  const order = goal.tightest.length > 1 ? 'The tightest condition is first. ' : '';
+  const id = addPart('trade-off', 'What each condition costs', `${order}${note}`);
   for (const index of goal.tightest) addTradeOffChart(id, goal, index);
 }
 
