@@ -53,6 +53,7 @@ stakemine_module(NAME report
     job/catalog.cpp
     job/conclusions.cpp
     job/config_files.cpp
+    job/design_files.cpp
     job/folder_diff.cpp
     job/incentives_job.cpp
     job/incentives_report.cpp

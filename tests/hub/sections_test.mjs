@@ -56,6 +56,9 @@ const compared = (count, task, ...groups) => result('run', {rounds: 3, miners: [
 const kLearning = {type: 'learning', data: {type: 'make_blobs', n_samples: 240, centers: 2, cluster_std: 4}};
 const kTiming = {seed: 1, rounds: 2, task: {type: 'timing', parameters: 1e6, step_time: '1 s'}, miners: [{count: 4}],
                  network: {hub: {bandwidth: '100 Mbit/s'}}};
+const kFleet = {rounds: 1, miners: [{count: 8}, {count: 2, speed: '11 Gflop/s'}],
+                task: {type: 'synthetic', shards: 600, shard_work: '1 Gflop', shard_size: 0, result_size: '20 MB'},
+                network: {hub: {bandwidth: '1 Gbit/s'}, link: {bandwidth: '10 Gbit/s'}}};
 const sweep = (axes, more = {}) => result('sweep', {base: file(kTiming), axes, repetitions: 2, new_seeds: false,
                                                     metrics: ['round_s'], ...more});
 const along = (pointer, values) => ({pointer, values});
@@ -90,6 +93,21 @@ const usual = {
   'a sweep as a heat map': () => expectIn(
       sweep([along('/miners/0/count', upTo(7)), along('/task/parameters', upTo(7).map((i) => 1e6 * i))],
           {metrics: ['round_s', 'rounds']}), 'Every cell', 'Rounds: 2 everywhere'),
+
+  async 'a decision comes first, with its figures, its settings and its chart'() {
+    const page = await expectIn(result('scale', kFleet, '--nodes', '10,20', '--repetitions', '1'),
+        'The config as written', 'Round time at each size', 'With more hardware', 'work by speed', 'run decision.json');
+    const texts = (selector) => page.$$eval(selector, (all) => all.map((one) => one.textContent));
+    const [size, time, gain] = await texts('#cards .value');
+    assert.equal(size, '20 nodes');
+    assert.ok(Math.abs(parseFloat(time) - 13) < 2 && Math.abs(parseFloat(gain) - 2.4) < 0.4, `${time}, ${gain}`);
+    const tops = await Promise.all(['#cards', '.settings', '#decision .plot', '#written'].map((selector) =>
+      page.$eval(selector, (found) => found.getBoundingClientRect().top)));
+    assert.deepEqual(tops, [...tops].sort((a, b) => a - b));
+    assert.match((await texts('#written > p'))[0], /^Bottleneck at 20 nodes.*as written/);
+    await page.setViewport({width: 390, height: 800});
+    await page.waitForFunction('document.documentElement.scrollWidth === 390');
+  },
 
   'a scaling study on several numbers of threads': () => expectIn(
       result('scale', kTiming, '--nodes', '2,4,8,16,32', '--threads', '1,2', '--repetitions', '2', '--no-advice'),
@@ -177,11 +195,18 @@ const studies = {
     base: file({rounds: 5, task: kLearning, miners: [{count: 2}]}), metrics: ['test_accuracy'],
   }), 'Learning curves'),
 
-  'a plan with prices': () => expectIn(result('plan', {
-    base: file({...kTiming, prices: {currency: 'EUR', server_hour: 2, gigabit_hour: 30}}), repetitions: 2,
-    axes: [along('/network/hub/bandwidth', ['50 Mbit/s', '100 Mbit/s', '200 Mbit/s'])],
-    require: ['round_s <= 4 s'], least: '/cost/per_round',
-  }), 'What each condition costs', 'EUR'),
+  'lanes with the names of their groups': () => expectIn(
+      result('run', {...kFleet, miners: [{name: 'eu'}, {name: 'a{si}a pacific'}]}), 'eu 0', 'asia paci… 1'),
+
+  async 'a plan with prices'() {
+    const page = await expectIn(result('plan', {
+      base: file({...kTiming, prices: {currency: 'EUR', server_hour: 2, gigabit_hour: 30}}), repetitions: 2,
+      axes: [along('/network/hub/bandwidth', ['50 Mbit/s', '100 Mbit/s', '200 Mbit/s'])],
+      require: ['round_s <= 4 s'], least: '/cost/per_round',
+    }), 'What each condition costs', 'EUR');
+    assert.doesNotMatch(await page.$eval('#trade-off', (section) => section.textContent), /tightest/);
+    assert.ok(await page.evaluate('charts[0].instance.getOption().yAxis[0].min') > 0);
+  },
 
   'a scaling study with a target': () => expectIn(
       result('scale', {rounds: 6, task: kLearning, miners: [{count: 2}]}, '--nodes', '2,4', '--target', '0.6',
@@ -287,6 +312,13 @@ const ownCode = {
     execFileSync(process.env.STAKEMINE_PYTHON, ['-B', '-W', 'ignore', '-c', kOwnCode], {cwd: folder});
     await expectIn('work', 'From 4 after round 1 to 12 after round 3');
     await expectIn('task', 'Accuracy on test rows');
+  },
+
+  async 'a decision from Python has no shell command'() {
+    const code = `import stakemine as sm; sm.scale(${JSON.stringify(kFleet)}, nodes=10, repetitions=1, out="sizes")`;
+    execFileSync(process.env.STAKEMINE_PYTHON, ['-B', '-W', 'ignore', '-c', code], {cwd: folder});
+    const page = await expectIn('sizes', 'sm.run(study.designs["decision"])');
+    assert.doesNotMatch(await page.$eval('main', (main) => main.textContent), /stakemine run/);
   },
 };
 if (!process.env.STAKEMINE_PYTHON) console.log('test skipped - PageSections.ownCode - needs the Python module');

@@ -88,11 +88,13 @@ std::string name_of_assignments(const std::vector<std::string>& assignments) {
 TEST(ChangeName, IsShort) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
       {{"/network/hub/servers=10", "/exchange/type=tree", "/exchange/bandwidth=1Gbit/s", "/exchange/aggregators=50"},
-       "10 parameter servers + 50 aggregators"},
+       "10 parameter servers + aggregation tree + 2 more changes"},
+      {{"/protocol/dispatch/queue=guided", "/protocol/dispatch/probe=true"},
+       "guided self-scheduling + probing overdue miners"},
       {{"/allocation/type=dhondt"}, "D'Hondt rounding"},
       {{"/allocation/weighting=measured_speed"}, "work by speed"},
-      {{"/allocation/weighting=equal", "/allocation/speed=nominal"}, "work by speed"},
-      {{"/task/shards=20000", "/task/shard_work=1Mflop", "/task/shard_size=1kB"}, "finer shards"},
+      {{"/allocation/weighting=equal", "/allocation/speed=nominal"}, "equal work + weights times speeds"},
+      {{"/task/shards=20000", "/task/shard_work=1Mflop", "/task/shard_size=1kB"}, "20,000 shards + finer shards"},
       {{"/task/shards=20000"}, "20,000 shards"},
       {{"/protocol/quorum=0.95"}, "a quorum of 95 %"},
       {{"/miners/0/download=500Mbit/s"}, "download of 500 Mbit/s"},

@@ -9,7 +9,7 @@ stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp tog
   LIBRARIES stakemine::study fmt::fmt)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   foreach(script estimates folders answers scaling stake_mine imbalance new_seeds one_judge remedies brute_force
-                 long_runs designs goal_laws decisions race yardstick loss_and_chance starts large_studies)
+                 long_runs designs goal_laws decisions race yardstick loss_and_chance starts decided_lines large_studies)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
     set_tests_properties(study.${script} PROPERTIES TIMEOUT 300)
   endforeach()

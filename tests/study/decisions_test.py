@@ -43,7 +43,7 @@ class Case(StudyCase):
 class Decisions(Case):
     def test_the_decision_names_the_best_size_of_the_advised_design(self):
         said = self.on(STAR, "scale", "--nodes", "25,100,400")
-        self.assertIn("Decision: 100 nodes, 32 s a round, as written. stakemine run out/decision.json Bottleneck", said)
+        self.assertIn("without it). Decision: 100 nodes, 32 s a round, as written. stakemine run out/decision.json", said)
         self.assertIn("With more hardware: 400 nodes", said)
         self.assertNotIn("Fastest of these sizes", said)
         self.assertIn("Fastest of these sizes: 100 nodes, 32 s", self.text("out/findings.json"))
@@ -91,7 +91,7 @@ class Decisions(Case):
             "protocol": {"deadline": "200 s"},
         }
         said = self.on(config, "scale", "--nodes", "5,50")
-        self.assertRegex(said, r"retries.* \(as written: 200 s, losing \d")
+        self.assertRegex(said, r"\(as written: 200 s, losing \d.* /protocol/reassign=8 retries")
         self.call("run", "out/decision.json", "--out", "run")
         summary = self.read("run/summary.json")
         self.assertEqual((summary["lost_share"], summary["rounds"]), (0, 2))
@@ -102,7 +102,7 @@ class Decisions(Case):
 
     def test_a_weak_group_is_named_and_its_upgrade_is_no_decision(self):
         said = self.on({**STAR, "miners": [{"count": 9}, {"count": 1, "bandwidth": "1 Mbit/s"}]}, "scale", "--nodes", "400")
-        self.assertRegex(said, "links, in `group1` .* With a trade-off: .* --set /miners/1/bandwidth=")
+        self.assertRegex(said, "links, in `group1` .* With a trade-off: .* /miners/1/bandwidth=")
         self.assertNotIn("/miners/1/bandwidth", self.decided()["set"])
 
     def test_the_decision_leads_the_advice(self):
@@ -153,7 +153,8 @@ class Decisions(Case):
             "network": {**FAST_LINKS["network"], "hub": {"bandwidth": "1 Gbit/s"}},
             "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 10}},
         }
-        self.assertRegex(self.on(config, "scale", "--nodes", "300"), r"a round \(40\d ms in longer runs\), as written")
+        said = self.on(config, "scale", "--nodes", "300")
+        self.assertRegex(said, r"round time is 0\.40\d s; .* a round \(0\.40\d s in longer runs\), as written")
 
     def test_the_decision_keeps_the_quorum_of_the_user(self):
         config = {
@@ -181,7 +182,7 @@ class Decisions(Case):
         hub = {"region": "eu", "bandwidth": "1 Gbit/s"}
         network = {"type": "regions", "hub": hub, "regions": regions, "latency": "10 ms"}
         said = self.on({**STAR, "network": network}, "scale", "--nodes", "400")
-        named = int(re.search(r"(\d+) aggregators? in each region\.", said)[1])
+        named = int(re.search(r"/exchange/aggregators=(\d+) the number of aggregators in each region ", said)[1])
         self.call("run", "out/decision-hardware.json", "--out", "run")
         self.assertEqual(self.read("run/summary.json")["tree"]["aggregators"], 2 * named)
 

@@ -32,7 +32,8 @@ class Race(StudyCase):
     def test_a_mixed_fleet_keeps_its_machines(self):
         # Twenty miners have 60 Gflop/s together. With equal work, the slow ones need 30 s.
         said = self.scale(FLEET, "10,20")
-        self.assertIn("Decision: 20 nodes, 10 s a round, with work by speed (as written: 30 s).", said)
+        self.assertIn("Decision: 20 nodes, 10 s a round, with 1 change (as written: 30 s).", said)
+        self.assertIn("/allocation/weighting=nominal_speed work by speed", said)
         self.assertIn("53.3 % of the pay does not follow stake", said)
         self.assertIn("(3.0× as fast without it)", said)
         self.assertNotIn("/miners/", self.text("out/advice.json"))
@@ -42,15 +43,15 @@ class Race(StudyCase):
         self.write("stakes.csv", "stake\n" + "".join(f"{row + 1}\n" for row in range(20)))
         miners = [{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"}}]
         said = self.scale(FLEET | {"miners": miners}, "5,20", out="my study")
-        self.assertIn("30 s a round, with equal work", said)
-        file = shlex.split(said.partition("stakemine run ")[2].partition(" Bottleneck")[0])[0]
+        self.assertRegex(said, r"30 s a round, with 1 change \(.*\)\. /allocation/weighting=equal equal work")
+        file = shlex.split(said.partition("stakemine run ")[2].partition(" table ")[0])[0]
         words = [PROGRAM, "run", self.folder / file, "--out", self.folder / "run"]
         subprocess.run(words, cwd=self.folder.parent, capture_output=True, check=True)
         self.assertAlmostEqual(self.read("run/summary.json")["round_s"], self.decided(out="my study")["time_s"])
 
     def test_a_folder_that_looks_like_an_option_does_not_break_the_command(self):
         said = self.scale(FLEET, "10,20", out="it's --set /a")
-        command = said.partition("stakemine run ")[2].partition(" Bottleneck")[0]
+        command = said.partition("stakemine run ")[2].partition(" table ")[0]
         self.assertEqual(shlex.split(command), ["it's --set /a/decision.json"])
 
     def test_of_two_sizes_of_chunks_only_the_better_is_listed(self):

@@ -369,7 +369,7 @@ class EqualMiners(Case):
             self.assertNotIn("stay in step", " ".join(self.plain(config, "--set", NOISE).get("warnings", [])))
 
     def test_studies_try_their_answer_with_noise(self):
-        self.assertRegex(self.scale(IN_STEP, "21"), "5 % of noise .* 21 nodes: 27.3 min → 18")
+        self.assertRegex(self.scale(IN_STEP, "21"), "5 % of noise .* 21 nodes: 1,640 s → 1,(0[89]|1[0-3])")
         self.assertNotIn("noise", self.scale(IN_STEP, "21", "--set", NOISE, "--force"))
         plan = ("plan", "network.json", "--least", "/miners/0/count=1,200", "--require", "round_s <= 20 min")
         noisy = re.search(r"`: (\d+),", self.call(*plan, "--seeds", "1", "--set", NOISE))[1]

@@ -152,7 +152,7 @@ class Guards(Case):
         network = {"hub": {"bandwidth": "25 Gbit/s"}, "link": {"bandwidth": "10 Gbit/s", "latency": "0.2 ms"}}
         decided = self.scale("128,512", task=task, miners=[{"speed": "30 Tflop/s"}], network=network)
         self.assertNotIn("/exchange/type", decided["set"])
-        self.assertIn("--set /exchange/type=all_reduce", self.trade_off())
+        self.assertIn("/exchange/type=all_reduce all-reduce", self.trade_off())
 
     def test_a_direct_exchange_does_not_evade_the_time_of_messages(self):
         self.scale(64, task=timing("25M", 1), network=GIGABIT, protocol={"message_time": "10 ms"})
@@ -165,7 +165,7 @@ class Guards(Case):
     def test_a_line_says_that_it_removes_a_cap_on_stake(self):
         allocation = {"weighting": {"type": "capped", "maximum_share": 0.2}}
         self.scale(20, task=NO_SIZES | {"shards": 500, "shard_time": 1}, miners=FLEET, allocation=allocation)
-        self.assertIn("Your cap on stake no longer applies.", self.said.partition("Bottleneck")[0])
+        self.assertIn("Your cap on stake no longer applies.", self.said.partition("Decision")[2].partition("stakemine")[0])
 
     def test_unequal_shards_get_no_quorum(self):
         self.scale("8,16", task=listed([5] * 80 + [100] * 4), protocol={"dispatch": {"queue": "shared"}})

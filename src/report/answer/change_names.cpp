@@ -6,6 +6,7 @@
 
 #include "report/answer/finding.hpp"
 #include "report/text/plain_number.hpp"
+#include "study/scale/changes/setting_words.hpp"
 
 #include <algorithm>
 #include <array>
@@ -21,7 +22,6 @@ struct ChangeName {
   const char* pattern = "";
   const char* name = "";
   const char* with_value = nullptr;  ///< is used if all such fields get the same value; "{} %" takes a share
-  const char* part_of = nullptr;     ///< the pattern of another field whose name covers this one
 };
 
 constexpr auto kChangeNames = std::to_array<ChangeName>({
@@ -30,35 +30,35 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/allocation/type=systematic", "systematic rounding"},
     {"/allocation/weighting=*_speed", "work by speed"},
     {"/allocation/weighting=stake", "work by stake"},
-    {"/allocation/speed=none", "weights without speeds", nullptr, "/allocation/weighting=*"},
+    {"/allocation/speed=none", "weights without speeds"},
     {"/allocation/policy=none", "no own policy"},
-    {"/allocation/speed=*", "work by speed"},
-    {"/allocation/weighting=equal", "equal work", nullptr, "/allocation/speed=nominal"},
-    {"/task/shard_size=*", "finer shards", nullptr, "/task/shards=*"},
+    {"/allocation/speed=*", "weights times speeds"},
+    {"/allocation/weighting=equal", "equal work"},
+    {"/task/shard_size=*", "finer shards"},
     {"/task/shard_[wt]*", "finer shards"},
-    {"/task/*shards=1", "1 shard", nullptr, "/task/shard_[wt]*"},
-    {"/task/*shards=*", "more shards", "{} shards", "/task/shard_[wt]*"},
-    {"/exchange/type=tree", "aggregation tree", nullptr, "/exchange/[af]*"},
+    {"/task/*shards=1", "1 shard"},
+    {"/task/*shards=*", "more shards", "{} shards"},
+    {"/exchange/type=tree", "aggregation tree"},
     {"/exchange/all_to_all=true", "all-to-all exchange"},
-    {"/exchange/all_to_all=null", "ring all-reduce", nullptr, "/exchange/type=*"},
-    {"/exchange/ring=true", "ring all-gather"},
-    {"/exchange/type=all_gather", "all-gather", nullptr, "/exchange/ring=true"},
-    {"/exchange/*=null", "another exchange", nullptr, "/exchange/type=*"},
+    {"/exchange/all_to_all=null", "no all-to-all exchange"},
+    {"/exchange/ring=true", "a ring"},
+    {"/exchange/type=all_gather", "all-gather"},
+    {"/exchange/*=null", "no options of the old exchange"},
     {"/exchange/type=hub", "exchange through the coordinator"},
-    {"/exchange/type=all_reduce", "ring all-reduce", nullptr, "/exchange/all_to_all=true"},
+    {"/exchange/type=all_reduce", "all-reduce"},
     {"/exchange/aggregators=1", "1 aggregator"},
     {"/exchange/aggregators=*", "more aggregators", "{} aggregators"},
     {"/exchange/fan_in=*", "another fan-in", "tree with fan-in {}"},
-    {"/exchange/bandwidth=*", "faster aggregator links", "aggregator links of {}", "/exchange/type=tree"},
-    {"/exchange/assignment=*", "round-robin aggregators", nullptr, "/exchange/type=tree"},
+    {"/exchange/bandwidth=*", "faster aggregator links", "aggregator links of {}"},
+    {"/exchange/assignment=*", "round-robin aggregators"},
     {"/exchange/wait=*", "aggregator timeout", "aggregator timeout of {}"},
     {"/exchange/*compression=*\"bits\":*16*", "16-bit quantisation"},
     {"/exchange/*compression=*\"bits\":*8*", "8-bit quantisation"},
     {"/protocol/dispatch/queue=guided", "guided self-scheduling"},
     {"/protocol/dispatch=null", "no queue"},
     {"/protocol/dispatch/queue=shared", "a shared queue"},
-    {"/protocol/dispatch/queue=*", "a queue for each miner", nullptr, "/protocol/dispatch/chunk=*"},
-    {"/protocol/dispatch/factor=null", "the default factor", nullptr, "/protocol/dispatch/queue=*"},
+    {"/protocol/dispatch/queue=*", "a queue for each miner"},
+    {"/protocol/dispatch/factor=null", "the default factor"},
     {"/protocol/dispatch/steal=false", "no work stealing"},
     {"/protocol/dispatch/backups=0", "no backup tasks"},
     {"/protocol/dispatch/prefetch=0", "no prefetching"},
@@ -69,13 +69,13 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/protocol/reassign=0", "no retries"},
     {"/protocol/pieces=false", "no pieces"},
     {"/faults/loss/retransmit=null", "no retransmission"},
-    {"/protocol/dispatch/factor=*", "another factor", "guided factor {}", "/protocol/dispatch/queue=by_stake"},
-    {"/protocol/dispatch/chunk=1", "chunks of 1 shard", nullptr, "/protocol/dispatch/queue=guided"},
-    {"/protocol/dispatch/chunk=*", "chunks", "chunks of {} shards", "/protocol/dispatch/queue=guided"},
-    {"/protocol/dispatch/steal=*", "work stealing", nullptr, "/protocol/dispatch/queue=[gs]*"},
+    {"/protocol/dispatch/factor=*", "another factor", "guided factor {}"},
+    {"/protocol/dispatch/chunk=1", "chunks of 1 shard"},
+    {"/protocol/dispatch/chunk=*", "chunks", "chunks of {} shards"},
+    {"/protocol/dispatch/steal=*", "work stealing"},
     {"/protocol/dispatch/backups=*", "backup tasks"},
     {"/protocol/dispatch/prefetch=*", "prefetching", "prefetch depth {}"},
-    {"/protocol/dispatch/probe=*", "probing overdue miners", nullptr, "/protocol/dispatch/queue=guided"},
+    {"/protocol/dispatch/probe=*", "probing overdue miners"},
     {"/protocol/dispatch/heartbeat=*", "heartbeats"},
     {"/protocol/dispatch/per_core=*", "a chunk for each core"},
     {"/protocol/quorum=*", "quorum", "a quorum of {} %"},
@@ -84,7 +84,7 @@ constexpr auto kChangeNames = std::to_array<ChangeName>({
     {"/protocol/accumulate=false", "no accumulation"},
     {"/protocol/accumulate=*", "gradient accumulation"},
     {"/protocol/pieces=*", "pieces"},
-    {"/protocol/verification/checkers=*", "checkers by stake", nullptr, "/protocol/pieces=*"},
+    {"/protocol/verification/checkers=*", "checkers by stake"},
     {"/protocol/*copies=1", "no replication"},
     {"/protocol/message_time=*", "faster coordinator", "{} for each message"},
     {"/network/hub/servers=*", "more parameter servers", "{} parameter servers"},
@@ -150,14 +150,14 @@ std::string name_among(const ChangedField& field, const std::vector<ChangedField
         return other.row == field.row && (field.row != nullptr || other.key == field.key) && other.value != field.value;
       });
   if (field.row == nullptr) return shows_value ? field.key + " " + field.shown_value() : "another " + field.key;
-  const auto covers = [&](const ChangedField& other) { return other.matches(field.row->part_of); };
-  if (field.row->part_of != nullptr && std::ranges::any_of(all, covers)) return {};
   if (field.row->with_value == nullptr || !shows_value) return field.row->name;
   const std::string_view pattern = field.row->with_value;
   return say(pattern, pattern.ends_with('%') ? plain_number(100 * field.number) : field.shown_value()).text;
 }
 
-}  // namespace
+std::string place_of_aggregators(const ChangedField& field, Naming naming) {
+  return naming.has_regions && field.matches("/exchange/aggregators=[0-9]*") ? " in each region" : "";
+}
 
 std::vector<std::string> names_in_change(std::span<const config::Override> set, Naming naming) {
   // A change may have a field for each of many groups. Its first fields tell what it is.
@@ -166,11 +166,19 @@ std::vector<std::string> names_in_change(std::span<const config::Override> set, 
   const std::vector<ChangedField> fields(first.begin(), first.end());
   std::vector<std::string> names;
   for (const ChangedField& field : fields) {
-    std::string name = name_among(field, fields);
-    if (naming.has_regions && field.matches("/exchange/aggregators=[0-9]*")) name += " in each region";
-    if (!name.empty() && std::ranges::count(names, name) == 0) names.emplace_back(std::move(name));
+    std::string name = name_among(field, fields) + place_of_aggregators(field, naming);
+    if (std::ranges::count(names, name) == 0) names.emplace_back(std::move(name));
   }
   return names;
+}
+
+}  // namespace
+
+std::string meaning_of_change(const config::Override& change, Naming naming) {
+  const ChangedField field{change};
+  if (const std::string_view words = study::words_of_setting(change); !words.empty())
+    return std::string{words} + place_of_aggregators(field, naming);
+  return field.row != nullptr ? field.row->name : "another " + field.key;
 }
 
 std::string name_of_change(std::span<const config::Override> set, Naming naming) {

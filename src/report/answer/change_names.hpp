@@ -6,7 +6,6 @@
 
 #include <span>
 #include <string>
-#include <vector>
 
 namespace stakemine::report {
 
@@ -15,9 +14,10 @@ struct Naming {
   bool has_regions = false;
 };
 
-/// Returns names such as "10 parameter servers". A field without a name is called by its key and its value.
-[[nodiscard]] std::vector<std::string> names_in_change(std::span<const config::Override> set, Naming naming = {});
-/// Joins the first few of these names with " + ", and counts the others.
+/// Explains one field to a reader who sees its key and its value. The table of settings has the words for most fields.
+[[nodiscard]] std::string meaning_of_change(const config::Override& change, Naming naming = {});
+/// Joins the first few names, such as "10 parameter servers", with " + ", and counts the others. A field without a name
+/// is called by its key and its value.
 [[nodiscard]] std::string name_of_change(std::span<const config::Override> set, Naming naming = {});
 
 }  // namespace stakemine::report

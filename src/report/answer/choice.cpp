@@ -125,6 +125,8 @@ Notation shortest_notation(std::span<const CellNumber> numbers) {
   for (const CellNumber& number : numbers)
     if (number.value != 0) usual.insert(&usual_unit(number));
   if (usual.empty()) usual.insert(&usual_unit(numbers.front()));
+  for (const WrittenUnit& unit : written_units(numbers.front().unit))
+    if (unit.size == numbers.front().fixed_unit) usual = {&unit};
   std::map<std::size_t, Notation> by_length;
   for (const WrittenUnit* unit = *usual.begin(); unit <= *usual.rbegin(); ++unit) {
     const Notation notation{unit, std::ranges::any_of(numbers, [&](auto& one) { return needs_range(one, *unit); })};
@@ -158,6 +160,21 @@ std::map<CellNumber, std::string> give_one_notation(std::span<Clause* const> cel
       texts[number] = notation.write(number);
   for (Clause* cell : cells) cell->write_numbers([&](const CellNumber& number) { return texts.at(number); });
   return texts;
+}
+
+double common_time_unit(std::span<const double> times_s) {
+  constexpr double kLargeGain = 100;
+  std::vector<CellNumber> numbers;
+  for (const double time_s : times_s) numbers.push_back({FigureUnit::seconds, time_s, time_s, time_s});
+  const double of_short_time = usual_unit({FigureUnit::seconds, std::ranges::min(times_s) / kLargeGain}).size;
+  return std::min(shortest_notation(numbers).unit->size, std::max(1.0, of_short_time));
+}
+
+Clause in_time_unit(Clause clause, double unit_s) {
+  for (Clause::Number& number : clause.numbers)
+    if (number.exact.unit == FigureUnit::seconds) number.exact.fixed_unit = unit_s;
+  clause.write_numbers([](const CellNumber& number) { return shortest_notation({&number, 1}).write(number); });
+  return clause;
 }
 
 std::string format_result(std::string_view path, double value) {

@@ -21,6 +21,10 @@ namespace stakemine::report {
                                  std::optional<double> limit = {});
 /// Writes all numbers of these cells in the unit in which they are shortest, and all intervals alike. Returns the texts.
 std::map<CellNumber, std::string> give_one_notation(std::span<Clause* const> cells);
+/// Returns a unit, in seconds, for these times and for others that may be a hundred times shorter. Requires a time.
+[[nodiscard]] double common_time_unit(std::span<const double> times_s);
+/// Writes the times of a clause in a result of common_time_unit(). They keep this unit in a table. 0 fixes none.
+[[nodiscard]] Clause in_time_unit(Clause clause, double unit_s);
 /// The text of a value without an interval.
 [[nodiscard]] std::string format_result(std::string_view path, double value);
 /// The same for a value that the reader compares with a limit. It has the digits that tell the two apart.

@@ -200,6 +200,11 @@ void Findings::add_superseded_answer(std::string_view topic, std::string_view la
   all_.pop_back();
 }
 
+void Findings::lead_answer_with(std::string_view topic) {
+  std::ranges::stable_partition(
+      all_, [&](const Finding& one) { return one.rank == FindingRank::answer && one.topic == topic; });
+}
+
 void Findings::keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind) {
   const auto has_it = [&](const Finding& one) {
     return one.topic == topic && (rank != FindingRank::card || one.rank == rank);

@@ -46,6 +46,7 @@ struct CellNumber {
   FigureUnit unit = FigureUnit::number;
   double value = 0, low = 0, high = 0;  ///< without an interval, all three are equal
   std::optional<double> limit{};        ///< the value gets the digits that tell it from this
+  double fixed_unit = 0;                ///< in base units; 0 lets the table choose its unit
 
   auto operator<=>(const CellNumber&) const = default;
 };
@@ -169,6 +170,10 @@ struct ResultPart {
 inline constexpr std::string_view kRoundsTopic = "rounds";
 /// A footnote with this topic is a command for a shell.
 inline constexpr std::string_view kCommandTopic = "command";
+/// The verdict with this topic begins a paragraph.
+inline constexpr std::string_view kDecisionTopic = "decision";
+/// A table with this topic has three columns: a JSON pointer, its value for `--set`, and a few words.
+inline constexpr std::string_view kSettingsTopic = "settings";
 
 /// A result. Its parts are drawn in the order in which they were added. An empty clause or table adds nothing.
 class Findings {
@@ -189,6 +194,8 @@ class Findings {
   void answer_without_verdict(std::string_view topic, Clause key_figures);
   /// Adds a verdict that a later one replaces. It keeps its rank in findings.json, and is a row of `--verbose`.
   void add_superseded_answer(std::string_view topic, std::string_view label, Clause clause);
+  /// Makes the verdict with this topic the first one of the answer and of findings.json. It is drawn in its old place.
+  void lead_answer_with(std::string_view topic);
   /// Adds a record that is only stored, unless the result has this topic already. A card needs a card of its topic.
   void keep(std::string_view topic, FindingRank rank, Clause clause, std::string kind = {});
 

@@ -16,7 +16,8 @@
 namespace stakemine::report {
 namespace {
 
-std::string drift_warning(const NamedLongRun& named, double rounds, std::string_view rounds_option) {
+std::string drift_warning(const NamedLongRun& named, double rounds, std::string_view rounds_option,
+                          double round_unit_s) {
   const study::LongRun& run = *named.run;
   const std::string with = named.name.empty() ? "" : " with " + named.name;
   if (run.lacks_memory) return fmt::format("no longer run{} was made, for lack of memory: {}", with, run.failure);
@@ -24,7 +25,8 @@ std::string drift_warning(const NamedLongRun& named, double rounds, std::string_
   std::vector<std::string> figures;
   for (const study::FigureDrift& one : run.figures) {
     const bool decides = named.changes_verdict && std::abs(one.factor() - 1) > study::kLeastDifference;
-    const std::string text = fmt::format("{} is {}", head_of_figure(one.path), format_result(one.path, one.long_value));
+    const Clause value = in_time_unit(number_cell(one.path, one.long_value), one.path == "round_s" ? round_unit_s : 0);
+    const std::string text = fmt::format("{} is {}", head_of_figure(one.path), value.text);
     if ((one.misleads || one.breaks_condition || decides) && std::ranges::count(figures, text) == 0)
       figures.push_back(text);
   }
@@ -44,7 +46,8 @@ double rounds_to_advise(const study::LongRun& run) {
 
 }  // namespace
 
-bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option) {
+bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option,
+                   double round_unit_s) {
   double rounds = 0;
   const study::LongRun* shortest = nullptr;
   for (const NamedLongRun& one : runs) {
@@ -60,7 +63,7 @@ bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, st
                      format_duration(shortest->long_length.time_s), format_duration(*shortest->missed_horizon_s)));
   std::string warning;
   for (const NamedLongRun& one : runs)
-    if (one.run != nullptr && warning.empty()) warning = drift_warning(one, rounds, rounds_option);
+    if (one.run != nullptr && warning.empty()) warning = drift_warning(one, rounds, rounds_option, round_unit_s);
   findings.add_warning("warm_up", warning);
   return !warning.empty();
 }

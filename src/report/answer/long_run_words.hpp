@@ -15,7 +15,9 @@ using study::NamedLongRun;
 
 /// Warns of the first of these runs that has failed or whose figures differ. A footnote says if the runs have ended
 /// before the outages settle. \param rounds_option such as "use `--rounds {}`". \return whether it has warned.
-bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option);
+/// \param round_unit_s the unit of a round's time, as for in_time_unit(); 0 chooses it by the value.
+bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option,
+                   double round_unit_s = 0);
 
 inline constexpr std::string_view kRoundsByFlag = "use `--rounds {}`", kRoundsInFile = "set `/rounds` to {}";
 

@@ -60,8 +60,8 @@ Clause lost_work_of_change(const study::Remedy& remedy) {
          varies ? ", up to " + format_percent(check.worst_lost_share) : "";
 }
 
-std::string time_to_target_text(const study::AdviceCheck& check) {
-  if (check.time_to_target_s) return format_result("round_s", *check.time_to_target_s);
+Clause time_to_target_text(const ScaleReport& report, const study::AdviceCheck& check) {
+  if (check.time_to_target_s) return decisive_time_cell(report, *check.time_to_target_s);
   return fmt::format("reached in {} of {}", check.reached, std::max<std::uint64_t>(1, check.new_seeds));
 }
 
@@ -70,12 +70,9 @@ std::string new_seeds_of_change(const SizedRemedy& row) {
   return check ? format_count(check->new_seeds) + (check->is_confirmed ? "" : ", not confirmed") : "";
 }
 
-
-
-
 ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy> rows) {
   using study::AdviceCheck;
-  ResultTable table{.topic = "sizes", .caption = "advice for each size: gain in speed (95 % CI)", .words = {"relieves"}};
+  ResultTable table{.topic = "sizes", .caption = "advice for each size as written: gain in speed (95 % CI)", .words = {"relieves"}};
   const auto add = [&](std::string head, const auto& cell_of) {
     table.add_column(std::move(head), rows, [&](const SizedRemedy& row) { return cell_of(*row.remedy); });
   };
@@ -90,11 +87,11 @@ ResultTable advice_table(const ScaleReport& report, std::span<const SizedRemedy>
     return check.long_run_gain ? factor_text(*check.long_run_gain) : "";
   });
   if (report.target)
-    add_checked("time to " + target_words(report), time_to_target_text);
+    add_checked("time to " + target_words(report), [&](const AdviceCheck& check) { return time_to_target_text(report, check); });
   if (!report.target)
-    add_checked("round time", [](const AdviceCheck& check) { return check.round_s ? number_cell("round_s", check.round_s->after) : ""; });
-  add_checked("round in longer runs", [](const AdviceCheck& check) {
-    return check.long_run_round_s ? format_result("round_s", *check.long_run_round_s) : "";
+    add_checked("round time", [&](const AdviceCheck& check) { return check.round_s ? round_time_cell(report, check.round_s->after) : ""; });
+  add_checked("round in longer runs", [&](const AdviceCheck& check) {
+    return check.long_run_round_s ? round_time_cell(report, *check.long_run_round_s) : "";
   });
   const std::size_t columns = table.heads.size();
   add_checked("lost work", [](const AdviceCheck& check) { return before_and_after("lost_share", check.lost_work_share); });
@@ -160,20 +157,18 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
   };
   // An unfinished study may not have tried the limit that matters most.
   if (const study::LimitGain* const most = report.is_complete ? study::bottleneck_of(report.limits) : nullptr) {
-    const Clause text = say("Bottleneck at {}: {}{} ({} as fast without it).", nodes, bottleneck_name(*most, report.limits),
-                            place_of_limit(report, most->limit), gain_of(*most, factor_text(most->factor.value)));
+    // The answer and the page begin with the decision, whose settings may have removed this limit.
+    const std::optional<study::DecidedDesign>& decided = report.search.decided;
+    findings.add("limit", FindingRank::answer,
+                 say("Bottleneck at {}: {}{} ({} as fast without it){}.", nodes, bottleneck_name(*most, report.limits),
+                     place_of_limit(report, most->limit), gain_of(*most, factor_text(most->factor.value)),
+                     decided && !decided->set.empty() ? ", as written" : ""));
     const bool is_of_network = most->limit == name_of(study::Limit::hub) || most->limit == name_of(study::Limit::links);
     const ScaleSize largest{report.network, report.network.cells.size() - 1};
-    // Shorter rounds of the largest size do not explain why another size reaches a target sooner.
-    if (report.target && report.search.decided && report.search.decided->nodes != largest.nodes()) {
-      findings.add_superseded_answer("limit", "as written", text);
-    } else {
-      findings.add("limit", FindingRank::answer, text);
-      if (is_of_network && largest.mean("wait_compute_s") > largest.mean("round_time_s").value_or(0) / 2)
-        findings.add("limit", FindingRank::basis, "Computing takes longer, but that is the job itself.");
-    }
+    if (is_of_network && largest.mean("wait_compute_s") > largest.mean("round_time_s").value_or(0) / 2)
+      findings.add("limit", FindingRank::basis, "Computing takes longer, but that is the job itself.");
   }
-  ResultTable table{.topic = "limit", .caption = nodes + " with one limit removed (small gains: first seed only)"};
+  ResultTable table{.topic = "limit", .caption = nodes + " as written, with one limit removed (small gains: first seed only)"};
   table.add_words("without", report.limits,
                    [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
   table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
@@ -194,14 +189,17 @@ void add_changes(const ScaleReport& report, Findings& findings) {
 }
 
 // Names the size that the noise changes most.
-std::string noise_warning(const std::vector<SizeLimits>& sizes) {
+std::string noise_warning(const ScaleReport& report) {
+  const std::vector<SizeLimits>& sizes = report.search.sizes;
+  if (sizes.empty()) return {};
   const auto effect = [](const SizeLimits& size) {
     return size.round_s_with_noise ? std::abs(std::log(size.round_s_with_noise->after / size.round_s_with_noise->before)) : 0;
   };
   const SizeLimits& size = *std::ranges::max_element(sizes, {}, effect);
   if (!size.round_s_with_noise) return {};
-  return fmt::format("exactly equal miners stay in step; 5 % of noise in their speed changes the round time of {}: {}. {}",
-                     plural(size.nodes, "node"), before_and_after("round_s", size.round_s_with_noise).text, experiment::kHowToAddNoise);
+  return fmt::format("exactly equal miners stay in step; 5 % of noise in their speed changes the round time of {}: {} → {}. {}",
+                     plural(size.nodes, "node"), round_time_cell(report, size.round_s_with_noise->before).text,
+                     round_time_cell(report, size.round_s_with_noise->after).text, experiment::kHowToAddNoise);
 }
 
 }  // namespace
@@ -216,15 +214,14 @@ std::string limit_name(const study::LimitGain& gain) {
 
 Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder) {
   if (!report.seeks_advice || report.is_in_real_time) return findings;
-  add_decision(report, folder, findings);
+  findings.add_warning("noise", noise_warning(report));
   add_bottleneck(report, findings);
-  add_further_lines(report, folder, findings);
+  add_decided_lines(report, folder, findings);
   if (report.search.sizes.empty()) {
     findings.add("limit", FindingRank::basis, "No advice was simulated.");
     return findings;
   }
   add_changes(report, findings);
-  findings.add_warning("noise", noise_warning(report.search.sizes));
   return findings;
 }
 

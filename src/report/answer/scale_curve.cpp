@@ -56,13 +56,22 @@ bool queues_on_link(const ScaleSize& size) {
   return size.mean("wait_shared_link_s") > study::kNotableLinkWait * size.mean(kRoundColumn).value_or(0);
 }
 
+bool sometimes_reaches_target(const ScaleSize& size) {
+  return size.mean(kTargetColumn) && !size.always_reaches_target();
+}
+
 Clause mean_of_size(const ScaleSize& size, const std::string& column) {
   const std::string path = path_of_scale_column(column);
   const study::MeasureSummary values = size.summary(column);
+  if (column == kTargetColumn && sometimes_reaches_target(size))
+    return say("{} ({} of {} seeds)",
+               in_time_unit(number_cell(path, size.time_per_success_s()), size.time_unit(column)),
+               format_count(values.count), format_count(size.runs()));
   if (values.count == 0 || values.count < size.runs())
     return mean_text(path, std::vector<study::Observation>(values.count, {values.mean}), size.runs());
   const config::Value row = config::Value::make_object({{"nodes", std::to_string(size.nodes())}, {"measure", column}});
   Clause mean = number_cell(path, values.mean, values.student);
+  if (column == kRoundColumn || column == kTargetColumn) mean = in_time_unit(mean, size.time_unit(column));
   mean.figures = {figure_in_table("summary.csv", "estimate", row, values.mean, mean.text)};
   return mean;
 }
@@ -328,7 +337,8 @@ std::string start_warning(const ScaleReport& report, const ScaleSize& largest) {
 void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& findings) {
   std::vector<NamedLongRun> runs;  // the largest size first
   for (const ScaleSize& size : sizes) runs.insert(runs.begin(), {nodes_of({size}), long_run_of(report, size)});
-  if (!add_long_runs(findings, runs, kRoundsByFlag) && !study::has_tested_warm_up(runs.front().run))
+  if (!add_long_runs(findings, runs, kRoundsByFlag, sizes.front().time_unit(kRoundColumn)) &&
+      !study::has_tested_warm_up(runs.front().run))
     findings.add_warning("warm_up", start_warning(report, sizes.back()));
   if (const auto& [name, run, decides] = runs.front();
       run != nullptr && run->is_shortened && !run->is_whole && !run->lacks_runs)
@@ -369,6 +379,24 @@ study::FigureEstimate ScaleSize::throughput() const {
     if (const auto own = std::ranges::find(rounds, run.seed, &study::Observation::seed); own != rounds.end())
       run.value /= own->value;
   return study::estimate_figure(study::estimator_of("useful_flop_rate"), runs);
+}
+
+double ScaleSize::time_per_success_s() const {
+  const std::vector<study::Observation> successes = observations(kTargetColumn);
+  double sum_s = 0;
+  for (const study::Observation& run : observations("virtual_time_s")) {
+    const auto success = std::ranges::find(successes, run.seed, &study::Observation::seed);
+    sum_s += success != successes.end() ? success->value : run.value;
+  }
+  return sum_s / static_cast<double>(successes.size());
+}
+
+double ScaleSize::time_unit(std::string_view measure) const {
+  std::vector<double> times_s;
+  for (std::size_t index = 0; index < sizes_->cells.size(); ++index)
+    if (const double time_s = ScaleSize{*sizes_, index}.mean(measure).value_or(0); time_s > 0 && std::isfinite(time_s))
+      times_s.push_back(time_s);
+  return times_s.empty() ? 1 : common_time_unit(times_s);
 }
 
 RowRuns ScaleSize::row() const {
@@ -423,11 +451,23 @@ std::string quality_label(const ScaleReport& report) {
   return label_of_scale_column(report.quality);
 }
 
+Clause round_time_cell(const ScaleReport& report, double time_s) {
+  return in_time_unit(number_cell("round_s", time_s), ScaleSize{report.network, 0}.time_unit(kRoundColumn));
+}
+
+Clause decisive_time_cell(const ScaleReport& report, double time_s,
+                          const std::optional<statistics::Interval>& interval) {
+  const double unit_s = ScaleSize{report.network, 0}.time_unit(report.target ? kTargetColumn : kRoundColumn);
+  return in_time_unit(number_cell("round_s", time_s, interval), unit_s);
+}
+
 Findings curve_findings(const ScaleReport& report, CurveStage stage) {
   using enum FindingRank;
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });
   Findings findings{title_of_curve(report, sizes)};
   findings.add(curve_table(report));
+  if (report.target && std::ranges::any_of(sizes, sometimes_reaches_target))
+    findings.add("curve", basis, "If some seeds miss the target, their time is added to that of the others.");
   if (!sizes.empty() && sizes.front().mean("speed_up"))
     findings.add_standing_note("speed-up", "",
                                report.fits.has_unlike_medians

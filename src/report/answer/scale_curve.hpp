@@ -33,6 +33,10 @@ class ScaleSize {
   /// The number of its runs with a result.
   [[nodiscard]] std::uint64_t runs() const { return summary("round_time_s").count; }
   [[nodiscard]] bool always_reaches_target() const { return runs() > 0 && summary("time_to_target_s").count == runs(); }
+  /// Divides the time of all runs among those that reach the target. Requires one such run.
+  [[nodiscard]] double time_per_success_s() const;
+  /// Returns the unit in which the whole study writes this measure of time, in seconds.
+  [[nodiscard]] double time_unit(std::string_view measure) const;
   [[nodiscard]] RowRuns row() const;
 
  private:
@@ -57,6 +61,12 @@ inline constexpr std::string_view kOfSummary = "summary/";
 /// The name of ScaleReport::quality in a sentence, such as "accuracy".
 [[nodiscard]] std::string quality_label(const ScaleReport& report);
 
+/// Writes the time of a round in the unit that the table of the sizes has for it.
+[[nodiscard]] Clause round_time_cell(const ScaleReport& report, double time_s);
+/// Does the same for the time by which the study decides: that to its target, or else that of a round.
+[[nodiscard]] Clause decisive_time_cell(const ScaleReport& report, double time_s,
+                                        const std::optional<statistics::Interval>& interval = {});
+
 enum class CurveStage : std::uint8_t {
   measured,  ///< only the trials of the grid count
   tested,    ///< the longer runs count too
@@ -65,7 +75,7 @@ enum class CurveStage : std::uint8_t {
 [[nodiscard]] Findings curve_findings(const ScaleReport& report, CurveStage stage = CurveStage::tested);
 /// Returns the findings of the longer runs. They include the verdict on the curve if these runs have changed it.
 [[nodiscard]] Findings long_run_findings(const ScaleReport& report);
-/// Appends the decision, the bottleneck and the advice. \param folder as in scale_decision.hpp.
+/// Appends the bottleneck, the decision and the advice. \param folder as in scale_decision.hpp.
 [[nodiscard]] Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder = {});
 
 /// Returns a text such as "10, 100 and 1,000 nodes".

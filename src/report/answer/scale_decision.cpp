@@ -2,12 +2,13 @@
 #include "report/answer/scale_decision.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/report/advice.hpp"
+#include "stakemine/report/manifest.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/store/assignment.hpp"
 #include "report/store/decision_names.hpp"
 #include "report/store/program_name.hpp"
 #include "report/text/judgement_words.hpp"
@@ -26,33 +27,43 @@ namespace {
 using study::DecidedDesign;
 using study::DecisionLine;
 
+std::string decided_time(const ScaleReport& report, double time_s) {
+  return decisive_time_cell(report, time_s).text;
+}
+
 // The promise is the first time in the sentence.
 Clause promise_of_design(const ScaleReport& report, const DecidedDesign& design, std::optional<double> long_run_s) {
   Clause text =
-      say("{}, {} {}", plural(design.nodes, "node"), number_cell("round_s", design.time_s, design.interval).text,
+      say("{}, {} {}", plural(design.nodes, "node"), decisive_time_cell(report, design.time_s, design.interval).text,
           report.target ? "to " + target_words(report) : "a round");
-  if (long_run_s) text += say(" ({} in longer runs)", format_result("round_s", *long_run_s));
-  return text +=
-         design.set.empty() ? ", as written" : ", with " + listed_words(names_in_change(design.set, naming_of(report)));
+  if (long_run_s) text += say(" ({} in longer runs)", decided_time(report, *long_run_s));
+  return text += design.set.empty() ? ", as written" : ", with " + plural(design.set.size(), "change");
 }
 
 Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
   return promise_of_design(report, line.design, line.long_run_s);
 }
 
-Clause time_as_written(const DecisionLine& line) {
-  if (!line.as_written) return {};
-  const double lost = line.as_written->lost_work;
-  return say(" (as written: {}{})", format_result("round_s", line.as_written->time_s),
-             lost > 0 ? ", losing " + format_percent(lost) : "");
+std::string time_as_written(const ScaleReport& report, const study::CurvePoint& written) {
+  return fmt::format("as written: {}{}", decided_time(report, written.time_s),
+                     written.lost_work > 0 ? ", losing " + format_percent(written.lost_work) : "");
 }
 
-Clause effect_of_tcp(const DecisionLine& line) {
+Clause effect_of_tcp(const ScaleReport& report, const DecisionLine& line) {
   if (!line.with_tcp) return {};
   const study::CurvePoint& tcp = *line.with_tcp;
   const bool loses_more = tcp.lost_work > line.design.lost_work_share + study::kLeastDifference;
-  return say("With TCP, it takes {}{}.", format_result("round_s", tcp.time_s),
+  return say("With TCP, it takes {}{}.", decided_time(report, tcp.time_s),
              loses_more ? " and loses " + format_percent(tcp.lost_work) + " of the work" : "");
+}
+
+// More rounds do not lengthen a run that stops at its target.
+Clause missed_fault_of(const ScaleReport& report, const DecisionLine& line) {
+  if (!line.missed_fault) return {};
+  const study::FaultEvent& fault = *line.missed_fault;
+  return say("Its runs end after {}, before `{}` {} at {}{}.", decided_time(report, line.run_s), fault.pointer,
+             fault.is_end ? "ends" : "begins", decided_time(report, fault.time_s),
+             report.target ? "" : "; use more `--rounds`");
 }
 
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
@@ -81,12 +92,15 @@ std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLin
   constexpr double kManyIdle = 0.25, kMuchPay = 0.05, kLeastShown = 1e-9;
   std::vector<Clause> notes;
   if (line.design.lost_share > 0 || line.long_run_loss) notes.push_back(loss_of_line(line));
-  if (line.wrong_share > kLeastShown)
+  if (line.error_rate > kLeastShown) notes.push_back(say("The error rate is {}.", format_percent(line.error_rate)));
+  // A wrong shard may be partly right, so the wrong share adds to the error rate only if it is larger.
+  if (line.wrong_share > (line.error_rate > kLeastShown ? line.error_rate + study::kLeastDifference : kLeastShown))
     notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
   if (line.idle_share >= kManyIdle) notes.push_back(say("{} of the miners are idle.", format_percent(line.idle_share)));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
-  notes.push_back(effect_of_tcp(line));
+  notes.push_back(effect_of_tcp(report, line));
+  notes.push_back(missed_fault_of(report, line));
   if (line.cost)
     notes.push_back(
         say("A run costs {}.", join_clauses({format_result("cost/total", *line.cost), report.currency}, " ")));
@@ -116,6 +130,33 @@ std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine&
   return notes;
 }
 
+bool is_largest_of_several(const ScaleReport& report, std::uint64_t nodes) {
+  const std::size_t sizes = report.network.cells.size();
+  return sizes > 1 && nodes == ScaleSize{report.network, sizes - 1}.nodes();
+}
+
+// These fields belong to the study and not to one design, so only the decision names them.
+Clause fields_of_target(const ScaleReport& report, const study::Decision& decision) {
+  std::vector<std::string> fields;
+  if (const std::uint64_t rounds = decision.own->design.rounds; rounds != report.rounds)
+    fields.push_back(fmt::format("`/rounds={}`", rounds));
+  if (decision.stop_when) fields.push_back(fmt::format("`/stop_when={}`", *decision.stop_when));
+  return fields.empty() ? Clause{} : say("For the target, the file also has {}.", listed_words(fields));
+}
+
+std::vector<Clause> notes_on_decision(const ScaleReport& report, const study::Decision& decision) {
+  std::vector<Clause> notes = notes_on_line(report, *decision.own);
+  notes.insert(notes.begin(), quality_of_decision(report, decision));
+  if (decision.has_quorum) notes.emplace_back("Work that your quorum drops does not count against a design.");
+  if (!decision.undecided.empty())
+    notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",
+                        listed_sizes(decision.undecided), plural(decision.most_rounds, "round")));
+  if (is_largest_of_several(report, decision.own->design.nodes))
+    notes.emplace_back("This is the largest size that you listed; a larger one may be better.");
+  notes.push_back(fields_of_target(report, decision));
+  return notes;
+}
+
 config::Value values_of_design(const DecidedDesign& design, const char* file) {
   config::Value set = config::Value::make_object();
   for (const config::Override& one : design.set) set.set(config::pointer_of(one.path), one.value);
@@ -132,12 +173,76 @@ config::Value values_of_design(const DecidedDesign& design, const char* file) {
                                      {"lost_work_share", design.lost_work_share}});
 }
 
-void add_run_command(const std::string& folder, const std::string& file, const std::vector<config::Override>& set,
-                     Findings& findings) {
-  const std::string program =
-      folder.empty() ? std::filesystem::path{program_name()}.filename().string() : program_name();
-  const std::string command = shell_command({program, "run", (std::filesystem::path{folder} / file).string()});
-  findings.add(kCommandTopic, FindingRank::basis, join_clauses({command, set_arguments(set)}, " "));
+ResultTable table_of_settings(const std::vector<config::Override>& set, Naming naming) {
+  ResultTable table{.topic = std::string{kSettingsTopic}};
+  table.add_words("setting", set, [](const config::Override& one) { return config::pointer_of(one.path); });
+  table.add_words("value", set, value_for_set);
+  table.add_words("meaning", set, [&](const config::Override& one) { return meaning_of_change(one, naming); });
+  return table;
+}
+
+// Each line has a verdict, its changed settings, its notes, and the command that runs its file.
+class LineWriter {
+ public:
+  LineWriter(const ScaleReport& report, std::string folder, Findings& findings)
+      : report_(report), folder_(std::move(folder)), findings_(findings) {}
+
+  void add(std::string_view topic, const Clause& verdict, const DecidedDesign& design, const char* file,
+           const std::vector<Clause>& notes) const {
+    config::Value values = values_of_design(design, file);
+    const std::shared_ptr<const study::Decision>& decision = report_.search.decision;
+    values.set("lacked_memory", decision != nullptr && decision->runs_without_memory > 0);
+    findings_.add({.topic = std::string{topic}, .rank = FindingRank::answer, .clause = verdict, .values = values},
+                  Verbosity::brief);
+    findings_.add(table_of_settings(design.set, naming_of(report_)), FindingRank::basis);
+    findings_.add(topic, FindingRank::basis, join_clauses(notes, " "));
+    const std::string program =
+        folder_.empty() ? std::filesystem::path{program_name()}.filename().string() : program_name();
+    findings_.add(kCommandTopic, FindingRank::basis,
+                  shell_command({program, "run", (std::filesystem::path{folder_} / file).string()}));
+  }
+
+  void add_best_so_far(const DecidedDesign& design) const {
+    std::vector<Clause> notes;
+    if (design.lost_work_share > 0)
+      notes.push_back(say("{} of the work is lost.", format_percent(design.lost_work_share)));
+    add("best so far", say("Best so far, not confirmed: {}.", promise_of_design(report_, design, std::nullopt)), design,
+        kBestSoFarName, notes);
+  }
+
+  void add_decision(const study::Decision& decision) const {
+    if (!decision.own)
+      return findings_.add(kDecisionTopic, FindingRank::answer,
+                           report_.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
+                                                target_words(report_), plural(decision.most_rounds, "round"))
+                                          : "No decision: no size or setting that was tried does useful work.");
+    const DecisionLine& line = *decision.own;
+    const std::string before = line.as_written ? " (" + time_as_written(report_, *line.as_written) + ")" : "";
+    add(kDecisionTopic, say("Decision: {}{}.", promise_of_line(report_, line), before), line.design, kDecisionName,
+        notes_on_decision(report_, decision));
+  }
+
+  void add_further(const char* topic, const char* name, const std::optional<DecisionLine>& line,
+                   const char* file) const {
+    if (line)
+      add(topic, say("{}: {}.", name, promise_of_line(report_, *line)), line->design, file,
+          notes_on_line(report_, *line));
+  }
+
+ private:
+  const ScaleReport& report_;
+  std::string folder_;
+  Findings& findings_;
+};
+
+DecisionCard gain_card(const ScaleReport& report, const DecisionLine& line) {
+  if (line.as_written && line.design.time_s > 0)
+    return {"Gain", factor_text(line.as_written->time_s / line.design.time_s),
+            time_as_written(report, *line.as_written)};
+  if (!line.design.set.empty()) return {"Gain", "no comparison", "as written, this size does not always finish"};
+  if (report.search.peak && std::isfinite(report.search.peak->gain))
+    return {"Gain", factor_text(report.search.peak->gain), "over the best size that you listed"};
+  return {"Gain by other settings", "none", "yours stay as written"};
 }
 
 // Names the first few, the largest size first.
@@ -155,19 +260,6 @@ std::string untried_words(std::vector<study::Untried> all, Naming naming) {
     names.resize(kMostNamed + 1);
   }
   return listed_words(names);
-}
-
-void add_best_so_far(const ScaleReport& report, const DecidedDesign& design, const std::string& folder,
-                     Findings& findings) {
-  findings.add({.topic = "best so far",
-                .rank = FindingRank::answer,
-                .clause = say("Best so far, not confirmed: {}.", promise_of_design(report, design, std::nullopt)),
-                .values = values_of_design(design, kBestSoFarName)},
-               Verbosity::brief);
-  if (design.lost_work_share > 0)
-    findings.add("best so far", FindingRank::basis,
-                 say("{} of the work is lost.", format_percent(design.lost_work_share)));
-  add_run_command(folder, kBestSoFarName, {}, findings);
 }
 
 // Rounds up to one digit, as in "3e7".
@@ -202,53 +294,28 @@ Naming naming_of(const ScaleReport& report) {
   return {.has_regions = report.search.decision != nullptr && report.search.decision->has_regions};
 }
 
-void add_decision(const ScaleReport& report, const std::string& folder, Findings& findings) {
-  if (report.search.best_so_far) add_best_so_far(report, *report.search.best_so_far, folder, findings);
+void add_decided_lines(const ScaleReport& report, const std::string& folder, Findings& findings) {
+  const LineWriter lines{report, folder, findings};
+  if (report.search.best_so_far) lines.add_best_so_far(*report.search.best_so_far);
   if (report.search.decision == nullptr) return;
   const study::Decision& decision = *report.search.decision;
-  if (!decision.own) {
-    findings.add("decision", FindingRank::answer,
-                 report.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
-                                     target_words(report), plural(decision.most_rounds, "round"))
-                               : "No decision: no size or setting that was tried does useful work.");
-    return;
-  }
-  const DecisionLine& line = *decision.own;
-  findings.add({.topic = "decision",
-                .rank = FindingRank::answer,
-                .clause = say("Decision: {}{}.", promise_of_line(report, line), time_as_written(line)),
-                .values = values_of_design(line.design, kDecisionName)},
-               Verbosity::brief);
-  std::vector<Clause> notes = notes_on_line(report, line);
-  notes.insert(notes.begin(), quality_of_decision(report, decision));
-  if (decision.has_quorum) notes.emplace_back("Work that your quorum drops does not count against a design.");
-  if (!decision.undecided.empty())
-    notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",
-                        listed_sizes(decision.undecided), plural(decision.most_rounds, "round")));
-  findings.add("decision", FindingRank::basis, join_clauses(notes, " "));
-  add_run_command(folder, kDecisionName, {}, findings);
+  lines.add_decision(decision);
+  lines.add_further("trade-off", "With a trade-off", decision.trade_off, kTradeOffDecisionName);
+  lines.add_further("hardware", "With more hardware", decision.hardware, kHardwareDecisionName);
+  add_untried(decision, naming_of(report), findings);
+  findings.lead_answer_with(kDecisionTopic);
 }
 
-void add_further_lines(const ScaleReport& report, const std::string& folder, Findings& findings) {
-  if (report.search.decision == nullptr) return;
-  const study::Decision& decision = *report.search.decision;
-  if (const std::optional<DecisionLine>& line = decision.trade_off) {
-    findings.add("trade-off", FindingRank::answer, say("With a trade-off: {}.", promise_of_line(report, *line)));
-    findings.add("trade-off", FindingRank::basis, join_clauses(notes_on_line(report, *line), " "));
-    std::vector<config::Override> set = line->design.set;
-    if (line->design.rounds != report.rounds) set.push_back({{"rounds"}, line->design.rounds});
-    add_run_command(folder, advice_base_name(line->design.nodes), set, findings);
-  }
-  if (const std::optional<DecisionLine>& line = decision.hardware) {
-    findings.add({.topic = "hardware",
-                  .rank = FindingRank::answer,
-                  .clause = say("With more hardware: {}.", promise_of_line(report, *line)),
-                  .values = values_of_design(line->design, kHardwareDecisionName)},
-                 Verbosity::brief);
-    findings.add("hardware", FindingRank::basis, join_clauses(notes_on_line(report, *line), " "));
-    add_run_command(folder, kHardwareDecisionName, {}, findings);
-  }
-  add_untried(decision, naming_of(report), findings);
+std::vector<DecisionCard> cards_of_decision(const ScaleReport& report) {
+  const DecisionLine& line = *report.search.decision->own;
+  const DecidedDesign& design = line.design;
+  std::string basis = design.seeds > 1 ? "mean of " + plural(design.seeds, "new seed") : "1 seed";
+  if (line.long_run_s) basis += fmt::format("; {} in longer runs", decided_time(report, *line.long_run_s));
+  return {{"Decided size", plural(design.nodes, "node"),
+           design.set.empty() ? "with your settings" : "with " + plural(design.set.size(), "changed setting")},
+          {report.target ? "Time to the target" : "Round time",
+           decisive_time_cell(report, design.time_s, design.interval).text, basis},
+          gain_card(report, line)};
 }
 
 }  // namespace stakemine::report

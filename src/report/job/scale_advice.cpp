@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files in which `scale` stores the limits that it has found: limits.csv, advice.json, the base configs and the
-// decided ones.
+// The files in which `scale` stores the limits that it has found: limits.csv and advice.json.
 #include "stakemine/config/changes.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/csv_writer.hpp"
 #include "stakemine/report/scale_report.hpp"
 
 #include "report/answer/finding.hpp"
-#include "report/store/decision_names.hpp"
-#include "study/judge/decision.hpp"
+#include "report/job/design_files.hpp"
 
 #include <algorithm>
-#include <filesystem>
-#include <set>
 
 namespace stakemine::report {
 namespace {
@@ -89,16 +85,6 @@ Advice advice_for(std::uint64_t nodes, const study::Remedy& remedy) {
   return advice;
 }
 
-// A study that is resumed with further sizes may come to another answer.
-void remove_outdated_configs(const StudyDirectory& directory, const std::vector<NamedHash>& written) {
-  std::vector<std::string> names{kDecisionName, kHardwareDecisionName, kBestSoFarName};
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator{directory.path(), ignored})
-    if (std::string name = entry.path().filename().string(); is_advice_base(name)) names.push_back(std::move(name));
-  for (const std::string& name : names)
-    if (std::ranges::count(written, name, &NamedHash::name) == 0) directory.remove(name);
-}
-
 }  // namespace
 
 std::vector<study::LimitGain> named_gains(const std::vector<study::Gain>& gains) {
@@ -122,23 +108,9 @@ void write_limits_csv(std::ostream& out, const ScaleReport& report) {
 
 std::vector<NamedHash> write_scale_advice(const StudyDirectory& directory, const study::ScaleStudy& study,
                                           const study::LimitSearch& search) {
-  std::vector<NamedHash> files;
+  std::vector<NamedHash> files = write_design_files(directory, study, search);
   std::vector<Advice> advice;
-  std::set<std::uint64_t> sizes;
-  if (search.decision != nullptr) sizes.insert(study.sizes().begin(), study.sizes().end());
-  for (const auto& [nodes, remedy] : study::ranked_remedies(search)) {
-    advice.push_back(advice_for(nodes, *remedy));
-    sizes.insert(nodes);
-  }
-  if (search.decision != nullptr && search.decision->trade_off) sizes.insert(search.decision->trade_off->design.nodes);
-  const auto write_config = [&](const std::string& name, const experiment::ExperimentConfig& config) {
-    files.push_back(directory.write(name, [&](std::ostream& out) { out << experiment::resolved_text(config); }));
-  };
-  for (const std::uint64_t nodes : sizes) write_config(advice_base_name(nodes), study::base_of_size(study, nodes));
-  if (search.decided) write_config(kDecisionName, study::config_of_design(study, *search.decided));
-  if (search.with_hardware) write_config(kHardwareDecisionName, study::config_of_design(study, *search.with_hardware));
-  if (search.best_so_far) write_config(kBestSoFarName, study::config_of_design(study, *search.best_so_far));
-  remove_outdated_configs(directory, files);
+  for (const auto& [nodes, remedy] : study::ranked_remedies(search)) advice.push_back(advice_for(nodes, *remedy));
   files.push_back(directory.write(kAdviceName, [&](std::ostream& out) { write_advice_json(out, advice); }));
   return files;
 }

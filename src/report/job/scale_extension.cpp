@@ -6,6 +6,7 @@
 #include "stakemine/report/scale_report.hpp"
 #include "stakemine/study/journal.hpp"
 
+#include "report/job/design_files.hpp"
 #include "report/job/study_session.hpp"
 #include "study/old_identity.hpp"
 
@@ -92,6 +93,7 @@ void extend_stored_study(const StudyDirectory& directory, const study::ScaleStud
   head.front() = identity.front();
 
   renumber_trials(*stored, study);
+  remove_unchanged_designs(directory);
   directory.remove("manifest.json");  // It describes a finished study, and is written again at once.
   replace_journal(directory, std::move(stored->trials));
   directory.write("scale.json", [&](std::ostream& out) { write_scale_options(out, study); });

@@ -11,10 +11,12 @@
 #include "engine/thread_limits.hpp"
 #include "experiment/config/changed_in_code.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/job/design_files.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/scale_extension.hpp"
 #include "report/job/study_memory.hpp"
 #include "report/job/study_session.hpp"
+#include "report/store/short_path.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
 #include "report/text/result_text.hpp"
@@ -174,14 +176,6 @@ study::ScaleStudy study_of(experiment::ExperimentConfig config, const study::Sca
   return {std::move(config), std::move(checked)};
 }
 
-// A folder below the working directory gets its relative path.
-std::string short_path_of(const StudyDirectory& directory) {
-  std::error_code ignored;
-  const std::filesystem::path relative = directory.path().lexically_relative(std::filesystem::current_path(ignored));
-  const bool is_plain = !relative.empty() && *relative.begin() != ".." && !relative.string().starts_with('-');
-  return is_plain ? relative.string() : directory.path().string();
-}
-
 }  // namespace
 
 ScaleJob::ScaleJob(const experiment::ExperimentConfig& config, study::ScaleOptions scale, StudyJobOptions options)
@@ -232,12 +226,14 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   if (has_curve && !result.report.is_in_real_time) {
     examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
     result.report = make_scale_report(study_, session.journal().records());
-    if (const std::string text = advice_text(result.report, short_path_of(session.directory()));
+    if (const std::string text = advice_text(result.report, short_path_of(session.directory().path()));
         options_.found && !text.empty())
       options_.found(text);
   }
   session.end_work(trials.stop);
 
+  for (const std::string& line : set_aside_changed_designs(session.directory(), study_, result.report.search))
+    if (options_.notify) options_.notify(line);
   write_scale_files(session.directory(), study_, result.report, resolved, session.manifest());
   session.hand_over(result);
   result.is_complete = has_curve && result.report.is_complete;

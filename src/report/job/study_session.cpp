@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/job/study_session.hpp"
 
+#include "stakemine/report/output_file.hpp"
 #include "stakemine/report/stored_files.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "config/interpreter.hpp"
+#include "report/job/design_files.hpp"
 #include "report/job/failed_write.hpp"
 #include "report/job/same_ranks.hpp"
 #include "report/store/stored_summary.hpp"
@@ -31,10 +33,27 @@ StudyDirectory lock_study_folder(const StudyJobOptions& options, std::string_vie
   }
 }
 
+// A scaling study keeps the user's versions of its configs, and says so when it writes its own.
+void name_changed_files(const StudyJobOptions& options, const std::filesystem::path& folder, FolderKind kind) try {
+  std::error_code ignored;
+  if (!options.notify || !std::filesystem::is_regular_file(folder / "manifest.json", ignored)) return;
+  for (const NamedHash& listed : read_manifest(folder / "manifest.json").files) {
+    const std::filesystem::path file = folder / listed.name;
+    if (!is_file_of(kind, listed.name) || (kind == FolderKind::scale && is_design_file(listed.name))) continue;
+    if (std::filesystem::is_regular_file(file, ignored) && hash_file(file) != listed.hash)
+      options.notify(file.string() + ": was changed after it was written; the resumed study writes it again");
+  }
+} catch (const UserError&) {  // A damaged manifest tells nothing, and is no reason to refuse the study.
+  return;
+}
+
 StudyDirectory checked_study_folder(const StudyJobOptions& options, const StudyPlace& place) {
   StudyDirectory directory = lock_study_folder(options, place.name);
   if (options.out && options.start == StudyStart::replace) check_replacement(directory.path(), place.kind, place.files);
-  if (options.out && options.start == StudyStart::resume) check_same_kind(directory.path(), place.kind);
+  if (options.out && options.start == StudyStart::resume) {
+    check_same_kind(directory.path(), place.kind);
+    name_changed_files(options, directory.path(), place.kind);
+  }
   return directory;
 }
 

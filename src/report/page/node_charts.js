@@ -8,15 +8,20 @@ function axisCount(n) {
   return n >= 1e3 ? `${significant(n / 1e3)}k` : significant(n);
 }
 
-// How a column of scale.csv is written.
+const kNamesOfTimeUnits = {1e-9: 'ns', 1e-6: 'µs', 1e-3: 'ms', 1: 's', 60: 'min', 3600: 'h', 86400: 'd'};
+
+// How a column of scale.csv is written. A study has one unit for the time of a round, and one for that to its target.
 function writerOfMeasure(measure) {
+  const unit = data.time_units?.[measure];
+  if (unit) return (time) => `${significant(time / unit)} ${kNamesOfTimeUnits[unit]}`;
   if (measure.endsWith('_s')) return duration;
   return ['parallel_efficiency', 'test_accuracy', 'lost_share'].includes(measure) ? finePercent : (y) => significant(y);
 }
 
 function addNodeChart(id, {title, gist, measure, series, key = series}) {
   const logY = measure.endsWith('_s') || measure === 'speed_up';
+  const xTicks = data.nodes?.length > 1 && data.nodes.length <= 12 ? data.nodes : undefined;
   addChart(id, {title, gist, key: lineKeys(key), option: (colours) => pointsOption(colours, {
-    series, xName: 'nodes', logX: true, logY, least: logY ? undefined : 0, writeX: axisCount,
+    series, xName: 'nodes', logX: true, xTicks, logY, least: logY ? undefined : 0, writeX: axisCount,
     writeY: writerOfMeasure(measure), xTitle: (x) => nodeCount(Math.round(x))})});
 }

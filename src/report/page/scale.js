@@ -7,6 +7,7 @@ const ofNetwork = (measure) => nodes.map((x, i) => ({x, y: finite(network[measur
 const withLosses = (measure) => ofNetwork(measure).map((point, i) => ({...point, loss: data.losses[i]}));
 const known = (points) => points.filter((p) => p.y !== null);
 const onFewestThreads = simulator.length > 1 && simulator.find((run) => run.measures.thread_speed_up?.mean[0] === 1);
+const [roundTime, targetTime] = ['round_time_s', 'time_to_target_s'].map(writerOfMeasure);
 const largest = nodes[nodes.length - 1];
 const speedUps = data.has_unlike_medians ? [] : known(withLosses('speed_up')).filter(({y}) => y > 0);  // a logarithmic axis has no 0
 
@@ -45,7 +46,7 @@ function changeCell(change) {
 // The simulated changes for each size, and what the largest network would gain without each of its limits.
 function addLimits() {
   if (!gains.length && !advice.length) return;
-  addPart('limits', 'Bottlenecks', 'Each row compares simulations that differ only in one change. advice.json has the configs to repeat them.');
+  addPart('limits', 'Bottlenecks', 'Each row compares the config as written with one change of it. advice.json has the configs to repeat them.');
   if (!data.decision) addAdvisedCharts('limits-charts');
   const figures = [['Round', 'round'], ['Cost of the run', 'cost'], ['Kind', 'kind']]
       .filter(([, key]) => advice.some((row) => row[key])).map(([head, key]) => ({head, cell: (row) => row[key]}));
@@ -91,17 +92,20 @@ function addDecision() {
   const written = {name: 'as written', colour: 'run', points: withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null}))};
   addNodeChart(id, {title: data.target ? 'Time to the target with the advice' : 'Round time with the advice', measure, key: [written, ...promises],
     gist: 'A diamond marks the decided size, with its time on new seeds. The lines have the seeds of the table.', series: [...promises, written, ...curves('time_s')]});
+  if (curves('time_s').length) addDecidedTimes(curves('time_s'), written, measure);
   if (data.target || !speedUps.length || !curves('speed_up').length) return;
   addNodeChart(id, {title: 'Speed-up with the advice', measure: 'speed_up', gist: 'Chunks, deadlines and aggregators follow the size.',
     series: [{...written, points: speedUps}, ...curves('speed_up')]});
 }
 
-// The page opens with the decision. The further lines follow it, each with its notes and its command.
-function fillHeadWithDecision(head) {
-  const {parts} = data.result, first = parts.findIndex(({topic}) => topic === 'decision');
-  const lines = parts.slice(first + 1).filter(({rank}) => rank === 'answer' || rank === 'basis');
-  fillHead({...head, answer: parts[first].text, result: {...data.result, parts: parts.filter((part) => !lines.includes(part))}});
-  byId('answer').after(...lines.flatMap((part) => (part.rank === 'answer' ? element('p', {}, ...withNames(part.text)) : resultNodes([part]))));
+// The times of the decided settings, for each size of the chart.
+function addDecidedTimes(lines, written, measure) {
+  const columns = [['As written', written.points], ...lines.map(({name, points}) => [capitalised(name), points])].map(([head, points]) => ({
+    head, number: true, cell: (size) => {
+      const {y = null, loss} = points.find(({x}) => x === size) ?? {};
+      return y === null ? '–' : withLoss(writerOfMeasure(measure)(y), loss && shortLoss(loss));
+    }}));
+  byId('decision-tables').append(table({caption: `${data.target ? 'Time to the target' : 'Round time'} at each size`, rows: nodes, columns: [{head: 'Nodes', cell: count}, ...columns]}));
 }
 
 function addLearning(id) {
@@ -123,7 +127,7 @@ function idealSpeedUp() {
 }
 
 function addNetwork() {
-  const id = addPart('network', 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
+  const id = addPart('network', data.decision ? 'The simulated network, as written' : 'The simulated network', data.kind_text + (data.is_in_real_time && simulator.length > 1 ? ` Threads of these runs: ${simulator[0].threads}.` : ''));
   addLearning(id);
   if (speedUps.length) {
     const series = [{name: 'simulated', colour: 'run', dash: 'solid', points: speedUps}, ...lawCurves()];
@@ -136,13 +140,13 @@ function addNetwork() {
   }
   const times = known(withLosses('round_time_s'));
   addNodeChart(id, {title: 'Round time', measure: 'round_time_s', series: [{name: 'duration', colour: 'run', points: withLosses('round_time_s')}],
-    gist: `${withLoss(duration(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(duration(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`});
+    gist: `${withLoss(roundTime(times[0].y), times[0].loss)} with ${nodeCount(times[0].x)}, ${withLoss(roundTime(times.at(-1).y), times.at(-1).loss)} with ${nodeCount(times.at(-1).x)}, in ${data.is_in_real_time ? 'real' : 'simulated'} time.${lossNote(times)}`});
   for (const {measure, label} of data.metrics ?? []) {
     const points = ofNetwork(measure);
     if (known(points).length) addNodeChart(id, {title: capitalised(label), measure, gist: 'The bars are 95 % intervals over the seeds.', series: [{name: label, colour: 'run', points}]});
   }
   if (data.is_in_real_time) return;  // Only virtual time tells the parts of a round apart.
-  const causes = addPart('causes', 'Where the time goes');
+  const causes = addPart('causes', data.decision ? 'Where the time goes, as written' : 'Where the time goes');
   addParts(causes);
   addHub(causes);
 }
@@ -210,8 +214,8 @@ function addTables() {
   const column = (head, measure, write, wide = true) => ({head, number: true, wide, cell: cell(measure, write), by: (i) => at(measure, i)});
   details.append(sortableTable({caption: 'The simulated network (means from summary.csv; every run is in scale.csv)', rows: nodes.map((_, i) => i), columns: [
     {head: 'Nodes', number: true, cell: (i) => count(nodes[i]), by: (i) => nodes[i]}, {head: 'Seeds', number: true, wide: true, cell: (i) => count(network.round_time_s.count[i]), by: (i) => network.round_time_s.count[i]},
-    column('Round time', 'round_time_s', duration, false), column('Speed-up', 'speed_up', (x) => significant(x), false), network.parallel_efficiency?.count.some(Boolean) ? column('Parallel efficiency', 'parallel_efficiency', finePercent) : column('Efficiency', 'efficiency', finePercent),
-    ...(data.target ? [{...column('Time to the target', 'time_to_target_s', duration, false), cell: (i) => (reachesTarget(i) ? duration(at('time_to_target_s', i)) : 'not always reached')}] : []),
+    column('Round time', 'round_time_s', roundTime, false), column('Speed-up', 'speed_up', (x) => significant(x), false), network.parallel_efficiency?.count.some(Boolean) ? column('Parallel efficiency', 'parallel_efficiency', finePercent) : column('Efficiency', 'efficiency', finePercent),
+    ...(data.target ? [{...column('Time to the target', 'time_to_target_s', targetTime, false), cell: (i) => (reachesTarget(i) ? targetTime(at('time_to_target_s', i)) : 'not always reached')}] : []),
     ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
     ...partsOfRound().map(([measure, name]) => column(capitalised(name), measure, duration))]}));
@@ -239,12 +243,15 @@ function addTables() {
 }
 
 const headOfPage = {title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice};
+if (data.command === 'python' && data.result) replaceShellCommands(data.result.parts);
 tryToDraw(() => (data.decision ? fillHeadWithDecision : fillHead)(headOfPage));
-if (data.decision) drawParts(addDecision);
+if (data.decision) drawParts(addDecision, () => byId('cards').parentNode.after(byId('decision')));
 if (onFewestThreads) drawParts(compareThreads);
 drawParts(addLimits);
 if (known(ofNetwork('round_time_s')).length) {
-  drawParts(addNetwork, () => showBelowAnswer(byId(data.decision ? 'decision' : 'network')), addSimulator);
+  drawParts(addNetwork);
+  if (!data.decision) drawParts(() => showBelowAnswer(byId('network')));
+  drawParts(addSimulator);
 }
 drawParts(addTables);
 footLine(data.is_in_real_time ? 'Under the wall clock, results depend on this computer and its load: another run gives other numbers.' :

@@ -8,6 +8,7 @@
 
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
+#include "report/answer/scale_decision.hpp"
 #include "report/page_data/page_json.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/decision.hpp"
@@ -128,6 +129,10 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     write_page_findings(json, findings_of(report));
     members.count("rounds", report.rounds);
     members.count("seed", report.seed);
+    members.object("time_units", [&] {
+      for (const char* measure : {"round_time_s", "time_to_target_s"})
+        members.number(measure, ScaleSize{report.network, 0}.time_unit(measure));
+    });
     write_sentences(members, report);
     members.column("losses", indices_below(report.network.cells.size()), [&](std::size_t size) {
       const ScaleSize own{report.network, size};
@@ -154,6 +159,12 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     if (report.search.decision != nullptr) {
       write_decided_line(members, "decision", report.search.decision->own);
       write_decided_line(members, "hardware", report.search.decision->hardware);
+      if (report.search.decision->own)
+        members.objects("cards", cards_of_decision(report), [&](const DecisionCard& card) {
+          members.text("name", card.name);
+          members.text("value", card.value);
+          members.text("note", card.note);
+        });
     }
     write_fits(members, report);
     write_page_config(json, resolved_config);

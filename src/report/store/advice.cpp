@@ -5,6 +5,8 @@
 #include "stakemine/config/json.hpp"
 #include "stakemine/report/manifest.hpp"
 
+#include "report/store/assignment.hpp"
+
 #include <ostream>
 
 namespace stakemine::report {
@@ -12,17 +14,16 @@ namespace {
 
 constexpr std::string_view kBaseStart = "advice-base-", kBaseEnd = ".json";
 
-// A text stands without quotes, unless `--set` would then read it as another value.
-std::string assignment_of(const config::Override& change) {
-  const std::string start = config::pointer_of(change.path) + "=";
-  if (change.value.is_string()) {
-    const config::Value read = config::Override::parse(start + change.value.string()).value;
-    if (read.is_string() && read.string() == change.value.string()) return start + change.value.string();
-  }
-  return start + config::to_json(change.value);
-}
-
 }  // namespace
+
+std::string value_for_set(const config::Override& change) {
+  if (change.value.is_string()) {
+    const config::Value read =
+        config::Override::parse(config::pointer_of(change.path) + "=" + change.value.string()).value;
+    if (read.is_string() && read.string() == change.value.string()) return change.value.string();
+  }
+  return config::to_json(change.value);
+}
 
 std::string advice_base_name(std::uint64_t number) {
   return std::string{kBaseStart} + std::to_string(number) + std::string{kBaseEnd};
@@ -50,7 +51,7 @@ std::string set_arguments(std::span<const config::Override> set) {
   std::vector<std::string> words;
   for (const config::Override& change : set) {
     words.emplace_back("--set");
-    words.push_back(assignment_of(change));
+    words.push_back(config::pointer_of(change.path) + "=" + value_for_set(change));
   }
   return shell_command(words);
 }

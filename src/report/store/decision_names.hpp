@@ -5,6 +5,7 @@
 namespace stakemine::report {
 
 inline constexpr const char *kDecisionName = "decision.json", *kHardwareDecisionName = "decision-hardware.json";
+inline constexpr const char* kTradeOffDecisionName = "decision-trade-off.json";
 /// Only an interrupted study has this one.
 inline constexpr const char* kBestSoFarName = "best-so-far.json";
 

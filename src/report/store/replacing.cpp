@@ -42,7 +42,7 @@ constexpr std::string_view kSweepFiles[] = {"sweep.json", "sweep.csv",   "summar
 constexpr std::string_view kScaleFiles[] = {
     "scale.json",  "scale.csv",         "summary.csv",         "limits.csv",   "fits.csv",
     "times.csv",   "times_summary.csv", "times_fits.csv",      "failures.csv", kAdviceName,
-    kFindingsName, kDecisionName,       kHardwareDecisionName, kBestSoFarName};
+    kFindingsName, kDecisionName,       kHardwareDecisionName, kBestSoFarName, kTradeOffDecisionName};
 constexpr std::string_view kPlanFiles[] = {"plan.json", "plan.csv", "summary.json", kFindingsName, kStoredBaseName};
 constexpr std::string_view kIncentivesFiles[] = {"summary.json", "deviations.csv", "pairs.csv", "coalitions.csv",
                                                  "path.csv",     "repairs.csv",    kAdviceName, kFindingsName};

@@ -5,6 +5,8 @@
 #include "report/text/table.hpp"
 
 #include <algorithm>
+#include <span>
+#include <utility>
 
 namespace stakemine::report {
 namespace {
@@ -14,7 +16,7 @@ using ResultParts = std::vector<const ResultPart*>;
 // Rows with labels form one paragraph, and so do verdicts and warnings. A footnote belongs to the part before it.
 bool continues_paragraph(const ResultPart& before, const ResultPart& part) {
   if (part.rank == FindingRank::basis) return true;
-  if (before.topic == kCommandTopic) return part.rank == FindingRank::answer;
+  if (before.topic == kCommandTopic || part.topic == kDecisionTopic) return false;
   if (before.is_table() || part.is_table() || part.topic == kRoundsTopic) return false;
   return before.label.empty() == part.label.empty() && (!part.label.empty() || before.rank == part.rank);
 }
@@ -50,22 +52,24 @@ std::string brief_table_text(const ResultPart& table, std::size_t width) {
          (omitted.empty() ? "" : wrapped_lines("  more with --verbose: ", listed_words(omitted), 4, width));
 }
 
-bool ends_within_quotes(std::string_view command) {
-  bool is_quoted = false;
-  for (std::size_t i = 0; i < command.size(); ++i) {
-    if (command[i] == '\'') is_quoted = !is_quoted;
-    if (command[i] == '\\' && !is_quoted) ++i;
+// An assignment is never broken, so that it can be copied. The words of a long one stand below it.
+std::string settings_text(const ResultPart& table, std::size_t width) {
+  constexpr std::size_t kMostRows = 24;
+  const std::span rows = std::span{table.rows}.first(std::min(kMostRows, table.rows.size()));
+  const auto assignment_of = [](const std::vector<std::string>& row) { return printable(row[0] + "=" + row[1]); };
+  std::size_t column = 0;
+  for (const std::vector<std::string>& row : rows)
+    if (const std::size_t own = width_of_text(assignment_of(row)); 2 * own <= width) column = std::max(column, own);
+  std::string text;
+  for (const std::vector<std::string>& row : rows) {
+    std::string start = assignment_of(row);
+    if (width_of_text(start) > column) text += "  " + std::exchange(start, {}) + '\n';
+    text +=
+        wrapped_lines("  " + start + std::string(column + 2 - width_of_text(start), ' '), row[2], column + 4, width);
   }
-  return is_quoted;
-}
-
-// A command is broken only before `--set`, so that it can be pasted.
-std::string command_text(const std::string& text, std::size_t width) {
-  std::size_t sets = text.find(" --set ");
-  while (sets != std::string::npos && ends_within_quotes(std::string_view{text}.substr(0, sets)))
-    sets = text.find(" --set ", sets + 1);
-  if (sets == std::string::npos) return "  " + printable(text) + '\n';
-  return "  " + printable(text.substr(0, sets)) + " \\\n" + wrapped_lines("    ", text.substr(sets + 1), 4, width);
+  if (rows.size() < table.rows.size())
+    text += "  and " + std::to_string(table.rows.size() - rows.size()) + " more, which the page lists\n";
+  return text;
 }
 
 std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::size_t width) {
@@ -74,7 +78,9 @@ std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::s
   for (const ResultPart* part : parts) labels = std::max(labels, width_of_text(part->label));
   std::string text;
   for (const ResultPart* part : parts) {
-    if (part->is_table()) {
+    if (part->topic == kSettingsTopic && part->is_table()) {
+      text += settings_text(*part, width);
+    } else if (part->is_table()) {
       text += verbosity == Verbosity::brief ? brief_table_text(*part, width) : table_text(*part, width);
     } else if (!part->label.empty()) {
       const std::string gap(labels + 2 - width_of_text(part->label), ' ');
@@ -82,7 +88,7 @@ std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::s
     } else if (part->rank == FindingRank::answer) {
       text += wrapped_lines("", part->text, 0, width);
     } else if (part->topic == kCommandTopic) {
-      text += command_text(part->text, width);
+      text += "  " + printable(part->text) + '\n';
     } else {
       text += wrapped_lines(part->rank == FindingRank::warning ? "warning: " : "  ", part->text, 2, width);
     }

@@ -14,7 +14,7 @@ namespace stakemine::report {
 
 /// The table of the sizes, and with several numbers of threads their real times. It needs only the trials of the grid.
 [[nodiscard]] std::string curve_text(const ScaleReport& report);
-/// Returns what longer runs have found, the decision and the bottleneck, after an empty line. It may be empty.
+/// Returns what longer runs have found, the bottleneck and the decision, after an empty line. It may be empty.
 /// \param folder of the study, for the commands.
 [[nodiscard]] std::string advice_text(const ScaleReport& report, const std::string& folder);
 /// Names the stage of the search, and its best design so far. It is short, so that a bar fits beside it.

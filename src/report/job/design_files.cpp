@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/job/design_files.hpp"
+
+#include "stakemine/config/json.hpp"
+#include "stakemine/core/error.hpp"
+#include "stakemine/report/advice.hpp"
+#include "stakemine/report/manifest.hpp"
+#include "stakemine/report/output_file.hpp"
+
+#include "core/normal_path.hpp"
+#include "report/store/decision_names.hpp"
+#include "report/store/replacing.hpp"
+#include "report/store/stored_summary.hpp"
+#include "study/judge/decision.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <ostream>
+#include <set>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+// Follows symbolic links, because ".." in a stored path does so too.
+std::filesystem::path real_folder_of(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  return std::filesystem::weakly_canonical(full_path(folder / "."), ignored);
+}
+
+bool lies_in_folder(const std::filesystem::path& inner, const std::filesystem::path& outer) {
+  const std::filesystem::path relative = inner.lexically_relative(outer);
+  return !relative.empty() && *relative.begin() != "..";
+}
+
+// The paths begin with "./" or "../", by which the Python package recognises them.
+std::string with_movable_paths(std::string text, const experiment::ExperimentConfig& written,
+                               const std::filesystem::path& study_folder) {
+  if (study_folder.empty() || written.files.empty()) return text;
+  const std::filesystem::path folder = real_folder_of(study_folder);
+  std::vector projects{real_folder_of("."), real_folder_of("." / std::filesystem::path{written.file}.parent_path())};
+  std::erase_if(projects, [&](const auto& project) { return project == "/" || !lies_in_folder(folder, project); });
+  for (const config::NamedFile& named : written.files) {
+    const std::filesystem::path stored = full_path(named.file.path);
+    const std::filesystem::path file = real_folder_of(stored.parent_path()) / stored.filename();
+    if (std::ranges::none_of(projects, std::bind_front(lies_in_folder, file))) continue;
+    const std::string from = config::to_json(stored.string());
+    const std::string to =
+        config::to_json((lies_in_folder(file, folder) ? "./" : "") + file.lexically_relative(folder).string());
+    for (std::size_t at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
+      text.replace(at, from.size(), to);
+  }
+  return text;
+}
+
+// A config may list millions of miners, so each text is made only when it is needed.
+using DesignTexts = std::vector<std::pair<std::string, std::function<std::string()>>>;
+
+DesignTexts design_texts(const StudyDirectory& directory, const study::ScaleStudy& study,
+                         const study::LimitSearch& search) {
+  std::set<std::uint64_t> sizes;
+  if (search.decision != nullptr) sizes.insert(study.sizes().begin(), study.sizes().end());
+  for (const study::SizedRemedy& one : study::ranked_remedies(search)) sizes.insert(one.nodes);
+  std::optional<study::DecidedDesign> trade_off;
+  if (search.decision != nullptr && search.decision->trade_off) trade_off = search.decision->trade_off->design;
+  if (trade_off) sizes.insert(trade_off->nodes);
+  DesignTexts texts;
+  for (const std::uint64_t nodes : sizes)
+    texts.emplace_back(advice_base_name(nodes),
+                       [&study, nodes] { return experiment::resolved_text(study::base_of_size(study, nodes)); });
+  const auto add = [&](const char* name, const std::optional<study::DecidedDesign>& design) {
+    if (!design) return;
+    texts.emplace_back(name, [&study, &directory, own = *design] {
+      return with_movable_paths(experiment::resolved_text(study::config_of_design(study, own)), study.base(),
+                                directory.path());
+    });
+  };
+  add(kDecisionName, search.decided);
+  add(kTradeOffDecisionName, trade_off);
+  add(kHardwareDecisionName, search.with_hardware);
+  add(kBestSoFarName, search.best_so_far);
+  return texts;
+}
+
+std::vector<std::string> present_designs(const StudyDirectory& directory) {
+  std::vector<std::string> names = names_in_folder(directory.path());
+  std::erase_if(names, [&](const std::string& name) {
+    std::error_code ignored;
+    return !is_design_file(name) || !std::filesystem::is_regular_file(directory.path() / name, ignored);
+  });
+  return names;
+}
+
+// A missing or damaged manifest lists nothing.
+bool is_as_listed(const StudyDirectory& directory, const std::string& name) try {
+  if (std::error_code ignored; !std::filesystem::is_regular_file(directory.path() / "manifest.json", ignored))
+    return false;
+  const std::vector<NamedHash> listed = read_manifest(directory.path() / "manifest.json").files;
+  return std::ranges::count(listed, NamedHash{name, hash_file(directory.path() / name)}) > 0;
+} catch (const UserError&) {
+  return false;
+}
+
+}  // namespace
+
+bool is_design_file(std::string_view name) {
+  return name == kDecisionName || name == kTradeOffDecisionName || name == kHardwareDecisionName ||
+         name == kBestSoFarName || is_advice_base(name);
+}
+
+std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
+                                          const study::LimitSearch& search) {
+  std::vector<NamedHash> files;
+  for (const auto& one : design_texts(directory, study, search))
+    files.push_back(directory.write(one.first, [&](std::ostream& out) { out << one.second(); }));
+  // A study that is resumed with further sizes may come to another answer.
+  for (const std::string& name : present_designs(directory))
+    if (std::ranges::count(files, name, &NamedHash::name) == 0) directory.remove(name);
+  return files;
+}
+
+std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directory, const study::ScaleStudy& study,
+                                                   const study::LimitSearch& search) {
+  const DesignTexts texts = design_texts(directory, study, search);
+  std::vector<std::string> lines;
+  for (const std::string& name : present_designs(directory)) {
+    const std::filesystem::path file = directory.path() / name;
+    // A killed study may have written the file and not yet its manifest.
+    const auto own = std::ranges::find(texts, name, &DesignTexts::value_type::first);
+    if (is_as_listed(directory, name) || (own != texts.end() && own->second() == report::text_of(file))) continue;
+    std::string kept;
+    for (int number = 1; kept.empty() || directory.has(kept); ++number)
+      kept = fmt::format("{}.old-{}.json", file.stem().string(), number);
+    std::error_code error;
+    std::filesystem::rename(file, directory.path() / kept, error);
+    if (error)
+      throw UserError(fmt::format("{}: was changed, and cannot be renamed: {}", file.string(), error.message()));
+    lines.push_back(fmt::format("{}: is not as the study wrote it; your version is now {}", file.string(), kept));
+  }
+  return lines;
+}
+
+void remove_unchanged_designs(const StudyDirectory& directory) {
+  for (const std::string& name : present_designs(directory))
+    if (is_as_listed(directory, name)) directory.remove(name);
+}
+
+}  // namespace stakemine::report

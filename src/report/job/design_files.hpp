@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/// Writes the configs of a scaling study that users run and edit: the decided ones, and the bases of the advice.
+#pragma once
+
+#include "stakemine/report/scale_report.hpp"
+#include "stakemine/report/study_directory.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stakemine::report {
+
+/// Whether a scaling study may write a config of this name, besides config.json.
+[[nodiscard]] bool is_design_file(std::string_view name);
+
+/// Writes them, and removes those of an earlier answer. A decided config names a file of the project by a relative
+/// path, so that the project can move. The project is the working directory or the folder of the user's config, if the
+/// study's folder lies in it.
+[[nodiscard]] std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
+                                                        const study::LimitSearch& search);
+
+/// Renames each file that write_design_files() would replace or remove, unless the study has written its content.
+/// \return a line for the user for each of them.
+[[nodiscard]] std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directory,
+                                                                 const study::ScaleStudy& study,
+                                                                 const study::LimitSearch& search);
+
+/// Removes the files that are as the manifest lists them. Call it before the manifest is removed.
+void remove_unchanged_designs(const StudyDirectory& directory);
+
+}  // namespace stakemine::report
