@@ -32,6 +32,7 @@ class HelpLayout final : public CLI::Formatter {
       const std::string description = command->get_description();
       commands += row(command->get_name(), description.substr(0, description.find('\n')), kCommandColumn);
     }
+    if (app->get_parent() != nullptr && app->get_name() == "scale") usage = scale_examples(name) + usage;
     return app->get_description() + "\n" + (commands.empty() ? usage : examples(name) + usage + " SUBCOMMAND") + "\n" +
            section("Positionals", positionals) + commands + section("Options", options) + "\n" +
            (commands.empty() ? "" : kManual);
@@ -55,6 +56,18 @@ class HelpLayout final : public CLI::Formatter {
 )";
     const bool has_own_work = tasks::WorkScope::current() != nullptr;
     return section("Examples", has_own_work ? fmt::format(kOwnWork, name) : fmt::format(kShipped, name)) + "\n";
+  }
+
+  // \param name of the program and the command.
+  static std::string scale_examples(const std::string& name) {
+    constexpr const char* kOwnWork = R"(  $ echo '{{"seed": 1, "rounds": 3, "miners": [{{"count": 8}}]}}' >example.json
+  $ {0} scale example.json --nodes 4,16 --repetitions 1 --out sizes
+)";
+    constexpr const char* kShipped = "  $ {0} scale star-scaling --nodes 10,30,100 --out sizes\n";
+    const std::string program = name.substr(0, name.rfind(' '));
+    const bool has_own_work = tasks::WorkScope::current() != nullptr;
+    const std::string study = has_own_work ? fmt::format(kOwnWork, program) : fmt::format(kShipped, program);
+    return section("Examples", study + "  $ " + program + " run sizes/decision.json\n") + "\n";
   }
 
   std::string value_of(const CLI::Option* option) const {

@@ -84,7 +84,9 @@ void add_study(CLI::App& app, StudyArguments& arguments, const std::string& name
 
 void add_scale(CLI::App& app, ScaleArguments& arguments) {
   CLI::App& scale = *app.add_subcommand(
-      "scale", "Simulate a network with several numbers of nodes and show how speed and cost scale.");
+      "scale",
+      "Simulate a network at several sizes, and search for the best size and settings.\n"
+      "The search makes hundreds of runs, and stores its answer as decision.json.");
   add_config(scale, "config", arguments.config, "The config of the network (JSON file)");
   scale.add_option("--nodes", arguments.nodes,
                    "Numbers of miners; all groups change in proportion. For weak scaling, give the task shards_per_miner")

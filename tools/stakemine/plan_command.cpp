@@ -4,6 +4,7 @@
 #include "stakemine/core/error.hpp"
 #include "stakemine/profile_command.hpp"
 #include "stakemine/report/closing_summary.hpp"
+#include "stakemine/report/manifest.hpp"
 #include "stakemine/report/plan_job.hpp"
 #include "stakemine/report/sizing_job.hpp"
 #include "stakemine/terminal.hpp"
@@ -11,7 +12,13 @@
 #include "report/answer/findings_of.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/work_metric_names.hpp"
+#include "report/store/program_name.hpp"
+#include "report/store/short_path.hpp"
 #include "report/text/result_text.hpp"
+#include "report/text/table.hpp"
+
+#include <cstdio>
+#include <filesystem>
 
 #include <fmt/core.h>
 
@@ -41,6 +48,16 @@ study::SweepConfig sweep_of_plan(const PlanArguments& arguments) {
   return study::read_sweep_config(arguments.config, overrides);  // This checks all conditions together.
 }
 
+// The run of the answer has a complete config.
+void print_files_of_plan(const report::StudyJobResult& done) {
+  const std::string config = report::short_path_of(done.directory / "meets" / "config.json");
+  std::string lines = '\n' + report::path_line("table", (done.directory / "plan.csv").string());
+  if (std::error_code ignored; done.is_complete && std::filesystem::exists(config, ignored))
+    lines += report::path_line("answer", report::shell_command({report::program_name(), "run", config}));
+  std::fputs(lines.c_str(), stderr);
+  print_report_line(done.directory);
+}
+
 int plan_sweep_file(const PlanArguments& arguments) {
   StudyTerminal terminal{arguments.study};
   report::SizingJob job{sweep_of_plan(arguments),
@@ -50,7 +67,7 @@ int plan_sweep_file(const PlanArguments& arguments) {
   const report::SizingJobResult done = terminal.run(job);
   if (!arguments.study.quiet) print_result(done.text);
   if (!arguments.study.quiet) advise_profile(arguments.config, arguments.sets);
-  if (!arguments.study.quiet) print_files_of_study(done.directory, "plan.csv");
+  if (!arguments.study.quiet) print_files_of_plan(done);
   const int status = end_study(done);
   return status == kDone && done.outcome == study::PlanOutcome::out_of_reach ? kFailed : status;
 }
@@ -81,7 +98,7 @@ int plan_command(const PlanArguments& arguments) {
   const auto verbosity = arguments.verbose ? report::Verbosity::verbose : report::Verbosity::brief;
   if (!arguments.study.quiet) print_result(report::result_text(report::findings_of(done.report), verbosity));
   if (!arguments.study.quiet && done.report.assumes_work) advise_profile(arguments.config, arguments.sets);
-  if (!arguments.study.quiet) print_files_of_study(done.directory, "plan.csv");
+  if (!arguments.study.quiet) print_files_of_plan(done);
   const int status = end_study(done);
   return status == kDone && !done.report.result.meets ? kFailed : status;
 }
