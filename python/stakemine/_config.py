@@ -52,6 +52,7 @@ class Request:
                 if f"{place}/".startswith(f"{filed}/") or filed == f"{place}/type":
                     del self.functions[place]
             self.changes.append(f"{pointer}={to_json(value, pointer, self.functions)}")
+        self.given_functions = dict(self.functions)  # _learning.prepare() replaces some.
         self.objects = self.rules.objects_of(parts, self.text, *self.changes, file=self.file) | (parts if self.functions else {})
         if "/task" in self.functions:
             seed = self.functions["/task"]["code"].default_seed

@@ -133,7 +133,7 @@ class Rules:
         """A part of a config or of a sweep file, in which names replace the rules."""
         if value is None:
             section, _, key = pointer.rpartition("/")
-            self.nulls.add((_family_at(section), key))
+            self.nulls.add((family_at(section), key))
         if isinstance(value, (str, int, float)) or value is None or pointer.startswith("/task"):
             return value
         if isinstance(value, Mapping):
@@ -143,7 +143,7 @@ class Rules:
             return named
         if isinstance(value, (list, tuple)):
             return [self.with_names(item, f"{pointer}/{index}") for index, item in enumerate(value)]
-        family = _family_at(pointer)
+        family = family_at(pointer)
         if family == "policy" and not any(hasattr(value, method) for method in ("__call__", "weigh", "chunk")):
             problem = f"{type(value).__name__} has no method `weigh` or `chunk`"
             raise ConfigError([f"{pointer}: {problem}; expected one, or a function"])
@@ -175,7 +175,8 @@ class Rules:
         return self._names[family, id(code)]
 
 
-def _family_at(pointer: str) -> str | None:
+def family_at(pointer: str) -> str | None:
+    """Returns the family of the rule that a config may have at this place."""
     usual = "/".join(map(usual_key, f"/{pointer}".replace("~1", "/").split("/"))).removesuffix("/type")
     return next((family for family, end in _PLACES.items() if re.search(f"{end}$", usual)), None)
 

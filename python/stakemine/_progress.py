@@ -3,6 +3,8 @@
 import sys
 import time
 
+from ._designs import with_python_calls
+
 
 class Line:
     """Writes to standard error, at most ten times per second. As a context it is None if nothing is to be shown."""
@@ -25,7 +27,7 @@ class Line:
             self._write("")
             text = "\r" + text
         if text:
-            print(end=text, file=sys.stderr, flush=True)
+            print(end=with_python_calls(text), file=sys.stderr, flush=True)
 
     def show(self, text):
         if time.monotonic() >= self._next:

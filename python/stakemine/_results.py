@@ -13,7 +13,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
-from . import _core, _page
+from . import _core, _designs, _page
 from ._cells import text_of_cell
 from ._cross_table import cross_table
 from ._errors import ConfigError
@@ -189,11 +189,24 @@ class Scale(Study):
     runs, summary, limits, fits  scale.csv, summary.csv, limits.csv and fits.csv as DataFrames
     decision, hardware           the decision and the line "With more hardware" as dicts, or None: `nodes`, `set`,
                                  the promised `time_s` with `low` and `high`, and the file name `config`
+    designs                      each line of the answer as a config that `run` takes, by the keys "decision",
+                                 "trade_off", "hardware" and "best_so_far". It has the study's Python objects, unless
+                                 the study was opened or unpickled
     config                       the config with its defaults
     """
 
     _TABLES = ("scale", "summary", "limits", "fits", "times", "times_summary", "times_fits", "failures")
-    _DOCUMENTS = ("config.json",)
+    _DOCUMENTS = ("config.json", *_designs.FILES.values())
+    _objects = _designs.OwnObjects()
+    _folder: pathlib.Path | None = None
+
+    def __init__(self, files: Mapping[str, str], directory: pathlib.Path | None = None) -> None:
+        super().__init__(files, directory)
+        self._folder = directory and directory.absolute()
+
+    def __getstate__(self) -> dict[str, Any]:
+        """Leaves out the user's objects, because not all of them can be pickled."""
+        return {key: value for key, value in vars(self).items() if key != "_objects"}
 
     @property
     def runs(self) -> pandas.DataFrame:
@@ -218,6 +231,14 @@ class Scale(Study):
     @property
     def hardware(self) -> dict[str, Any] | None:
         return self._values("hardware")
+
+    @property
+    def designs(self) -> dict[str, dict[str, Any]]:
+        return {
+            key: _designs.runnable(self._document(file), self._folder, self._objects)
+            for key, file in _designs.FILES.items()
+            if file in self._files
+        }
 
     def _values(self, topic: str) -> dict[str, Any] | None:
         return next((one["values"] for one in self.findings if one["topic"] == topic and "values" in one), None)

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import itertools
 import json
 import pathlib
@@ -12,7 +13,7 @@ import warnings
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from . import _config, _core, _resuming, _shard_work
+from . import _config, _core, _designs, _learning, _resuming, _shard_work
 from ._arguments import Config, Path, path_text, plain_request, real_number, whole_number
 from ._errors import ConfigError, Interrupted
 from ._figures import Metric, metrics_of
@@ -39,11 +40,12 @@ def run_job(
     progress: bool | None,
     own_notes: Iterable[list[str]] = (),
     objects: Mapping[str, Any] | None = None,
+    complete: Callable[[AnyStudy], list[str]] | None = None,
 ) -> AnyStudy:
     """For a public function. Calls `job` with the options that all studies share, and reads what it has made.
 
     `own_notes` are the lists that get the warnings about the user's code while the job runs. `objects` are the parts
-    of the config that may have such code.
+    of the config that may have such code. `complete` gets the result, also after Ctrl-C, and returns further warnings.
     """
     if force and resume:
         raise ConfigError(["force and resume: expected one of the two"])
@@ -67,6 +69,8 @@ def run_job(
             joining = "repeat the call with resume=True and without `part`"
             result, of_parts = kind({}, folder), [f"{folder}: has this part's runs; to join the parts, {joining}"]
         notes = [*notes, *of_parts]
+    if complete is not None:
+        notes = [*notes, *complete(result)]
     for note in dict.fromkeys(itertools.chain(notes, *own_notes)):
         warnings.warn(note, RuntimeWarning, stacklevel=3)
     if made["is_interrupt"]:
@@ -165,6 +169,25 @@ def network_request(config: Config, changes: Mapping[str, Any] | None, **fields:
     return request
 
 
+def _objects_of(request: _config.Request) -> _designs.OwnObjects:
+    of_task = {}
+    for place, given in sorted(request.given_functions.items()):
+        if place == _shard_work.PLACE:
+            of_task["/task/type"] = given.work
+        else:  # The section of the training has further keys, which must stay.
+            of_task[f"{place}/type" if place == "/task/training" else place] = given
+    if _learning.DATA in of_task and request.functions[_learning.DATA].holders:
+        of_task["/task/placement"] = None  # The arrays say who holds each row.
+    return _designs.OwnObjects(of_task, {key: rule.code for key, rule in request.rules.by_name.items()})
+
+
+def _complete_scale(request: _config.Request, study: Scale) -> list[str]:
+    study._objects = _objects_of(request)
+    if not (study.decision or {}).get("lacked_memory"):
+        return []
+    return ["some designs were not tried for lack of memory, so there may be a better decision"]
+
+
 def scale(
     config: Config,
     *,
@@ -185,7 +208,7 @@ def scale(
     miniature: float | None = None,
     budget: float | None = None,
 ) -> Scale:
-    """Runs a network with different numbers of miners, and finds what limits it at each size.
+    """Runs a network with different numbers of miners, and searches for the best size and settings.
 
     nodes        the numbers of miners, such as [10, 1000, 1e6]
     threads      the numbers of threads with which each size is simulated; default: the config's
@@ -221,6 +244,7 @@ def scale(
             resume=resume,
             progress=progress,
             own_notes=[notes_of(request.functions)],
+            complete=functools.partial(_complete_scale, request),
         )
 
 
