@@ -211,11 +211,13 @@ class LineWriter {
   }
 
   void add_decision(const study::Decision& decision) const {
-    if (!decision.own)
-      return findings_.add(kDecisionTopic, FindingRank::answer,
-                           report_.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
-                                                target_words(report_), plural(decision.most_rounds, "round"))
-                                          : "No decision: no size or setting that was tried does useful work.");
+    if (!decision.own) {
+      findings_.add(kDecisionTopic, FindingRank::answer,
+                    report_.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
+                                         target_words(report_), plural(decision.most_rounds, "round"))
+                                   : "No decision: no size or setting that was tried does useful work.");
+      return;
+    }
     const DecisionLine& line = *decision.own;
     const std::string before = line.as_written ? " (" + time_as_written(report_, *line.as_written) + ")" : "";
     add(kDecisionTopic, say("Decision: {}{}.", promise_of_line(report_, line), before), line.design, kDecisionName,
