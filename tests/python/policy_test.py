@@ -172,7 +172,8 @@ class Advice(unittest.TestCase):
         # The roots of the stakes give the largest of three equal machines 80 shards instead of 40.
         miners = [{"stake": stake, "speed": 1e9} for stake in (1, 1, 16)]
         study = sm.scale(THREE | {"miners": miners}, nodes=[3], set={"/allocation/policy": lambda r: r.tokens**0.5})
-        self.assertEqual(study.advice[0]["set"], {"/allocation/weighting": "equal", "/allocation/policy": "none"})
+        self.assertIn({"/allocation/weighting": "equal", "/allocation/policy": "none"}, [one["set"] for one in study.advice])
+        self.assertNotIn("/allocation/policy", study.decision["set"])
         self.assertIn("load imbalance from unequal stake (2.00×", str(study))
 
 

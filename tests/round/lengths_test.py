@@ -267,7 +267,7 @@ class Answers(unittest.TestCase):
         said = self.scale(task, "1,2,3,4,8,64")
         self.assertIn("longest shard 10 s on the fastest core", said)
         self.assertRegex(said, "Fastest of these sizes: (4|8|64) nodes, 10 s; tied with [48] and (8|64) nodes")
-        self.assertNotIn("Bottleneck", said)
+        self.assertIn("Bottleneck at 64 nodes: unequal shards (7.8×", said)  # Equal ones take 40 s / 31.
 
     def test_scale_bounds_the_gain_of_sizes_that_it_has_not_tried(self):
         self.assertRegex(self.scale(job(1, 1, 1, 1, 8), "1,2"), "longest shard 8 s .*Fastest of these sizes: 2 nodes, 10 s")

@@ -396,7 +396,7 @@ class Scale(Case):
         miners = [{"count": 40, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.05}}]
         text, advice = self.scale(miners=miners, protocol={"deadline": "10 s"})
         self.assertRegex(text, r"2\.\d× 11.1 s 60.0 % → 0 %")
-        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "17s"}, 0))  # 1.5 rounds
+        self.assertEqual((advice["set"], advice["lost_share"]), ({"/protocol/deadline": "15s"}, 0))  # with a margin
 
     def test_an_advice_that_ends_a_large_loss_comes_first(self):
         _, advice = self.scale(faults={"loss": {"rate": 0.2}}, protocol={"deadline": "300 s"})
@@ -428,7 +428,8 @@ class Scale(Case):
         network = {"type": "star", "hub": {"bandwidth": "400 Mbit/s"}, "link": {"bandwidth": "10 Mbit/s"}}
         task = {"type": "timing", "parameters": 1_000_000, "step_time": "1 ms"}
         self.scale(task=task, network=network, exchange=tree)
-        limits = [one["limit"] for one in self.read("scale/advice.json") if "/exchange/compression" in one["set"]]
+        in_tree = [one for one in self.read("scale/advice.json") if "/exchange/type" not in one["set"]]
+        limits = [one["limit"] for one in in_tree if "/exchange/compression" in one["set"]]
         self.assertEqual(set(limits), {"large messages"})
 
 

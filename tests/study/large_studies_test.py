@@ -133,7 +133,7 @@ class Interruption(Case):
         self.assertFalse(so_far["confirmed"])
         self.assertAlmostEqual(self.summary("out/best-so-far.json")["round_s"] / so_far["time_s"], 1, delta=0.2)
 
-        self.call(*shlex.split(shown.splitlines()[-1])[1:])
+        self.call(*shlex.split(re.search(r"^resume +(.*)", shown, re.MULTILINE)[1])[1:])
         self.assertFalse((self.folder / "out/best-so-far.json").exists())
         self.call(*study[:-1], "--out=whole")
         self.assertEqual(self.text("out/findings.json"), self.text("whole/findings.json"))

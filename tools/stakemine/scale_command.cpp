@@ -6,6 +6,7 @@
 #include "stakemine/report/scale_job.hpp"
 
 #include "report/text/scale_terminal.hpp"
+#include "report/text/table.hpp"
 
 namespace stakemine::tools {
 namespace {
@@ -21,7 +22,7 @@ std::string resume_text(const ScaleArguments& arguments, const std::filesystem::
     const bool names_folder = word == "--out" || word.starts_with("--out=") || (place > 0 && given[place - 1] == "--out");
     if (!names_folder && word != "--force" && word != "--resume") words.push_back(word);
   }
-  return resume_hint(folder) + "  " + report::shell_command(words) + " " + resume_options(folder) + "\n";
+  return report::path_line("resume", report::shell_command(words) + " " + resume_options(folder)) + resume_hint(folder);
 }
 
 }  // namespace

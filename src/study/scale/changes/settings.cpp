@@ -30,6 +30,7 @@ const std::vector<Setting>& setting_table() {
        {{"/allocation/weighting=*_speed", "work by speed"},
         {"/allocation/weighting=equal", "equal work for every miner"},
         {"/allocation/weighting=stake", "work by stake"},
+        {"/allocation/policy=none", "your own policy is not used"},
         {"/allocation/speed=none", "the weights are not multiplied by speeds"}}},
       {"rounding",
        rounding_values,

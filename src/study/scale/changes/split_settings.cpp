@@ -24,7 +24,8 @@ using experiment::ExperimentConfig;
 
 bool caps_stake(const stake::AllocationConfig& allocation) {
   const auto* const collateral = allocation.weighting.options_as<stake::CollateralWeighting::Options>();
-  return allocation.weighting.is<stake::CappedWeighting>() || (collateral != nullptr && collateral->maximum_share < 1);
+  return allocation.weighting.is<stake::CappedWeighting>() || allocation.weighting.name() == "capped_share" ||
+         (collateral != nullptr && collateral->maximum_share < 1);
 }
 
 Change other_weighting(const stake::AllocationConfig& allocation, const config::FieldOptions& field,
@@ -205,9 +206,15 @@ SettingValues weighting_values(const Draft& draft) {
   if (!draft.has_shards() || !allocation.weighting.info().is_built_in) return {};
   const std::vector<NamedValues> roundings{{}, {{"rounding", "D'Hondt"}}};
   // If the miners are equally fast, the last two are equal, and the earlier one wins.
-  return {{.name = "stake", .change = other_weighting(allocation, kByStake, "stake"), .is_default = true},
-          {.name = "equal", .change = equal_work(allocation), .companions = roundings},
-          {.name = "speed", .change = work_by_speed(allocation), .companions = roundings}};
+  SettingValues values{{.name = "stake", .change = other_weighting(allocation, kByStake, "stake"), .is_default = true},
+                       {.name = "equal", .change = equal_work(allocation), .companions = roundings},
+                       {.name = "speed", .change = work_by_speed(allocation), .companions = roundings}};
+  if (allocation.has_policy())
+    values.push_back({.name = "no policy",
+                      .change = without_mismatch(draft.written()),
+                      .role = DesignRole::trade_off,
+                      .group = "policy"});
+  return values;
 }
 
 SettingValues rounding_values(const Draft& draft) {

@@ -124,7 +124,7 @@ ClimbResult climb_with_hardware(Designs& designs, const ClimbResult& plain) {
 ScaleDesign kind_of(const AppliedDesign& applied, std::uint64_t nodes) {
   ScaleDesign kind{nodes};
   for (const auto& [setting, value] : applied.entries)
-    if (!value.change.empty() && (setting == "queue" || setting == "chunk" || setting == "deadline"))
+    if (!value.change.empty() && std::set<std::string_view>{"queue", "chunk", "deadline", "exchange"}.contains(setting))
       kind.values[setting] = value.name;
   return kind;
 }
