@@ -45,6 +45,12 @@ class Miniatures(Case):
         replayed_s = self.summary("out/decision.json", "--rounds=60", "--seed=900")["round_s"]
         self.assertAlmostEqual(decided["time_s"] / replayed_s, 1, delta=0.12, msg=self.said)
 
+    def test_a_short_deadline_stays_although_few_runs_show_no_need_for_it(self):
+        crashes = {"churn": [{"type": "exponential", "up": "30 min", "down": "60 s"}]}
+        decided = self.scale(SMALL_MINIATURE, "--budget=3e5", faults=crashes, protocol={"deadline": "300 s"})
+        self.assertLess(float(decided["set"]["/protocol/deadline"].removesuffix("s")), 30, self.said)
+        self.assertNotIn("--no-advice", self.said)
+
     def test_a_slow_group_is_named(self):
         miners = [{"name": "new", "count": 12}, {"name": "old", "count": 4, "speed": "100 Mflop/s"}]
         self.scale(SMALL_MINIATURE, miners=miners)

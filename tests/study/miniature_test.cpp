@@ -4,6 +4,7 @@
 #include "stakemine/config/changes.hpp"
 #include "stakemine/experiment/simulate.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,8 +23,9 @@ experiment::ExperimentConfig network_with(const std::vector<std::string>& change
                                       "network.json", ".", set);
 }
 
-std::uint64_t miners_with(const std::vector<std::string>& changes, ScaleOptions options = {.nodes = {1600}}) {
-  return miners_of_miniature({network_with(changes), std::move(options)}, 1600);
+std::uint64_t miners_with(const std::vector<std::string>& changes, std::optional<std::uint64_t> miniature = {}) {
+  return miners_of_miniature({network_with(changes), {.nodes = {1600}, .repetitions = 1, .miniature = miniature}},
+                             1600);
 }
 
 TEST(Miniature, KeepsTheLoadOfEachSharedCapacity) {
@@ -58,7 +60,7 @@ TEST(Miniature, IsTheNetworkItselfIfThatCannotShrink) {
   EXPECT_EQ(miners_with({"/exchange=all_reduce"}), 1600U);
   EXPECT_EQ(miners_with({"/protocol/quorum=1000"}), 1600U);
   EXPECT_EQ(miners_with({R"(/task={"type": "timing", "parameters": 1000, "step_time": 1})"}), 1600U);
-  EXPECT_EQ(miners_with({}, {.nodes = {1600}, .miniature = 1600}), 1600U);
+  EXPECT_EQ(miners_with({}, 1600), 1600U);
 }
 
 }  // namespace

@@ -171,6 +171,11 @@ class Guards(Case):
         self.scale("8,16", task=listed([5] * 80 + [100] * 4), protocol={"dispatch": {"queue": "shared"}})
         self.assertNotIn("quorum", self.said + self.text("out/advice.json"))
 
+    def test_the_hub_as_a_trade_off_brings_a_queue(self):
+        task = NO_SIZES | {"shards": 640, "shard_time": 1}
+        self.scale(16, task=task, miners=[{"count": 16, "slowdown": STRAGGLERS | {"share": 0.3}}], exchange="tree")
+        self.assertIn("/protocol/dispatch/queue=guided", self.trade_off())
+
     def test_a_levelling_invents_no_link(self):
         task = NO_SIZES | {"shards": 640, "shard_time": 1, "shard_size": "20 MB"}
         self.scale("16,32", task=task, network=regions(downlink="100 Mbit/s") | GIGABIT)

@@ -172,15 +172,18 @@ void add_spare_columns(ResultTable& table, std::size_t asked, std::string_view c
 
 std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure) {
   std::vector<std::string> harms;
-  for (const std::string& path : key_paths({&best, 1})) {
+  const std::vector<std::string> paths = key_paths({&best, 1});
+  for (const std::string& path : paths) {
     const ResultFigure figure = figure_of(path);
+    const bool counts_shards = path == "lost_share" && std::ranges::count(paths, "lost_work_share") > 0;
     const auto harm = [&](const RowRuns& rival) {
       return clear_harm(figure, key_values(best, path), key_values(rival, path));
     };
     const auto text = [&](const RowRuns& row) { return key_text(row, path).text; };
     const auto rival = std::ranges::max_element(rivals, {}, harm);
     if (path != measure && rival != rivals.end() && harm(*rival) > 0)
-      harms.push_back(fmt::format("{} {} ({}: {})", figure.label, text(best), rival->name, text(*rival)));
+      harms.push_back(fmt::format("{} {} ({}: {})", counts_shards ? kLostShardsLabel : figure.label, text(best),
+                                  rival->name, text(*rival)));
   }
   return harms.empty() ? "" : ", but " + listed_words(harms);
 }

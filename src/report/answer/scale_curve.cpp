@@ -343,8 +343,10 @@ void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& f
   if (const auto& [name, run, decides] = runs.front();
       run != nullptr && run->is_shortened && !run->is_whole && !run->lacks_runs)
     findings.add("start", FindingRank::basis,
-                 say("Tested for {} with {}; without `--no-advice`, the test is longer.",
-                     plural(static_cast<std::uint64_t>(run->long_length.rounds), "round"), name));
+                 say("Tested for {} with {}{}; {}, the test is longer.",
+                     plural(static_cast<std::uint64_t>(run->long_length.rounds), "round"),
+                     run->is_miniature ? "a miniature of " : "", name,
+                     report.seeks_advice ? "with a larger `--budget`" : "without `--no-advice`"));
 }
 
 }  // namespace

@@ -197,6 +197,7 @@ SettingValues exchange_values(const Draft& draft) {
                     .change = other_exchange(draft, config.exchange.is_direct() ? kHubForRing : kHub, "hub"),
                     .is_default = true,
                     .role = role_of_other_exchange(config),
+                    .companions = {{}, {{"queue", "guided"}, {"backups", "4"}, {"heartbeats", "on"}}},
                     .group = "hub"});
   add_direct_exchanges(draft, values);
   if (tree == nullptr) add_new_trees(draft, values);

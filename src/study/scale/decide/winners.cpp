@@ -49,7 +49,7 @@ bool has_observed_faults(const Entrant& entrant) {
 }
 
 // Returns the winner with one setting as written, if that scores no worse. A fitted deadline is the default only as
-// long as no run has shown what the faults cost.
+// long as no run has shown what the faults cost, and the budget leaves a large network too few runs for that.
 std::optional<Screened> without_change(Designs& designs, const Screened& winner, const AppliedDesign::Entry& entry,
                                        double messages) {
   ScaleDesign design = winner.design;
@@ -59,7 +59,9 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   Screened rest = designs.screen(design);
   if (std::isinf(rest.cost)) return std::nullopt;
   Entrant changed = entrant_of(designs, winner, 1, messages);
-  const bool must_gain = entry.value.steps > 0 || (entry.value.is_fitted && has_observed_faults(changed));
+  const bool must_gain =
+      entry.value.steps > 0 ||
+      (entry.value.is_fitted && !designs.evaluator().has_miniature(design.nodes) && has_observed_faults(changed));
   changed.price = std::pow(kPriceOfStep, must_gain ? 1 : entry.value.steps);
   const std::array field{changed, entrant_of(designs, rest, 1, messages)};
   if (race(field, designs.evaluator().scorer()) != 1U || designs.is_vetoed(design)) return std::nullopt;

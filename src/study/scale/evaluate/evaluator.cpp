@@ -98,7 +98,7 @@ double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
 
 // The miniature shows how many of the first rounds stand for all. A price is that of a whole run.
 std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
-  constexpr double kSameCost = 1.1;
+  constexpr double kSameCost = 1.05;
   const auto cost = [&](std::uint64_t rounds) {
     return scorer_.cost(run(nodes, change, {{0, kSearchSeeds}, rounds, Fidelity::miniature}));
   };

@@ -204,7 +204,8 @@ std::shared_ptr<const LongRun> Probes::long_run(const ProbeRequest& request, std
                          .figures = {{"round_s"}, {"lost_share"}, {"lost_work_share"}}};
   for (ProbeRequest one = request; one.repetition < seeds; ++one.repetition)
     subject.short_runs.push_back(subject.layout.view(*runs_.find(number_of(one))));
-  if (is_large(study_)) subject.most_assignments = budget_.of_extras() / 2;
+  if (is_large(study_)) subject.most_assignments = std::max(kQuickAssignments, budget_.of_extras() / 2);
+  subject.is_miniature = miners < request.nodes;
   if (!study_.options().seeks_advice) subject.most_assignments = kQuickAssignments;
   std::shared_ptr<const LongRun> found = repeat_for_longer(std::move(subject), runs_);
   if (found != nullptr && found->lacks_runs) ++missing_;
