@@ -30,6 +30,7 @@ stakemine_module(NAME report
     answer/run_rows.cpp
     answer/scale.cpp
     answer/scale_curve.cpp
+    answer/scale_size.cpp
     answer/scale_decision.cpp
     answer/stress.cpp
     answer/stress_comparison.cpp

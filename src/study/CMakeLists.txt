@@ -21,5 +21,5 @@ stakemine_module(NAME study
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp
           scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/finalists.cpp scale/decide/winners.cpp
-          scale/limit_search.cpp scale/progress.cpp
+          scale/limit_search.cpp scale/evaluate/progress.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

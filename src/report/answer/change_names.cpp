@@ -6,7 +6,7 @@
 
 #include "report/answer/finding.hpp"
 #include "report/text/plain_number.hpp"
-#include "study/scale/changes/setting_words.hpp"
+#include "study/setting_words.hpp"
 
 #include <algorithm>
 #include <array>

@@ -24,8 +24,6 @@ namespace {
 
 using ScaleSizes = std::vector<ScaleSize>;
 
-constexpr const char *kRoundColumn = "round_time_s", *kTargetColumn = "time_to_target_s";
-
 template <class Predicate>
 ScaleSizes sizes_where(const ScaleSizes& sizes, const Predicate& holds) {
   ScaleSizes chosen;
@@ -350,96 +348,6 @@ void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& f
 }
 
 }  // namespace
-
-study::MeasureSummary ScaleSize::summary(std::string_view measure) const {
-  const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
-  return place < sizes_->measures.size() ? sizes_->estimate(index_, place) : study::MeasureSummary{};
-}
-
-std::optional<double> ScaleSize::mean(std::string_view measure) const {
-  const study::MeasureSummary values = summary(measure);
-  return values.count > 0 ? std::optional{values.mean} : std::nullopt;
-}
-
-std::vector<study::Observation> ScaleSize::observations(std::string_view measure) const {
-  const auto place = static_cast<std::size_t>(std::ranges::find(sizes_->measures, measure) - sizes_->measures.begin());
-  std::vector<study::Observation> runs;
-  for (const study::TrialRecord& record : sizes_->records)
-    if (const study::Trial& trial = sizes_->trials[record.trial]; trial.cell == index_ && record.values[place])
-      runs.push_back({*record.values[place], trial.seed, facts_of_scale_run(*sizes_, record)});
-  return runs;
-}
-
-study::FigureEstimate ScaleSize::estimate(const std::string& measure) const {
-  return study::estimate_figure(estimator_of_scale_column(measure), observations(measure));
-}
-
-study::FigureEstimate ScaleSize::throughput() const {
-  std::vector<study::Observation> runs = observations("work_flop");
-  const std::vector<study::Observation> rounds = observations(kRoundColumn);
-  for (study::Observation& run : runs)
-    if (const auto own = std::ranges::find(rounds, run.seed, &study::Observation::seed); own != rounds.end())
-      run.value /= own->value;
-  return study::estimate_figure(study::estimator_of("useful_flop_rate"), runs);
-}
-
-double ScaleSize::time_per_success_s() const {
-  const std::vector<study::Observation> successes = observations(kTargetColumn);
-  double sum_s = 0;
-  for (const study::Observation& run : observations("virtual_time_s")) {
-    const auto success = std::ranges::find(successes, run.seed, &study::Observation::seed);
-    sum_s += success != successes.end() ? success->value : run.value;
-  }
-  return sum_s / static_cast<double>(successes.size());
-}
-
-double ScaleSize::time_unit(std::string_view measure) const {
-  std::vector<double> times_s;
-  for (std::size_t index = 0; index < sizes_->cells.size(); ++index)
-    if (const double time_s = ScaleSize{*sizes_, index}.mean(measure).value_or(0); time_s > 0 && std::isfinite(time_s))
-      times_s.push_back(time_s);
-  return times_s.empty() ? 1 : common_time_unit(times_s);
-}
-
-RowRuns ScaleSize::row() const {
-  RowRuns row{plural(nodes(), "node")};
-  for (const study::TrialRecord& record : sizes_->records)
-    if (sizes_->trials[record.trial].cell == index_) row.runs.push_back(&record);
-  return row;
-}
-
-std::string path_of_scale_column(const std::string& column) {
-  if (column == kRoundColumn) return "round_s";
-  if (column == "test_auc") return "scores/auc";
-  if (column.starts_with("hub_utilisation_")) return "hub/" + column.substr(column.find('_') + 1);
-  if (column.starts_with(kOfSummary)) return column.substr(kOfSummary.size());
-  return find_figure(column) != nullptr ? column : "rounds.csv/" + column;
-}
-
-// All elements of a list have the same label.
-std::string label_of_scale_column(const std::string& column) {
-  const ResultFigure* const figure = find_figure(path_of_scale_column(column));
-  return figure != nullptr && figure->path.find('*') == std::string::npos ? figure->label : column;
-}
-
-study::Estimator estimator_of_scale_column(const std::string& column) {
-  study::Estimator estimator = study::estimator_of(path_of_scale_column(column));
-  if (std::ranges::count(study::scale_measure_names(), column) + std::ranges::count(study::kProbeWaitColumns, column) >
-          0 ||
-      column == "rounds_to_target" || column == "wait_retry_s")
-    estimator.range.low = 0;
-  return estimator;
-}
-
-study::RunFacts facts_of_scale_run(const StudyResult& sizes, const study::TrialRecord& record) {
-  const auto value_of = [&](std::string_view column) {
-    return record.values.at(
-        static_cast<std::size_t>(std::ranges::find(sizes.measures, column) - sizes.measures.begin()));
-  };
-  study::RunFacts facts = study::facts_of(record);
-  facts.time_s = value_of("virtual_time_s").value_or(value_of(kRoundColumn).value_or(1));
-  return facts;
-}
 
 std::string target_words(const ScaleReport& report) {
   constexpr std::array<std::string_view, 4> kSigns{"<", "<=", ">=", ">"};

@@ -135,10 +135,9 @@ std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directo
     std::string kept;
     for (int number = 1; kept.empty() || directory.has(kept); ++number)
       kept = fmt::format("{}.old-{}.json", file.stem().string(), number);
-    std::error_code error;
-    std::filesystem::rename(file, directory.path() / kept, error);
-    if (error)
-      throw UserError(fmt::format("{}: was changed, and cannot be renamed: {}", file.string(), error.message()));
+    const std::string text = report::text_of(file);
+    (void)directory.write(kept, [&](std::ostream& out) { out << text; });
+    directory.remove(name);
     lines.push_back(fmt::format("{}: is not as the study wrote it; your version is now {}", file.string(), kept));
   }
   return lines;

@@ -24,7 +24,7 @@
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
 #include "study/runs/random_draws.hpp"
-#include "study/scale/progress.hpp"
+#include "study/scale/search_with_progress.hpp"
 #include "tasks/own/own_work_task.hpp"
 
 #include <algorithm>

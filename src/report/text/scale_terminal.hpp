@@ -5,7 +5,7 @@
 #include "stakemine/report/scale_report.hpp"
 
 #include "report/answer/finding.hpp"
-#include "study/scale/progress.hpp"
+#include "study/scale/evaluate/progress.hpp"
 
 #include <string>
 #include <vector>

@@ -12,6 +12,7 @@
 #include "study/scale/explain/curve_checks.hpp"
 #include "study/scale/explain/relief_search.hpp"
 #include "study/scale/explain/size_search.hpp"
+#include "study/scale/search_with_progress.hpp"
 
 #include <algorithm>
 #include <array>

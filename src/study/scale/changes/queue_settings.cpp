@@ -3,8 +3,8 @@
 #include "stakemine/network/graph.hpp"
 
 #include "protocol/dispatch/queue_properties.hpp"
+#include "study/judge/budget.hpp"
 #include "study/scale/changes/setting_values.hpp"
-#include "study/scale/evaluate/budget.hpp"
 
 #include <algorithm>
 #include <cmath>

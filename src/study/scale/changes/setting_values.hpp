@@ -22,7 +22,7 @@ namespace stakemine::study {
 [[nodiscard]] SettingValues sum_values(const Draft& draft);
 /// Whether the user hands out single shards, and may thus need a result for each.
 [[nodiscard]] bool has_single_chunks(const experiment::ExperimentConfig& config);
-/// Counts the chunks of a design and the pieces of its direct exchange, and returns the budget (evaluate/budget.hpp)
+/// Counts the chunks of a design and the pieces of its direct exchange, and returns the budget (judge/budget.hpp)
 /// that can afford them. It is 0 if the config as written has as many messages.
 [[nodiscard]] double needed_budget(const Draft& draft);
 

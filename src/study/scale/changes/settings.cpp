@@ -6,7 +6,7 @@
 
 #include "study/scale/changes/levelling.hpp"
 #include "study/scale/changes/setting_values.hpp"
-#include "study/scale/changes/setting_words.hpp"
+#include "study/setting_words.hpp"
 
 #include <algorithm>
 

@@ -5,13 +5,13 @@
 #include "stakemine/study/limit_search.hpp"
 
 #include "study/batch/together.hpp"
+#include "study/judge/budget.hpp"
 #include "study/judge/long_run.hpp"
 #include "study/runs/changes.hpp"
 #include "study/runs/scale_record.hpp"
 #include "study/runs/search_runs.hpp"
-#include "study/scale/evaluate/budget.hpp"
 #include "study/scale/evaluate/miniature.hpp"
-#include "study/scale/progress.hpp"
+#include "study/scale/evaluate/progress.hpp"
 
 #include <array>
 #include <cstdint>

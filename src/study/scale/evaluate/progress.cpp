@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "study/scale/progress.hpp"
+#include "study/scale/evaluate/progress.hpp"
 
 #include "study/runs/changes.hpp"
 

@@ -40,8 +40,4 @@ class SearchProgress {
   std::optional<DecidedDesign> best_;
 };
 
-/// Does the same as search_limits().
-LimitSearch search_with_progress(const ScaleStudy& study, Journal& journal, const StudyOptions& options,
-                                 const SearchProgress::Observer& observer);
-
 }  // namespace stakemine::study

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Looks up the plain words that the table of settings (settings.cpp) has for a changed field.
+/// Looks up the plain words that the table of settings (scale/changes/settings.cpp) has for a changed field.
 #pragma once
 
 #include "stakemine/config/document.hpp"
