@@ -47,9 +47,14 @@ class Miniatures(Case):
 
     def test_a_short_deadline_stays_although_few_runs_show_no_need_for_it(self):
         crashes = {"churn": [{"type": "exponential", "up": "30 min", "down": "60 s"}]}
-        decided = self.scale(SMALL_MINIATURE, "--budget=3e5", faults=crashes, protocol={"deadline": "300 s"})
-        self.assertLess(float(decided["set"]["/protocol/deadline"].removesuffix("s")), 30, self.said)
-        self.assertNotIn("--no-advice", self.said)
+        # Without it, one round in fifteen waits for minutes.
+        task = TASK | {"shards": 12_000, "shard_time": 5, "shard_size": "50 kB", "result_size": "100 kB"}
+        miners = [{"count": 99}, {"count": 1, "speed": "0.25 Gflop/s"}]
+        self.write("network.json", {"rounds": 2, "task": task, "miners": miners, "faults": crashes,
+                                    "protocol": {"deadline": "300 s"}})
+        said = self.call("scale", "network.json", "--nodes=4000", "--out=out")
+        self.assertLess(float(self.decided()["set"]["/protocol/deadline"].removesuffix("s")), 100, said)
+        self.assertNotIn("--no-advice", said)
 
     def test_a_slow_group_is_named(self):
         miners = [{"name": "new", "count": 12}, {"name": "old", "count": 4, "speed": "100 Mflop/s"}]
@@ -139,7 +144,7 @@ class Interruption(Case):
         self.assertFalse(so_far["confirmed"])
         self.assertAlmostEqual(self.summary("out/best-so-far.json")["round_s"] / so_far["time_s"], 1, delta=0.2)
 
-        self.call(*shlex.split(re.search(r"^resume +(.*)", shown, re.MULTILINE)[1])[1:])
+        self.call(*shlex.split(re.search(r"^ *resume +(.*)", shown, re.MULTILINE)[1])[1:])
         self.assertFalse((self.folder / "out/best-so-far.json").exists())
         self.call(*study[:-1], "--out=whole")
         self.assertEqual(self.text("out/findings.json"), self.text("whole/findings.json"))

@@ -132,7 +132,7 @@ TEST(LimitSearch, FindsTheUplinkOfARegion) {
                 R"(}, {"name": "asia", "share": 0.5, "uplink": 2e6}])"};
   };
   expect_limit(with_other_region(R"(, "uplink": 1e12)"), "/network/regions/1/uplink", 44.2 / 4.23);
-  expect_limit(with_other_region(""), "/network/regions/1/uplink", 44.2 / 8.2, AdviceKind::purchase);
+  EXPECT_THAT(texts_of(find(study_of(with_other_region("")))), Contains("/network/regions/1/uplink=20Mbit/s"));
 }
 
 TEST(LimitSearch, OffersServersBeforeAFasterHub) {

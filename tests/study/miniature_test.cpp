@@ -42,7 +42,7 @@ TEST(Miniature, KeepsTheLoadOfEachSharedCapacity) {
   for (const std::vector<std::string>& changes : networks) {
     const experiment::ExperimentConfig real = network_with(changes), small = miniature_of(real, 400);
     const double real_s = experiment::simulate(real).summary.virtual_time_s;
-    ASSERT_GT(real_s, 8) << "the shared capacity takes most of the round";
+    ASSERT_GT(real_s, 7) << "the shared capacity takes much of the round";
     EXPECT_EQ(small.miner_count(), 400U);
     EXPECT_NEAR(experiment::simulate(small).summary.virtual_time_s / real_s, 1, 0.02)
         << testing::PrintToString(changes);

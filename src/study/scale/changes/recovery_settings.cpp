@@ -140,6 +140,10 @@ SettingValues piece_values(const Draft& draft) {
   SettingValues values{
       {.name = "off", .change = set_field(kWhole, "/protocol/pieces", protocol.pieces, false), .is_default = true}};
   const bool has_copies = protocol.verification && protocol.verification.make()->maximum_copies() > 1;
+  // The default of `checkers` follows the pieces, but a stored config states it, so both changes state it too.
+  if (has_copies && protocol.pieces && protocol.verification.make()->checkers() == protocol::Checkers::stake)
+    values.front().change =
+        values.front().change + set_fields(kWhole, {{"/protocol/verification/checkers", "identity"}});
   if (!has_copies && !draft.has_deadline() && !protocol.notices_leave()) return values;
   Change change = set_field(kPieces, "/protocol/pieces", protocol.pieces, true);
   if (has_copies && protocol.verification.make()->checkers() != protocol::Checkers::stake)

@@ -124,7 +124,7 @@ ClimbResult climb_with_hardware(Designs& designs, const ClimbResult& plain) {
 ScaleDesign kind_of(const AppliedDesign& applied, std::uint64_t nodes) {
   ScaleDesign kind{nodes};
   for (const auto& [setting, value] : applied.entries)
-    if (!value.change.empty() && std::set<std::string_view>{"queue", "chunk", "deadline", "exchange"}.contains(setting))
+    if (!value.change.empty() && (setting == "queue" || setting == "chunk" || setting == "deadline"))
       kind.values[setting] = value.name;
   return kind;
 }
@@ -142,14 +142,18 @@ std::vector<Screened> best_few(Designs& designs, const std::vector<ClimbResult>&
   std::vector<Screened> field;
   std::set<ScaleDesign> kinds;
   std::set<std::pair<std::uint64_t, std::string>> known;
-  bool has_written = false, has_queue = false;
+  bool has_written = false, has_queue = false, has_plain = false;
   for (const Screened* const one : ranked) {
     const AppliedDesign& applied = designs.applied(one->design);
     if (!known.emplace(one->design.nodes, applied.text).second) continue;
     const bool is_best_written = applied.change.empty() && !std::exchange(has_written, true);
     const bool is_best_queue = applied.has_queue && !std::exchange(has_queue, true);
+    // A queue or a tree may fit into the memory only as a miniature.
+    const bool is_best_plain = !applied.has_queue && !one->design.values.contains("exchange") &&
+                               designs.evaluator().has_miniature(one->design.nodes) && !std::exchange(has_plain, true);
     const bool is_of_new_kind = kinds.insert(kind_of(applied, one->design.nodes)).second;
-    if ((is_of_new_kind && field.size() < kFinalists) || is_best_written || is_best_queue || ends.contains(one->design))
+    if ((is_of_new_kind && field.size() < kFinalists) || is_best_written || is_best_queue || is_best_plain ||
+        ends.contains(one->design))
       field.push_back(*one);
   }
   return field;
