@@ -35,7 +35,7 @@ TEST(Miniature, KeepsTheLoadOfEachSharedCapacity) {
       {"/protocol/message_time=10 ms"},
       {R"(/exchange={"type": "tree", "aggregators": 8, "bandwidth": "100 Mbit/s"})"},
       {R"(/exchange={"type": "tree", "aggregators": 2, "bandwidth": "100 Mbit/s"})"},
-      {"/network/type=regions",
+      {"/network/type=regions", "/network/latency=1 ms",
        R"(/network/regions=[{"name": "a", "share": 0.5}, {"name": "b", "share": 0.5, "uplink": "100 Mbit/s"}])"},
       {"/network/type=graph", R"(/network/nodes=[{"name": "a"}, {"name": "b", "share": 1}])",
        R"(/network/links=[{"name": "ab", "from": "a", "to": "b", "bandwidth": "100 Mbit/s"}])"}};
