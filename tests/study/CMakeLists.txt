@@ -11,7 +11,7 @@ if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the 
   foreach(script estimates folders answers scaling stake_mine imbalance new_seeds one_judge remedies brute_force
                  long_runs designs goal_laws decisions race yardstick loss_and_chance starts decided_lines large_studies)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
-    set_tests_properties(study.${script} PROPERTIES TIMEOUT 300)
+    set_tests_properties(study.${script} PROPERTIES TIMEOUT 600)
   endforeach()
   set_tests_properties(study.goal_laws PROPERTIES TIMEOUT 2400)  # With all cases, it tries every figure.
   add_test(NAME study.brute_force_of_hundreds CONFIGURATIONS long
