@@ -176,6 +176,13 @@ class Guards(Case):
         self.scale(16, task=task, miners=[{"count": 16, "slowdown": STRAGGLERS | {"share": 0.3}}], exchange="tree")
         self.assertIn("/protocol/dispatch/queue=guided", self.trade_off())
 
+    def test_a_queue_keeps_its_protection_against_crashes_that_the_climb_has_not_met(self):
+        task = {"type": "synthetic", "shards": 4000, "shard_time": 1, "shard_size": "1 kB", "result_size": "500 kB"}
+        network = {"hub": {"bandwidth": "8 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "30 ms"}}
+        self.scale("96,384", seed=39, rounds=3, task=task, network=network, faults=crashes("4 h", "30 s"),
+                   protocol={"deadline": "600 s", "reassign": 2})
+        self.assertLess(self.round_s("--rounds=60", "--seed=900"), 13, self.said)  # Computing takes 10.4 s.
+
     def test_a_levelling_invents_no_link(self):
         task = NO_SIZES | {"shards": 640, "shard_time": 1, "shard_size": "20 MB"}
         self.scale("16,32", task=task, network=regions(downlink="100 Mbit/s") | GIGABIT)

@@ -159,6 +159,20 @@ std::vector<Screened> best_few(Designs& designs, const std::vector<ClimbResult>&
   return field;
 }
 
+// A climb drops backups and heartbeats if its short runs have met no fault, so the best queue also races with them.
+std::vector<Screened> with_protected_queue(Designs& designs, std::vector<Screened> field) {
+  const auto queue =
+      std::ranges::find_if(field, [&](const Screened& one) { return designs.applied(one.design).has_queue; });
+  if (queue == field.end() || !designs.evaluator().study().base().faults.can_lose()) return field;
+  const std::optional<ScaleDesign> safer =
+      designs.menu(queue->design.nodes)->with(queue->design, {{"backups", "4"}, {"heartbeats", "on"}});
+  if (!safer || designs.applied(*safer).text == designs.applied(queue->design).text) return field;
+  Screened rival = designs.screen(*safer);
+  rival.score *= queue->score / designs.screen(queue->design).score;  // as priced against the start of its climb
+  if (std::isfinite(rival.score)) field.push_back(std::move(rival));
+  return field;
+}
+
 }  // namespace
 
 Finalists find_finalists(Designs& designs) {
@@ -167,7 +181,8 @@ Finalists find_finalists(Designs& designs) {
       routes_of(designs), [&](const Route& route) { return climb_along(designs, route, DesignRole::setting); });
   const auto best = std::ranges::min_element(climbs, {}, [](const ClimbResult& one) { return one.end.score; });
   if (best != climbs.end() && best->end.design.nodes > 0) climbs.push_back(climb_with_hardware(designs, *best));
-  return {best_few(designs, climbs, DesignRole::setting), best_few(designs, climbs, DesignRole::hardware)};
+  return {with_protected_queue(designs, best_few(designs, climbs, DesignRole::setting)),
+          with_protected_queue(designs, best_few(designs, climbs, DesignRole::hardware))};
 }
 
 }  // namespace stakemine::study
