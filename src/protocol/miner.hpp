@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a miner does:
+/// A miner takes four steps:
 ///
 ///     1. It gets an assignment.                                              assignment()
 ///     2. It works for as long as its machine needs, and may fail meanwhile.  work()

@@ -49,7 +49,7 @@ struct EndedAssignment {
 /// Only the coordinator's thread may use this class.
 class AssignmentJudge {
  public:
-  /// How assignments and their responses travel.
+  /// Says how assignments and their responses travel.
   struct Messages {
     engine::Travelling travelling = engine::Travelling::both;
     network::TcpConnections tcp{};

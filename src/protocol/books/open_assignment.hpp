@@ -15,7 +15,7 @@
 
 namespace stakemine::protocol {
 
-/// What Miner::work() says about an assignment.
+/// Holds the times and the effort that Miner::work() has found for an assignment.
 struct OpenAssignment {
   WorkTimes times;
   Effort effort;
