@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Small networks whose pay and slashes can be worked out by hand."""
+"""Small networks whose pay and slashes follow from simple formulas."""
 
 import unittest
 
