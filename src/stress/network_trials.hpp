@@ -60,7 +60,7 @@ class NetworkTrials {
   [[nodiscard]] experiment::ExperimentConfig prepare(const RunVariation& variation);
   [[nodiscard]] NodePauses pauses_of(const RunVariation& variation) const;
   [[nodiscard]] Ending play(const experiment::ExperimentConfig& config, experiment::SimulateOptions options);
-  /// Absent if it differs.
+  /// Replays the recorded run on one thread. Returns nothing if the replay differs from the recording.
   [[nodiscard]] std::optional<Ending> play_again(experiment::ExperimentConfig config,
                                                  const experiment::SimulateOptions& options);
   [[nodiscard]] std::function<bool()> end_of_recorded_run(const CheckedHistory& history, double longest_s);

@@ -7,9 +7,10 @@
 
 namespace stakemine::tasks {
 
-/// Changes a partition by the values of a column, so that a value goes to the miner or the group with that name. Case,
-/// punctuation and further words may differ, if only one name fits. The other values go to the other holders in their
-/// order, with a note or a warning if these have names. Any other partition stays as it is.
+/// If the partition divides the rows by the values of a column, gives the rows of each value to the miner or group
+/// with that name. Case, punctuation and further words may differ, provided that only one name fits. Values without
+/// such a name go to the remaining holders in their order, with a note or a warning if these holders have names.
+/// Any other partition stays as it is.
 void give_rows_by_name(const protocol::Population& miners, learning::Dataset& data, learning::Partition& partition);
 
 }  // namespace stakemine::tasks

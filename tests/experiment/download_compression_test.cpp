@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The compression of the model's way down, against times, bytes and models derived by hand.
+// The compression of the model's way down, against times, bytes and models derived from the formulas.
 #include "stakemine/experiment/simulate.hpp"
 
 #include "experiment/small_network.hpp"

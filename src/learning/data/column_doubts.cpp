@@ -368,7 +368,7 @@ std::string doubt_of_repeated_identifier(const config::TableReader& table, std::
 
 namespace {
 
-// Many numbers with gaps between them are hardly the codes of classes.
+// If the labels are many different numbers with gaps between them, they are probably amounts rather than classes.
 std::string doubt_of_amounts_as_classes(const std::string& label, const std::vector<std::string>& classes) {
   constexpr std::size_t kManyClasses = 20;
   constexpr double kHighestGrade = 4;

@@ -20,7 +20,7 @@ class LightLoad {
  public:
   static constexpr double kLeastShare = 0x1p-30;
 
-  /// Whether the load is so low that this is likely to last. Call it after WaterFilling::next().
+  /// Whether the load is so low that the hub will probably stay below its capacity. Call it after WaterFilling::next().
   [[nodiscard]] static bool suits(const WaterFilling& solver) {
     constexpr double kLowLoad = 0.8;
     return solver.sharing_ == 0 && solver.bounded_ > 0 && !solver.is_kinetic() &&

@@ -233,7 +233,8 @@ bool PlanJob::keep_run(const std::filesystem::path& folder, const std::optional<
   return keep_run_of_plan(config, folder, options_, stop);
 }
 
-// Both ends count, since the defaults of other fields may follow from the value.
+// The hash covers the config at both ends of the searched range, because the defaults of other fields may depend on the
+// searched value.
 NamedHash PlanJob::identity_of_network() const {
   std::string text;
   for (const config::Value& end : {report_.plan.from, report_.plan.to}) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Law 3 for leaders: one that has failed sends and receives nothing, and its round is void.
+// Law 3 (outages) for leaders: a leader that has failed sends and receives nothing, and its round has no effect.
 #include "stress/checker/checked_run.hpp"
 
 namespace stakemine::stress::checker {

@@ -62,7 +62,7 @@ struct Sample {
 
 /// The properties of a candidate that decide how it is tested.
 struct JudgeRules {
-  bool is_stochastic = true;     ///< whether the seed matters; if not, the means decide
+  bool is_stochastic = true;     ///< whether results depend on the seed; if not, no confidence interval is needed
   bool has_rare_faults = false;  ///< whether faults or stragglers strike by chance
   bool has_own_rule = false;     ///< as study::has_own_rule()
   bool tests_margin = false;     ///< whether the candidate sets a time limit, and its network can be slowed down

@@ -93,7 +93,8 @@ class ValueSource final : public CandidateSource {
     for (std::size_t i = rejected.size() - 1; i > 0; --i)
       if (const std::vector<config::Value> middle = tools_.between(rejected[i - 1], rejected[i]); !middle.empty()) {
         tools_.values.insert(tools_.values.begin(), middle.front());
-        // A lost message costs ten minutes under a deadline of ten minutes, which says nothing about a short one.
+        // The cost of a miss depends on the value: a lost message delays a round by the whole deadline. So the judge
+        // takes its misses from the rejected neighbour of the new value.
         judge_.prefer_misses(sample(rejected[i - 1]));
         return true;
       }

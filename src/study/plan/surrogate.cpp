@@ -49,7 +49,8 @@ void Surrogate::extend_factor() {
   factor_.push_back(std::move(row));
 }
 
-// The variance has its most likely value. The logarithm of each weight has a normal prior with a deviation of 2.
+// The variance is its maximum-likelihood estimate. The logarithm of each weight has a normal prior with a standard
+// deviation of 2.
 double Surrogate::factorise() {
   constexpr double kTwiceThePriorsVariance = 8;
   factor_.clear();

@@ -204,8 +204,8 @@ ProposedChange ReliefSearch::smallest(const Change& all, double most_factor) {
   ProposedChange change;
   change.complete = Narrowing{comparison_, fields, wanted(all, kKeptByFewerFields)}.run();
   change.moderate = within_factor(change.complete, most_factor);
-  // A field that causes all of the time must change by the factor of the gain. One that causes only a part must change
-  // by much more, so ever larger factors are tried.
+  // If one field causes all of the time, a gain of g needs a change of that field by the factor g. If it causes only a
+  // part, the same gain needs a larger change. So the factor starts at the gain, and grows until it is enough.
   const double least_factor = comparison_.is_stalled() ? 4 : std::max(1.0, comparison_.gain(change.moderate));
   const double wanted_gain = wanted(change.moderate, kKeptByModerateValues);
   for (const double more : {1, 4, 20, 100, 1000}) {
