@@ -15,6 +15,7 @@
 #include "stakemine/terminal.hpp"
 
 #include "core/platform/single_heap.hpp"
+#include "core/platform/thread_room.hpp"
 #include "engine/thread_limits.hpp"
 #include "report/store/program_name.hpp"
 
@@ -481,6 +482,7 @@ int stakemine::detail::run_commands_of_program(int argc, char** argv, const char
 int stakemine::detail::run_commands(int argc, char** argv, const char* mpi_plug_in) {
   platform::fit_heaps_to_address_limit();
   engine::keep_limit_of_workers();
+  const platform::OwnThreads of_command;  // oneTBB may still start workers after a run has ended.
   tools::further_plug_in() = mpi_plug_in;
   // A closed pipe must not end a study halfway, and a limit on file sizes must be reported as a write error.
   std::signal(SIGPIPE, SIG_IGN);
