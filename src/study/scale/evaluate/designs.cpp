@@ -91,19 +91,38 @@ void Designs::offer(const ScaleDesign& design, std::span<const Probe> runs) {
                                 design_of_runs(evaluator_, design.nodes, *change, runs));
 }
 
-// In a small network, one crash or straggler under the first seed can hide a gain.
-bool Designs::deserves_second_seed(const Screened& from, const ScaleDesign& changed, const ScaleDesign& start) {
-  if (!evaluator_.has_dear_runs() || from.runs.empty()) return true;
-  const std::optional<Change> change = change_of(changed, Fidelity::miniature);
-  const std::optional<Probe> after =
-      change ? evaluator_.first_run(changed.nodes, *change, Length::screening, Fidelity::miniature) : std::nullopt;
-  if (!after) return false;
-  const Probe& before = from.runs.front();
-  const auto score = [&](const ScaleDesign& design, const Probe& run) {
-    return menu(design.nodes)->price(design, start) * evaluator_.scorer().cost({&run, 1});
+Screened Designs::under_first_seed(const ScaleDesign& design, const ScaleDesign& start) {
+  const std::optional<Change> change = change_of(design, Fidelity::miniature);
+  const std::optional<Probe> run =
+      change ? evaluator_.first_run(design.nodes, *change, Length::screening, Fidelity::miniature) : std::nullopt;
+  if (!run) return {design};
+  const double cost = evaluator_.scorer().cost({&*run, 1});
+  return {design, {*run}, cost, cost * menu(design.nodes)->price(design, start)};
+}
+
+// A design that gains without its price stays, because one crash or straggler can hide a part of its gain. So does the
+// best queue of a miniature, because that must race at the real size, where more of these strike.
+std::vector<Neighbour> Designs::worth_second_seed(const ScaleDesign& from, const ScaleDesign& start,
+                                                  const std::vector<Neighbour>& neighbours) {
+  const Screened before = under_first_seed(from, start);
+  const std::vector<Screened> after =
+      map_together(neighbours, [&](const Neighbour& one) { return under_first_seed(one.design, start); });
+  const auto score_of_queue = [this](const Screened& one) {
+    const AppliedDesign& values = applied(one.design);
+    return values.has_queue && values.role == DesignRole::setting ? one.score : HUGE_VAL;
   };
-  return std::isinf(score(from.design, before)) || score(changed, *after) < score(from.design, before) ||
-         compare(before, *after).gain >= kLeastGain;
+  double best_queue = score_of_queue(before);
+  for (const Screened& one : after) best_queue = std::min(best_queue, score_of_queue(one));
+  const bool keeps_queue = evaluator_.has_miniature(from.nodes) && std::isfinite(best_queue);
+  std::vector<Neighbour> kept;
+  for (std::size_t place = 0; place < after.size(); ++place) {
+    const Screened& one = after[place];
+    if (one.runs.empty()) continue;
+    if (std::isinf(before.score) || one.score < before.score || (keeps_queue && score_of_queue(one) == best_queue) ||
+        compare(before.runs.front(), one.runs.front()).gain >= kLeastGain)
+      kept.push_back(neighbours[place]);
+  }
+  return kept;
 }
 
 std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, const ScaleDesign& start,
@@ -122,9 +141,9 @@ std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, 
     if (one.least_s_of_miner * (miners - 1) > longest_round_s) return true;
     return role < roles.first || role > roles.second || cannot_gain || (one.needs_loss && !loses_work);
   });
+  if (evaluator_.has_dear_runs() && !from.runs.empty()) neighbours = worth_second_seed(from.design, start, neighbours);
   std::vector<ScreenedNeighbour> tried = map_together(neighbours, [&](const Neighbour& one) {
-    return ScreenedNeighbour{one,
-                             deserves_second_seed(from, one.design, start) ? screen(one.design, start) : Screened{}};
+    return ScreenedNeighbour{one, screen(one.design, start)};
   });
   std::erase_if(tried, [](const ScreenedNeighbour& one) { return one.result.runs.empty(); });
   std::ranges::stable_sort(tried, {}, [](const ScreenedNeighbour& one) { return one.result.score; });

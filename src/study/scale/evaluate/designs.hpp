@@ -55,7 +55,9 @@ class Designs {
   [[nodiscard]] Evaluator& evaluator() const { return evaluator_; }
 
  private:
-  [[nodiscard]] bool deserves_second_seed(const Screened& from, const ScaleDesign& changed, const ScaleDesign& start);
+  [[nodiscard]] Screened under_first_seed(const ScaleDesign& design, const ScaleDesign& start);
+  [[nodiscard]] std::vector<Neighbour> worth_second_seed(const ScaleDesign& from, const ScaleDesign& start,
+                                                         const std::vector<Neighbour>& neighbours);
 
   Evaluator& evaluator_;
   Change tuned_;
