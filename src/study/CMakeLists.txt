@@ -16,8 +16,9 @@ stakemine_module(NAME study
           scale/changes/scaled_values.cpp scale/changes/setting_menu.cpp scale/changes/settings.cpp
           scale/changes/split_settings.cpp
           scale/evaluate/comparison.cpp scale/evaluate/confirmation.cpp scale/evaluate/designs.cpp
-          scale/evaluate/evaluator.cpp scale/evaluate/limit_trials.cpp scale/evaluate/miniature.cpp
+          scale/evaluate/evaluator.cpp scale/evaluate/miniature.cpp
           scale/evaluate/probes.cpp
+          scale/explain/bottlenecks.cpp
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp
           scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/finalists.cpp scale/decide/winners.cpp

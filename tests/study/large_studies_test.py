@@ -16,13 +16,15 @@ from study_case import PROGRAM, StudyCase
 SMALL_MINIATURE = "--miniature=32"
 TASK = {"type": "synthetic", "shards": 2560, "shard_time": 1, "shard_size": "1 kB", "result_size": "10 kB"}
 FLEET = [{"name": "new", "count": 8, "speed": "4 Gflop/s"}, {"name": "old", "count": 8}]
+HUB = {"hub": {"bandwidth": "1 Gbit/s"}}
 STRAGGLERS = [{"count": 16, "slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 5}}]
 
 
 class Case(StudyCase):
     def scale(self, *flags, out="out", **config):
         self.write("network.json", {"rounds": 2, "task": TASK, "miners": FLEET} | config)
-        self.said = self.call("scale", "network.json", "--nodes=32,256", f"--out={out}", "--force", *flags)
+        nodes = () if any(flag.startswith("--nodes") for flag in flags) else ("--nodes=32,256",)
+        self.said = self.call("scale", "network.json", *nodes, f"--out={out}", "--force", *flags)
         return self.decided(out=out)
 
     def summary(self, file, *changes):
@@ -55,6 +57,29 @@ class Miniatures(Case):
         said = self.call("scale", "network.json", "--nodes=4000", "--out=out")
         self.assertLess(float(self.decided()["set"]["/protocol/deadline"].removesuffix("s")), 100, said)
         self.assertNotIn("--no-advice", said)
+
+    def test_a_queue_races_although_its_miniature_meets_no_crash(self):
+        crashes = {"churn": [{"type": "exponential", "up": "4 h", "down": "30 s"}]}
+        task = TASK | {"shards": 4000, "result_size": "500 kB"}
+        network = {"hub": {"bandwidth": "8 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "30 ms"}}
+        decided = self.scale("--nodes=384", "--miniature=64", "--seed=39", rounds=3, task=task, miners=[{"count": 12}],
+                             network=network, faults=crashes, protocol={"deadline": "600 s", "reassign": 2})
+        self.assertLess(decided["time_s"], 13, self.said)  # The work alone takes 10.4 s.
+
+    def test_only_minor_limits_stay_on_the_miniature_and_say_so(self):
+        self.scale(SMALL_MINIATURE, "--verbose", task=TASK | {"result_size": "50 MB"}, network=HUB)
+        miniatures = {row["without"]: row["miniature"] for row in self.rows("out/limits.csv")}
+        self.assertEqual((miniatures["the coordinator's link"], miniatures["latency"]), ("", "32"))
+        self.assertRegex(self.said, r"latency .* a miniature of 32 nodes")
+        self.assertIn("a miniature of 32 nodes", self.text("out/report.html"))
+
+    def test_a_bottleneck_that_the_miniature_lacks_is_found(self):
+        # The hub needs about 50 s at both sizes. Only among thousands does the richest miner compute for much longer.
+        miners = [{"count": 16, "stake": {"type": "pareto", "minimum": 1, "alpha": 2.5}}]
+        task = TASK | {"shards": 20_480, "result_size": "3 MB"}
+        self.scale("--nodes=2048", SMALL_MINIATURE, "--seed=9", task=task, miners=miners, network=HUB)
+        self.assertRegex(self.said, r"Bottleneck at 2,048 nodes: load imbalance")
+        self.assertEqual(self.rows("out/limits.csv")[0]["miniature"], "")
 
     def test_a_slow_group_is_named(self):
         miners = [{"name": "new", "count": 12}, {"name": "old", "count": 4, "speed": "100 Mflop/s"}]

@@ -99,7 +99,8 @@ struct Remedy {
   double before = 0, after = 0;
   /// Under the seeds of `check`, or in longer runs if it is larger there. Absent if no work was done before the change.
   std::optional<SpeedFactor> factor;
-  /// The share of the time that vanishes if these fields are relieved completely; only for "virtual_time_s".
+  /// The share of the time that vanishes if these fields are relieved completely; only for "virtual_time_s". A large
+  /// network has this figure from its miniature.
   std::optional<double> time_share;
   double lost_share = 0;  ///< after the change, under the first seed
   // Studies that 0.4.0 or an earlier release stored have none of these.
@@ -117,6 +118,9 @@ struct LimitGain {
   std::string limit;
   SpeedFactor factor;
   std::vector<config::Override> set{};  ///< gives this gain
+  /// The miners of the miniature that has shown this limit to be far from the bottleneck, and that has given `factor`.
+  /// It is 0 if the factor is from the real size.
+  std::uint64_t miniature = 0;
 };
 
 /// The names of the two parts of load imbalance, as limits.
@@ -132,7 +136,8 @@ struct SizeLimits {
   std::uint64_t nodes = 0;
   std::optional<experiment::Outcome> outcome;  ///< of the unchanged network; absent if it has no result
   bool is_complete = false;                    ///< whether no run of the search is missing
-  std::vector<LimitGain> gains;                ///< only of the largest size: the limits beyond those of limits.hpp
+  /// Only of the largest size: the limits beyond those of limits.hpp, and those that ran only as a miniature.
+  std::vector<LimitGain> gains;
   /// The settings of the decision and of the line with more hardware come first, fitted to this size, if they gain
   /// here. Only the largest size, or the largest that reaches a target, has further changes: the confirmed ones first,
   /// and then by the decision's score.

@@ -172,6 +172,9 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
   table.add_words("without", report.limits,
                    [&](const study::LimitGain& gain) { return bottleneck_name(gain, report.limits); });
   table.add_column("gain", report.limits, [&](const study::LimitGain& gain) { return gain_of(gain, factor_with_interval(gain.factor)); });
+  if (std::ranges::any_of(report.limits, &study::LimitGain::miniature))
+    table.add_words("measured on", report.limits,
+                    [](const study::LimitGain& gain) { return gain.miniature > 0 ? measured_on(gain) : "the real size"; });
   table.add_commands(report.limits, [](const study::LimitGain& gain) { return change_text(gain.set, "the page"); });
   findings.add(std::move(table), FindingRank::detail);
 }
@@ -210,6 +213,10 @@ std::string limit_name(const study::LimitGain& gain) {
   const auto is_between = [](const config::Override& change) { return change.path[0] == "network" && change.path[1] != "link"; };
   const bool has_others = gain.limit == study::name_of(study::Limit::links) && std::ranges::any_of(gain.set, is_between);
   return gain.limit + (has_others ? " and those between places" : "");
+}
+
+std::string measured_on(const study::LimitGain& gain) {
+  return gain.miniature == 0 ? "" : "a miniature of " + plural(gain.miniature, "node");
 }
 
 Findings with_advice(const ScaleReport& report, Findings findings, const std::string& folder) {

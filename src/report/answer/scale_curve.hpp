@@ -16,6 +16,8 @@
 namespace stakemine::report {
 
 [[nodiscard]] std::string limit_name(const study::LimitGain& gain);
+/// Names the miniature that has given a gain; empty for the real size.
+[[nodiscard]] std::string measured_on(const study::LimitGain& gain);
 /// "93 %", or a condition in backticks. Requires a target.
 [[nodiscard]] std::string target_words(const ScaleReport& report);
 /// The name of ScaleReport::quality in a sentence, such as "accuracy".

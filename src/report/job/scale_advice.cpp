@@ -15,8 +15,8 @@ namespace {
 
 void write_limit_rows(std::ostream& out, const std::vector<study::LimitGain>& rows) {
   CsvWriter csv{out};
-  csv.header({"without", "times_as_fast", "low", "high"});
-  for (const auto& [limit, factor, set] : rows) {
+  csv.header({"without", "times_as_fast", "low", "high", "miniature"});
+  for (const auto& [limit, factor, set, miniature] : rows) {
     csv.cell(limit);
     csv.cell(factor.value);
     if (factor.interval) {
@@ -26,6 +26,7 @@ void write_limit_rows(std::ostream& out, const std::vector<study::LimitGain>& ro
       csv.cell("");
       csv.cell("");
     }
+    csv.cell(miniature > 0 ? std::to_string(miniature) : "");
     csv.end_row();
   }
 }

@@ -14,6 +14,7 @@
 #include "report/job/design_files.hpp"
 #include "report/job/own_figures.hpp"
 #include "report/job/scale_extension.hpp"
+#include "report/job/searched_scale.hpp"
 #include "report/job/study_memory.hpp"
 #include "report/job/study_session.hpp"
 #include "report/store/short_path.hpp"
@@ -23,6 +24,7 @@
 #include "report/text/scale_terminal.hpp"
 #include "study/batch/batch.hpp"
 #include "study/batch/study_ranks.hpp"
+#include "study/old_formats.hpp"
 #include "study/runs/random_draws.hpp"
 #include "study/scale/search_with_progress.hpp"
 #include "tasks/own/own_work_task.hpp"
@@ -151,8 +153,8 @@ study::StudyOptions options_of_search(const study::ScaleStudy& study, study::Stu
 }
 
 // Makes the longer runs, and searches for advice.
-void examine_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
-                   const StudyJobOptions& options) {
+ScaleReport examine_curve(const study::ScaleStudy& study, study::Journal& journal, const study::StudyOptions& trials,
+                          const StudyJobOptions& options) {
   const auto show = [&](const study::SearchProgress& progress, std::uint64_t /*nodes*/) {
     if (!study.options().seeks_advice) {
       show_progress(options, {.what = "repeating sizes for longer", .share = {}});
@@ -162,7 +164,11 @@ void examine_curve(const study::ScaleStudy& study, study::Journal& journal, cons
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});
   show({}, 0);
-  study::search_with_progress(study, journal, trials, show);
+  study::LimitSearch search = study::search_with_progress(study, journal, trials, show);
+  // The parts of an interrupted search may not have seen the last runs. A study without any result has no search.
+  if (!search.is_complete() || !study::has_limit_search(journal.records()))
+    return make_scale_report(study, journal.records());
+  return make_scale_report(study, journal.records(), std::move(search));
 }
 
 // Returns 0 for one thread per core.
@@ -224,8 +230,7 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   if (options_.found)
     options_.found(with_config_name(std::filesystem::path{config.file}.stem().string(), curve_text(result.report)));
   if (has_curve && !result.report.is_in_real_time) {
-    examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
-    result.report = make_scale_report(study_, session.journal().records());
+    result.report = examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
     if (const std::string text = advice_text(result.report, short_path_of(session.directory().path()));
         options_.found && !text.empty())
       options_.found(text);

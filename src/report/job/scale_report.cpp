@@ -17,7 +17,7 @@
 #include "report/answer/scale_curve.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
-#include "study/scale/evaluate/limit_trials.hpp"
+#include "report/job/searched_scale.hpp"
 #include "study/runs/scale_record.hpp"
 #include "tasks/own/own_work_task.hpp"
 
@@ -265,6 +265,11 @@ void unsupported(CsvWriter& csv, std::string_view law, std::string_view why) {
 }  // namespace
 
 ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> records) {
+  study::LimitSearch search = study::found_limits(study, records);
+  return make_scale_report(study, std::move(records), std::move(search));
+}
+
+ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> records, study::LimitSearch search) {
   ScaleReport report;
   report.title = study.base().description_text;
   report.rounds = study.base().rounds;
@@ -274,10 +279,14 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.metrics = study.options().metrics;
   report.assumed_values = experiment::assumed_values_of_limits(study.base());
   report.fits = study::fit_scale(study, records);
-  report.search = study::found_limits(study, records);
+  report.search = std::move(search);
   const bool is_only_grid = study::is_finished_grid(study, records);
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.trial_count(); });
-  report.is_complete = is_only_grid || (study::has_needed_trials(study, records) && report.search.is_complete());
+  // A search chooses among the trials that follow the grid.
+  const std::uint64_t needed = report.search.sizes.empty() ? study.trial_count() : study.grid_trials();
+  const auto is_needed = [&](const TrialRecord& record) { return record.trial < needed; };
+  const bool has_trials = std::cmp_equal(std::ranges::count_if(records, is_needed), needed);
+  report.is_complete = is_only_grid || (has_trials && report.search.is_complete());
   report.whole = report.is_complete;
   report.gains = study::gains_without_limits(study, records);
   report.limits = named_gains(report.gains);
@@ -293,7 +302,8 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
   report.outgrows_trace =
       study.sizes().back() > study.base().miner_count() && std::ranges::any_of(study.base().faults.churn, is_trace);
   if (!report.search.sizes.empty())
-    for (const study::LimitGain& gain : report.search.sizes.front().gains) report.limits.push_back(gain);
+    for (const study::LimitGain& gain : report.search.sizes.front().gains)
+      if (std::ranges::count(report.limits, gain.limit, &study::LimitGain::limit) == 0) report.limits.push_back(gain);
   std::ranges::stable_sort(report.limits, std::greater<>{},
                            [](const study::LimitGain& gain) { return gain.factor.value; });
   std::erase_if(records, [&](const TrialRecord& record) { return record.trial >= study.grid_trials(); });

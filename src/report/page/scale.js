@@ -60,6 +60,7 @@ function addLimits() {
   // A bar shows the gain beyond a factor of 1, and only one that matters.
   byId('limits-tables').append(table({caption: `Speed without each limit: ${nodeCount(largest)}`, rows: gains, columns: [{head: 'Without', cell: (row) => row.without},
     {head: 'Times as fast', cell: ({factor, is_idle: isIdle}) => isIdle ? 'no clear gain' : factor.value < 1.1 ? text(factor) : bar(text(factor), (factor.value - 1) / (most - 1), 'run')},
+    ...(gains.some((row) => row.measured) ? [{head: 'Measured on', cell: (row) => row.measured || 'the real size'}] : []),
     {head: 'Change', cell: (row) => (row.change && !row.is_idle ? changeCell(row.change) : '')}]}));
 }
 

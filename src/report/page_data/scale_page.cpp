@@ -75,6 +75,7 @@ void write_limits(PageMembers& members, const ScaleReport& report) {
   members.objects("gains", report.limits, [&](const study::LimitGain& gain) {
     const study::SpeedFactor& factor = gain.factor;
     members.text("without", limit_name(gain));
+    members.text("measured", measured_on(gain));
     members.text("change", set_arguments(gain.set));
     members.flag("is_idle", factor.value < 1.01 || (factor.interval && factor.interval->low <= 1));
     write_estimate(members, "factor",

@@ -207,6 +207,8 @@ bool lasts_in_longer_runs(const LongRun& before, const LongRun& after, Remedy& r
   std::optional<statistics::Interval>& interval = remedy.factor->interval;
   // A drift has passed its own test against chance, so the wide interval of a few seeds does not excuse it.
   if (std::abs(drift - 1) <= kNotableDrift) return true;
+  const auto drifts_in_miniature = [](const LongRun& run) { return run.is_miniature && run.throughput_factor() != 1; };
+  if (drifts_in_miniature(before) || drifts_in_miniature(after)) return drift > 1;  // It gives no figure.
   remedy.check->long_run_gain = gain;
   if (drift < 1) return false;
   remedy.factor->value = gain;

@@ -9,6 +9,7 @@
 #include "study/old_formats.hpp"
 #include "study/runs/random_draws.hpp"
 #include "study/scale/decide/decision.hpp"
+#include "study/scale/explain/bottlenecks.hpp"
 #include "study/scale/explain/curve_checks.hpp"
 #include "study/scale/explain/relief_search.hpp"
 #include "study/scale/explain/size_search.hpp"
@@ -87,10 +88,13 @@ class StudySearch {
   }
 
   void advise() {
-    // The search reuses these trials, so they must be known before it asks for any run.
-    probes_.run_limit_trials();
+    if (!study_.options().seeks_advice) return;
     const auto largest = std::ranges::find_if(search_.sizes, can_be_advised);
-    if (!study_.options().seeks_advice || largest == search_.sizes.end()) return;
+    if (largest == search_.sizes.end()) {
+      Evaluator evaluator{study_, probes_, study_.sizes().back()};
+      diagnose(evaluator);
+      return;
+    }
     const auto reaching = std::ranges::find_if(search_.sizes, [this](const SizeLimits& size) {
       return probes_.of_curve(size.nodes).value_or(Probe{}).time_to_target_s.has_value();
     });
@@ -122,9 +126,8 @@ class StudySearch {
 
   void diagnose(Evaluator& evaluator) {
     for_each_together(search_.sizes, [&](SizeLimits& size) {
-      if (!can_be_advised(size)) return;
-      if (&size == search_.sizes.data()) size.gains = measure_limits(evaluator, size.nodes);
-      size.round_s_with_noise = effect_of_noise(evaluator, size.nodes);
+      if (&size == search_.sizes.data()) size.gains = measure_limits(evaluator);
+      if (can_be_advised(size)) size.round_s_with_noise = effect_of_noise(evaluator, size.nodes);
     });
   }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 namespace stakemine::study {
 namespace {
@@ -55,6 +56,21 @@ std::optional<SpeedFactor> Comparison::factor(const Change& change) const {
 std::optional<SpeedFactor> Comparison::first_factor(const Change& change) const {
   const std::optional<Probe> after = is_stalled() ? std::nullopt : run(change);
   return after ? factor_of_pairs(std::array{ProbePair{base_, *after}}) : std::nullopt;
+}
+
+// The changed miniature under its luckier seed is compared with the unchanged network at its real size.
+std::optional<Preview> Comparison::preview(const Change& change) const {
+  if (is_stalled() || !evaluator_->has_miniature(nodes_)) return std::nullopt;
+  const std::vector<ProbePair> small = evaluator_->pairs_in_miniature(nodes_, change);
+  const std::optional<SpeedFactor> factor = factor_of_pairs(small);
+  if (!factor) return std::nullopt;
+  Preview preview{factor->value, factor->value};
+  std::vector<ProbePair> mixed = evaluator_->pairs_on_curve(nodes_, {});
+  for (const ProbePair& one : small) {
+    for (ProbePair& pair : mixed) pair.second = one.second;
+    preview.most_gain = std::max(preview.most_gain, mean_factor(mixed).value_or(SpeedFactor{INFINITY}).value);
+  }
+  return preview;
 }
 
 double Comparison::saved_share(const Change& change, const Change& complete) const {

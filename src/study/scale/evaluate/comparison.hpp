@@ -9,6 +9,12 @@
 
 namespace stakemine::study {
 
+/// Holds what a miniature shows of a change.
+struct Preview {
+  double gain = 1;       ///< against the unchanged miniature
+  double most_gain = 1;  ///< at the real size, whose extremes can only be worse than those of the miniature
+};
+
 class Comparison {
  public:
   /// Returns nothing if the unchanged network has no result.
@@ -27,6 +33,8 @@ class Comparison {
   [[nodiscard]] std::optional<SpeedFactor> factor(const Change& change) const;
   /// The same under the first seed alone.
   [[nodiscard]] std::optional<SpeedFactor> first_factor(const Change& change) const;
+  /// Absent if the size has no miniature, or if that has no factor.
+  [[nodiscard]] std::optional<Preview> preview(const Change& change) const;
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Change& change, const Change& complete) const;
   /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present

@@ -88,8 +88,8 @@ void Evaluator::choose_short_runs(const Probe& base) {
   timing_rounds_ = std::min(timing_rounds_, rounds);
 }
 
-bool Evaluator::has_miniature(std::uint64_t nodes) {
-  return probes_.simulated_miners({.nodes = nodes, .fidelity = Fidelity::miniature}) < nodes;
+std::uint64_t Evaluator::miners_of_miniature(std::uint64_t nodes) {
+  return probes_.simulated_miners({.nodes = nodes, .fidelity = Fidelity::miniature});
 }
 
 double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
@@ -216,6 +216,10 @@ std::vector<Probe> Evaluator::on_curve(std::uint64_t nodes, const Change& change
 
 std::vector<ProbePair> Evaluator::pairs_on_curve(std::uint64_t nodes, const Change& change) {
   return pairs(nodes, change, {{0, study_.repetitions(nodes)}, rounds(Length::own)});
+}
+
+std::vector<ProbePair> Evaluator::pairs_in_miniature(std::uint64_t nodes, const Change& change) {
+  return pairs(nodes, change, {{0, kSearchSeeds}, rounds(Length::own), Fidelity::miniature});
 }
 
 // A single round is illegal if an epoch has several.

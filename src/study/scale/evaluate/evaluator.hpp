@@ -12,6 +12,7 @@
 /// | promise(), confirm()      | real      | some that have chosen nothing | those of decision.json, the config's   |
 /// | on_curve(), longer_runs() | real      | those of the curve            | those of decision.json; long_run.hpp   |
 /// | pairs_on_curve()          | real      | those of the curve            | the config's                           |
+/// | pairs_in_miniature()      | miniature | the first two                 | the config's                           |
 ///
 /// A size that has a miniature gets fewer rounds if these exceed the budget, and then fewer seeds. One run stands for
 /// all seeds only if its config has no random draws. Parts of a search (batch/together.hpp) may share one object,
@@ -70,6 +71,10 @@ class Evaluator {
   [[nodiscard]] std::vector<Probe> on_curve(std::uint64_t nodes, const Change& change);
   /// Leaves out the seeds under which the unchanged network has no result. A changed one without a result does no work.
   [[nodiscard]] std::vector<ProbePair> pairs_on_curve(std::uint64_t nodes, const Change& change);
+  [[nodiscard]] std::vector<ProbePair> pairs_in_miniature(std::uint64_t nodes, const Change& change);
+  [[nodiscard]] std::optional<SpeedFactor> gain_without(Limit limit, std::uint64_t seeds) {
+    return probes_.gain_without(limit, seeds);
+  }
   /// Returns the time of a round without faults, stragglers and time limits.
   [[nodiscard]] std::optional<double> calm_round_s(std::uint64_t nodes, Change change, Fidelity fidelity);
   /// Returns null if this network has no longer run.
@@ -93,7 +98,9 @@ class Evaluator {
   /// Estimates the messages that confirm() simulates at the real size.
   [[nodiscard]] double messages_to_confirm(std::uint64_t nodes, const Change& change);
 
-  [[nodiscard]] bool has_miniature(std::uint64_t nodes);
+  /// Returns `nodes` for a size that has no miniature.
+  [[nodiscard]] std::uint64_t miners_of_miniature(std::uint64_t nodes);
+  [[nodiscard]] bool has_miniature(std::uint64_t nodes) { return miners_of_miniature(nodes) < nodes; }
   [[nodiscard]] std::uint64_t rounds(Length length) const;
   /// Whether a screening takes so long that a change should first show a gain under one seed.
   [[nodiscard]] bool has_dear_runs() const { return has_dear_runs_; }

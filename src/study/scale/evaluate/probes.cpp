@@ -6,7 +6,6 @@
 #include "core/input_transcript.hpp"
 #include "study/batch/lack_of_memory.hpp"
 #include "study/own_work_trials.hpp"
-#include "study/scale/evaluate/limit_trials.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -84,19 +83,17 @@ std::uint64_t Probes::number_of(const ProbeRequest& request) {
       fmt::format("{} {}{}", request.nodes, request.repetition, text_of_network(request, simulated_miners(request))));
 }
 
-// The search reuses the study's own trials: the unchanged networks, and most of those without a limit. With a target
-// accuracy it cannot, because only its own runs stop at the target.
+// The search reuses the trials of the curve. With a target accuracy it cannot, because only its own runs stop at the
+// target.
 void Probes::reuse_trials(std::span<const TrialRecord> records) {
-  std::map<std::optional<Limit>, std::vector<config::Override>> lifted;
   for (const TrialRecord& record : records) {
     if (record.trial >= study_.trial_count() || (!has_probe_values(record) && record.failure.empty())) continue;
     const Trial trial = study_.trial(record.trial);
     const auto [nodes, threads, limit] = study_.cell(trial.cell);
     if (record.failure.empty()) runs_.alias(record.trial, record);
-    if (!limit && trial.repetition == 0) curve_[nodes] = probe_of(record);
-    if (study_.options().target_accuracy || limit == Limit::speed) continue;  // No relief gives equal speeds.
-    if (limit && !lifted.contains(limit)) lifted[limit] = changes_without(*limit, base_of_size(study_, nodes));
-    if (!limit || !lifted[limit].empty()) runs_.alias(number_of({nodes, trial.repetition, lifted[limit]}), record);
+    if (limit) continue;
+    if (trial.repetition == 0) curve_[nodes] = probe_of(record);
+    if (!study_.options().target_accuracy) runs_.alias(number_of({nodes, trial.repetition}), record);
   }
 }
 
@@ -109,8 +106,25 @@ void Probes::check_miniature() {
   has_miniatures_ = small && (!real || std::abs(std::log(small->shards / real->shards)) < std::log(kSameShards));
 }
 
-void Probes::run_limit_trials() {
-  if (simulator_ != nullptr && prepare_limit_trials(study_, runs_)) reuse_trials(simulator_->journal.records());
+// Trials that are left out keep their numbers, so the journals of all releases agree on them.
+std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds) {
+  std::vector<std::uint64_t> numbers;
+  RunRequest request;
+  for (std::uint64_t number = 0; number < study_.trial_count(); ++number) {
+    const Trial trial = study_.trial(number);
+    const std::optional<Limit> lifted = study_.cell(trial.cell).without;
+    if (trial.repetition >= seeds || lifted.value_or(limit) != limit) continue;
+    numbers.push_back(number);
+    if (!lifted) continue;
+    request.config = [this, trial] { return study_.config(trial.cell); };
+    request.runs.push_back({number, trial});
+  }
+  if (!runs_.prepare({&request, 1})) ++missing_;
+  std::vector<TrialRecord> records;
+  for (const std::uint64_t number : numbers)
+    if (const TrialRecord* const record = runs_.find(number)) records.push_back(*record);
+  const std::vector<Gain> gains = gains_without_limits(study_, records);
+  return gains.empty() ? std::nullopt : std::optional{SpeedFactor{gains.front().factor, gains.front().interval}};
 }
 
 experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request, std::uint64_t miners) const {

@@ -47,14 +47,15 @@ class Probes {
 
   /// Gives up all miniatures if that of the largest size is unlike its network. Call it before any other run.
   void check_miniature();
-  /// Simulates those of the study's trials that limit_trials.hpp chooses, so that the search can reuse them.
-  void run_limit_trials();
   /// Simulates those of these independent runs that are not known yet. All runs of the search take place here.
   void prepare(std::span<const ProbeRequest> batch);
   /// Absent if the config is not legal, or its run fails or is missing.
   [[nodiscard]] std::optional<Probe> run(const ProbeRequest& request);
   /// The study's own trial of this size, under the first seed. Absent if it has failed or is missing.
   [[nodiscard]] std::optional<Probe> of_curve(std::uint64_t nodes);
+  /// Returns the gain of the largest size without a limit, from the study's own trials under so many of the first
+  /// seeds.
+  [[nodiscard]] std::optional<SpeedFactor> gain_without(Limit limit, std::uint64_t seeds);
   /// Repeats a network for longer, beside its runs under so many of the first seeds. Returns null if this network, or
   /// the unchanged one, has no longer run. A warm-up does not depend on the size, so a miniature answers if it has
   /// none.

@@ -2,7 +2,6 @@
 #include "study/scale/explain/relief_search.hpp"
 
 #include "study/scale/changes/split_settings.hpp"
-#include "study/scale/evaluate/limit_trials.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -77,38 +76,6 @@ Change without_verification(const experiment::ExperimentConfig& config) {
   return change;
 }
 
-struct NamedLimit {
-  std::string_view name;
-  Change relief;
-  std::optional<SpeedFactor> factor{};
-};
-
-// Faults and stragglers always get all seeds, because they may not strike under the first one.
-std::vector<LimitGain> gains_of_limits(std::vector<NamedLimit> limits, const Comparison& comparison) {
-  const auto is_by_chance = [](const FieldChange& one) {
-    return one.limit() == "faults" || one.path.back() == "slowdown";
-  };
-  std::vector<NamedLimit*> by_gain = map_together(limits, [&](NamedLimit& limit) {
-    if (std::ranges::any_of(limit.relief, is_by_chance))
-      (void)comparison.factor(limit.relief);  // Their runs need not wait.
-    limit.factor = comparison.first_factor(limit.relief);
-    return &limit;
-  });
-  std::ranges::stable_sort(by_gain, std::greater{},
-                           [](const NamedLimit* one) { return one->factor ? one->factor->value : 0; });
-  BottleneckRace race;
-  for (NamedLimit* const limit : by_gain) {
-    if (limit->factor && !race.is_contender(limit->factor->value) && std::ranges::none_of(limit->relief, is_by_chance))
-      continue;
-    limit->factor = comparison.factor(limit->relief);
-    if (limit->factor) race.enter(*limit->factor);
-  }
-  std::vector<LimitGain> gains;
-  for (const auto& [name, relief, factor] : limits)
-    if (factor) gains.push_back({std::string{name}, *factor, overrides_of(relief)});
-  return gains;
-}
-
 }  // namespace
 
 Change joined_changes(std::span<const Change> changes) {
@@ -134,7 +101,7 @@ ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Com
   }
 }
 
-std::vector<LimitGain> ReliefSearch::measure_limits() {
+std::vector<NamedLimit> ReliefSearch::further_limits() {
   const std::vector<Limit> released = limits_of(config_);
   std::vector<NamedLimit> named;
   for (const Change& limit : limits_) {
@@ -155,7 +122,7 @@ std::vector<LimitGain> ReliefSearch::measure_limits() {
         std::pair{kUnequalShardsLimit, equal_shards(config_)},
         std::pair{kVerificationLimit, without_verification(config_)}})
     if (!limit.empty()) named.push_back({name, limit});
-  return gains_of_limits(std::move(named), comparison_);
+  return named;
 }
 
 // One field may make the change of a whole limit illegal or harmful. Then its halves are tried.

@@ -33,12 +33,17 @@ struct ProposedChange {
   bool adds_hardware = false;
 };
 
+struct NamedLimit {
+  std::string_view name;
+  Change relief;
+};
+
 class ReliefSearch {
  public:
   ReliefSearch(const experiment::ExperimentConfig& config, const Comparison& comparison);
 
-  /// The gains of the limits that the study's own trials do not lift.
-  [[nodiscard]] std::vector<LimitGain> measure_limits();
+  /// Lists the limits that the study's own trials do not lift.
+  [[nodiscard]] std::vector<NamedLimit> further_limits();
 
   /// Finds changes for the largest limits, or for limits that hide each other.
   [[nodiscard]] std::vector<ProposedChange> search();

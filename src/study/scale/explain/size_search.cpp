@@ -140,13 +140,6 @@ Change tuned_fields(Evaluator& evaluator) {
   return tuned;
 }
 
-std::vector<LimitGain> measure_limits(Evaluator& evaluator, std::uint64_t nodes) {
-  const std::optional<Comparison> comparison = Comparison::of(evaluator, nodes);
-  if (!comparison) return {};
-  const experiment::ExperimentConfig config = base_of_size(evaluator.study(), nodes);
-  return ReliefSearch{config, *comparison}.measure_limits();
-}
-
 SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
   Evaluator& evaluator = designs.evaluator();
   const std::optional<Comparison> with_written = Comparison::of(evaluator, nodes);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Diagnoses one size of a network: what each limit costs, and what each setting, levelling or purchase gains alone.
+/// Diagnoses one size of a network: what each setting, levelling or purchase gains alone.
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
@@ -8,9 +8,6 @@ namespace stakemine::study {
 
 /// Returns WrittenSize::tuned.
 [[nodiscard]] Change tuned_fields(Evaluator& evaluator);
-
-/// Returns the gains of the limits that the study's own trials do not lift.
-[[nodiscard]] std::vector<LimitGain> measure_limits(Evaluator& evaluator, std::uint64_t nodes);
 
 struct SizeAdvice {
   std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores
