@@ -18,6 +18,11 @@ TASK = {"type": "synthetic", "shards": 2560, "shard_time": 1, "shard_size": "1 k
 FLEET = [{"name": "new", "count": 8, "speed": "4 Gflop/s"}, {"name": "old", "count": 8}]
 HUB = {"hub": {"bandwidth": "1 Gbit/s"}}
 STRAGGLERS = [{"count": 16, "slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 5}}]
+RARE_CRASHES = {
+    "miners": [{"count": 16}],
+    "faults": {"churn": [{"type": "exponential", "up": "90 min", "down": "60 s"}]},
+    "protocol": {"deadline": "300 s", "reassign": 1},
+}
 
 
 class Case(StudyCase):
@@ -81,6 +86,11 @@ class Miniatures(Case):
         self.assertRegex(self.said, r"Bottleneck at 2,048 nodes: load imbalance")
         self.assertEqual(self.rows("out/limits.csv")[0]["miniature"], "")
 
+    def test_the_time_as_written_has_the_seeds_of_the_promise(self):
+        # No crash strikes under the five seeds of the table, whose round takes 10 s.
+        self.scale("--nodes=256", SMALL_MINIATURE, **RARE_CRASHES)
+        self.assertGreater(float(re.search(r"as written: ([\d.]+) s", self.said)[1]), self.decided()["time_s"], self.said)
+
     def test_a_slow_group_is_named(self):
         miners = [{"name": "new", "count": 12}, {"name": "old", "count": 4, "speed": "100 Mflop/s"}]
         self.scale(SMALL_MINIATURE, miners=miners)
@@ -91,6 +101,20 @@ class Miniatures(Case):
         network = {"type": "regions", "regions": regions, "latency": "20 ms"}
         self.scale(SMALL_MINIATURE, miners=[{"count": 16}], network=network)
         self.assertRegex(self.said, r"ottleneck[^.]*`far`")
+
+    def test_a_region_that_is_too_small_for_the_miniature_is_named_and_relieved(self):
+        regions = [{"name": "near", "share": 0.99}, {"name": "island", "share": 0.01, "uplink": "5 kbit/s"}]
+        network = {"type": "regions", "regions": regions, "latency": "20 ms"}
+        self.scale("--nodes=256", SMALL_MINIATURE, miners=[{"count": 256}], network=network)
+        self.assertRegex(self.said, r"ottleneck[^.]*`island`")
+        self.assertLess(self.decided()["time_s"], 25, self.said)  # As written, its results need over 30 s.
+
+    def test_crashes_that_strike_under_few_seeds_are_measured_at_the_real_size_and_called_uncertain(self):
+        self.scale("--nodes=256", SMALL_MINIATURE, "--seed=3", **RARE_CRASHES)
+        self.assertIn("The bottleneck at 256 nodes is uncertain. It may be faults", self.said)
+        self.assertEqual({row["without"]: row["miniature"] for row in self.rows("out/limits.csv")}["faults"], "")
+        self.scale("--nodes=256", SMALL_MINIATURE, "--repetitions=20", **RARE_CRASHES)
+        self.assertIn("Bottleneck at 256 nodes: faults", self.said)
 
     def test_the_advice_replays_at_the_real_size(self):
         self.scale(SMALL_MINIATURE, miners=STRAGGLERS)

@@ -149,6 +149,15 @@ std::string place_of_limit(const ScaleReport& report, const std::string& limit) 
   return ", in " + listed_words(names);
 }
 
+// Returns the limit with the largest gain if chance may explain that gain, and no certain limit gains about as much.
+const study::LimitGain* uncertain_leader(std::span<const study::LimitGain> limits, const study::LimitGain* certain) {
+  if (limits.empty()) return nullptr;
+  const auto& leader = *std::ranges::max_element(limits, {}, [](const study::LimitGain& one) { return one.factor.value; });
+  const bool is_uncertain = leader.factor.interval && leader.factor.interval->low <= 1;
+  const double to_beat = study::kLeastGain * (certain != nullptr ? certain->factor.value : 1);
+  return is_uncertain && leader.factor.value >= to_beat ? &leader : nullptr;
+}
+
 void add_bottleneck(const ScaleReport& report, Findings& findings) {
   const std::string nodes = plural(std::stoull(report.network.cells.back()[0]), "node");
   const auto gain_of = [](const study::LimitGain& gain, std::string text) -> Clause {
@@ -156,7 +165,16 @@ void add_bottleneck(const ScaleReport& report, Findings& findings) {
     return figure_in_table("limits.csv", "times_as_fast", row, gain.factor.value, std::move(text));
   };
   // An unfinished study may not have tried the limit that matters most.
-  if (const study::LimitGain* const most = report.is_complete ? study::bottleneck_of(report.limits) : nullptr) {
+  const study::LimitGain* const most = report.is_complete ? study::bottleneck_of(report.limits) : nullptr;
+  if (const study::LimitGain* const open = report.is_complete ? uncertain_leader(report.limits, most) : nullptr) {
+    const Clause other = most == nullptr ? Clause{}
+                                         : say(" The largest certain one is {} ({}).", bottleneck_name(*most, report.limits),
+                                               gain_of(*most, factor_text(most->factor.value)));
+    findings.add("limit", FindingRank::answer,
+                 say("The bottleneck at {} is uncertain. It may be {} ({} as fast without it), but that varies too much by "
+                     "seed; raise `--repetitions`.{}",
+                     nodes, bottleneck_name(*open, report.limits), gain_of(*open, factor_text(open->factor.value)), other));
+  } else if (most != nullptr) {
     // The answer and the page begin with the decision, whose settings may have removed this limit.
     const std::optional<study::DecidedDesign>& decided = report.search.decided;
     findings.add("limit", FindingRank::answer,

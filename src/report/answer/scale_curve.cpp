@@ -343,7 +343,7 @@ void add_warm_up(const ScaleReport& report, const ScaleSizes& sizes, Findings& f
     findings.add("start", FindingRank::basis,
                  say("Tested for {} with {}{}; {}, the test is longer.",
                      plural(static_cast<std::uint64_t>(run->long_length.rounds), "round"),
-                     run->is_miniature ? "a miniature of " : "", name,
+                     run->is_miniature ? "the miniature that stands for " : "", name,
                      report.seeks_advice ? "with a larger `--budget`" : "without `--no-advice`"));
 }
 

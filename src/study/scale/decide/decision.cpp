@@ -119,8 +119,8 @@ class DecisionSearch {
     if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
     const auto compare_with_written = [&] {
       if (promise.change.empty()) return;
-      // The budget may have left a promise too few rounds and seeds to show the faults that it avoids.
-      const std::vector<Probe> written = evaluator_.has_miniature(promise.nodes)
+      // The budget may have left a promise too few rounds to show the faults that it avoids.
+      const std::vector<Probe> written = promise.extent.rounds < evaluator_.rounds(Length::whole)
                                              ? evaluator_.on_curve(promise.nodes, {})
                                              : evaluator_.beside(promise, {}, promise.extent.seeds.count);
       line.as_written = point_of(promise.nodes, written);

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 
 namespace stakemine::study {
 namespace {
@@ -58,18 +57,16 @@ std::optional<SpeedFactor> Comparison::first_factor(const Change& change) const 
   return after ? factor_of_pairs(std::array{ProbePair{base_, *after}}) : std::nullopt;
 }
 
-// The changed miniature under its luckier seed is compared with the unchanged network at its real size.
+// The bound compares the luckiest seed of the changed miniature with the unluckiest one of the real, unchanged network.
 std::optional<Preview> Comparison::preview(const Change& change) const {
   if (is_stalled() || !evaluator_->has_miniature(nodes_)) return std::nullopt;
   const std::vector<ProbePair> small = evaluator_->pairs_in_miniature(nodes_, change);
   const std::optional<SpeedFactor> factor = factor_of_pairs(small);
   if (!factor) return std::nullopt;
   Preview preview{factor->value, factor->value};
-  std::vector<ProbePair> mixed = evaluator_->pairs_on_curve(nodes_, {});
-  for (const ProbePair& one : small) {
-    for (ProbePair& pair : mixed) pair.second = one.second;
-    preview.most_gain = std::max(preview.most_gain, mean_factor(mixed).value_or(SpeedFactor{INFINITY}).value);
-  }
+  for (const ProbePair& real : evaluator_->pairs_on_curve(nodes_, {}))
+    for (const ProbePair& one : small)
+      preview.most_gain = std::max(preview.most_gain, compare(real.first, one.second).gain);
   return preview;
 }
 

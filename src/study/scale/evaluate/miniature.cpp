@@ -5,8 +5,10 @@
 #include "stakemine/network/regions.hpp"
 #include "stakemine/network/star.hpp"
 #include "stakemine/network/tree.hpp"
+#include "stakemine/study/limit_search.hpp"
 #include "stakemine/tasks/task.hpp"
 
+#include "experiment/setup/listed_nodes.hpp"
 #include "study/judge/run_length.hpp"
 #include "study/runs/random_draws.hpp"
 #include "tasks/draw_lengths.hpp"
@@ -98,18 +100,21 @@ bool is_large(const ScaleStudy& study) {
   return study.sizes().back() / kLeastShrinkage >= study.options().miniature.value_or(kDefaultMiniature);
 }
 
-// A miniature grows until each group keeps its share of the miners, and until the rounding of its shards is harmless.
+// A miniature grows until each group and each place keeps its share of the miners, and until the rounding of its shards
+// is harmless.
 std::uint64_t miners_of_miniature(const ScaleStudy& study, std::uint64_t nodes) {
-  constexpr double kFewestOfGroup = 8, kFewestShards = 200;
+  constexpr double kFewestOfPart = 8, kFewestShards = 200;
   const experiment::ExperimentConfig& config = study.base();
   if (!study.options().seeks_advice || !is_large(study) || !can_shrink(config)) return nodes;
   const auto shards = tasks::shards_of(*config.task.options_as<tasks::SyntheticTask::Options>(), nodes);
   double miners = std::max(static_cast<double>(study.options().miniature.value_or(kDefaultMiniature)),
                            kFewestShards * static_cast<double>(nodes) / static_cast<double>(shards));
-  for (const experiment::MinerGroup& group : config.miners)
-    if (group.nodes() > 0)
-      miners = std::max(
-          miners, kFewestOfGroup * static_cast<double>(config.miner_count()) / static_cast<double>(group.nodes()));
+  const auto keep_part = [&](std::uint64_t part, std::uint64_t whole) {
+    if (part > 0) miners = std::max(miners, kFewestOfPart * static_cast<double>(whole) / static_cast<double>(part));
+  };
+  for (const experiment::MinerGroup& group : config.miners) keep_part(group.nodes(), config.miner_count());
+  const std::uint64_t largest = study.sizes().back();
+  for (const auto& [place, count] : experiment::nodes_by_place(base_of_size(study, largest))) keep_part(count, largest);
   return miners * kLeastShrinkage <= static_cast<double>(nodes) ? static_cast<std::uint64_t>(miners) : nodes;
 }
 

@@ -100,9 +100,10 @@ class BottleneckRace {
 
   [[nodiscard]] bool needs_next_test(const Suspect& one) {
     if (one.tested == Tested::all_seeds) return false;
-    if (one.tested == Tested::in_miniature)
-      return one.most_gain >= std::max(kLeastGain, part_of_gain(gain_of_bottleneck(), kAlikeGain));
-    return !one.factor || one.is_by_chance() || may_win_on_all_seeds(one.factor->value);
+    if (one.tested == Tested::first_seed)
+      return !one.factor || one.is_by_chance() || may_win_on_all_seeds(one.factor->value);
+    if (one.is_by_chance()) return may_win_on_all_seeds(one.most_gain);
+    return one.most_gain >= std::max(kLeastGain, part_of_gain(gain_of_bottleneck(), kAlikeGain));
   }
 
   // Returns 1 as long as the leader has not had all its tests.
