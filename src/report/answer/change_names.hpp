@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Gives the changes that `scale` advises their short names.
+/// Has the words for the changes that `scale` advises: a short name, and the meaning of each field.
 #pragma once
 
 #include "stakemine/config/document.hpp"
@@ -14,7 +14,7 @@ struct Naming {
   bool has_regions = false;
 };
 
-/// Explains one field to a reader who sees its key and its value. The table of settings has the words for most fields.
+/// Explains one field to a reader who sees its key and its value.
 [[nodiscard]] std::string meaning_of_change(const config::Override& change, Naming naming = {});
 /// Joins the first few names, such as "10 parameter servers", with " + ", and counts the others. A field without a name
 /// is called by its key and its value.

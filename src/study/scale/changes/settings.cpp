@@ -2,15 +2,11 @@
 #include "study/scale/changes/settings.hpp"
 
 #include "stakemine/config/changes.hpp"
-#include "stakemine/config/json.hpp"
 
 #include "study/scale/changes/levelling.hpp"
 #include "study/scale/changes/setting_values.hpp"
-#include "study/setting_words.hpp"
 
 #include <algorithm>
-
-#include <fnmatch.h>
 
 namespace stakemine::study {
 namespace {
@@ -18,105 +14,29 @@ namespace {
 // A row sees the values of the rows above it.
 const std::vector<Setting>& setting_table() {
   static const std::vector<Setting> kTable{
-      {"shards",
-       shard_values,
-       {{"/task/shards=*", "shards in a round"},
-        {"/task/shards_per_miner=*", "shards in a round for each miner"},
-        {"/task/shard_size=*", "the input of one shard"},
-        {"/task/shard_work=*", "the work of one shard"},
-        {"/task/shard_time=*", "the time of one shard"}}},
-      {"weighting",
-       weighting_values,
-       {{"/allocation/weighting=*_speed", "work by speed"},
-        {"/allocation/weighting=equal", "equal work for every miner"},
-        {"/allocation/weighting=stake", "work by stake"},
-        {"/allocation/policy=none", "your own policy is not used"},
-        {"/allocation/speed=none", "the weights are not multiplied by speeds"}}},
-      {"rounding",
-       rounding_values,
-       {{"/allocation/type=dhondt", "D'Hondt rounding, which favours large shares"},
-        {"/allocation/type=systematic", "systematic rounding, which is fair on average"}}},
-      {"queue",
-       queue_values,
-       {{"/protocol/dispatch=null", "no queue; all work is divided in advance"},
-        {"/protocol/dispatch/queue=guided", "miners fetch chunks that get smaller"},
-        {"/protocol/dispatch/queue=shared", "miners fetch chunks from a shared queue"},
-        {"/protocol/dispatch/queue=by_stake", "a queue of chunks for each miner"}}},
-      {"chunk",
-       chunk_values,
-       {{"/protocol/dispatch/chunk=1", "a chunk may be a single shard"},
-        {"/protocol/dispatch/chunk=*", "shards in a chunk, for each core"}}},
-      {"factor",
-       factor_values,
-       {{"/protocol/dispatch/factor=null", "the default sizes of chunks"},
-        {"/protocol/dispatch/factor=*", "a higher factor gives smaller chunks"}}},
-      {"stealing",
-       stealing_values,
-       {{"/protocol/dispatch/steal=true", "idle miners take the chunks of others"},
-        {"/protocol/dispatch/steal=false", "no work stealing"}}},
-      {"prefetch",
-       prefetch_values,
-       {{"/protocol/dispatch/prefetch=0", "no prefetching"},
-        {"/protocol/dispatch/prefetch=*", "chunks that a miner fetches in advance"}}},
-      {"backups",
-       backup_values,
-       {{"/protocol/dispatch/backups=0", "no backup tasks"},
-        {"/protocol/dispatch/backups=*", "backup tasks repeat slow chunks"}}},
-      {"per core",
-       per_core_values,
-       {{"/protocol/dispatch/per_core=true", "a chunk for each core"},
-        {"/protocol/dispatch/per_core=false", "a chunk for each miner"}}},
-      {"exchange",
-       exchange_values,
-       {{"/exchange/type=hub", "all results go to the coordinator"},
-        {"/exchange/type=tree", "aggregators add up the results"},
-        {"/exchange/type=all_reduce", "all-reduce among the miners, by default in a ring"},
-        {"/exchange/type=all_gather", "all-gather: each miner gets all results"},
-        {"/exchange/all_to_all=true", "all-to-all exchange instead of a ring"},
-        {"/exchange/ring=true", "the results travel around a ring"},
-        {"/exchange/*=null", "only the written exchange uses this key"},
-        {"/exchange/aggregators=*", "the number of aggregators"},
-        {"/exchange/fan_in=*", "the most aggregators below one parent"},
-        {"/exchange/bandwidth=*", "the link of each aggregator"}}},
-      {"tree order", tree_order_values, {{"/exchange/assignment=*", "miners join the aggregators in turn"}}},
-      {"sums",
-       sum_values,
-       {{"/protocol/accumulate=true", "a miner uploads only the sum of its results"},
-        {"/protocol/accumulate=false", "a miner uploads each result at once"}}},
-      {"retransmission",
-       retransmission_values,
-       {{"/faults/loss/retransmit=null", "no retransmission of lost messages"},
-        {"/faults/loss/retransmit=*", "retransmission of lost messages"}}},
-      {"deadline",
-       deadline_values,
-       {{"/protocol/deadline=null", "no deadline"}, {"/protocol/deadline=*", "the longest wait for a miner"}}},
-      {"heartbeats",
-       heartbeat_values,
-       {{"/protocol/dispatch/heartbeat=true", "the deadline limits silence, not work"},
-        {"/protocol/dispatch/heartbeat=false", "the deadline limits work, not silence"}}},
-      {"probe",
-       probe_values,
-       {{"/protocol/dispatch/probe=true", "overdue miners that answer get work again"},
-        {"/protocol/dispatch/probe=false", "overdue miners get no further chunk"}}},
-      {"pieces",
-       piece_values,
-       {{"/protocol/pieces=true", "several miners share a retry or a check"},
-        {"/protocol/pieces=false", "one miner does a whole retry or check"},
-        {"/protocol/verification/checkers=stake", "checkers are drawn by stake"},
-        {"/protocol/verification/checkers=identity", "every miner is equally likely to check"}}},
-      {"retries",
-       retry_values,
-       {{"/protocol/reassign=0", "no retries of lost work"}, {"/protocol/reassign=*", "retries of lost work"}}},
-      {"wait", wait_values, {{"/exchange/wait=*", "an aggregator's longest wait"}}},
-      {"shared links",
-       shared_link_values,
-       {{"/network/regions/*link=*", "a faster link of this region"},
-        {"/network/links/*bandwidth=*", "a faster shared link"}}},
-      {"compression",
-       compression_values,
-       {{"/exchange/compression=*", "results are sent with fewer bits"},
-        {"/exchange/download_compression=*", "the model is sent with fewer bits"}}},
-      {"quorum", quorum_values, {{"/protocol/quorum=*", "the quorum of results that ends a round"}}},
+      {"shards", shard_values},
+      {"weighting", weighting_values},
+      {"rounding", rounding_values},
+      {"queue", queue_values},
+      {"chunk", chunk_values},
+      {"factor", factor_values},
+      {"stealing", stealing_values},
+      {"prefetch", prefetch_values},
+      {"backups", backup_values},
+      {"per core", per_core_values},
+      {"exchange", exchange_values},
+      {"tree order", tree_order_values},
+      {"sums", sum_values},
+      {"retransmission", retransmission_values},
+      {"deadline", deadline_values},
+      {"heartbeats", heartbeat_values},
+      {"probe", probe_values},
+      {"pieces", piece_values},
+      {"retries", retry_values},
+      {"wait", wait_values},
+      {"shared links", shared_link_values},
+      {"compression", compression_values},
+      {"quorum", quorum_values},
   };
   return kTable;
 }
@@ -154,15 +74,6 @@ std::vector<Setting> settings_of(const WrittenSize& size) {
   settings.push_back(
       constant_setting("levelling", {{.name = "typical", .change = levelling, .role = DesignRole::levelling}}));
   return settings;
-}
-
-std::string_view words_of_setting(const config::Override& field) {
-  const std::string value = field.value.is_string() ? field.value.string() : config::to_json(field.value);
-  const std::string assignment = config::pointer_of(field.path) + "=" + value;
-  for (const Setting& setting : setting_table())
-    for (const auto& [pattern, words] : setting.words)
-      if (::fnmatch(pattern, assignment.c_str(), 0) == 0) return words;
-  return {};
 }
 
 void Draft::add(const Change& change) {

@@ -3,8 +3,8 @@
 /// that does not depend on the value in the user's config. A value may be a rule, so that chunks, deadlines and
 /// aggregators follow the size. A *design* is a size with a value for some settings.
 ///
-/// To add a setting, write a function that lists its values, give it a row in the table with words for each of its
-/// fields, and add a case to tests/study/starts_test.py.
+/// To add a setting, write a function that lists its values, give it a row in the table, and add a case to
+/// tests/study/starts_test.py. The words for its fields belong in report/answer/change_names.cpp.
 #pragma once
 
 #include "stakemine/study/limits.hpp"
@@ -97,17 +97,10 @@ class Draft {
   std::vector<config::Override> set_;
 };
 
-/// Explains a changed field to the user, who sees its key and its value beside these words.
-struct FieldWords {
-  const char* pattern = "";  ///< as in a shell, for "/pointer=value". The first match in the table is used.
-  std::string_view words;
-};
-
 struct Setting {
   std::string name;
   /// Returns no values if the setting does not apply.
   std::function<SettingValues(const Draft&)> values;
-  std::vector<FieldWords> words{};
 };
 /// Returns the table, with further rows for the fields of this config that name a relief which costs nothing.
 [[nodiscard]] std::vector<Setting> settings_of(const WrittenSize& size);
