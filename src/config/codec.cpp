@@ -12,6 +12,7 @@
 #include "config/spellings.hpp"
 #include "config/struct_walk.hpp"
 #include "config/unit_hints.hpp"
+#include "config/written_paths.hpp"
 #include "core/did_you_mean.hpp"
 #include "core/normal_path.hpp"
 
@@ -256,7 +257,7 @@ void read_input_file(InputFile& out, const Value& value, Reader& reader) {
 
 void write_input_file(const InputFile& value, JsonWriter& writer) {
   if (value.path.empty()) return writer.string("");  // The base config of a sweep may have no file.
-  writer.string(full_path(value.path).string());
+  writer.string(WrittenPaths::text_of(full_path(value.path).string()));
 }
 
 std::optional<std::size_t> read_name(const Value& value, std::span<const std::string_view> legal, Reader& reader) {

@@ -122,6 +122,7 @@ stakemine_module(NAME report
     store/members_io.cpp
     store/metrics.cpp
     store/miners_file.cpp
+    store/movable_config.cpp
     store/old_formats.cpp
     store/output_file.cpp
     store/replacing.cpp

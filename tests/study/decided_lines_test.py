@@ -139,13 +139,50 @@ class Lines(Case):
 
 
 class Files(Case):
-    def test_a_decision_runs_after_its_project_has_moved(self):
+    def miners_from_file(self):
         self.write("stakes.csv", "stake\n" + "".join(f"{row + 1}\n" for row in range(10)))
-        miners = [{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"}}]
-        self.scale(FLEET | {"miners": miners}, "10", "--repetitions=1")
-        before = self.digest("out/decision.json")
+        return [{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"}}]
+
+    def assert_run_after_move(self, *files):
+        before = [self.digest(file) for file in files]
         self.folder = self.folder.rename(self.folder.with_name("moved"))
-        self.assertEqual(self.digest("out/decision.json"), before)
+        self.assertEqual([self.digest(file) for file in files], before)
+
+    def test_a_decision_and_its_advice_run_after_their_project_has_moved(self):
+        self.scale(FLEET | {"miners": self.miners_from_file()}, "10", "--repetitions=1")
+        self.assert_run_after_move("out/decision.json", "out/advice-base-10.json")
+
+    def test_the_advice_of_a_sweep_runs_after_its_project_has_moved(self):
+        self.write("network.json", FLEET | {"miners": self.miners_from_file()})
+        axis = {"pointer": "/allocation/weighting", "values": ["stake", "equal"]}
+        self.write("sweep.json", {"base": "network.json", "axes": [axis], "metrics": ["round_s"]})
+        self.call("sweep", "sweep.json", "--out=out")
+        self.assert_run_after_move("out/advice-base-1.json")
+
+    def test_the_advice_on_incentives_runs_after_its_project_has_moved(self):
+        miners = [self.miners_from_file()[0] | {"work_cost": 1000}]
+        rules = {
+            "protocol": {"verification": {"type": "audit", "probability": 1e-9}},
+            "incentives": {"emission_per_epoch": 1000000, "reward": "work"},
+            "game": {"repairs": [{"pointer": "/protocol/verification/probability", "values": [0.5, 1]}]},
+        }
+        self.write("network.json", FLEET | {"miners": miners} | rules)
+        self.call("incentives", "network.json", "--out=out", status=None)
+        self.assert_run_after_move("out/advice-base-10.json")
+
+    def test_only_the_fields_that_name_a_file_become_relative(self):
+        path = str((self.folder / "stakes.csv").resolve())
+        self.scale(FLEET | {"description": path, "miners": self.miners_from_file()}, "10", "--repetitions=1")
+        decided = self.read("out/decision.json")
+        self.assertEqual((decided["description"], decided["miners"][0]["stake"]["path"]), (path, "../stakes.csv"))
+
+    def test_the_project_may_be_the_folder_of_the_config(self):
+        self.write("network.json", FLEET | {"miners": self.miners_from_file()})
+        project, self.folder = self.folder, self.folder.with_name("elsewhere")
+        self.folder.mkdir()
+        self.call("scale", project / "network.json", "--nodes=10", "--repetitions=1", "--out", project / "out")
+        self.folder = project
+        self.assert_run_after_move("out/decision.json", "out/advice-base-10.json")
 
     def test_resume_keeps_a_config_that_the_user_has_changed(self):
         self.scale(STAR, "80", "--repetitions=1")

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/job/design_files.hpp"
 
-#include "stakemine/config/json.hpp"
 #include "stakemine/core/error.hpp"
 #include "stakemine/report/advice.hpp"
 #include "stakemine/report/manifest.hpp"
 #include "stakemine/report/output_file.hpp"
+#include "stakemine/report/stored_run.hpp"
 
-#include "core/normal_path.hpp"
 #include "report/store/decision_names.hpp"
+#include "report/store/movable_config.hpp"
 #include "report/store/replacing.hpp"
 #include "report/store/stored_summary.hpp"
 #include "study/judge/decision.hpp"
@@ -26,37 +26,6 @@
 namespace stakemine::report {
 namespace {
 
-// Follows symbolic links, because ".." in a stored path does so too.
-std::filesystem::path real_folder_of(const std::filesystem::path& folder) {
-  std::error_code ignored;
-  return std::filesystem::weakly_canonical(full_path(folder / "."), ignored);
-}
-
-bool lies_in_folder(const std::filesystem::path& inner, const std::filesystem::path& outer) {
-  const std::filesystem::path relative = inner.lexically_relative(outer);
-  return !relative.empty() && *relative.begin() != "..";
-}
-
-// The paths begin with "./" or "../", by which the Python package recognises them.
-std::string with_movable_paths(std::string text, const experiment::ExperimentConfig& written,
-                               const std::filesystem::path& study_folder) {
-  if (study_folder.empty() || written.files.empty()) return text;
-  const std::filesystem::path folder = real_folder_of(study_folder);
-  std::vector projects{real_folder_of("."), real_folder_of("." / std::filesystem::path{written.file}.parent_path())};
-  std::erase_if(projects, [&](const auto& project) { return project == "/" || !lies_in_folder(folder, project); });
-  for (const config::NamedFile& named : written.files) {
-    const std::filesystem::path stored = full_path(named.file.path);
-    const std::filesystem::path file = real_folder_of(stored.parent_path()) / stored.filename();
-    if (std::ranges::none_of(projects, std::bind_front(lies_in_folder, file))) continue;
-    const std::string from = config::to_json(stored.string());
-    const std::string to =
-        config::to_json((lies_in_folder(file, folder) ? "./" : "") + file.lexically_relative(folder).string());
-    for (std::size_t at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-      text.replace(at, from.size(), to);
-  }
-  return text;
-}
-
 // A config may list millions of miners, so each text is made only when it is needed.
 using DesignTexts = std::vector<std::pair<std::string, std::function<std::string()>>>;
 
@@ -70,13 +39,13 @@ DesignTexts design_texts(const StudyDirectory& directory, const study::ScaleStud
   if (trade_off) sizes.insert(trade_off->nodes);
   DesignTexts texts;
   for (const std::uint64_t nodes : sizes)
-    texts.emplace_back(advice_base_name(nodes),
-                       [&study, nodes] { return experiment::resolved_text(study::base_of_size(study, nodes)); });
+    texts.emplace_back(advice_base_name(nodes), [&study, &directory, nodes] {
+      return movable_config_text(study::base_of_size(study, nodes), directory.path());
+    });
   const auto add = [&](const char* name, const std::optional<study::DecidedDesign>& design) {
     if (!design) return;
     texts.emplace_back(name, [&study, &directory, own = *design] {
-      return with_movable_paths(experiment::resolved_text(study::config_of_design(study, own)), study.base(),
-                                directory.path());
+      return movable_config_text(study::config_of_design(study, own), directory.path());
     });
   };
   add(kDecisionName, search.decided);

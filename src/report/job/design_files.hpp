@@ -14,9 +14,7 @@ namespace stakemine::report {
 /// Whether a scaling study may write a config of this name, besides config.json.
 [[nodiscard]] bool is_design_file(std::string_view name);
 
-/// Writes them, and removes those of an earlier answer. A decided config names a file of the project by a relative
-/// path, so that the project can move. The project is the working directory or the folder of the user's config, if the
-/// study's folder lies in it.
+/// Writes them, and removes those of an earlier answer. They can move with their project (store/movable_config.hpp).
 [[nodiscard]] std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                         const study::LimitSearch& search);
 
