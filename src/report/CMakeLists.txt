@@ -15,6 +15,7 @@ stakemine_module(NAME report
     answer/change_names.cpp
     answer/choice.cpp
     answer/comparison.cpp
+    answer/decision_notes.cpp
     answer/design_findings.cpp
     answer/designs.cpp
     answer/finding.cpp
@@ -36,6 +37,7 @@ stakemine_module(NAME report
     answer/stress_comparison.cpp
     answer/sweep.cpp
     answer/sweep_ranking.cpp
+    answer/untried_designs.cpp
     answer/verdicts.cpp
     answer/wait_words.cpp
     compat/figure_topics.cpp

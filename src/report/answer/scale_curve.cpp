@@ -371,6 +371,10 @@ Clause decisive_time_cell(const ScaleReport& report, double time_s,
   return in_time_unit(number_cell("round_s", time_s, interval), unit_s);
 }
 
+std::string decided_time(const ScaleReport& report, double time_s) {
+  return decisive_time_cell(report, time_s).text;
+}
+
 Findings curve_findings(const ScaleReport& report, CurveStage stage) {
   using enum FindingRank;
   const ScaleSizes sizes = sizes_where(all_sizes(report), [](const ScaleSize& size) { return size.runs() > 0; });

@@ -28,6 +28,8 @@ namespace stakemine::report {
 /// Does the same for the time by which the study decides: that to its target, or else that of a round.
 [[nodiscard]] Clause decisive_time_cell(const ScaleReport& report, double time_s,
                                         const std::optional<statistics::Interval>& interval = {});
+/// Returns the text of that cell, without an interval.
+[[nodiscard]] std::string decided_time(const ScaleReport& report, double time_s);
 
 enum class CurveStage : std::uint8_t {
   measured,  ///< only the trials of the grid count

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/untried_designs.hpp"
+
+#include "stakemine/report/wording.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+// Names the first few, the largest size first.
+std::string untried_words(std::vector<study::Untried> all, Naming naming) {
+  constexpr std::size_t kMostNamed = 3;
+  std::vector<std::string> names;
+  std::ranges::reverse(all);
+  for (const study::Untried& one : all) {
+    const std::string name =
+        (one.set.empty() ? "" : name_of_change(one.set, naming) + " at ") + plural(one.nodes, "node");
+    if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  if (names.size() > kMostNamed) {
+    names[kMostNamed] = plural(names.size() - kMostNamed, "other design");
+    names.resize(kMostNamed + 1);
+  }
+  return listed_words(names);
+}
+
+// Rounds up to one digit, as in "3e7".
+std::string budget_word(double messages) {
+  const double power = std::floor(std::log10(messages));
+  return fmt::format("{}e{}", std::ceil(messages / std::pow(10, power)), power);
+}
+
+}  // namespace
+
+void add_untried(const study::Decision& decision, Naming naming, Findings& findings) {
+  if (!decision.too_slow.empty())
+    findings.add(
+        "limit", FindingRank::line,
+        say("{} (too slow to simulate without `--budget {}`)", untried_words(decision.too_slow, naming),
+            budget_word(std::ranges::min(decision.too_slow, {}, &study::Untried::needed_budget).needed_budget)),
+        "untried");
+  if (decision.unlisted_changes > 0)
+    findings.add("limit", FindingRank::detail,
+                 say("{} that may gain; a larger `--budget` confirms and lists more",
+                     plural(decision.unlisted_changes, "single change")),
+                 "not listed");
+  if (decision.runs_without_memory > 0)
+    findings.add_warning(
+        "unfinished_study",
+        say("untried for lack of memory: {}. There may be a better answer; use `--resume` with more memory",
+            decision.too_large.empty() ? plural(decision.runs_without_memory, "run") + " of the advice"
+                                       : untried_words(decision.too_large, naming)));
+}
+
+}  // namespace stakemine::report
