@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import dataclasses
 import pathlib
-import re
 from collections.abc import Mapping
 from typing import Any
 
@@ -58,10 +57,3 @@ def _put(config: dict[str, Any], pointer: str, value: Any) -> None:
         config.pop(key, None)
     else:
         config[key] = value
-
-
-def with_python_calls(text: str) -> str:
-    """Replaces the shell commands of a printed result. They need a folder, and cannot load Python objects."""
-    for key, file in FILES.items():
-        text = re.sub(rf"(?m)^  \S+ run .*\b{re.escape(file)}'?$", f'  sm.run(study.designs["{key}"])', text)
-    return text

@@ -8,8 +8,6 @@ import json
 import re
 from typing import Any
 
-from ._designs import with_python_calls
-
 # A stored page may come from anybody, so it gets no network. With the base, its links to itself stay in the frame.
 _RULES = (
     '<base href="about:srcdoc">'
@@ -37,5 +35,6 @@ def frame(page: str | None) -> str | None:
 
 def represent(result: object, data: dict[str, Any]) -> str:
     """The tables of a result as a terminal shows them. The pages of earlier releases have only an answer."""
-    text = with_python_calls(data["result"]["text"]).rstrip() if "result" in data else data.get("answer")
+    drawn = data.get("result")
+    text = drawn.get("python_text", drawn["text"]).rstrip() if drawn else data.get("answer")
     return f"<stakemine.{type(result).__name__}{f': {text}' if text else ''}>"

@@ -3,8 +3,6 @@
 import sys
 import time
 
-from ._designs import with_python_calls
-
 
 class Line:
     """Writes to standard error, at most ten times per second. As a context it is None if nothing is to be shown."""
@@ -27,7 +25,7 @@ class Line:
             self._write("")
             text = "\r" + text
         if text:
-            print(end=with_python_calls(text), file=sys.stderr, flush=True)
+            print(end=text, file=sys.stderr, flush=True)
 
     def show(self, text):
         if time.monotonic() >= self._next:

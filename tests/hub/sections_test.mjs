@@ -105,6 +105,8 @@ const usual = {
       page.$eval(selector, (found) => found.getBoundingClientRect().top)));
     assert.deepEqual(tops, [...tops].sort((a, b) => a - b));
     assert.match((await texts('#written > p'))[0], /^Bottleneck at 20 nodes.*as written/);
+    assert.match((await texts('#answer'))[0], /^Decision: 20 nodes/);
+    assert.match((await texts('section.result')).at(-1), /^With more hardware\d+ nodes, /);
     await page.setViewport({width: 390, height: 800});
     await page.waitForFunction('document.documentElement.scrollWidth === 390');
   },

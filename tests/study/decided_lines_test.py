@@ -85,6 +85,17 @@ class Lines(Case):
         first, second = self.read("out/findings.json")[:2]
         self.assertEqual((first["topic"], second["topic"]), ("decision", "limit"))
 
+    def test_the_page_gets_title_sentence_and_command_of_a_line_apart(self):
+        self.scale(STAR, "80", "--repetitions=1")
+        parts = self.page_data("out")["result"]["parts"]
+        line = next(one for one in parts if one["topic"] == "hardware")
+        self.assertEqual(line["title"], "With more hardware")
+        self.assertRegex(line["text"], "^80 nodes, ")
+        stored = next(one for one in self.read("out/findings.json") if one["topic"] == "hardware")
+        self.assertEqual(stored["clause"], f"With more hardware: {line['text']}")
+        calls = {one["text"]: one["python_call"] for one in parts if one["topic"] == "command"}
+        self.assertEqual(calls["stakemine run decision-hardware.json"], 'sm.run(study.designs["hardware"])')
+
     def test_the_end_of_the_range_is_named(self):
         self.assertIn("the largest size that you listed", self.flat(FLEET, "10,20"))
         self.assertNotIn("the largest size", self.flat(FLEET, "20"))

@@ -149,6 +149,20 @@ void Findings::add(Finding finding, Verbosity least, std::string_view label) {
   all_.push_back(std::move(finding));
 }
 
+void Findings::add_titled_answer(std::string title, Finding finding) {
+  STAKEMINE_ASSERT(finding.rank == FindingRank::answer);
+  STAKEMINE_ASSERT(!finding.clause.empty());
+  add(std::move(finding), Verbosity::brief);
+  all_.back().clause = say("{}: {}", title, all_.back().clause);
+  parts_.back().title = std::move(title);
+}
+
+void Findings::add_command(std::string command, std::string python_call) {
+  STAKEMINE_ASSERT(!command.empty());
+  add(kCommandTopic, FindingRank::basis, std::move(command));
+  parts_.back().python_call = std::move(python_call);
+}
+
 void Findings::add_warning(std::string_view kind, Clause clause) {
   const experiment::RunNote note = experiment::note_of_kind(kind, {});
   add({note.topic, FindingRank::warning, std::move(clause), note.kind}, Verbosity::brief);
@@ -241,6 +255,8 @@ void Findings::write_parts(config::JsonWriter& json) const {
                                                        {"rank", std::string{name_of_rank(part.rank)}},
                                                        {"label", part.label},
                                                        {"text", part.text}}));
+    if (!part.title.empty()) object.set("title", part.title);
+    if (!part.python_call.empty()) object.set("python_call", part.python_call);
     if (!part.is_table()) continue;
     config::Value::Array rows, numbers;
     for (const std::vector<std::string>& row : part.rows) rows.emplace_back(list_of(row));
@@ -251,7 +267,16 @@ void Findings::write_parts(config::JsonWriter& json) const {
     if (part.has_commands) object.set("has_commands", true);
   }
   const std::string text = result_text(title_, parts_, Verbosity::brief, kStandardWidth);
-  json.value(config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}, {"text", text}}));
+  config::Value result = config::Value::make_object({{"title", title_}, {"parts", std::move(parts)}, {"text", text}});
+  if (std::ranges::any_of(parts_, [](const ResultPart& part) { return !part.python_call.empty(); }))
+    result.set("python_text", result_text(title_, with_python_calls(parts_), Verbosity::brief, kStandardWidth));
+  json.value(result);
+}
+
+std::vector<ResultPart> with_python_calls(std::vector<ResultPart> parts) {
+  for (ResultPart& part : parts)
+    if (!part.python_call.empty()) part.text = part.python_call;
+  return parts;
 }
 
 std::vector<ResultPart> read_result_parts(const config::Value& parts) {
@@ -266,6 +291,8 @@ std::vector<ResultPart> read_result_parts(const config::Value& parts) {
                                                     object.find("text")->string(), object.find("label")->string()});
     while (name_of_rank(part.rank) != object.find("rank")->string())
       part.rank = static_cast<FindingRank>(static_cast<int>(part.rank) + 1);
+    if (const config::Value* const title = object.find("title")) part.title = title->string();
+    if (const config::Value* const call = object.find("python_call")) part.python_call = call->string();
     if (object.find("rows") == nullptr) continue;
     part.heads = texts_of(*object.find("heads"));
     for (const config::Value& row : object.find("rows")->array()) part.rows.push_back(texts_of(row));

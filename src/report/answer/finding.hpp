@@ -158,10 +158,15 @@ struct ResultPart {
   std::vector<std::vector<std::string>> rows{};
   bool has_commands = false;  ///< as in ResultTable
   std::vector<std::string> spare{}, words{};
+  std::string title{};        ///< of a verdict that has one; `text` is then the sentence after it
+  std::string python_call{};  ///< of a command: it does the same in Python
 
   [[nodiscard]] TextTable cells() const { return {heads, rows, words}; }
   [[nodiscard]] bool is_table() const { return !rows.empty(); }
 };
+
+/// Replaces each command by its call in Python.
+[[nodiscard]] std::vector<ResultPart> with_python_calls(std::vector<ResultPart> parts);
 
 /// Reads the member "parts" of the object that Findings::write_parts() wrote in this release.
 [[nodiscard]] std::vector<ResultPart> read_result_parts(const config::Value& parts);
@@ -185,6 +190,10 @@ class Findings {
   void add(std::string_view topic, FindingRank rank, Clause clause, std::string_view label = {});
   /// \param least the verbosity from which a terminal shows it. The finding is stored with its own rank in any case.
   void add(Finding finding, Verbosity least, std::string_view label = {});
+  /// Adds a verdict that reads "title: clause". Its part keeps the two apart, so that a page can make a heading.
+  void add_titled_answer(std::string title, Finding finding);
+  /// Adds a footnote with the command for a shell, and with the call that Python shows instead.
+  void add_command(std::string command, std::string python_call);
   void add_warning(std::string_view kind, Clause clause);
   /// Adds a row that rarely bears on a decision, for `--verbose` and the page.
   void add_standing_note(std::string_view topic, std::string_view label, Clause clause);
@@ -211,7 +220,8 @@ class Findings {
   void write(config::JsonWriter& json) const;
   /// Writes findings.json.
   void write_file(std::ostream& out) const;
-  /// Writes the object that page/result.js draws. Its member "text" is the result in 80 columns.
+  /// Writes the object that page/result.js draws. Its member "text" is the result in 80 columns. A result
+  /// with commands also has "python_text", which has their calls in Python instead.
   void write_parts(config::JsonWriter& json) const;
 
  private:

@@ -69,33 +69,43 @@ ResultTable table_of_settings(const std::vector<config::Override>& set, Naming n
   return table;
 }
 
+struct LineNames {
+  std::string_view topic, title;
+  const char* file;
+  std::string_view python_key;  // in `Scale.designs`
+};
+constexpr LineNames kOwnLine{kDecisionTopic, "Decision", kDecisionName, "decision"};
+constexpr LineNames kTradeOffLine{"trade-off", "With a trade-off", kTradeOffDecisionName, "trade_off"};
+constexpr LineNames kHardwareLine{"hardware", "With more hardware", kHardwareDecisionName, "hardware"};
+constexpr LineNames kBestSoFarLine{"best so far", "Best so far, not confirmed", kBestSoFarName, "best_so_far"};
+
 // Each line has a verdict, its changed settings, its notes, and the command that runs its file.
 class LineWriter {
  public:
   LineWriter(const ScaleReport& report, std::string folder, Findings& findings)
       : report_(report), folder_(std::move(folder)), findings_(findings) {}
 
-  void add(std::string_view topic, const Clause& verdict, const DecidedDesign& design, const char* file,
+  void add(const LineNames& names, const Clause& sentence, const DecidedDesign& design,
            const std::vector<Clause>& notes) const {
-    config::Value values = values_of_design(design, file);
+    config::Value values = values_of_design(design, names.file);
     const std::shared_ptr<const study::Decision>& decision = report_.search.decision;
     values.set("lacked_memory", decision != nullptr && decision->runs_without_memory > 0);
-    findings_.add({.topic = std::string{topic}, .rank = FindingRank::answer, .clause = verdict, .values = values},
-                  Verbosity::brief);
+    findings_.add_titled_answer(
+        std::string{names.title},
+        {.topic = std::string{names.topic}, .rank = FindingRank::answer, .clause = sentence, .values = values});
     findings_.add(table_of_settings(design.set, naming_of(report_)), FindingRank::basis);
-    findings_.add(topic, FindingRank::basis, join_clauses(notes, " "));
+    findings_.add(names.topic, FindingRank::basis, join_clauses(notes, " "));
     const std::string program =
         folder_.empty() ? std::filesystem::path{program_name()}.filename().string() : program_name();
-    findings_.add(kCommandTopic, FindingRank::basis,
-                  shell_command({program, "run", (std::filesystem::path{folder_} / file).string()}));
+    findings_.add_command(shell_command({program, "run", (std::filesystem::path{folder_} / names.file).string()}),
+                          fmt::format(R"(sm.run(study.designs["{}"]))", names.python_key));
   }
 
   void add_best_so_far(const DecidedDesign& design) const {
     std::vector<Clause> notes;
     if (design.lost_work_share > 0)
       notes.push_back(say("{} of the work is lost.", format_percent(design.lost_work_share)));
-    add("best so far", say("Best so far, not confirmed: {}.", promise_of_design(report_, design, std::nullopt)), design,
-        kBestSoFarName, notes);
+    add(kBestSoFarLine, say("{}.", promise_of_design(report_, design, std::nullopt)), design, notes);
   }
 
   void add_decision(const study::Decision& decision) const {
@@ -108,15 +118,12 @@ class LineWriter {
     }
     const DecisionLine& line = *decision.own;
     const std::string before = line.as_written ? " (" + time_as_written(report_, *line.as_written) + ")" : "";
-    add(kDecisionTopic, say("Decision: {}{}.", promise_of_line(report_, line), before), line.design, kDecisionName,
+    add(kOwnLine, say("{}{}.", promise_of_line(report_, line), before), line.design,
         notes_on_decision(report_, decision));
   }
 
-  void add_further(const char* topic, const char* name, const std::optional<DecisionLine>& line,
-                   const char* file) const {
-    if (line)
-      add(topic, say("{}: {}.", name, promise_of_line(report_, *line)), line->design, file,
-          notes_on_line(report_, *line));
+  void add_further(const LineNames& names, const std::optional<DecisionLine>& line) const {
+    if (line) add(names, say("{}.", promise_of_line(report_, *line)), line->design, notes_on_line(report_, *line));
   }
 
  private:
@@ -147,8 +154,8 @@ void add_decided_lines(const ScaleReport& report, const std::string& folder, Fin
   if (report.search.decision == nullptr) return;
   const study::Decision& decision = *report.search.decision;
   lines.add_decision(decision);
-  lines.add_further("trade-off", "With a trade-off", decision.trade_off, kTradeOffDecisionName);
-  lines.add_further("hardware", "With more hardware", decision.hardware, kHardwareDecisionName);
+  lines.add_further(kTradeOffLine, decision.trade_off);
+  lines.add_further(kHardwareLine, decision.hardware);
   add_untried(decision, naming_of(report), findings);
   findings.lead_answer_with(kDecisionTopic);
 }

@@ -17,6 +17,7 @@
 #include "report/job/searched_scale.hpp"
 #include "report/job/study_memory.hpp"
 #include "report/job/study_session.hpp"
+#include "report/store/library_command.hpp"
 #include "report/store/short_path.hpp"
 #include "report/store/summary_pointer.hpp"
 #include "report/store/work_metric_path.hpp"
@@ -171,6 +172,11 @@ ScaleReport examine_curve(const study::ScaleStudy& study, study::Journal& journa
   return make_scale_report(study, journal.records(), std::move(search));
 }
 
+CommandLanguage language_of_caller(const StudyJobOptions& options) {
+  const bool is_python = options.command_line == std::vector<std::string>{kPythonCaller};
+  return is_python ? CommandLanguage::python : CommandLanguage::shell;
+}
+
 // Returns 0 for one thread per core.
 unsigned most_threads_of(const study::ScaleStudy& study) {
   return std::ranges::min(study.threads()) == 0 ? 0 : std::ranges::max(study.threads());
@@ -231,7 +237,8 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
     options_.found(with_config_name(std::filesystem::path{config.file}.stem().string(), curve_text(result.report)));
   if (has_curve && !result.report.is_in_real_time) {
     result.report = examine_curve(study_, session.journal(), options_of_search(study_, trials), options_);
-    if (const std::string text = advice_text(result.report, short_path_of(session.directory().path()));
+    if (const std::string text =
+            advice_text(result.report, short_path_of(session.directory().path()), language_of_caller(options_));
         options_.found && !text.empty())
       options_.found(text);
   }

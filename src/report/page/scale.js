@@ -243,8 +243,7 @@ function addTables() {
     {head: 'Law', cell: (row) => row.name}, {head: 'Parameter', cell: (row) => row.parameter}, {head: 'Value', number: true, cell: (row) => row.text}]}));
 }
 
-const headOfPage = {title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice};
-if (data.command === 'python' && data.result) replaceShellCommands(data.result.parts);
+const headOfPage = {title: data.title, kicker: ['node-count scaling', `seed ${data.seed}`], story: data.story, notice: data.notice, result: resultForCaller()};
 tryToDraw(() => (data.decision ? fillHeadWithDecision : fillHead)(headOfPage));
 if (data.decision) drawParts(addDecision, () => byId('cards').parentNode.after(byId('decision')));
 if (onFewestThreads) drawParts(compareThreads);

@@ -86,7 +86,7 @@ std::string paragraph_text(const ResultParts& parts, Verbosity verbosity, std::s
       const std::string gap(labels + 2 - width_of_text(part->label), ' ');
       text += wrapped_lines("  " + printable(part->label) + gap, part->text, labels + 4, width);
     } else if (part->rank == FindingRank::answer) {
-      text += wrapped_lines("", part->text, 0, width);
+      text += wrapped_lines("", join_clauses({part->title, part->text}, ": ").text, 0, width);
     } else if (part->topic == kCommandTopic) {
       text += "  " + printable(part->text) + '\n';
     } else {

@@ -32,8 +32,10 @@ std::string curve_text(const ScaleReport& report) {
   return result_text(findings);
 }
 
-std::string advice_text(const ScaleReport& report, const std::string& folder) {
-  const std::string text = result_text(with_advice(report, long_run_findings(report), folder));
+std::string advice_text(const ScaleReport& report, const std::string& folder, CommandLanguage language) {
+  std::vector<ResultPart> parts = with_advice(report, long_run_findings(report), folder).parts();
+  if (language == CommandLanguage::python) parts = with_python_calls(std::move(parts));
+  const std::string text = result_text("", parts, Verbosity::brief, terminal_width());
   return text.empty() ? text : '\n' + text;
 }
 

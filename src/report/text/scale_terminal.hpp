@@ -7,16 +7,19 @@
 #include "report/answer/finding.hpp"
 #include "study/scale/evaluate/progress.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
 namespace stakemine::report {
 
+enum class CommandLanguage : std::uint8_t { shell, python };
+
 /// The table of the sizes, and with several numbers of threads their real times. It needs only the trials of the grid.
 [[nodiscard]] std::string curve_text(const ScaleReport& report);
 /// Returns what longer runs have found, the bottleneck and the decision, after an empty line. It may be empty.
 /// \param folder of the study, for the commands.
-[[nodiscard]] std::string advice_text(const ScaleReport& report, const std::string& folder);
+[[nodiscard]] std::string advice_text(const ScaleReport& report, const std::string& folder, CommandLanguage language);
 /// Names the stage of the search, and its best design so far. It is short, so that a bar fits beside it.
 [[nodiscard]] std::string progress_text(const study::SearchProgress& progress);
 /// The cells of scale_table_line().
