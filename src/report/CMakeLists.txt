@@ -23,6 +23,7 @@ stakemine_module(NAME report
     answer/incentives.cpp
     answer/key_columns.cpp
     answer/long_run_words.cpp
+    answer/missed_faults.cpp
     answer/plan.cpp
     answer/rules.cpp
     answer/run.cpp

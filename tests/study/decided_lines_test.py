@@ -21,6 +21,14 @@ CRASHES = FLEET | {
     "faults": {"churn": [{"type": "exponential", "up": "3 min", "down": "1 min"}]},
     "protocol": {"deadline": "1 h"},
 }
+# Sixty miners need 20 s a round. Two hundred and forty need 5 s, and end before the partition begins.
+PARTITION = {
+    "rounds": 6,
+    "task": TASK | {"shards": 1200},
+    "miners": [{"name": "near", "count": 40}, {"name": "far", "count": 20}],
+    "faults": {"partitions": [{"groups": ["far"], "from": 45, "until": 105}]},
+    "protocol": {"deadline": 30},
+}
 BLOBS = {"type": "make_blobs", "n_samples": 200, "n_features": 8, "centers": 4, "cluster_std": 4, "standardize": True}
 DESCENT = {"type": "federated_averaging", "batch_size": 4, "learning_rate": 0.01}
 TRAINING = {
@@ -112,6 +120,30 @@ class Lines(Case):
         losses = {"windows": [{"from": 1, "until": 2, "rate": 0}, {"from": 3, "until": 900, "rate": 0}]}
         self.assertIn("before `/faults/loss/windows/1` ends at 900 s", said(loss=losses))
         self.assertNotIn("runs end after", said(partitions=[cut | {"from": 5, "until": 6}]))
+
+    def test_a_study_without_advice_names_the_sizes_that_miss_a_fault(self):
+        warning = "the runs end before `/faults/partitions/0` begins at 45 s; use more `--rounds` [240 nodes]"
+        self.assertIn("warning: " + warning, self.flat(PARTITION, "60,240", "--no-advice"))
+        self.assertIn(warning, self.page_data("out")["answer_basis"].replace("The runs", "the runs"))
+        self.assertNotIn("runs end", self.flat(PARTITION, "60,240", "--no-advice", "--rounds=30"))
+
+    def test_a_change_that_saves_no_time_has_a_reason(self):
+        said = self.flat(PARTITION, "60,240", "--repetitions=1")
+        self.assertRegex(said, r"Decision: 240 nodes, ([\d.]+ s) a round, with 1 change \(as written: \1\)")
+        reason = "The change saves no time in these runs, but retries protect against your faults"
+        lost = self.table("curve")[0]["lost work"]
+        self.assertIn(f"{reason}: at 60 nodes, the lost work falls from {lost} to 0 %.", said)
+        self.assertIn(f"{reason}. ", self.flat(PARTITION, "240", "--repetitions=1"))
+        self.assertNotIn("no time in these runs", self.flat(PARTITION, "60", "--repetitions=1"))
+        self.assertNotIn("no time in these runs", self.flat(FLEET, "20", "--repetitions=1"))
+
+    def test_the_verdict_above_the_best_design_so_far_is_on_the_config_as_written(self):
+        self.scale(FLEET, "10,20", "--repetitions=1")
+        runs = self.text("out/trials.journal").splitlines(keepends=True)
+        self.write("out/trials.journal", "".join(runs[: len(runs) // 2]))
+        self.call("report", "out")
+        answer = self.page_data("out")["answer"]
+        self.assertRegex(answer, r"^Fastest of these sizes, as written: 20 nodes, 30 s\. Best so far, not confirmed: ")
 
     def test_the_table_and_the_lines_have_one_unit_of_time(self):
         # As written, the slow miners need 600,000 s at 10 nodes, and 3,000 s at 2,000.

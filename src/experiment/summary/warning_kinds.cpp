@@ -138,6 +138,7 @@ constexpr WarningKind kWarningKinds[] = {
     {"early_end", "outcome"},
     {"failed_run", "failures"},
     {"few_shards", "efficiency"},
+    {"missed_fault", "missed fault"},
     {"missing_metric", "metric"},
     {"mixed_elements"},
     {"noise", "noise"},

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/decision_notes.hpp"
 
+#include "stakemine/config/changes.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
@@ -26,13 +28,41 @@ Clause effect_of_tcp(const ScaleReport& report, const DecisionLine& line) {
              loses_more ? " and loses " + format_percent(tcp.lost_work) + " of the work" : "");
 }
 
-// More rounds do not lengthen a run that stops at its target.
 Clause missed_fault_of(const ScaleReport& report, const DecisionLine& line) {
   if (!line.missed_fault) return {};
-  const study::FaultEvent& fault = *line.missed_fault;
-  return say("Its runs end after {}, before `{}` {} at {}{}.", decided_time(report, line.run_s), fault.pointer,
-             fault.is_end ? "ends" : "begins", decided_time(report, fault.time_s),
-             report.target ? "" : "; use more `--rounds`");
+  return say("Its runs end after {}, {}.", decided_time(report, line.run_s), before_fault(report, *line.missed_fault));
+}
+
+// Names the size of the table at which the settings of the line save the most work. It is empty if they save none.
+Clause work_saved_at_other_size(const ScaleReport& report, const DecisionLine& line) {
+  Clause text;
+  double most = study::kLeastDifference;
+  for (std::size_t index = 0; index < report.network.cells.size(); ++index) {
+    const ScaleSize size{report.network, index};
+    const auto changed = std::ranges::find(line.curve, size.nodes(), &study::CurvePoint::nodes);
+    const double written = size.mean("lost_work_share").value_or(size.mean("lost_share").value_or(0));
+    if (changed == line.curve.end() || written - changed->lost_work <= most) continue;
+    most = written - changed->lost_work;
+    text = say("at {}, the lost work falls from {} to {}", plural(size.nodes(), "node"), format_percent(written),
+               format_percent(changed->lost_work));
+  }
+  return text;
+}
+
+bool adds_retries(const config::Override& change) {
+  return config::pointer_of(change.path) == "/protocol/reassign" && change.value.number() > 0;
+}
+
+// Under faults, the search prefers retries even if none of its runs needs them.
+Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) {
+  const DecidedDesign& design = line.design;
+  if (!line.as_written || line.as_written->time_s > (1 + study::kLeastDifference) * design.time_s ||
+      line.as_written->lost_work > design.lost_work_share)
+    return {};
+  const Clause purpose = std::ranges::any_of(design.set, adds_retries) ? "retries protect against your faults" : "";
+  const Clause reason = join_clauses({purpose, work_saved_at_other_size(report, line)}, ": ");
+  return say("{} no time in these runs{}{}.", design.set.size() == 1 ? "The change saves" : "The changes save",
+             reason.empty() ? "" : ", but ", reason);
 }
 
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
@@ -118,6 +148,7 @@ std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine&
 std::vector<Clause> notes_on_decision(const ScaleReport& report, const study::Decision& decision) {
   std::vector<Clause> notes = notes_on_line(report, *decision.own);
   notes.insert(notes.begin(), quality_of_decision(report, decision));
+  notes.push_back(reason_without_gain(report, *decision.own));
   if (decision.has_quorum) notes.emplace_back("Work that your quorum drops does not count against a design.");
   if (!decision.undecided.empty())
     notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",

@@ -184,17 +184,21 @@ class CurveVerdict {
     if (report_.target) {
       const ScaleSizes always = sizes_where(working_, &ScaleSize::always_reaches_target);
       if (!always.empty()) return best_of(always, kTargetColumn, "Shortest time to " + target_words(report_));
-      return say("No size reaches {} in {} under every seed.", target_words(report_), plural(report_.rounds, "round"));
+      return say("No size reaches {} in {} under every seed{}.", target_words(report_), plural(report_.rounds, "round"),
+                 scope());
     }
-    if (working_.empty()) return "No size has a usable result.";
+    if (working_.empty()) return say("No size has a usable result{}.", scope());
     const ScaleSize& last = working_.back();
     if (working_.size() > 1 && report_.fits.kind == study::ScalingKind::strong) return shortest_round();
     if (working_.size() > 1 && last.mean("speed_up"))
       return best_of(working_, "speed_up", "Highest throughput of these sizes");
-    return say("Round time at {}: {}.", nodes_of({last}), mean_of_size(last, kRoundColumn));
+    return say("Round time at {}{}: {}.", nodes_of({last}), scope(), mean_of_size(last, kRoundColumn));
   }
 
  private:
+  // An interrupted search prints a design with other settings below this verdict.
+  [[nodiscard]] const char* scope() const { return report_.search.best_so_far ? ", as written" : ""; }
+
   [[nodiscard]] std::shared_ptr<const study::LongRun> known_long_run(const ScaleSize& size) const {
     return stage_ == CurveStage::tested ? long_run_of(report_, size) : nullptr;
   }
@@ -296,7 +300,7 @@ class CurveVerdict {
     auto [tied, few_seeds, few_rounds] = rivals_of(leader, sizes, column, mean, estimate);
     const ScaleSize best = tied.empty() ? leader : tied.front();  // Further nodes gain nothing.
     std::erase_if(tied, [&](const ScaleSize& size) { return size.nodes() == best.nodes(); });
-    Clause verdict = say("{}: {}, {}{}{}", measure, nodes_of({best}), is_time || is_rate ? "" : "speed-up ",
+    Clause verdict = say("{}{}: {}, {}{}{}", measure, scope(), nodes_of({best}), is_time || is_rate ? "" : "speed-up ",
                          is_rate ? throughput_text(best, sizes) : mean_of_size(best, column),
                          harms_of(best.row(), runs_of_sizes(sizes), "round_s"));
     if (report_.target) verdict += " (the best of these sizes)";

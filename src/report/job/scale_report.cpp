@@ -14,6 +14,7 @@
 #include "experiment/summary/assumed_values.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "report/answer/assumed_work.hpp"
+#include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/compat/stored_findings.hpp"
 #include "report/job/conclusions.hpp"
@@ -314,6 +315,7 @@ ScaleReport make_scale_report(const ScaleStudy& study, std::vector<TrialRecord> 
     report.cause_of_divergence = "most likely a data race in your code; the command `stress` looks for it";
   if (records.size() == study.grid_trials()) report.longest_shard_s = longest_shard_s_of(study);
   report.network = network_result(study, records, 0);
+  if (!report.seeks_advice) warn_of_missed_faults(study.base().faults, report);  // A decision names its own.
   if (const std::vector<std::string> columns = quality_columns(study, records); !columns.empty())
     report.quality = report.target ? report.target->figure : columns.front();
   for (std::size_t place = 0; report.is_in_real_time && place < study.threads().size(); ++place)
