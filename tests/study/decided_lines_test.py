@@ -180,38 +180,46 @@ class Lines(Case):
         said = self.call("scale", "--help")
         self.assertRegex(said, r"search for the best size and settings.* Examples: .* scale .* run sizes/decision.json")
 
+    def test_an_idle_group_is_named(self):
+        miners = [{"name": "servers", "count": 2, "speed": "1 Tflop/s"}, {"name": "phones", "count": 8}]
+        said = self.flat(FLEET | {"miners": miners}, "10", "--repetitions=1")
+        self.assertIn("80.0 % of the miners are idle, among them the whole group `phones`.", said)
+
+    def test_probing_is_not_listed_beside_heartbeats(self):
+        miners = [{"count": 16}, {"count": 4, "speed": "20 Gflop/s"}]
+        protocol = {"deadline": "1 h", "dispatch": {"chunk": 100, "heartbeat": True}}
+        network = CRASHES | {"rounds": 3, "task": TASK | {"shards": 2000}, "miners": miners, "protocol": protocol}
+        said = self.flat(network, "20")
+        self.assertIn("/protocol/dispatch/queue=guided", said)
+        self.assertNotIn("/protocol/dispatch/probe", said)
+
+    def test_a_study_that_lacks_its_last_run_has_only_one_answer(self):
+        self.scale(FLEET, "10,20")
+        self.write("out/trials.journal", "".join(self.text("out/trials.journal").splitlines(keepends=True)[:-1]))
+        (self.folder / "out/conclusions.json").unlink()
+        self.call("report", "out")
+        topics = {part["topic"] for part in self.page_data("out")["result"]["parts"]}
+        self.assertEqual(len(topics & {"decision", "best so far"}), 1)
+
 
 class Files(Case):
     def miners_from_file(self):
         self.write("stakes.csv", "stake\n" + "".join(f"{row + 1}\n" for row in range(10)))
         return [{"stake": {"type": "csv", "path": "stakes.csv", "column": "stake"}}]
 
-    def assert_run_after_move(self, *files):
-        before = [self.digest(file) for file in files]
+    def assert_run_after_move(self, file):
+        before = self.digest(file)
         self.folder = self.folder.rename(self.folder.with_name("moved"))
-        self.assertEqual([self.digest(file) for file in files], before)
+        self.assertEqual(self.digest(file), before)
 
-    def test_a_decision_and_its_advice_run_after_their_project_has_moved(self):
+    def test_a_decision_runs_after_its_project_has_moved(self):
         self.scale(FLEET | {"miners": self.miners_from_file()}, "10", "--repetitions=1")
-        self.assert_run_after_move("out/decision.json", "out/advice-base-10.json")
+        self.assert_run_after_move("out/decision.json")
 
-    def test_the_advice_of_a_sweep_runs_after_its_project_has_moved(self):
-        self.write("network.json", FLEET | {"miners": self.miners_from_file()})
-        axis = {"pointer": "/allocation/weighting", "values": ["stake", "equal"]}
-        self.write("sweep.json", {"base": "network.json", "axes": [axis], "metrics": ["round_s"]})
-        self.call("sweep", "sweep.json", "--out=out")
-        self.assert_run_after_move("out/advice-base-1.json")
-
-    def test_the_advice_on_incentives_runs_after_its_project_has_moved(self):
-        miners = [self.miners_from_file()[0] | {"work_cost": 1000}]
-        rules = {
-            "protocol": {"verification": {"type": "audit", "probability": 1e-9}},
-            "incentives": {"emission_per_epoch": 1000000, "reward": "work"},
-            "game": {"repairs": [{"pointer": "/protocol/verification/probability", "values": [0.5, 1]}]},
-        }
-        self.write("network.json", FLEET | {"miners": miners} | rules)
-        self.call("incentives", "network.json", "--out=out", status=None)
-        self.assert_run_after_move("out/advice-base-10.json")
+    def test_the_base_of_the_advice_runs_in_another_folder(self):
+        self.scale(FLEET | {"miners": self.miners_from_file()}, "10", "--repetitions=1")
+        self.write("copy.json", self.text("out/advice-base-10.json"))
+        self.assertEqual(self.digest("copy.json"), self.digest("out/advice-base-10.json"))
 
     def test_only_the_fields_that_name_a_file_become_relative(self):
         path = str((self.folder / "stakes.csv").resolve())
@@ -225,7 +233,7 @@ class Files(Case):
         self.folder.mkdir()
         self.call("scale", project / "network.json", "--nodes=10", "--repetitions=1", "--out", project / "out")
         self.folder = project
-        self.assert_run_after_move("out/decision.json", "out/advice-base-10.json")
+        self.assert_run_after_move("out/decision.json")
 
     def test_resume_keeps_a_config_that_the_user_has_changed(self):
         self.scale(STAR, "80", "--repetitions=1")

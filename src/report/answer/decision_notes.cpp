@@ -95,7 +95,9 @@ std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLin
   // A wrong shard may be partly right, so the wrong share adds to the error rate only if it is larger.
   if (line.wrong_share > (line.error_rate > kLeastShown ? line.error_rate + study::kLeastDifference : kLeastShown))
     notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
-  if (line.idle_share >= kManyIdle) notes.push_back(say("{} of the miners are idle.", format_percent(line.idle_share)));
+  if (line.idle_share >= kManyIdle)
+    notes.push_back(say("{} of the miners are idle{}.", format_percent(line.idle_share),
+                        line.idle_group.empty() ? "" : ", among them the whole group `" + line.idle_group + "`"));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
   notes.push_back(effect_of_tcp(report, line));

@@ -39,9 +39,8 @@ DesignTexts design_texts(const StudyDirectory& directory, const study::ScaleStud
   if (trade_off) sizes.insert(trade_off->nodes);
   DesignTexts texts;
   for (const std::uint64_t nodes : sizes)
-    texts.emplace_back(advice_base_name(nodes), [&study, &directory, nodes] {
-      return movable_config_text(study::base_of_size(study, nodes), directory.path());
-    });
+    texts.emplace_back(advice_base_name(nodes),
+                       [&study, nodes] { return experiment::resolved_text(study::base_of_size(study, nodes)); });
   const auto add = [&](const char* name, const std::optional<study::DecidedDesign>& design) {
     if (!design) return;
     texts.emplace_back(name, [&study, &directory, own = *design] {

@@ -14,7 +14,8 @@ namespace stakemine::report {
 /// Whether a scaling study may write a config of this name, besides config.json.
 [[nodiscard]] bool is_design_file(std::string_view name);
 
-/// Writes them, and removes those of an earlier answer. They can move with their project (store/movable_config.hpp).
+/// Writes them, and removes those of an earlier answer. A decided config can move with its project
+/// (store/movable_config.hpp). The bases of the advice keep absolute paths, because released scripts may copy them.
 [[nodiscard]] std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                         const study::LimitSearch& search);
 

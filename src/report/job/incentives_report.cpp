@@ -10,7 +10,6 @@
 #include "report/answer/findings_of.hpp"
 #include "report/job/conclusions.hpp"
 #include "report/page_data/incentives_json.hpp"
-#include "report/store/movable_config.hpp"
 #include "report/text/incentives_words.hpp"
 
 #include <algorithm>
@@ -91,7 +90,7 @@ void write_incentives_advice(const StudyDirectory& directory, const game::Report
   }
   const StudyFiles files{directory, manifest};
   if (!advice.empty())
-    files.write(base, [&](std::ostream& out) { out << movable_config_text(game::played_config(config), directory.path()); });
+    files.write(base, [&](std::ostream& out) { out << experiment::resolved_text(game::played_config(config)); });
   files.write(kAdviceName, write_advice_json, advice);
 }
 

@@ -115,19 +115,18 @@ std::vector<config::Override> changes_between(const std::string& from, const std
   return changes;
 }
 
-experiment::ExperimentConfig config_of_run(const study::Sweep& sweep, std::uint64_t cell, std::uint64_t repetition) {
+std::string text_of_run(const study::Sweep& sweep, std::uint64_t cell, std::uint64_t repetition) {
   experiment::ExperimentConfig config = sweep.config(cell);
   config.seed = sweep.trial(cell * sweep.sweep_config().repetitions + repetition).seed;
-  return config;
+  return experiment::resolved_text(config);
 }
 
 // Leads from the first run of the pair to the second. \param of_axes the changes that the chosen values make.
 SweepAdvice advice_of_pair(const study::Sweep& sweep, const RunPair& pair, const std::vector<config::Override>& of_axes,
                            config::Value::Object details, const std::string& caveat) {
   if (!caveat.empty()) details.push_back({"caveat", caveat});
-  const experiment::ExperimentConfig base = config_of_run(sweep, pair.from, pair.repetition);
-  const auto set = changes_between(experiment::resolved_text(base),
-                                   experiment::resolved_text(config_of_run(sweep, pair.to, pair.repetition)), of_axes);
+  const std::string base = text_of_run(sweep, pair.from, pair.repetition);
+  const auto set = changes_between(base, text_of_run(sweep, pair.to, pair.repetition), of_axes);
   return {{advice_base_name(1), set, pair.metric, pair.before, pair.after, std::move(details)}, base};
 }
 

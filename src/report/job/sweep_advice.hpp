@@ -13,7 +13,7 @@ namespace stakemine::report {
 
 struct SweepAdvice {
   Advice advice;
-  experiment::ExperimentConfig base;  ///< the config that `advice.base` names
+  std::string base_text;  ///< the resolved config that `advice.base` names
 };
 
 /// Compares two runs of the sweep that differ only in the recommended axis. Returns nothing if the answer recommends

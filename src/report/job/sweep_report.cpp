@@ -15,7 +15,6 @@
 #include "report/job/sweep_advice.hpp"
 #include "report/page_data/learning_curves.hpp"
 #include "study/judge/figure_estimate.hpp"
-#include "report/store/movable_config.hpp"
 #include "report/store/program_name.hpp"
 #include "study/judge/sweep_check.hpp"
 #include "study/runs/run_view.hpp"
@@ -142,7 +141,7 @@ void write_sweep_files(const StudyDirectory& directory, const SweepReport& repor
   }
   std::vector<Advice> advice;
   if (const std::optional<SweepAdvice> found = advise(report)) {
-    files.write(found->advice.base, [&](std::ostream& out) { out << movable_config_text(found->base, directory.path()); });
+    files.write(found->advice.base, [&](std::ostream& out) { out << found->base_text; });
     advice.push_back(found->advice);
   } else {
     directory.remove(advice_base_name(1));

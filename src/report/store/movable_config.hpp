@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Writes the configs that a study offers its user, so that they still run after the project has moved.
+/// Writes the configs that a study decides on, so that they still run after the project has moved.
 #pragma once
 
 #include "stakemine/experiment/config.hpp"

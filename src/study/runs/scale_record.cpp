@@ -42,6 +42,7 @@ enum ProbeValue : std::size_t {
   kProbeStepTime,
   kProbeRetries,  // The journals of 0.10.0 end before this one.
   kProbeCoordinatorUse,
+  kProbeIdleGroup,  // The journals of 0.13.0 end before this one.
   kProbeEnd
 };
 
@@ -61,6 +62,16 @@ void append_target_values(const experiment::RunResult& result, const ScaleStudy&
     values[kProbeTargetTime] = summary.stop_when->time_s.value_or(std::nullopt);
     values[kProbeTargetRounds] = summary.stop_when->round.value_or(std::nullopt);
   }
+}
+
+std::optional<double> largest_idle_group(const experiment::MinerTable& miners) {
+  std::vector<std::uint64_t> sizes(miners.group_names.size());
+  for (const std::uint32_t group : miners.group) ++sizes[group];
+  for (std::size_t miner = 0; miner < miners.results.size(); ++miner)
+    if (miners.results[miner] > 0) sizes[miners.group[miner]] = 0;
+  const auto largest = std::ranges::max_element(sizes);
+  if (largest == sizes.end() || *largest == 0) return std::nullopt;
+  return static_cast<double>(largest - sizes.begin());
 }
 
 }  // namespace
@@ -110,7 +121,8 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .parallel_efficiency = values[kProbeEfficiency],
                .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)],
                .facts = facts_of(record),
-               .lost_work_share = lost_work_share};
+               .lost_work_share = lost_work_share,
+               .idle_group = values[kProbeIdleGroup]};
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {
@@ -169,6 +181,7 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
   values[kProbeSharedLink] = experiment::shares_a_link(summary) ? 1 : 0;
   values[kProbeEfficiency] = summary.parallel_efficiency;
   values[kProbeStepTime] = summary.step_time_s;
+  values[kProbeIdleGroup] = largest_idle_group(result.miners);
   append_target_values(result, study, values);
   if (summary.coordinator) values[kProbeCoordinatorUse] = summary.coordinator->utilisation;
   if (!summary.waits) return;

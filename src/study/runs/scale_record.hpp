@@ -44,6 +44,7 @@ struct Probe {
   std::optional<double> parallel_efficiency{}, participants{};     ///< the latter are the miners with work in a round
   RunFacts facts{};
   std::optional<double> lost_work_share{};  ///< absent if the shards are equal
+  std::optional<double> idle_group{};       ///< the index of the largest group of miners that has computed nothing
 
   /// The lost share of the work.
   [[nodiscard]] double lost_work() const { return lost_work_share.value_or(lost_share); }

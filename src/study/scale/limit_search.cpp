@@ -68,7 +68,7 @@ class StudySearch {
     probes_.check_miniature();
     together({[this] { advise(); }, [this] { check_curve(); }});
     for (SizeLimits& size : search_.sizes) size.is_complete = probes_.missing() == 0;
-    if (probes_.missing() > 0) search_.best_so_far = probes_.progress().best();
+    if (probes_.missing() > 0 && !search_.decided) search_.best_so_far = probes_.progress().best();
     return std::move(search_);
   }
 

@@ -86,7 +86,9 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   Change change = set_fields(field, {{"/protocol/dispatch/queue", name}});
   change = change + (queue.sizes_chunks ? tuning<std::uint64_t>("chunk", rules.chunk, 1) : without_factor(draft));
   if (queue.is_shared) change = change + tuning("steal", rules.steal, true);
-  if (is_written && queue.probes_by_default) change = change + tuning("probe", rules.probe, true);
+  // Probes have no effect beside heartbeats.
+  const bool has_heartbeats = draft.chosen("heartbeats").empty() ? rules.heartbeat : draft.chosen("heartbeats") == "on";
+  if (is_written && queue.probes_by_default && !has_heartbeats) change = change + tuning("probe", rules.probe, true);
   return change;
 }
 

@@ -111,6 +111,9 @@ class DecisionSearch {
                       .long_run_loss = promise.long_run_loss};
     if (!study_.base().protocol.is_asynchronous())  // Such a round has only a few updates.
       line.idle_share = mean_of_runs(runs, [&](const Probe& run) { return idle_share_of(run, promise.nodes); });
+    if (const std::optional<double> group = runs.front().idle_group;
+        group && std::ranges::count(runs, group, &Probe::idle_group) == std::ssize(runs))
+      line.idle_group = study_.base().miners.at(static_cast<std::size_t>(*group)).name;
     line.error_rate = mean_of_runs(
         runs, [](const Probe& run) { return named_value(run.key_figures, "verification/error_rate").value_or(0); });
     for (const Probe& run : runs) line.run_s = std::max(line.run_s, run.time_s);
