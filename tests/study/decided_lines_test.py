@@ -194,9 +194,8 @@ class Lines(Case):
         self.assertNotIn("/protocol/dispatch/probe", said)
 
     def test_a_study_that_lacks_its_last_run_has_only_one_answer(self):
-        self.scale(FLEET, "10,20")
+        self.scale(FLEET | {"rounds": 3}, "10,20", "--repetitions=1")
         self.write("out/trials.journal", "".join(self.text("out/trials.journal").splitlines(keepends=True)[:-1]))
-        (self.folder / "out/conclusions.json").unlink()
         self.call("report", "out")
         topics = {part["topic"] for part in self.page_data("out")["result"]["parts"]}
         self.assertEqual(len(topics & {"decision", "best so far"}), 1)
