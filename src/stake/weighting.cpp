@@ -65,9 +65,9 @@ const config::Family<Weighting>& Weighting::family() {
           member<CappedShareWeighting, Weighting>(
               "capped_share",
               "The stake, cut until no miner has more than `maximum_share` of all weights. The weight is min(s, L), "
-              "with the largest limit L that achieves this. Strength: It holds one identity's share of the allocation "
-              "to the cap. Weakness: It does not limit several identities below the cap, or the work that a fast "
-              "miner takes over from others.",
+              "with the largest limit L that achieves this. Strength: It keeps one identity's share of the allocation "
+              "at or below the cap. Weakness: It does not limit several identities below the cap, or the work that a "
+              "fast miner takes over from others.",
               "capped stock indices"),
           member<EqualWeighting, Weighting>("equal",
                                             "The same weight for every miner, whatever its stake. Even a miner without "
