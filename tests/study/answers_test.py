@@ -56,6 +56,16 @@ class UsefulWork(Case):
             text = self.study(command, {}, *MODES, least="cost/per_round", require=["useful_shards >= 0"])
             self.assertRegex(text, ": `mode = asynchronous`.*warm-up distorts")
 
+    def test_an_option_that_delivers_under_some_seeds_is_not_called_unusable_under_all(self):
+        task = {"type": "synthetic", "shards": 400, "shard_time": "1 s", "shard_size": "10 kB", "result_size": "100 kB"}
+        miners = [{"count": 30, "speed": {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.5}}]
+        protocol = {"dispatch": {"queue": "shared", "chunk": 10}, "deadline": "1 s", "reassign": 1}
+        network = {"task": task, "miners": miners, "protocol": protocol, "faults": {"loss": {"rate": "2 %"}}}
+        self.write("network.json", network | {"rounds": 10})
+        axis = {"pointer": "/protocol/deadline", "values": ["3 s", "30 s"]}
+        self.write("sweep.json", {"base": "network.json", "axes": [axis], "repetitions": 5, "metrics": ["round_s"]})
+        self.assertIn("did less or no useful work in 5 of 5 runs", self.call("sweep", "sweep.json", "--out=out"))
+
     def test_options_that_only_do_less_work_have_not_failed(self):
         text = self.study("sweep", UNEQUAL, "/protocol/quorum", [0.4, 0.5, 0.6, 0.7, 1], metrics=["round_s"])
         self.assertEqual((text.count("less useful work in"), text.count("fail least")), (4, 0))

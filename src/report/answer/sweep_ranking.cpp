@@ -104,7 +104,7 @@ std::string failures_text(const FailedRuns& failures) {
   }
   if (study::is_usable_outcome(usual->first) && lossy <= usual->second)
     return fmt::format("reached the target in {} of {}", format_count(runs - failed + lossy), all);
-  if (usual->second < failed) return in_runs("had no usable result");
+  if (usual->second < failed) return in_runs(lossy > 0 ? "did less or no useful work" : "had no usable result");
   if (usual->first == experiment::Outcome::cut_short) return in_runs("failed");  // It may not even have begun.
   std::string words{outcome_words(usual->first)};
   if (usual->first == experiment::Outcome::no_updates && failures.has_model) words += " and learned nothing";
