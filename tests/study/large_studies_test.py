@@ -91,6 +91,11 @@ class Miniatures(Case):
         self.scale("--nodes=256", SMALL_MINIATURE, **RARE_CRASHES)
         self.assertGreater(float(re.search(r"as written: ([\d.]+) s", self.said)[1]), self.decided()["time_s"], self.said)
 
+    def test_a_line_says_if_its_longer_runs_end_before_the_outages_settle(self):
+        outages = {"churn": [{"type": "exponential", "up": "40 h", "down": "10 h"}]}
+        self.scale("--nodes=256", SMALL_MINIATURE, faults=outages, protocol={"deadline": "2 h"})
+        self.assertRegex(self.said, r"Decision: .* changes.* Only the first [^;]* were tested; the outages need")
+
     def test_a_slow_group_is_named(self):
         miners = [{"name": "new", "count": 12}, {"name": "old", "count": 4, "speed": "100 Mflop/s"}]
         self.scale(SMALL_MINIATURE, miners=miners)
@@ -197,6 +202,15 @@ class Interruption(Case):
         self.assertFalse((self.folder / "out/best-so-far.json").exists())
         self.call(*study[:-1], "--out=whole")
         self.assertEqual(self.text("out/findings.json"), self.text("whole/findings.json"))
+
+    def test_an_interrupted_search_with_a_larger_budget_keeps_the_earlier_decision(self):
+        self.write("network.json", {"rounds": 2, "task": TASK | {"shards": 10_000}, "miners": STRAGGLERS})
+        study = ["scale", "network.json", "--nodes=100,1000", "--threads=1", "--out=out"]
+        self.call(*study, "--budget=2000")
+        earlier = self.text("out/decision.json")
+        shown = self.interrupt_at("trying settings", *study, "--resume")
+        self.assertIn("decision.old-1.json", shown)
+        self.assertEqual(self.text("out/decision.old-1.json"), earlier)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/long_run_words.hpp"
 #include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/judgement_words.hpp"
@@ -102,6 +103,8 @@ std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLin
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
   notes.push_back(effect_of_tcp(report, line));
   notes.push_back(missed_fault_of(report, line));
+  // The curve has this note for the config as written.
+  if (line.longer != nullptr && !line.design.set.empty()) notes.push_back(unsettled_outages(*line.longer));
   if (line.cost)
     notes.push_back(
         say("A run costs {}.", join_clauses({format_result("cost/total", *line.cost), report.currency}, " ")));

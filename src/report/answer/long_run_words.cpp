@@ -46,6 +46,12 @@ double rounds_to_advise(const study::LongRun& run) {
 
 }  // namespace
 
+Clause unsettled_outages(const study::LongRun& run) {
+  if (!run.missed_horizon_s) return {};
+  return say("Only the first {} were tested; the outages need {} to show their full effect.",
+             format_duration(run.long_length.time_s), format_duration(*run.missed_horizon_s));
+}
+
 bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, std::string_view rounds_option,
                    double round_unit_s) {
   double rounds = 0;
@@ -57,10 +63,7 @@ bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, st
         (shortest == nullptr || one.run->long_length.time_s < shortest->long_length.time_s))
       shortest = one.run.get();
   }
-  if (shortest != nullptr)
-    findings.add("start", FindingRank::basis,
-                 say("Only the first {} were tested; the outages need {} to show their full effect.",
-                     format_duration(shortest->long_length.time_s), format_duration(*shortest->missed_horizon_s)));
+  if (shortest != nullptr) findings.add("start", FindingRank::basis, unsettled_outages(*shortest));
   std::string warning;
   for (const NamedLongRun& one : runs)
     if (one.run != nullptr && warning.empty()) warning = drift_warning(one, rounds, rounds_option, round_unit_s);

@@ -21,4 +21,7 @@ bool add_long_runs(Findings& findings, const std::vector<NamedLongRun>& runs, st
 
 inline constexpr std::string_view kRoundsByFlag = "use `--rounds {}`", kRoundsInFile = "set `/rounds` to {}";
 
+/// Says that the longer runs have ended before the outages settled. It is empty if they have not.
+[[nodiscard]] Clause unsettled_outages(const study::LongRun& run);
+
 }  // namespace stakemine::report

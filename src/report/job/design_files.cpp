@@ -97,16 +97,21 @@ std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directo
   std::vector<std::string> lines;
   for (const std::string& name : present_designs(directory)) {
     const std::filesystem::path file = directory.path() / name;
+    const bool is_unchanged = is_as_listed(directory, name);
+    const bool is_earlier_answer = !search.is_complete() && !is_advice_base(name) && name != kBestSoFarName;
+    if (is_unchanged && !is_earlier_answer) continue;
     // A killed study may have written the file and not yet its manifest.
     const auto own = std::ranges::find(texts, name, &DesignTexts::value_type::first);
-    if (is_as_listed(directory, name) || (own != texts.end() && own->second() == report::text_of(file))) continue;
+    if (own != texts.end() && own->second() == report::text_of(file)) continue;
     std::string kept;
     for (int number = 1; kept.empty() || directory.has(kept); ++number)
       kept = fmt::format("{}.old-{}.json", file.stem().string(), number);
     const std::string text = report::text_of(file);
     (void)directory.write(kept, [&](std::ostream& out) { out << text; });
     directory.remove(name);
-    lines.push_back(fmt::format("{}: is not as the study wrote it; your version is now {}", file.string(), kept));
+    const char* const reason = is_unchanged ? "the new search is not finished; the earlier answer is now"
+                                            : "is not as the study wrote it; your version is now";
+    lines.push_back(fmt::format("{}: {} {}", file.string(), reason, kept));
   }
   return lines;
 }

@@ -19,7 +19,8 @@ namespace stakemine::report {
 [[nodiscard]] std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                         const study::LimitSearch& search);
 
-/// Renames each file that write_design_files() would replace or remove, unless the study has written its content.
+/// Renames each file that write_design_files() would replace or remove, unless the study has written its content. An
+/// unfinished search also keeps the decided configs of an earlier answer in this way.
 /// \return a line for the user for each of them.
 [[nodiscard]] std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directory,
                                                                  const study::ScaleStudy& study,

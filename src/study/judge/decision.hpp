@@ -41,7 +41,8 @@ struct DecisionLine {
   std::optional<CurvePoint> with_tcp{};                 ///< the same runs with added TCP, only if they differ
   std::vector<CurvePoint> curve{};                      ///< its settings at each size, ascending; empty without any
   std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
-  std::string idle_group{};  ///< the largest group that gets no work in any run; empty if there is none
+  std::string idle_group{};                 ///< the largest group that gets no work in any run; empty if there is none
+  std::shared_ptr<const LongRun> longer{};  ///< may be null
 };
 
 /// Names a size, or a change at that size, which has not taken part.

@@ -108,7 +108,8 @@ class DecisionSearch {
                       .reached = promise.reached,
                       .ruling = promise.ruling,
                       .long_run_s = promise.long_run_s,
-                      .long_run_loss = promise.long_run_loss};
+                      .long_run_loss = promise.long_run_loss,
+                      .longer = promise.longer};
     if (!study_.base().protocol.is_asynchronous())  // Such a round has only a few updates.
       line.idle_share = mean_of_runs(runs, [&](const Probe& run) { return idle_share_of(run, promise.nodes); });
     if (const std::optional<double> group = runs.front().idle_group;

@@ -151,7 +151,8 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
     promise.ruling = std::min(promise.ruling, Ruling::by_chance);
 
   // The longer runs have the seeds of the curve, so they count only if they also differ from the promise.
-  const std::shared_ptr<const LongRun> longer = longer_runs(nodes, promise.change);
+  promise.longer = longer_runs(nodes, promise.change);
+  const std::shared_ptr<const LongRun>& longer = promise.longer;
   if (longer == nullptr) return promise;
   promise.long_run_loss = longer->differing_value(longer->path_of_lost_work());
   const FigureEstimate& time_s = promise.time_s;

@@ -57,6 +57,7 @@ struct Promise {
   std::uint64_t reached = 0;  ///< the runs that reach the target
   Ruling ruling = Ruling::untested;
   std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
+  std::shared_ptr<const LongRun> longer{};              ///< may be null
 };
 
 class Evaluator {
