@@ -226,6 +226,12 @@ class Files(Case):
         decided = self.read("out/decision.json")
         self.assertEqual((decided["description"], decided["miners"][0]["stake"]["path"]), (path, "../stakes.csv"))
 
+    def test_a_table_of_miners_stays_a_table(self):
+        self.write("fleet.csv", "stake\n" + "".join(f"{row + 1}\n" for row in range(10)))
+        self.scale(FLEET | {"miners": [{"table": {"path": "fleet.csv", "stake": "stake"}}]}, "10", "--repetitions=1")
+        group = self.read("out/decision.json")["miners"][0]
+        self.assertEqual((group["table"]["path"], group.get("stake")), ("../fleet.csv", None))
+
     def test_the_project_may_be_the_folder_of_the_config(self):
         self.write("network.json", FLEET | {"miners": self.miners_from_file()})
         project, self.folder = self.folder, self.folder.with_name("elsewhere")

@@ -9,6 +9,7 @@
 #include "config/struct_walk.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
+#include "config/written_paths.hpp"
 #include "experiment/config/repeated_names.hpp"
 
 #include <algorithm>
@@ -164,8 +165,10 @@ void write_group(const config::ObjectDescription& description, const void* group
   writer.begin_object();
   for (const auto& field : description.fields()) {
     if (!config::is_written(description, *field, group)) continue;
-    const auto derived = table->derived.find(field->name());
-    if (derived != table->derived.end() && derived->second == config::json_of_field(*field, group)) continue;
+    if (const auto derived = table->derived.find(field->name()); derived != table->derived.end()) {
+      const config::WrittenPaths as_when_read{[](const std::string& absolute_path) { return absolute_path; }};
+      if (derived->second == config::json_of_field(*field, group)) continue;
+    }
     writer.key(field->name());
     field->write(group, writer);
   }
