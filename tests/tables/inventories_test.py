@@ -127,6 +127,8 @@ class Kinds(Case):
             ("a list of nodes", "Machine,Rack,Arch,Cores,RAM,Disks,Disk type,OS,Year,Vendor\n" + machines),
             ("a list of nodes", "name,cores\nsmall,2\nmid,16\nbig,96\n"),
             ("the times of tasks", "user,start,end,duration,queue\n" + jobs),
+            ("the times of tasks", "test,duration\n" + "".join(f"suite.case_{i},{1 + i / 8}\n" for i in range(30))),
+            ("the times of tasks", "seconds,scene\n" + "".join(f"{1 + i / 8},shot {i}\n" for i in range(30))),
             ("pings", "time,local_host,target_host,ping_ms\n" + "".join(f"10:00:0{i},home,site{i},{9 + i}\n" for i in range(5))),
             ("pings", "ping,Oslo,Lima,Pune,Accra\nRome,30,190,120,90\nBern,25,180,130,95\n"),
         ):

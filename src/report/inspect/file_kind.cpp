@@ -96,6 +96,14 @@ bool numbers_rows(const config::TableReader& table, std::size_t column) {
   return true;
 }
 
+// A column with a different text in each row, such as the names of tests, is nothing to learn from either.
+bool names_rows(const config::TableReader& table, std::size_t column) {
+  std::set<std::string_view> names;
+  return std::ranges::all_of(table.sample(), [&](const auto& row) {
+    return !table.parse(column, row[column]) && names.insert(row[column]).second;
+  });
+}
+
 // Data to learn from often has a "duration" or a "time" too, but hardly a column about jobs.
 bool looks_like_tasks(const config::TableReader& table) {
   using enum config::ColumnRole;
@@ -111,8 +119,8 @@ bool looks_like_tasks(const config::TableReader& table) {
     return true;
   const std::optional<std::size_t> of_task = config::column_for(header, task);
   if (of_task) return config::name_key(header[*of_task]) != "job" || header.size() <= 4;  // It may be a profession.
-  return header.size() == 1 ||
-         (header.size() == 2 && (config::column_for(header, name) || numbers_rows(table, 1 - *times)));
+  if (header.size() != 2) return header.size() == 1;
+  return config::column_for(header, name) || numbers_rows(table, 1 - *times) || names_rows(table, 1 - *times);
 }
 
 bool looks_like_weights(const config::TableReader& table) {
