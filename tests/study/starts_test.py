@@ -254,6 +254,11 @@ class Bottlenecks(Case):
         self.scale("8,16", task=listed([5] * 80 + [100] * 4), protocol={"dispatch": {"queue": "shared"}})
         self.assertIn("Bottleneck at 16 nodes: unequal shards (2.2× as fast without it)", self.said)
 
+    def test_large_chunks(self):
+        # Four miners take 16 shards of a second each, and twelve get none. Single shards need four turns.
+        self.scale("8,16", task=NO_SIZES | {"shards": 64, "shard_time": 1}, protocol={"dispatch": {"queue": "shared", "chunk": 16}})
+        self.assertRegex(self.said, r"Bottleneck at 16 nodes: large chunks \((3\.[89]|4\.0)× as fast without it\)")
+
     def test_verification(self):
         self.scale("16,32", task=NO_SIZES | {"shards": 64, "shard_time": 1}, protocol={"verification": {"type": "majority", "copies": 9}})
         self.assertRegex(self.said, r"Bottleneck at 32 nodes: verification \((4\.9|5\.0)× as fast without it\)")

@@ -135,6 +135,13 @@ SettingValues counts_of(const Draft& draft, const std::string& key, std::uint64_
 
 }  // namespace
 
+Change smaller_chunks(const experiment::ExperimentConfig& config, const Probe& base) {
+  static const config::FieldOptions kSmaller{.relief = config::becomes("", kLargeChunksLimit)};
+  const auto chunk = static_cast<std::uint64_t>(std::ceil(std::max(1.0, base.shards / cores_of(config) / 32)));
+  if (!config.protocol.dispatch || config.protocol.dispatch->chunk <= chunk) return {};
+  return set_fields(kSmaller, {{"/protocol/dispatch/chunk", chunk}});
+}
+
 bool has_single_chunks(const experiment::ExperimentConfig& config) {
   const protocol::ProtocolConfig& protocol = config.protocol;
   return protocol.dispatch && !protocol::queue_of(protocol).sizes_chunks && protocol.dispatch->chunk == 1;

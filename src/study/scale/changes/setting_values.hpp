@@ -20,6 +20,9 @@ namespace stakemine::study {
 [[nodiscard]] SettingValues backup_values(const Draft& draft);
 [[nodiscard]] SettingValues per_core_values(const Draft& draft);
 [[nodiscard]] SettingValues sum_values(const Draft& draft);
+inline constexpr std::string_view kLargeChunksLimit = "large chunks";
+/// Shrinks the chunks of a written queue, so that the mean core gets 32 in a round. Empty if it gets that many.
+[[nodiscard]] Change smaller_chunks(const experiment::ExperimentConfig& config, const Probe& base);
 /// Whether the user hands out single shards, and may thus need a result for each.
 [[nodiscard]] bool has_single_chunks(const experiment::ExperimentConfig& config);
 /// Counts the chunks of a design and the pieces of its direct exchange, and returns the budget (judge/budget.hpp)

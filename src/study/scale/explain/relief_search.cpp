@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/explain/relief_search.hpp"
 
+#include "study/scale/changes/setting_values.hpp"
 #include "study/scale/changes/split_settings.hpp"
 
 #include <algorithm>
@@ -120,6 +121,7 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
   for (const auto& [name, limit] :
        {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}, std::pair{kStragglerLimit, slowdowns},
         std::pair{kUnequalShardsLimit, equal_shards(config_)},
+        std::pair{kLargeChunksLimit, smaller_chunks(config_, comparison_.base())},
         std::pair{kVerificationLimit, without_verification(config_)}})
     if (!limit.empty()) named.push_back({name, limit});
   return named;
