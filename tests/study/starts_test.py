@@ -98,6 +98,18 @@ class Settings(Case):
         decided = self.scale(2, task=listed(([20] + [1] * 7) * 8), miners=miners, protocol={"dispatch": {"queue": "shared"}})
         self.check(decided, {"/protocol/dispatch/per_core": True}, 31)
 
+    def test_a_queue_with_checks_needs_pieces(self):
+        # Without pieces, the best queue has chunks of one shard, and no single step leads from there to "guided".
+        speed = {"type": "by_stake", "value": "500 Mflop/s", "sigma": 0.5}
+        honest = {"count": 490, "stake": {"type": "lognormal", "median": 1, "sigma": 2}, "speed": speed}
+        miners = [honest, {"count": 10, "stake": 20, "speed": "10 Gflop/s", "behavior": "sign_flip"}]
+        task = {"type": "synthetic", "shards": 20_000, "shard_work": "1 Gflop", "shard_size": "100 B", "result_size": "10 kB"}
+        network = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "100 Mbit/s", "latency": "20 ms"}}
+        protocol = {"verification": "majority", "reputation": {}, "deadline": "10 min", "reassign": 4}
+        faults = crashes("1 h", "3 min")
+        decided = self.scale(200, "--miniature=50", seed=1, task=task, miners=miners, network=network, faults=faults, protocol=protocol)
+        self.check(decided, {"/protocol/dispatch/queue": "guided", "/protocol/pieces": True}, 100)
+
     def test_written_sums_do_not_hide_the_queue(self):
         task = NO_SIZES | {"shards": 160, "shard_time": 2, "result_size": "10 MB"}
         decided = self.scale(32, task=task, network=regions(uplink="20 Mbit/s"), protocol={"accumulate": True})
@@ -231,6 +243,13 @@ class SeedsAndSizes(Case):
         }
         few_s = self.scale("6,12", **config)["time_s"]
         self.assertLess(self.scale("3,6,12,24", **config)["time_s"], 1.1 * few_s, self.said)
+
+    def test_longer_runs_of_an_exact_design_need_one_seed(self):
+        exchange = {"type": "all_reduce"}
+        self.scale(32, "--repetitions=12", rounds=20, task=timing("1M", 0.1), network={"link": {"latency": "15 ms"}}, exchange=exchange)
+        self.round_s()
+        digest = self.read("run/summary.json")["digest"]
+        self.assertEqual(self.text("out/trials.journal").count(digest), 1, self.said)
 
     def test_a_rare_straggler_leaves_no_wrong_time_confirmed(self):
         # It strikes in 0.6 % of the rounds, and then takes 2,500 s instead of 5 s.

@@ -101,6 +101,8 @@ SettingValue guided_queue(const Draft& draft) {
                       .companions = {usual}};
   for (const NamedValue& more : NamedValues{{"factor", "1"}, {"prefetch", "1"}, {"sums", "on"}})
     guided.companions.emplace_back(usual).push_back(more);
+  // The first chunks of a fast miner are large, and a slow miner takes very long to check one of them whole.
+  if (draft.written().protocol.verification) guided.companions.emplace_back(usual).push_back({"pieces", "on"});
   return guided;
 }
 

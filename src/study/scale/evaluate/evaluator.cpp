@@ -240,7 +240,8 @@ std::optional<double> Evaluator::calm_round_s(std::uint64_t nodes, Change change
 }
 
 std::shared_ptr<const LongRun> Evaluator::longer_runs(std::uint64_t nodes, const Change& change) {
-  return probes_.long_run(nodes, study_.repetitions(nodes), overrides_of(change));
+  const std::uint64_t seeds = is_exact(nodes, change, Fidelity::real) ? 1 : study_.repetitions(nodes);
+  return probes_.long_run(nodes, seeds, overrides_of(change));
 }
 
 // Faults would strike other updates on the other hardware, and hide the effect of the time limits.
