@@ -174,6 +174,14 @@ const audits = {pointer: '/protocol/verification/probability', range: {from: 0.0
 const stress = (...options) => result('stress', 'stress/burst', '--nodes', '8', ...options);
 
 const studies = {
+  async 'a large study says which limits it measured on a miniature'() {
+    const config = {rounds: 1, task: {type: 'synthetic', shards: 20000, shard_time: 1, result_size: '1 MB'},
+                    miners: [{count: 10, stake: {type: 'lognormal', median: 10, sigma: 1}}],
+                    network: {hub: {bandwidth: '1 Gbit/s'}}};
+    await expectIn(result('scale', config, '--nodes', '100,10000', '--repetitions', '1'),
+        'Measured on', 'a miniature of 400 nodes', 'the real size');
+  },
+
   'a sweep of names': () => expectIn(sweep([
     along('/task/number_size', ['fp16', 'bf16', 'fp32']), along('/miners/0/count', [4, 5]),
     along('/exchange', ['hub', 'all_reduce', 'gossip']),
