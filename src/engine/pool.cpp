@@ -83,6 +83,10 @@ void keep_limit_of_workers() {
   SharedThreads::keeps_limit = true;
 }
 
+bool keeps_limit_of_workers() {
+  return SharedThreads::keeps_limit;
+}
+
 struct Pool::Arena {
   Arena(unsigned threads, Callers callers)
       : threads_of_process(threads, callers),

@@ -53,6 +53,7 @@ class OutOfThreads final : public std::runtime_error {
 /// From now on, oneTBB's limit of threads also holds between runs. Otherwise it starts up to one thread per core for
 /// pools that have just ended. This affects all users of oneTBB in the process, so a library does it only in need.
 void keep_limit_of_workers();
+[[nodiscard]] bool keeps_limit_of_workers();
 
 /// While it lives, "one thread per core" means at most `threads` to the calling thread. A value of 0 sets no limit.
 class DefaultThreads {

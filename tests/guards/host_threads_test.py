@@ -8,7 +8,7 @@ import tempfile
 import unittest
 
 BEGINNING = """
-import json, pathlib, threading
+import json, os, pathlib, threading, time
 import stakemine as sm
 
 def run(threads):
@@ -16,10 +16,20 @@ def run(threads):
     result = sm.run({"rounds": 2, "task": task, "miners": [{"count": 20_000}]}, threads=threads, out="run", force=True)
     print(json.loads(pathlib.Path("run/manifest.json").read_text())["threads"], result.summary["digest"])
 
+def living_threads():
+    return len(os.listdir("/proc/self/task"))
+
+# oneTBB's workers end some time after a run, and a Python thread some time after its join().
+def wait_until_alone():
+    for _ in range(3000):
+        if living_threads() > 1:
+            time.sleep(0.01)
+
 ends = threading.Event()
 own = [threading.Thread(target=ends.wait, daemon=True) for _ in range(16)]
 
 def start_own():
+    wait_until_alone()
     for thread in own:
         thread.start()
 
@@ -27,6 +37,7 @@ def end_own():
     ends.set()
     for thread in own:
         thread.join()
+    wait_until_alone()
 """
 
 
@@ -54,6 +65,11 @@ class HostThreads(unittest.TestCase):
 
     def test_idle_workers_do_not_count_as_threads_of_the_script(self):
         self.assertEqual(self.threads_of_runs("for _ in range(4): run(7)"), [7] * 4)
+
+    def test_a_run_that_just_fits_starts_no_further_workers_when_it_ends(self):
+        # These are the script, seven workers, and perhaps the coordinator's thread, which is just ending.
+        script = "for _ in range(20): run(8); assert living_threads() <= 9, living_threads(); wait_until_alone()"
+        self.assertEqual(self.threads_of_runs(script), [8] * 20)
 
 
 if __name__ == "__main__":
