@@ -30,9 +30,9 @@ ThreadRole& role_of_thread() {
   return role;
 }
 
-// Without its limit, oneTBB may start a thread for each core besides these.
-bool has_room_for_all_cores(std::size_t threads) {
-  const std::size_t all = threads + std::thread::hardware_concurrency();
+// Between runs, oneTBB has no limit and may start a worker for each core. Says whether these would fit too.
+bool has_room_for_all_cores(std::size_t threads_of_run) {
+  const std::size_t all = threads_of_run + std::thread::hardware_concurrency();
   return platform::room_for_stacks().value_or(all) >= all && platform::room_for_threads(all) == all;
 }
 
@@ -50,6 +50,7 @@ unsigned affordable_threads(unsigned threads) {
   if (const auto stacks = platform::room_for_stacks()) wanted = std::min(wanted, std::max(kFewThreads, *stacks / 2));
   const std::size_t room = platform::room_for_threads(2 * wanted + kServiceThreads);
   const std::size_t allowed = (std::max<std::size_t>(room, kServiceThreads + 2) - kServiceThreads) / 2;
+  // The test for room starts threads, so a program that keeps the limit anyway leaves it out.
   if (!keeps_limit_of_workers() && (allowed < threads || !has_room_for_all_cores(room))) keep_limit_of_workers();
   if (allowed < wanted)
     note_input("--threads", fmt::format("the system limits threads, so work in virtual time uses {}", allowed));

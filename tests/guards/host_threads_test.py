@@ -21,9 +21,8 @@ def living_threads():
 
 # oneTBB's workers end some time after a run, and a Python thread some time after its join().
 def wait_until_alone():
-    for _ in range(3000):
-        if living_threads() > 1:
-            time.sleep(0.01)
+    while living_threads() > 1:
+        time.sleep(0.01)
 
 ends = threading.Event()
 own = [threading.Thread(target=ends.wait, daemon=True) for _ in range(16)]
