@@ -139,7 +139,9 @@ SettingValues counts_of(const Draft& draft, const std::string& key, std::uint64_
 
 Change smaller_chunks(const experiment::ExperimentConfig& config, const Probe& base) {
   static const config::FieldOptions kSmaller{.relief = config::becomes("", kLargeChunksLimit)};
-  const auto chunk = static_cast<std::uint64_t>(std::ceil(std::max(1.0, base.shards / cores_of(config) / 32)));
+  constexpr double kChunksOfCore = 32;
+  const double shards_of_core = base.shards / cores_of(config);
+  const auto chunk = static_cast<std::uint64_t>(std::ceil(std::max(1.0, shards_of_core / kChunksOfCore)));
   if (!config.protocol.dispatch || config.protocol.dispatch->chunk <= chunk) return {};
   return set_fields(kSmaller, {{"/protocol/dispatch/chunk", chunk}});
 }

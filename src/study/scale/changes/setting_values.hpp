@@ -21,7 +21,8 @@ namespace stakemine::study {
 [[nodiscard]] SettingValues per_core_values(const Draft& draft);
 [[nodiscard]] SettingValues sum_values(const Draft& draft);
 inline constexpr std::string_view kLargeChunksLimit = "large chunks";
-/// Shrinks the chunks of a written queue, so that the mean core gets 32 in a round. Empty if it gets that many.
+/// Shrinks the chunks of a written queue, so that the mean core gets 32 chunks in a round. The change is empty if the
+/// config has no queue, or if its chunks are already that small.
 [[nodiscard]] Change smaller_chunks(const experiment::ExperimentConfig& config, const Probe& base);
 /// Whether the user hands out single shards, and may thus need a result for each.
 [[nodiscard]] bool has_single_chunks(const experiment::ExperimentConfig& config);
