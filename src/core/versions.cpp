@@ -12,7 +12,7 @@ namespace stakemine {
 namespace {
 
 // Raise a number at most once between two releases. docs/reference/upgrading.md states the current ones.
-constexpr std::uint32_t kResultsVersion = 13;
+constexpr std::uint32_t kResultsVersion = 14;
 constexpr std::uint32_t kFolderFormat = 4, kJournalFormat = 11, kCheckpointFormat = 12, kModelFormat = 6;
 // If a `serialize` function or the list of a round's metrics changes, set this to kCheckpointFormat.
 constexpr std::uint32_t kOldestRestorableCheckpoint = 12;
