@@ -33,7 +33,9 @@ inline void finish_own_work(protocol::Workload& workload, NetworkRun& run) {
   run.own_work = outcome.report;
   run.work = std::move(outcome.code);
   run.results_table = own->results();
+  // The overhead of each call takes time, but it is no useful work.
   run.work_flops = outcome.useful_flop.value_or(run.work_flops);
+  run.useful_flop = outcome.useful_flop.value_or(run.useful_flop);
   Warnings warnings;
   for (std::string& text : outcome.warnings) add_warning(warnings, "own_code", std::move(text));
   if (outcome.has_waited_for_cores && run.outcomes[protocol::WorkOutcome::late] > 0)
