@@ -56,6 +56,7 @@ stakemine_module(NAME experiment
     summary/irreplaceable_miners.cpp
     summary/key_figures.cpp
     summary/result_warnings.cpp
+    summary/honest_losses.cpp
     summary/unpaid_miners.cpp
     summary/chance_faults.cpp
     summary/cost.cpp

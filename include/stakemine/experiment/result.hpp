@@ -131,6 +131,9 @@ struct MoneyReport {
   std::optional<double> contribution_error;  ///< median standard error divided by median |contribution|
   std::uint64_t evaluations = 0;             ///< number of model evaluations for measuring contributions
   std::vector<SlashedOffence> by_offence{};  ///< only those that occurred
+  /// The share of the honest miners with a computed update that got no pay. Absent without an emission.
+  std::optional<double> unpaid_share{};
+  std::optional<double> honest_slashed_share{};  ///< of the honest miners' stake; absent without slashing
 };
 
 /// Totals of a group of delegators.
@@ -187,6 +190,9 @@ struct ConsensusReport {
   std::uint64_t honest_miners = 0, unpaid_honest_miners = 0;
   std::vector<ValidatorGroupReport> groups;
   std::optional<double> kappa{};  ///< of Yuma; absent if it is one half
+  /// The share of the ratings that did not arrive in time. Silent validators do not count, unless all are silent.
+  /// Absent without an epoch, and before 0.15.0.
+  std::optional<double> missed_ratings{};
 };
 
 /// Results of verification. An update is wrong if an honest miner would have sent another one.

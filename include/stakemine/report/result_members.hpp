@@ -190,6 +190,7 @@ void members_of(Io& io, typename Io::template Of<experiment::ConsensusReport>& c
   io("unpaid_honest_miners", consensus.unpaid_honest_miners);
   io("groups", consensus.groups);
   io("kappa", consensus.kappa);
+  io("missed_ratings", consensus.missed_ratings);
 }
 
 template <class Io>
@@ -322,6 +323,7 @@ void money_members_of(Io& summary, typename Io::template Of<experiment::MoneyRep
     io.unless_empty("groups", money.groups);
     io("contribution_error", money.contribution_error);
     io("evaluations", money.evaluations);
+    io("unpaid_share", money.unpaid_share);
   });
   summary.group("ledger", [&](Io& io) {
     io.write_only("unit", "1e-9 token");
@@ -343,6 +345,7 @@ void money_members_of(Io& summary, typename Io::template Of<experiment::MoneyRep
     io("compounded", money.flows.compounded);
     io("registration", money.flows.registration);
     io.unless_empty("by_offence", money.by_offence);
+    io("honest_slashed_share", money.honest_slashed_share);
   });
 }
 

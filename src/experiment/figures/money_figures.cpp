@@ -35,6 +35,8 @@ void add_pay_figures(FigureTable& table) {
            "Median standard error over the median contribution."},
           {"evaluations", "evaluations for contributions", count, lower, plain, no_gain,
            "Evaluations of the model that measuring them took."},
+          {"unpaid_share", "unpaid miners", share, lower, plain, no_gain,
+           "Share of the honest miners that computed an update, but got no pay in the whole run."},
       });
   table.add(
       "ledger/",
@@ -49,6 +51,8 @@ void add_pay_figures(FigureTable& table) {
           {"treasury", "treasury", money, neither, plain, no_gain, "Money in the treasury at the end."},
           {"recycled", "recycled money", money, neither, plain, no_gain, "Money that went back to the emission."},
           {"burned", "burned money", money, neither, plain, no_gain, "Money that was destroyed."},
+          {"honest_slashed_share", "slashed honest stake", share, lower, plain, no_gain,
+           "Share of the honest miners' stake that was slashed."},
           {"epochs", "paid epochs", count, neither, plain, no_gain, "Epochs that were settled."},
           {"paid", "rewards", money, neither, plain, no_gain, "All rewards paid."},
           {"fees", "fees", money, neither, plain, no_gain, "All fees taken from rewards."},
@@ -136,6 +140,8 @@ void add_validator_figures(FigureTable& table) {
           {"honest_miners", "honest miners with work", count, neither, plain, no_gain, "Honest miners that got work."},
           {"unpaid_honest_miners", "unpaid honest miners with work", count, lower, plain, no_gain,
            "Those of them that got no pay. Miners without work are not counted."},
+          {"missed_ratings", "missed ratings", share, lower, loss, no_gain,
+           "Share of the ratings that did not arrive in time. Silent validators do not count, unless all are silent."},
           {"kappa", "stake that a rating needs", share, neither, plain, no_gain,
            "Yuma's `kappa`, unless it is one half."},
           {"groups/*/count", "validators of a group", count, neither, plain, no_gain, "Its members."},

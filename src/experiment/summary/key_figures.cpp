@@ -22,6 +22,7 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
     add("lost_work_share", summary.lost_work_share);
   add("lost_share", lost_share(summary));
   add("destroyed_work", summary.destroyed_work.value_or(0));
+  if (summary.consensus) add(kMissedRatingsPath, summary.consensus->missed_ratings);
   if (summary.verification) add("verification/error_rate", summary.verification->error_rate);
   if (summary.attack) add("attack/targeted_success_rate", summary.attack->targeted_success_rate);
   if (summary.quorum) add("quorum/forged", static_cast<double>(summary.quorum->forged));
@@ -30,12 +31,15 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
   if (summary.privacy) add("privacy/epsilon", summary.privacy->epsilon);
   if (summary.privacy) add("privacy/group_epsilon", summary.privacy->group_epsilon);
   if (summary.attack) add("attack/reward_share", summary.attack->reward_share);
+  add(kUnpaidPath, summary.money.unpaid_share);
+  add(kSlashedPath, summary.money.honest_slashed_share);
   if (summary.cost) add("cost/total", summary.cost->total);
   return figures;
 }
 
 bool is_absent_harm(const KeyFigure& figure) {
-  constexpr std::array kRareHarms{"lost_work_share", "lost_share", "destroyed_work", "quorum/forged"};
+  constexpr std::array kRareHarms{"lost_work_share", "lost_share", "destroyed_work", "quorum/forged",
+                                  kMissedRatingsPath, kUnpaidPath, kSlashedPath};
   return figure.value == 0 && std::ranges::count(kRareHarms, figure.path) > 0;
 }
 

@@ -9,6 +9,10 @@
 
 namespace stakemine::experiment {
 
+inline constexpr const char* kMissedRatingsPath = "consensus/missed_ratings";
+inline constexpr const char* kUnpaidPath = "pay/unpaid_share";
+inline constexpr const char* kSlashedPath = "ledger/honest_slashed_share";
+
 /// The paths of all figures that can be key figures, in the order of their columns.
 inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "scores/auc",
@@ -18,6 +22,7 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "lost_work_share",
                                       "lost_share",
                                       "destroyed_work",
+                                      kMissedRatingsPath,
                                       "verification/error_rate",
                                       "attack/targeted_success_rate",
                                       "quorum/forged",
@@ -25,10 +30,11 @@ inline constexpr std::array kKeyPaths{"test_accuracy",
                                       "privacy/epsilon",
                                       "privacy/group_epsilon",
                                       "attack/reward_share",
+                                      kUnpaidPath,
+                                      kSlashedPath,
                                       "cost/total"};
 
-/// Returns the round time, and whichever apply of quality, lost work, accepted wrong work, an attack's success, forged
-/// rounds, epsilon, the attackers' pay, and cost. A run without a finished round has none.
+/// Returns the round time, and whichever of the other figures apply. A run without a finished round has none.
 /// Only a run with unequal shards has "lost_work_share". The quality of a diverged model is not a number.
 [[nodiscard]] std::vector<KeyFigure> key_figures_of(const Summary& summary);
 

@@ -13,6 +13,7 @@
 #include "experiment/summary/approximation_warnings.hpp"
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/cost.hpp"
+#include "experiment/summary/honest_losses.hpp"
 #include "experiment/summary/median_miner.hpp"
 
 #include <algorithm>
@@ -309,6 +310,8 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
     summary.not_modelled.insert(summary.not_modelled.end(), config.not_modelled->begin(), config.not_modelled->end());
   report_cost(config, run.absent_s, summary);
   report_distributions(network, run, result);
+  if (run.ledger.emitted > 0) summary.money.unpaid_share = unpaid_share_of(result.miners);
+  if (config.incentives.slashing) summary.money.honest_slashed_share = honest_slashed_share_of(result.miners);
   summary.delegation = run.delegation;
   summary.consensus = report_consensus(network, run);
   summary.quorum = report_quorum(network, run);

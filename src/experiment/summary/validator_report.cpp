@@ -67,6 +67,7 @@ std::optional<ConsensusReport> report_consensus(const Network& network, const Ne
     if (pay == 0) ++report.unpaid_honest_miners;
   }
   const double epochs = static_cast<double>(report.epochs);
+  double awaited_ratings = 0, arrived_ratings = 0;
   for (const protocol::ValidatorGroup& group : validators.groups) {
     ValidatorGroupReport& one = report.groups.emplace_back();
     one.name = group.name;
@@ -87,6 +88,8 @@ std::optional<ConsensusReport> report_consensus(const Network& network, const Ne
     const double times = epochs * static_cast<double>(group.count);
     one.trust = times > 0 ? one.trust / times : 0;
     one.ratings_arrived = times > 0 ? arrived / times : 0;
+    if (group.rater->voting() != consensus::VotingBehavior::silent) awaited_ratings += times;
+    arrived_ratings += arrived;
     one.stake_share = stake;
     one.pay_share = pay;
     one.pay_per_stake = stake > 0 ? pay / stake : 0;
@@ -105,6 +108,7 @@ std::optional<ConsensusReport> report_consensus(const Network& network, const Ne
     group.stake_share = all_stake > 0 ? group.stake_share / all_stake : 0;
     group.pay_share = validator_pay > 0 ? group.pay_share / validator_pay : 0;
   }
+  if (epochs > 0) report.missed_ratings = awaited_ratings > 0 ? 1 - arrived_ratings / awaited_ratings : 1;
   const double all_pay = miner_pay + validator_pay;
   report.validators_share = all_pay > 0 ? validator_pay / all_pay : 0;
   report.honest_share = all_pay > 0 ? honest_pay / all_pay : 0;

@@ -9,6 +9,7 @@
 #include "report/text/judgement_words.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include <fmt/core.h>
 
@@ -136,8 +137,10 @@ class RunTopics {
     const experiment::Summary& summary = run_.summary;
     if (!run_.judgement.is_usable())
       findings_.keep("this run", card, join_clauses({outcome_words(run_.judgement), run_.judgement.cause}, ": "));
+    constexpr std::array kWithoutTopic{experiment::kMissedRatingsPath, experiment::kUnpaidPath, experiment::kSlashedPath};
     for (const experiment::KeyFigure& figure : experiment::key_figures_of(summary))
-      if (!experiment::is_absent_harm(figure)) keep(topic_of_key_figure(figure.path), card, {figure.path});
+      if (!experiment::is_absent_harm(figure) && std::ranges::count(kWithoutTopic, figure.path) == 0)
+        keep(topic_of_key_figure(figure.path), card, {figure.path});
     if (run_.is_about_pay() && has_any("rewards/nakamoto"))
       keep("miners with half of the pay", card, {"rewards/nakamoto", "miners"});
     keep("root mean squared error", card, {"test_rmse"});
