@@ -5,6 +5,7 @@
 #include "stakemine/core/blocks.hpp"
 #include "stakemine/core/ids.hpp"
 
+#include <atomic>
 #include <condition_variable>
 #include <functional>
 #include <memory>
@@ -57,6 +58,11 @@ class Calls {
   /// Call it before serve(), with the interpreter's lock.
   void allow_concurrent_calls();
 
+  /// From here on, an exception in a rule or in a user's work fails only its own run, as it does in C++. A search needs
+  /// this, because it tries designs that the user has not written. Thread-safe.
+  void fail_only_runs() { fails_only_runs_ = true; }
+  [[nodiscard]] bool fails_only_runs() const { return fails_only_runs_; }
+
   /// Runs `work` at once; a Python exception ends the simulation. Needs the interpreter's lock.
   void perform(const std::function<void()>& work);
   /// Ends the simulation. Thread-safe.
@@ -77,6 +83,7 @@ class Calls {
   std::unique_ptr<pybind11::error_already_set> error_;  // set and read with the interpreter's lock
   std::thread::id server_;                              // the thread of serve()
   bool is_concurrent_ = false;
+  std::atomic<bool> fails_only_runs_ = false;
   std::mutex one_call_;
   std::mutex mutex_;  // guards the members below
   std::condition_variable is_wanted_, is_done_;

@@ -81,6 +81,7 @@ class PythonWork final : public tasks::ShardCode {
   [[nodiscard]] py::object state() const { return code_->attr("work").attr("state"); }
   // Makes the call of the module end with the user's own exception.
   void raise(const std::string& fault) const {
+    if (calls_->fails_only_runs()) return;
     const py::gil_scoped_acquire locked;
     calls_->perform([&] { code_->attr("raise_fault")(fault); });
   }

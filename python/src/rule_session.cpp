@@ -30,13 +30,20 @@ void RuleSession::call(Round round, const Work& work) {
           rule.callable.attr("begin")(config::to_json(options_.given), rule.place, rule.calls->rules()).release().ptr();
     work(session_);
   };
-  if (config::interpreter().scripts.empty()) {
+  std::string mistake;
+  const auto noting_mistake = [&] {
+    const py::object line = rule.callable.attr("mistake_in")(py::cpp_function{with_session});
+    if (!line.is_none()) mistake = line.cast<std::string>();
+  };
+  if (!config::interpreter().scripts.empty()) {
+    const py::gil_scoped_acquire locked;
+    noting_mistake();
+  } else if (rule.calls->fails_only_runs()) {
+    rule.call(round, noting_mistake);
+  } else {
     rule.call(round, with_session);
-    return;
   }
-  const py::gil_scoped_acquire locked;
-  const py::object mistake = rule.callable.attr("mistake_in")(py::cpp_function{with_session});
-  if (!mistake.is_none()) throw MemberError(printable(mistake.cast<std::string>()));
+  if (!mistake.empty()) throw MemberError(printable(mistake));
 }
 
 void RuleSession::serialize(Archive& archive) {

@@ -31,7 +31,8 @@ class RuleSession {
   RuleSession& operator=(const RuleSession&) = delete;
   ~RuleSession();
 
-  /// As Calls::call(). On a script's command line, a Python exception becomes a MemberError.
+  /// As Calls::call(). On a script's command line, and after Calls::fail_only_runs(), a Python exception becomes a
+  /// MemberError.
   void call(Round round, const Work& work);
   void serialize(Archive& archive);
 

@@ -20,14 +20,15 @@ StudyCall::StudyCall(const py::dict& given) : call_(given["rules"]), line_(given
   options_.command_line = {report::kPythonCaller};
   options_.python_code = given["code"].cast<std::vector<std::string>>();
   options_.notify = call_.notify();
+  options_.progress = [this](const report::StudyProgress& progress) {
+    if (progress.tries_designs) calls().fail_only_runs();
+    const std::scoped_lock lock{mutex_};
+    step_ = printable(progress.what);
+  };
   if (line_.is_none()) return;
   options_.found = [this](const std::string& text) {
     const std::scoped_lock lock{mutex_};
     found_ += printable_lines(text);
-  };
-  options_.progress = [this](const report::StudyProgress& progress) {
-    const std::scoped_lock lock{mutex_};
-    step_ = printable(progress.what);
   };
 }
 
@@ -61,6 +62,7 @@ py::dict StudyCall::run(const std::function<report::StudyJobResult()>& job) {
 }
 
 void StudyCall::show() {
+  if (line_.is_none()) return;
   std::unique_lock lock{mutex_};
   const std::string found = std::exchange(found_, {});
   const std::string step = step_;

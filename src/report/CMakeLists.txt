@@ -15,7 +15,7 @@ stakemine_module(NAME report
     answer/change_names.cpp
     answer/choice.cpp
     answer/comparison.cpp
-    answer/decision_notes.cpp
+    answer/decision_effects.cpp answer/decision_notes.cpp
     answer/design_findings.cpp
     answer/designs.cpp
     answer/finding.cpp

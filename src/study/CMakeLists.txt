@@ -4,11 +4,11 @@ stakemine_module(NAME study
           scale.cpp scale_fits.cpp study.cpp sweep.cpp sweep_config.cpp
           batch/batch.cpp batch/run_queue.cpp batch/run_threads.cpp batch/study_ranks.cpp batch/together.cpp
           runs/changes.cpp runs/random_draws.cpp runs/run_facts.cpp runs/run_view.cpp runs/run_work.cpp
-          runs/scale_record.cpp runs/search_runs.cpp
+          runs/round_trip.cpp runs/scale_record.cpp runs/search_runs.cpp
           judge/advice_check.cpp judge/design_check.cpp judge/field_goal.cpp judge/figure_estimate.cpp judge/goal.cpp
           judge/judge.cpp judge/long_run.cpp judge/plan_check.cpp judge/run_length.cpp judge/sweep_check.cpp
           judge/sweep_long_runs.cpp judge/sweep_ranking.cpp judge/sweep_trials.cpp judge/time_limits.cpp
-          judge/fixed_faults.cpp judge/race.cpp judge/score.cpp judge/useful_work.cpp
+          judge/fixed_faults.cpp judge/harms.cpp judge/race.cpp judge/score.cpp judge/useful_work.cpp
           plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
           plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
           scale/changes/change.cpp scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp
@@ -17,10 +17,11 @@ stakemine_module(NAME study
           scale/changes/split_settings.cpp
           scale/evaluate/comparison.cpp scale/evaluate/confirmation.cpp scale/evaluate/designs.cpp
           scale/evaluate/evaluator.cpp scale/evaluate/miniature.cpp
-          scale/evaluate/probes.cpp
+          scale/evaluate/probes.cpp scale/evaluate/vetoes.cpp
           scale/explain/bottlenecks.cpp
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp
-          scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/finalists.cpp scale/decide/winners.cpp
+          scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/finalists.cpp scale/decide/side_effects.cpp
+          scale/decide/winners.cpp
           scale/limit_search.cpp scale/evaluate/progress.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

@@ -274,7 +274,7 @@ std::vector<std::optional<double>> ScaleStudy::measure(const Trial&, const exper
         summary.hub ? std::max(summary.hub->utilisation_to_nodes, summary.hub->utilisation_to_hub) : 0;
     if (busier > 0) set(ScaleMeasure::hub_limit_speed_up, speed_up / busier);
   }
-  append_probe_values(result, *this, values);
+  append_probe_values(config, result, *this, values);
   return values;
 }
 

@@ -122,7 +122,10 @@ std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, cons
   const bool all_have_flop =
       std::ranges::all_of(runs, [](const StoredRun& run) { return run.result.summary.useful_flop.has_value(); });
   std::vector<bool> does_less(groups.size());
-  for (const study::WorkMeasure& measure : study::implied_measures(figures, study::problem_size_of(paths))) {
+  std::vector<study::WorkMeasure> measures = study::implied_measures(figures, study::problem_size_of(paths));
+  const auto misses_ratings = [](const StoredRun& run) { return study::work_of(run.result.summary).missed_ratings > 0; };
+  if (std::ranges::any_of(runs, misses_ratings)) measures.push_back(study::kMeasureOfRatings);
+  for (const study::WorkMeasure& measure : measures) {
     const auto work = [&](const SeedGroup& group) {
       double sum = 0;
       for (const std::size_t run : group) {
@@ -137,7 +140,7 @@ std::vector<bool> groups_with_less_work(const std::vector<StoredRun>& runs, cons
     for (const SeedGroup& group : groups)
       if (std::ranges::all_of(group, is_usable)) most = std::max(most, work(group));
     for (std::size_t i = 0; i < groups.size(); ++i)
-      does_less[i] = study::shortfall_of(work(groups[i]), most) > study::kToleratedShortfall;
+      does_less[i] = does_less[i] || study::shortfall_of(work(groups[i]), most) > study::kToleratedShortfall;
   }
   return does_less;
 }

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/decision_notes.hpp"
 
-#include "stakemine/config/changes.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include "report/answer/choice.hpp"
+#include "report/answer/decision_effects.hpp"
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/missed_faults.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "study/judge/score.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/core.h>
 
@@ -32,38 +34,6 @@ Clause effect_of_tcp(const ScaleReport& report, const DecisionLine& line) {
 Clause missed_fault_of(const ScaleReport& report, const DecisionLine& line) {
   if (!line.missed_fault) return {};
   return say("Its runs end after {}, {}.", decided_time(report, line.run_s), before_fault(report, *line.missed_fault));
-}
-
-// Names the size of the table at which the settings of the line save the most work. It is empty if they save none.
-Clause work_saved_at_other_size(const ScaleReport& report, const DecisionLine& line) {
-  Clause text;
-  double most = study::kLeastDifference;
-  for (std::size_t index = 0; index < report.network.cells.size(); ++index) {
-    const ScaleSize size{report.network, index};
-    const auto changed = std::ranges::find(line.curve, size.nodes(), &study::CurvePoint::nodes);
-    const double written = size.mean("lost_work_share").value_or(size.mean("lost_share").value_or(0));
-    if (changed == line.curve.end() || written - changed->lost_work <= most) continue;
-    most = written - changed->lost_work;
-    text = say("at {}, the lost work falls from {} to {}", plural(size.nodes(), "node"), format_percent(written),
-               format_percent(changed->lost_work));
-  }
-  return text;
-}
-
-bool adds_retries(const config::Override& change) {
-  return config::pointer_of(change.path) == "/protocol/reassign" && change.value.number() > 0;
-}
-
-// Under faults, the search prefers retries even if none of its runs needs them.
-Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) {
-  const DecidedDesign& design = line.design;
-  if (!line.as_written || line.as_written->time_s > (1 + study::kLeastDifference) * design.time_s ||
-      line.as_written->lost_work > design.lost_work_share)
-    return {};
-  const Clause purpose = std::ranges::any_of(design.set, adds_retries) ? "retries protect against your faults" : "";
-  const Clause reason = join_clauses({purpose, work_saved_at_other_size(report, line)}, ": ");
-  return say("{} no time in these runs{}{}.", design.set.size() == 1 ? "The change saves" : "The changes save",
-             reason.empty() ? "" : ", but ", reason);
 }
 
 Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
@@ -88,10 +58,13 @@ Clause loss_of_line(const DecisionLine& line) {
              shards == work ? "" : ", in " + shards + " of the shards");
 }
 
-std::vector<Clause> side_effects_of(const ScaleReport& report, const DecisionLine& line) {
+// These facts qualify the promise, so they stand also where the config as written is no better.
+std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine& line) {
   constexpr double kManyIdle = 0.25, kMuchPay = 0.05, kLeastShown = 1e-9;
   std::vector<Clause> notes;
   if (line.design.lost_share > 0 || line.long_run_loss) notes.push_back(loss_of_line(line));
+  if (line.missed_ratings > 0)
+    notes.push_back(say("{} of the ratings do not arrive in time.", format_percent(line.missed_ratings)));
   if (line.error_rate > kLeastShown) notes.push_back(say("The error rate is {}.", format_percent(line.error_rate)));
   // A wrong shard may be partly right, so the wrong share adds to the error rate only if it is larger.
   if (line.wrong_share > (line.error_rate > kLeastShown ? line.error_rate + study::kLeastDifference : kLeastShown))
@@ -129,6 +102,26 @@ bool is_largest_of_several(const ScaleReport& report, std::uint64_t nodes) {
   return sizes > 1 && nodes == ScaleSize{report.network, sizes - 1}.nodes();
 }
 
+// No round is shorter than its longest shard, and no coordinator is busy for more than all of the time. Returns nothing
+// unless one of these bounds leaves more nodes less to gain than a further line of the answer would need.
+Clause bound_on_more_nodes(const ScaleReport& report, const DecisionLine& line) {
+  if (report.target) return {};
+  if (study::kGainOfFurtherLine * line.hub_utilisation > 1)
+    return say("More nodes can gain little, because the coordinator or its link is busy {} of the time.",
+               format_percent(line.hub_utilisation));
+  // The longest shard is a mean over the seeds of the curve, so the time must have these seeds too.
+  const std::vector<study::CurvePoint>& curve = line.design.set.empty() ? report.search.decision->as_written : line.curve;
+  if (!report.longest_shard_s || report.fits.kind != study::ScalingKind::strong || curve.empty()) return {};
+  if (curve.back().time_s > study::kGainOfFurtherLine * *report.longest_shard_s) return {};
+  return "More nodes can gain little, because the longest shard takes most of a round.";
+}
+
+Clause end_of_range(const ScaleReport& report, const DecisionLine& line) {
+  if (!is_largest_of_several(report, line.design.nodes)) return {};
+  const Clause bound = bound_on_more_nodes(report, line);
+  return bound.empty() ? "This is the largest size that you listed; a larger one may be better." : bound;
+}
+
 // These fields belong to the study and not to one design, so only the decision names them.
 Clause fields_of_target(const ScaleReport& report, const study::Decision& decision) {
   std::vector<std::string> fields;
@@ -142,8 +135,9 @@ Clause fields_of_target(const ScaleReport& report, const study::Decision& decisi
 
 // A further line does not repeat the cautions of the decision.
 std::vector<Clause> notes_on_line(const ScaleReport& report, const DecisionLine& line) {
-  std::vector<Clause> notes = side_effects_of(report, line);
-  notes.insert(notes.begin(), doubt_about_line(report, line));
+  std::vector<Clause> notes{doubt_about_line(report, line)};
+  std::ranges::copy(facts_of_line(report, line), std::back_inserter(notes));
+  std::ranges::copy(side_effects_of_line(report, line), std::back_inserter(notes));
   const std::optional<DecisionLine>& own = report.search.decision->own;
   for (const std::string& caution : line.design.cautions)
     if (!own || &line == &*own || std::ranges::count(own->design.cautions, caution) == 0) notes.emplace_back(caution);
@@ -158,8 +152,7 @@ std::vector<Clause> notes_on_decision(const ScaleReport& report, const study::De
   if (!decision.undecided.empty())
     notes.push_back(say("Undecided against {}, whose {} ended sooner (use more `--rounds`).",
                         listed_sizes(decision.undecided), plural(decision.most_rounds, "round")));
-  if (is_largest_of_several(report, decision.own->design.nodes))
-    notes.emplace_back("This is the largest size that you listed; a larger one may be better.");
+  notes.push_back(end_of_range(report, *decision.own));
   notes.push_back(fields_of_target(report, decision));
   return notes;
 }

@@ -19,6 +19,16 @@
 namespace stakemine::report {
 namespace {
 
+Clause rule_of_measure(const study::WorkMeasure& measure) {
+  if (measure.basis == study::WorkMeasure::Basis::ratings)
+    return fmt::format(
+        "at least {:g} % of the most ratings in time that were seen, unless a condition limits "
+        "`consensus/missed_ratings`",
+        100 * (1 - study::kToleratedShortfall));
+  if (measure.region.empty()) return work_rule();
+  return say("the same within `{}`, unless a condition limits its `lost_share`", measure.region);
+}
+
 // Whether the field describes what strikes a network: faults, chance, or dishonest miners.
 bool is_adversity(const std::vector<std::string>& path, const experiment::ExperimentConfig& config) {
   if (path.front() == "faults") return std::ranges::count(path, "retransmit") == 0;
@@ -233,12 +243,7 @@ class DesignFindings {
               aggregators > 0 ? " and " + plural(aggregators, "aggregator") : "", plural(study_->miners, "miner")));
     for (const study::Requirement& one : goal_->requirements) {
       if (one.is_implied && !one.work) findings_.add("implied", kRow, kStopRule);
-      if (one.work)
-        findings_.add("loss", kRow,
-                      one.work->region.empty()
-                          ? Clause{work_rule()}
-                          : say("the same within `{}`, unless a condition limits its `lost_share`", one.work->region),
-                      "implied");
+      if (one.work) findings_.add("loss", kRow, rule_of_measure(*one.work), "implied");
     }
     std::vector<std::string> ends;
     for (const std::size_t axis : study_->result.axes_at_end) ends.push_back(study_->sweep->axes()[axis].name);

@@ -102,7 +102,8 @@ study::Variation variation_of(const study::Sweep& sweep) {
   const ExperimentConfig config = sweep.config(sweep.valid_cell());
   study::Variation variation{.paths = study::varied_paths(sweep.axes()),
                              .has_stop = config.stop_when.has_value(),
-                             .has_counted_quorum = config.protocol.quorum > 1.0};
+                             .has_counted_quorum = config.protocol.quorum > 1.0,
+                             .has_ratings = config.consensus && config.consensus.make()->ratings()};
   for (const config::Axis& axis : sweep.axes())
     if (variation.paths.size() == 1 && axis.points.size() > 1)
       variation.is_one_number = axis.points.front().number.has_value();

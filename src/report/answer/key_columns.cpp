@@ -9,6 +9,7 @@
 #include "report/answer/choice.hpp"
 #include "report/text/judgement_words.hpp"
 #include "study/judge/figure_estimate.hpp"
+#include "study/judge/harms.hpp"
 #include "study/runs/run_view.hpp"
 
 #include <algorithm>
@@ -20,17 +21,10 @@
 namespace stakemine::report {
 namespace {
 
-// Returns by how much the mean of `own` is worse, or 0 unless that is clear. It is clear if it exceeds a tenth, or five
-// points of a share, and if the values or the intervals of the two rows do not overlap.
-double clear_harm(const ResultFigure& figure, std::span<const double> own, std::span<const double> rival) {
-  constexpr double kLeastPoints = 0.05, kLeastShare = 0.1;
-  if (own.empty() || rival.empty()) return 0;
-  const auto [high, low] = figure.better == Better::higher ? std::pair{rival, own} : std::pair{own, rival};
-  const double harm = statistics::mean(high) - statistics::mean(low);
-  const double least = range_of(figure.unit).high == 1 ? kLeastPoints : kLeastShare * statistics::mean(low);
-  const auto above = statistics::student_interval(high), below = statistics::student_interval(low);
-  const bool are_apart = std::ranges::min(high) > std::ranges::max(low) || (above && below && above->low > below->high);
-  return harm > least && are_apart ? harm : 0;
+study::FiguresOfRuns figures_of_row(const RowRuns& row) {
+  study::FiguresOfRuns figures;
+  for (const study::TrialRecord* run : row.runs) figures.emplace_back(run->key_figures);
+  return figures;
 }
 
 // Notes with the same key are shown as one. Digits within a name or a pointer are no numbers.
@@ -171,19 +165,17 @@ void add_spare_columns(ResultTable& table, std::size_t asked, std::string_view c
 }
 
 std::string harms_of(const RowRuns& best, std::span<const RowRuns> rivals, std::string_view measure) {
+  const study::FiguresOfRuns own = figures_of_row(best);
+  std::vector<study::FiguresOfRuns> others;
+  for (const RowRuns& rival : rivals) others.push_back(figures_of_row(rival));
+  const bool has_unequal_shards = std::ranges::count(key_paths({&best, 1}), "lost_work_share") > 0;
   std::vector<std::string> harms;
-  const std::vector<std::string> paths = key_paths({&best, 1});
-  for (const std::string& path : paths) {
-    const ResultFigure figure = figure_of(path);
-    const bool counts_shards = path == "lost_share" && std::ranges::count(paths, "lost_work_share") > 0;
-    const auto harm = [&](const RowRuns& rival) {
-      return clear_harm(figure, key_values(best, path), key_values(rival, path));
-    };
-    const auto text = [&](const RowRuns& row) { return key_text(row, path).text; };
-    const auto rival = std::ranges::max_element(rivals, {}, harm);
-    if (path != measure && rival != rivals.end() && harm(*rival) > 0)
-      harms.push_back(fmt::format("{} {} ({}: {})", counts_shards ? kLostShardsLabel : figure.label, text(best),
-                                  rival->name, text(*rival)));
+  for (const auto& [harm, rival] : study::largest_harms(own, others)) {
+    const std::string& path = harm.figure;
+    if (path == measure) continue;
+    const bool counts_shards = path == "lost_share" && has_unequal_shards;
+    harms.push_back(fmt::format("{} {} ({}: {})", counts_shards ? kLostShardsLabel : figure_of(path).label,
+                                key_text(best, path).text, rivals[rival].name, key_text(rivals[rival], path).text));
   }
   return harms.empty() ? "" : ", but " + listed_words(harms);
 }

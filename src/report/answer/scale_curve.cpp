@@ -4,6 +4,7 @@
 #include "stakemine/report/result_figures.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "experiment/summary/key_figures.hpp"
 #include "report/answer/choice.hpp"
 #include "report/answer/long_run_words.hpp"
 #include "report/answer/wait_words.hpp"
@@ -172,32 +173,52 @@ std::shared_ptr<const study::LongRun> long_run_of(const ScaleReport& report, con
   return found == report.search.sizes.end() ? nullptr : found->long_run;
 }
 
+double rated_share_of(const ScaleSize& size) {
+  return 1 - size.mean(experiment::kMissedRatingsPath).value_or(0);
+}
+
+// A size may be fast only because it does not wait for its ratings.
+ScaleSizes sizes_with_most_ratings(const ScaleSizes& sizes) {
+  double most = 0;
+  for (const ScaleSize& size : sizes) most = std::max(most, rated_share_of(size));
+  return sizes_where(sizes, [&](const ScaleSize& size) {
+    return study::shortfall_of(rated_share_of(size), most) <= study::kToleratedShortfall;
+  });
+}
+
 // Names the best size by the measure that fits the study.
 class CurveVerdict {
  public:
   CurveVerdict(const ScaleReport& report, const ScaleSizes& sizes, CurveStage stage)
       : report_(report),
         stage_(stage),
-        working_(sizes_where(sizes, [&](const ScaleSize& size) { return !has_failed(size); })) {}
+        working_(sizes_where(sizes, [&](const ScaleSize& size) { return !has_failed(size); })),
+        rated_(sizes_with_most_ratings(working_)) {}
 
   [[nodiscard]] Clause text() const {
+    if (!working_.empty() && rated_.empty()) return say("No size gets a rating in time{}.", scope());
     if (report_.target) {
-      const ScaleSizes always = sizes_where(working_, &ScaleSize::always_reaches_target);
+      const ScaleSizes always = sizes_where(rated_, &ScaleSize::always_reaches_target);
       if (!always.empty()) return best_of(always, kTargetColumn, "Shortest time to " + target_words(report_));
-      return say("No size reaches {} in {} under every seed{}.", target_words(report_), plural(report_.rounds, "round"),
-                 scope());
+      return say("No size {}reaches {} in {} under every seed{}.",
+                 rated_.size() < working_.size() ? "that gets its ratings in time " : "", target_words(report_),
+                 plural(report_.rounds, "round"), scope());
     }
     if (working_.empty()) return say("No size has a usable result{}.", scope());
     const ScaleSize& last = working_.back();
     if (working_.size() > 1 && report_.fits.kind == study::ScalingKind::strong) return shortest_round();
     if (working_.size() > 1 && last.mean("speed_up"))
-      return best_of(working_, "speed_up", "Highest throughput of these sizes");
+      return best_of(rated_, "speed_up", "Highest throughput" + among(rated_));
     return say("Round time at {}{}: {}.", nodes_of({last}), scope(), mean_of_size(last, kRoundColumn));
   }
 
  private:
   // An interrupted search prints a design with other settings below this verdict.
   [[nodiscard]] const char* scope() const { return report_.search.best_so_far ? ", as written" : ""; }
+
+  [[nodiscard]] std::string among(const ScaleSizes& compared) const {
+    return compared.size() < working_.size() ? " of the sizes with the most useful work" : " of these sizes";
+  }
 
   [[nodiscard]] std::shared_ptr<const study::LongRun> known_long_run(const ScaleSize& size) const {
     return stage_ == CurveStage::tested ? long_run_of(report_, size) : nullptr;
@@ -228,15 +249,13 @@ class CurveVerdict {
     const auto work = [&](const ScaleSize& size) {
       return size.mean(unit).value_or(1) / size.mean("rounds").value_or(1);
     };
-    const double most = work(std::ranges::max(working_, {}, work));
-    const ScaleSizes whole = sizes_where(working_, [&](const ScaleSize& size) {
+    const double most = work(std::ranges::max(rated_, {}, work));
+    const ScaleSizes whole = sizes_where(rated_, [&](const ScaleSize& size) {
       return most == 0 || study::shortfall_of(work(size), most) <= study::kToleratedShortfall;
     });
     // A model may need more of the shorter rounds, so they are not called faster.
     const std::string measure = report_.quality.empty() ? "Fastest" : "Shortest round";
-    return best_of(
-        whole, kRoundColumn,
-        measure + (whole.size() < working_.size() ? " of the sizes with the most useful work" : " of these sizes"));
+    return best_of(whole, kRoundColumn, measure + among(whole));
   }
 
   // Whether the warm-up can explain why a size is slower than the best one. Without longer runs, this is an estimate:
@@ -283,7 +302,7 @@ class CurveVerdict {
       }
     }
     // A size that misses the target has lost only if its clock has passed the leader's.
-    for (const ScaleSize& size : working_)
+    for (const ScaleSize& size : rated_)
       if (report_.target && !size.always_reaches_target() && size.mean("virtual_time_s") < mean(leader))
         few_rounds.push_back(size);
     return {tied, few_seeds, few_rounds};
@@ -319,6 +338,7 @@ class CurveVerdict {
   const ScaleReport& report_;
   CurveStage stage_;
   ScaleSizes working_;  // ascending
+  ScaleSizes rated_;    // those of them that miss hardly more ratings than any other
 };
 
 bool awaits_decision(const ScaleReport& report) {

@@ -7,6 +7,7 @@
 
 #include "report/answer/change_names.hpp"
 #include "report/answer/choice.hpp"
+#include "report/answer/decision_effects.hpp"
 #include "report/answer/decision_notes.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/untried_designs.hpp"
@@ -43,6 +44,14 @@ Clause promise_of_line(const ScaleReport& report, const DecisionLine& line) {
 std::string time_as_written(const ScaleReport& report, const study::CurvePoint& written) {
   return fmt::format("as written: {}{}", decided_time(report, written.time_s),
                      written.lost_work > 0 ? ", losing " + format_percent(written.lost_work) : "");
+}
+
+Clause why_undecided(const ScaleReport& report, const study::Decision& decision) {
+  if (decision.misses_all_ratings)
+    return "at no size does a rating arrive, even with a longer `rating_deadline`, so the consensus pays no miner";
+  if (!report.target) return "no size or setting that was tried does useful work";
+  return say("no size or setting that was tried reaches {} in {}", target_words(report),
+             plural(decision.most_rounds, "round"));
 }
 
 config::Value values_of_design(const DecidedDesign& design, const char* file) {
@@ -110,20 +119,21 @@ class LineWriter {
 
   void add_decision(const study::Decision& decision) const {
     if (!decision.own) {
-      findings_.add(kDecisionTopic, FindingRank::answer,
-                    report_.target ? say("No decision: no size or setting that was tried reaches {} in {}.",
-                                         target_words(report_), plural(decision.most_rounds, "round"))
-                                   : "No decision: no size or setting that was tried does useful work.");
+      findings_.add(kDecisionTopic, FindingRank::answer, say("No decision: {}.", why_undecided(report_, decision)));
       return;
     }
     const DecisionLine& line = *decision.own;
     const std::string before = line.as_written ? " (" + time_as_written(report_, *line.as_written) + ")" : "";
-    add(kOwnLine, say("{}{}.", promise_of_line(report_, line), before), line.design,
+    const Clause promise = say("{}{}.", promise_of_line(report_, line), before);
+    add(kOwnLine, join_clauses({promise, throughput_of_line(report_, line)}, " "), line.design,
         notes_on_decision(report_, decision));
   }
 
   void add_further(const LineNames& names, const std::optional<DecisionLine>& line) const {
-    if (line) add(names, say("{}.", promise_of_line(report_, *line)), line->design, notes_on_line(report_, *line));
+    if (!line) return;
+    const Clause promise = say("{}.", promise_of_line(report_, *line));
+    add(names, join_clauses({promise, throughput_of_line(report_, *line)}, " "), line->design,
+        notes_on_line(report_, *line));
   }
 
  private:
@@ -133,9 +143,13 @@ class LineWriter {
 };
 
 DecisionCard gain_card(const ScaleReport& report, const DecisionLine& line) {
-  if (line.as_written && line.design.time_s > 0)
-    return {"Gain", factor_text(line.as_written->time_s / line.design.time_s),
-            time_as_written(report, *line.as_written)};
+  if (line.as_written && line.design.time_s > 0) {
+    const study::CurvePoint& written = *line.as_written;
+    const std::string note = time_as_written(report, written);
+    if (report.target) return {"Gain", factor_text(written.time_s / line.design.time_s), note};
+    if (written.throughput <= 0) return {"Gain", "no comparison", "as written, this size does no useful work"};
+    return {"Gain", factor_text(line.throughput / written.throughput), "in useful work a second; " + note};
+  }
   if (!line.design.set.empty()) return {"Gain", "no comparison", "as written, this size does not always finish"};
   if (report.search.peak && std::isfinite(report.search.peak->gain))
     return {"Gain", factor_text(report.search.peak->gain), "over the best size that you listed"};
@@ -165,11 +179,15 @@ std::vector<DecisionCard> cards_of_decision(const ScaleReport& report) {
   const DecidedDesign& design = line.design;
   std::string basis = design.seeds > 1 ? "mean of " + plural(design.seeds, "new seed") : "1 seed";
   if (line.long_run_s) basis += fmt::format("; {} in longer runs", decided_time(report, *line.long_run_s));
-  return {{"Decided size", plural(design.nodes, "node"),
-           design.set.empty() ? "with your settings" : "with " + plural(design.set.size(), "changed setting")},
-          {report.target ? "Time to the target" : "Round time",
-           decisive_time_cell(report, design.time_s, design.interval).text, basis},
-          gain_card(report, line)};
+  std::vector<DecisionCard> cards;
+  cards.push_back({"Decided size", plural(design.nodes, "node"),
+                   design.set.empty() ? "with your settings" : "with " + plural(design.set.size(), "changed setting")});
+  if (is_ranked_by_throughput(report))
+    cards.push_back({"Throughput", throughput_words(report, line.throughput), "the job grows with the nodes"});
+  cards.push_back({report.target ? "Time to the target" : "Round time",
+                   decisive_time_cell(report, design.time_s, design.interval).text, basis});
+  cards.push_back(gain_card(report, line));
+  return cards;
 }
 
 }  // namespace stakemine::report

@@ -23,7 +23,7 @@ void add_decided_lines(const ScaleReport& report, const std::string& folder, Fin
 struct DecisionCard {
   std::string name, value, note;
 };
-/// Returns the size, the time and the gain of the decision, which must exist.
+/// Returns the size, the time and the gain of the decision, which must exist. Weak scaling adds the throughput.
 [[nodiscard]] std::vector<DecisionCard> cards_of_decision(const ScaleReport& report);
 
 }  // namespace stakemine::report

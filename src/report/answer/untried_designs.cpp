@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "report/answer/untried_designs.hpp"
 
+#include "stakemine/report/advice.hpp"
 #include "stakemine/report/wording.hpp"
 
 #include <algorithm>
@@ -34,6 +35,13 @@ std::string budget_word(double messages) {
   return fmt::format("{}e{}", std::ceil(messages / std::pow(10, power)), power);
 }
 
+Clause words_of_failures(const std::vector<study::FailedRun>& runs) {
+  const study::FailedRun& first = runs.front();
+  const std::string settings = first.set.empty() ? "as written" : "with `" + set_arguments(first.set) + "`";
+  return say("{} of the search failed, so a better design may be missing. At {} {}, under seed {}: {}",
+             plural(runs.size(), "run"), plural(first.nodes, "node"), settings, std::to_string(first.seed), first.failure);
+}
+
 }  // namespace
 
 void add_untried(const study::Decision& decision, Naming naming, Findings& findings) {
@@ -48,6 +56,7 @@ void add_untried(const study::Decision& decision, Naming naming, Findings& findi
                  say("{} that may gain; a larger `--budget` confirms and lists more",
                      plural(decision.unlisted_changes, "single change")),
                  "not listed");
+  if (!decision.failed_runs.empty()) findings.add_warning("failed_run", words_of_failures(decision.failed_runs));
   if (decision.runs_without_memory > 0)
     findings.add_warning(
         "unfinished_study",

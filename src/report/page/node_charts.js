@@ -15,6 +15,7 @@ function writerOfMeasure(measure) {
   const unit = data.time_units?.[measure];
   if (unit) return (time) => `${significant(time / unit)} ${kNamesOfTimeUnits[unit]}`;
   if (measure.endsWith('_s')) return duration;
+  if (measure === 'useful_flop_rate') return (rate) => withPrefix(rate, 'flop/s');
   return ['parallel_efficiency', 'test_accuracy', 'lost_share'].includes(measure) ? finePercent : (y) => significant(y);
 }
 

@@ -89,6 +89,7 @@ function addDecision() {
     ({name, colour, symbol, points: line.curve.map((point) => ({x: point.nodes, y: point[key], loss: point.loss}))}));
   const promises = lines.map(([name, {nodes: x, time_s: {value: y, low, high}}, colour]) =>
     ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y, low, high}]}));
+  if (data.throughput) addThroughput(id, lines, curves('throughput'));
   const measure = data.target ? 'time_to_target_s' : 'round_time_s';
   const written = {name: 'as written', colour: 'run', points: withLosses(measure).map((point, i) => (!data.target || reachesTarget(i) ? point : {x: point.x, y: null}))};
   addNodeChart(id, {title: data.target ? 'Time to the target with the advice' : 'Round time with the advice', measure, key: [written, ...promises],
@@ -97,6 +98,15 @@ function addDecision() {
   if (data.target || !speedUps.length || !curves('speed_up').length) return;
   addNodeChart(id, {title: 'Speed-up with the advice', measure: 'speed_up', gist: 'Chunks, deadlines and aggregators follow the size.',
     series: [{...written, points: speedUps}, ...curves('speed_up')]});
+}
+
+// If the job grows with the nodes, the best size may have the longest round. So this chart comes first.
+function addThroughput(id, lines, curves) {
+  const points = data.throughput.as_written.map(({nodes: x, throughput: y, loss}) => ({x, y, loss}));
+  const written = {name: 'as written', colour: 'run', points};
+  const marks = lines.map(([name, {nodes: x, throughput: y}, colour]) => ({name, colour, symbol: 'diamond', size: 16, line: false, points: [{x, y}]}));
+  addNodeChart(id, {title: 'Throughput with the advice', measure: data.throughput.counts_flop ? 'useful_flop_rate' : 'useful_rate', key: [written, ...marks],
+    gist: `Useful ${data.throughput.counts_flop ? 'work' : 'shards'} in a second. The job grows with the nodes, so the best size has the highest throughput.`, series: [...marks, written, ...curves]});
 }
 
 // The times of the decided settings, for each size of the chart.

@@ -6,6 +6,7 @@
 #include "stakemine/report/answer.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "report/answer/decision_effects.hpp"
 #include "report/answer/findings_of.hpp"
 #include "report/answer/scale_curve.hpp"
 #include "report/answer/scale_decision.hpp"
@@ -95,10 +96,23 @@ void write_decided_line(PageMembers& members, std::string_view name, const std::
     members.count("nodes", design.nodes);
     write_estimate(members, "time_s",
                    {design.time_s, design.interval.value_or(statistics::Interval{design.time_s, design.time_s})});
+    members.number("throughput", line->throughput);
     members.objects("curve", line->curve, [&](const study::CurvePoint& point) {
       members.count("nodes", point.nodes);
       members.number("time_s", point.time_s);
       members.number("speed_up", point.speed_up);
+      members.number("throughput", point.throughput);
+      members.text("loss", loss_words(point.lost_share, point.lost_work));
+    });
+  });
+}
+
+void write_throughputs(PageMembers& members, const study::Decision& decision) {
+  members.object("throughput", [&] {
+    members.flag("counts_flop", decision.counts_flop);
+    members.objects("as_written", decision.as_written, [&](const study::CurvePoint& point) {
+      members.count("nodes", point.nodes);
+      members.number("throughput", point.throughput);
       members.text("loss", loss_words(point.lost_share, point.lost_work));
     });
   });
@@ -160,6 +174,8 @@ void render_scale_page(std::ostream& out, const ScaleReport& report, std::string
     if (report.search.decision != nullptr) {
       write_decided_line(members, "decision", report.search.decision->own);
       write_decided_line(members, "hardware", report.search.decision->hardware);
+      if (report.search.decision->own && is_ranked_by_throughput(report))
+        write_throughputs(members, *report.search.decision);
       if (report.search.decision->own)
         members.objects("cards", cards_of_decision(report), [&](const DecisionCard& card) {
           members.text("name", card.name);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/advice_check.hpp"
 
+#include "study/judge/harms.hpp"
 #include "study/judge/useful_work.hpp"
 
 #include <algorithm>
@@ -30,23 +31,16 @@ std::optional<BeforeAndAfter> geometric_mean(std::span<const ProbePair> pairs, s
   return BeforeAndAfter{std::exp(mean->before), std::exp(mean->after)};
 }
 
-// Lists the key figures that the change makes worse. For all but the model's quality, lower is better.
-std::vector<Harm> harms_of(std::span<const ProbePair> pairs) {
-  constexpr double kClearlyMore = 1.05, kLeastRise = 0.01;
-  const std::string quality{experiment::path_of(pairs.front().first.measure)};
-  std::vector<Harm> harms;
-  if (const auto mean = paired_mean(pairs, &Probe::quality); mean && learns_less(pairs))
-    harms.push_back({quality, *mean});
-  std::map<std::string, BeforeAndAfter> means;
+// An advice has members of its own for the time and the lost work.
+std::vector<Harm> harms_of_advice(std::span<const ProbePair> pairs) {
+  FiguresOfRuns unchanged;
+  FiguresOfRuns changed;
   for (const auto& [before, after] : pairs) {
-    for (const auto& [path, value] : before.key_figures)
-      means[path].before += value / static_cast<double>(pairs.size());
-    for (const auto& [path, value] : after.key_figures) means[path].after += value / static_cast<double>(pairs.size());
+    unchanged.emplace_back(before.key_figures);
+    changed.emplace_back(after.key_figures);
   }
-  for (const auto& [path, mean] : means)
-    if (path != quality && path != "round_s" && !path.starts_with("lost_") &&
-        mean.after > std::max(kClearlyMore * mean.before, mean.before + kLeastRise))
-      harms.push_back({path, mean});
+  std::vector<Harm> harms = harms_of(changed, unchanged, RivalKind::unchanged);
+  std::erase_if(harms, [](const Harm& harm) { return harm.figure == "round_s" || harm.figure.starts_with("lost_"); });
   return harms;
 }
 
@@ -118,12 +112,14 @@ double kept_share(std::span<const Probe> described, std::span<const Probe> other
   return std::min(totals(other).first / totals(described).first, totals(other).second / totals(described).second);
 }
 
-// With a target, less work in a round is acceptable, because the time to the target includes its effect.
+// With a target, less work in a round is acceptable, because the time to the target includes its effect. That time does
+// not include the effect of missed ratings. A change is not blamed for them if no rating arrived before it either.
 bool loses_work(std::span<const ProbePair> pairs) {
   const double useful = paired_mean(pairs, &Probe::useful_share)->after;
-  const BeforeAndAfter work = *paired_mean(pairs, &Probe::work);
-  if (!paired_mean(pairs, &Probe::time_to_target_s) && shortfall_of(work.after, work.before) > kToleratedShortfall)
-    return true;
+  const bool reaches_target = paired_mean(pairs, &Probe::time_to_target_s).has_value();
+  const BeforeAndAfter work = *paired_mean(pairs, reaches_target ? &Probe::rated_share : &Probe::rated_work);
+  const bool has_rated_nothing = work.before <= 0 && paired_mean(pairs, &Probe::work)->after > 0;
+  if (!has_rated_nothing && shortfall_of(work.after, work.before) > kToleratedShortfall) return true;
   return std::ranges::any_of(pairs, [&](const ProbePair& pair) {
     return pair.second.useful_share < std::min(useful, pair.first.useful_share) - kToleratedShortfall;
   });
@@ -167,7 +163,7 @@ Remedy remedy_of_means(std::span<const ProbePair> pairs, std::uint64_t nodes) {
   AdviceCheck check{.aim = best_aim(pairs).first,
                     .lost_share = *paired_mean(pairs, &Probe::lost_share),
                     .pay_moved = paired_mean(pairs, &Probe::pay_moved),
-                    .harms = harms_of(pairs),
+                    .harms = harms_of_advice(pairs),
                     .round_s = paired_mean(pairs, &Probe::round_s),
                     .lost_work_share = paired_mean(pairs, &Probe::lost_work_share)};
   std::vector<double> times_s;

@@ -22,7 +22,22 @@ struct CurvePoint {
   std::uint64_t nodes = 0;
   double time_s = 0;  ///< of a round, or to the target
   double round_s = 0, lost_share = 0, lost_work = 0;
-  double speed_up = 0;  ///< 0 if it is unknown
+  double speed_up = 0;    ///< 0 if it is unknown
+  double throughput = 0;  ///< the useful work in a second, as in Probe::rated_work()
+};
+
+/// Holds a figure in which a line is clearly worse than a listed size as written.
+struct HarmAgainstSize {
+  Harm harm;
+  std::uint64_t nodes = 0;
+};
+
+/// Says how a line differs from the config as written, in all key figures but the time.
+struct SideEffects {
+  std::vector<Harm> harms{};     ///< against the same size
+  std::vector<Harm> benefits{};  ///< the figures in which it is better than the same size; `before` is that size's
+  std::vector<HarmAgainstSize> harms_of_size{};  ///< further figures, against the other listed sizes
+  std::vector<experiment::RunNote> new_warnings{};  ///< that most of its runs have, and few of those as written
 };
 
 /// Describes one line of the answer. Its means are those of the promise.
@@ -43,6 +58,18 @@ struct DecisionLine {
   std::optional<Remedy> remedy{};                       ///< absent unless its settings achieve an AdviceAim
   std::string idle_group{};                 ///< the largest group that gets no work in any run; empty if there is none
   std::shared_ptr<const LongRun> longer{};  ///< may be null
+  double throughput = 0, missed_ratings = 0;
+  /// The share of the time in which a coordinator is busy that all miners share, however many they are; else 0.
+  double hub_utilisation = 0;
+  SideEffects side_effects{};
+};
+
+/// Describes a run of the search that has failed, usually in a rule of the user's.
+struct FailedRun {
+  std::uint64_t nodes = 0;
+  std::vector<config::Override> set{};
+  std::uint64_t seed = 0;
+  std::string failure{};
 };
 
 /// Names a size, or a change at that size, which has not taken part.
@@ -68,6 +95,10 @@ struct Decision {
   std::optional<std::uint64_t> learns_more{};
   /// Names by limit the groups, links or regions of the largest size that cause it.
   std::map<std::string, std::vector<std::string>> slow_parts{};
+  std::vector<FailedRun> failed_runs{};  ///< the one with the fewest changes first
+  std::vector<CurvePoint> as_written{};  ///< each listed size with a result, ascending; empty with a target
+  bool counts_flop = false;              ///< otherwise a throughput counts shards
+  bool misses_all_ratings = false;       ///< as written, at every listed size that does work
 };
 
 }  // namespace stakemine::study

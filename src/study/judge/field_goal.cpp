@@ -29,6 +29,7 @@ void complete_goal(Goal& goal, const PlanConfig& plan, std::span<const PlanAttem
     for (const RunView& run : designs.emplace_back(design_of(goal, attempt)).runs) {
       variation.has_stop = variation.has_stop || run.has_stop;
       variation.has_counted_quorum = variation.has_counted_quorum || has_counted_quorum(run.figures);
+      variation.has_ratings = variation.has_ratings || has_ratings(run.key_figures);
     }
   add_implied_requirements(goal, variation);
   find_most_work(goal, designs);

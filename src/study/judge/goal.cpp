@@ -2,6 +2,7 @@
 #include "study/judge/goal.hpp"
 
 #include "config/upper_limit.hpp"
+#include "experiment/summary/key_figures.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -21,6 +22,20 @@ std::optional<double> objective_of(const Goal& goal, const Design& design) {
   const auto counts = [&](const RunView& run) { return goal.ignores_outcomes ? run.failure.empty() : has_worked(run); };
   if (!std::ranges::all_of(design.runs, counts)) return std::nullopt;
   return goal.objective.path.empty() ? 0 : design.mean(goal.objective.metric);
+}
+
+// A condition on the useful work or on the missed ratings replaces the implied one.
+bool has_own_rule_on_ratings(const Goal& goal) {
+  return std::ranges::any_of(goal.requirements, [&](const Requirement& requirement) {
+    const experiment::FigureTraits& traits = goal.layout.metrics().at(requirement.figure.metric).traits;
+    return traits.lost_work == experiment::LostWork::counted ||
+           requirement.figure.path == experiment::kMissedRatingsPath;
+  });
+}
+
+std::string name_of_shortfall(const WorkMeasure& measure) {
+  if (measure.basis == WorkMeasure::Basis::ratings) return "missing ratings";
+  return measure.region.empty() ? "missing work" : "missing work in " + measure.region;
 }
 
 }  // namespace
@@ -74,6 +89,8 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
   // Unless doing less improves the objective, the question is about the number itself, which may size the job.
   const bool may_size_job = variation.is_one_number && (figures.empty() || !figures.front().traits.is_flattered());
   for (const Requirement& one : goal.requirements) judge_by(one.figure, wanted_by(one.condition));
+  const bool compares_ratings =
+      variation.has_ratings && gains_from_missed_ratings(figures) && !has_own_rule_on_ratings(goal);
 
   // A run that ends without reaching its aim may be shorter and cheaper than one that reaches it.
   if (variation.has_stop && std::ranges::count(figures, kStopFigure, &JudgedFigure::path) == 0) {
@@ -85,9 +102,11 @@ void add_implied_requirements(Goal& goal, const Variation& variation) {
   }
   ProblemSize size = may_size_job ? ProblemSize::varies : problem_size_of(variation.paths);
   if (variation.has_counted_quorum && adds_only_miners(variation.paths)) size = ProblemSize::fixed;
-  for (const WorkMeasure& measure : implied_measures(figures, size)) {
+  std::vector<WorkMeasure> measures = implied_measures(figures, size);
+  if (compares_ratings) measures.push_back(kMeasureOfRatings);
+  for (const WorkMeasure& measure : measures) {
     // The missing work is written like a lost share.
-    const std::string name = measure.region.empty() ? "missing work" : "missing work in " + measure.region;
+    const std::string name = name_of_shortfall(measure);
     goal.requirements.push_back({.figure = {name, "lost_share", goal.layout.place_of("lost_share")},
                                  .text = fmt::format("{} <= {:g} %", name, 100 * kToleratedShortfall),
                                  .condition = {"lost_share", Comparison::at_most, kToleratedShortfall},

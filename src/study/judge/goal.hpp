@@ -64,6 +64,7 @@ struct Variation {
   bool is_one_number = false;
   bool has_stop = false;            ///< whether the config has "stop_when"
   bool has_counted_quorum = false;  ///< whether its `quorum` is a count
+  bool has_ratings = false;         ///< whether validators rate the miners
 };
 
 /// Appends what goes without saying: a design reaches its "stop_when", and does nearly as much work as the others.

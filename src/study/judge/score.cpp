@@ -5,6 +5,11 @@
 #include <cmath>
 
 namespace stakemine::study {
+namespace {
+
+constexpr double kLossWeight = 10;
+
+}  // namespace
 
 Scorer::Scorer(const ScaleStudy& study)
     : has_target_(target_of(study).has_value()),
@@ -15,36 +20,40 @@ Scorer::Scorer(const ScaleStudy& study)
 double Scorer::wanted_share(const Probe& run) const {
   if (quorum_ == 1) return 1;
   const double asked = quorum_ < 1 ? quorum_ : quorum_ / std::max(quorum_, run.participants.value_or(0));
-  return std::max(1 - run.loss, loses_otherwise_ ? asked : 0);
+  return std::max(1 - run.missing_share(), loses_otherwise_ ? asked : 0);
 }
 
 // The time per useful work already contains one of the ten powers.
 double Scorer::weight_of_loss(std::span<const Probe> runs) const {
-  constexpr double kLossWeight = 10;
   const double wanted = mean_of_runs(runs, [this](const Probe& run) { return wanted_share(run); });
   return std::pow(std::max(1.0, wanted / mean_of_runs(runs, &Probe::useful_share)), kLossWeight - 1);
 }
 
+double Scorer::time_s(std::span<const Probe> runs) const {
+  if (!has_target_) return mean_of_runs(runs, &Probe::round_s);
+  const double successes = mean_of_runs(runs, [](const Probe& run) { return run.time_to_target_s ? 1.0 : 0.0; });
+  return successes > 0 ? mean_of_runs(runs, &Probe::time_s) / successes : INFINITY;
+}
+
 double Scorer::cost(std::span<const Probe> runs) const {
-  if (has_target_) {
-    const double successes = mean_of_runs(runs, [](const Probe& run) { return run.time_to_target_s ? 1.0 : 0.0; });
-    return successes > 0 ? mean_of_runs(runs, &Probe::time_s) / successes : INFINITY;
-  }
-  const double work = mean_of_runs(runs, &Probe::work);
+  const double rated_share = mean_of_runs(runs, &Probe::rated_share);
+  if (rated_share <= 0) return INFINITY;
+  if (has_target_) return time_s(runs) / std::pow(rated_share, kLossWeight);
+  const double work = mean_of_runs(runs, &Probe::rated_work);
   if (work <= 0 || std::ranges::count(runs, experiment::Outcome::diverged, &Probe::outcome) > 0) return INFINITY;
-  return mean_of_runs(runs, &Probe::round_s) / work * weight_of_loss(runs);
+  return time_s(runs) / work * weight_of_loss(runs);
 }
 
 double Scorer::most_gain(std::span<const Probe> runs) const {
   // Lost updates may cost any number of further rounds to a target.
   if (std::isinf(cost(runs)) || (has_target_ && mean_of_runs(runs, &Probe::loss) > 0)) return INFINITY;
   const double efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
-  return efficiency > 0 ? weight_of_loss(runs) / efficiency : INFINITY;
+  return efficiency > 0 ? weight_of_loss(runs) / mean_of_runs(runs, &Probe::rated_share) / efficiency : INFINITY;
 }
 
 double Scorer::time_without_loss(std::span<const Probe> runs) const {
   if (has_target_ || std::isinf(cost(runs))) return INFINITY;
-  return cost(runs) * mean_of_runs(runs, &Probe::work) / mean_of_runs(runs, &Probe::useful_share);
+  return cost(runs) * mean_of_runs(runs, &Probe::rated_work) / mean_of_runs(runs, &Probe::useful_share);
 }
 
 bool Scorer::learns_less(std::span<const Probe> before, std::span<const Probe> after) const {

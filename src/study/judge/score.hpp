@@ -18,9 +18,11 @@ class Scorer {
   explicit Scorer(const ScaleStudy& study);
 
   /// Returns the time per assigned work, divided by the tenth power of the useful share. Losing 1 % of the work thus
-  /// costs about 10 %, unless the user's quorum drops it. With a target, it returns the total time over the successes.
-  /// The cost is infinite without runs, useful work or a success.
+  /// costs about 10 %, unless the user's quorum drops it. Missed ratings are lost work. With a target, the cost is
+  /// time_s(), and only missed ratings add to it. The cost is infinite without runs, useful work or a success.
   [[nodiscard]] double cost(std::span<const Probe> runs) const;
+  /// Returns the mean time of a round. With a target, it returns the total time over the successes.
+  [[nodiscard]] double time_s(std::span<const Probe> runs) const;
   /// Returns the largest factor by which the same machines could lower that cost. It is infinite if it is unknown.
   [[nodiscard]] double most_gain(std::span<const Probe> runs) const;
   /// Returns the round time that has the same cost if nothing is lost. It is infinite if it is unknown.

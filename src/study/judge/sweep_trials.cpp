@@ -65,8 +65,10 @@ SweepTrials::SweepTrials(const Sweep& sweep, RecordLayout layout, std::span<cons
     trial.is_failed |= trial.has_record && (!is_usable_outcome(trial.judgement.outcome) || (needs_target() && !value));
   }
   if (path_ == "useful_rate" || path_ == "useful_shards") compare_flop();
-  if (!traits_.is_flattered()) return;
   std::vector<JudgedFigure> figures{{path_}};
+  if (gains_from_missed_ratings(figures) && std::ranges::any_of(records, has_ratings, &TrialRecord::key_figures))
+    compare_work(kMeasureOfRatings);
+  if (!traits_.is_flattered()) return;
   if (layout_.place_of(kStopFigure) < layout_.metrics().size()) figures.push_back({kStopFigure});
   for (const WorkMeasure& measure : implied_measures(figures, problem_size_of_sweep(sweep, records)))
     compare_work(measure);

@@ -57,6 +57,7 @@ experiment::Better wanted_by(const config::Condition& condition) {
 }
 
 double WorkMeasure::of(const RunWork& work) const {
+  if (basis == Basis::ratings) return 1 - work.missed_ratings;
   if (basis == Basis::region)
     return figure < work.lost_in_region.size() ? 1 - work.lost_in_region[figure].value_or(0) : 1;
   const double shards = work.useful + (allows_loss || allows_lost_work ? work.lost_share * work.assigned : 0);
@@ -146,6 +147,13 @@ std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures,
       measures.push_back({.basis = region, .figure = one.place, .region = name});
   }
   return measures;
+}
+
+bool gains_from_missed_ratings(std::span<const JudgedFigure> figures) {
+  return std::ranges::any_of(figures, [](const JudgedFigure& figure) {
+    const experiment::LostWork effect = figure.traits.lost_work;
+    return effect != experiment::LostWork::no_gain && effect != experiment::LostWork::harms;
+  });
 }
 
 // The result is rounded, so that nine of ten shards fall short by exactly a tenth, which is still tolerated.

@@ -25,7 +25,7 @@ inline constexpr double kToleratedShortfall = 0.1;
 
 /// One way in which the work of designs is compared.
 struct WorkMeasure {
-  enum class Basis : std::uint8_t { run, round, assigned, region };
+  enum class Basis : std::uint8_t { run, round, assigned, region, ratings };
   Basis basis = Basis::run;
   bool allows_loss = false;       ///< a condition of the user limits lost shards, so they count as done
   bool allows_lost_work = false;  ///< another one limits their work, so it does not matter how long they are
@@ -72,6 +72,11 @@ enum class ProblemSize : std::uint8_t {
 /// The comparisons that these figures imply; none if one of them demands a quality of the result.
 /// \param figures the objective first.
 [[nodiscard]] std::vector<WorkMeasure> implied_measures(std::span<const JudgedFigure> figures, ProblemSize size);
+
+/// Work that no validator rates in time is not paid, so it is lost too. Neither a quality of the result nor the useful
+/// shards show this loss. Returns whether a design could improve one of these figures by not waiting for its ratings.
+[[nodiscard]] bool gains_from_missed_ratings(std::span<const JudgedFigure> figures);
+inline const WorkMeasure kMeasureOfRatings{.basis = WorkMeasure::Basis::ratings};
 
 /// The share by which `work` is less than `most`; 1 if there is no work.
 [[nodiscard]] double shortfall_of(double work, double most);

@@ -2,6 +2,7 @@
 #include "study/runs/run_facts.hpp"
 
 #include "experiment/summary/chance_faults.hpp"
+#include "experiment/summary/key_figures.hpp"
 #include "study/runs/random_draws.hpp"
 
 #include <algorithm>
@@ -58,6 +59,10 @@ RunFacts facts_in(std::span<const experiment::KeyFigure> stored_facts) {
 std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name) {
   const auto found = std::ranges::find(figures, name, &experiment::KeyFigure::path);
   return found == figures.end() ? std::nullopt : std::optional{found->value};
+}
+
+bool has_ratings(std::span<const experiment::KeyFigure> key_figures) {
+  return named_value(key_figures, experiment::kMissedRatingsPath).has_value();
 }
 
 bool has_counted_quorum(std::span<const experiment::KeyFigure> stored_facts) {

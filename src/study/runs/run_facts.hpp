@@ -28,6 +28,8 @@ struct RunFacts {
 /// Returns the value that has this name, if there is one.
 [[nodiscard]] std::optional<double> named_value(std::span<const experiment::KeyFigure> figures, std::string_view name);
 
+/// Whether these key figures are those of a run in which validators rate the miners.
+[[nodiscard]] bool has_ratings(std::span<const experiment::KeyFigure> key_figures);
 /// Whether the facts are those of a config whose `quorum` is a count. Only the first seed of a config tells it.
 [[nodiscard]] bool has_counted_quorum(std::span<const experiment::KeyFigure> stored_facts);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/runs/run_view.hpp"
 
+#include "experiment/summary/key_figures.hpp"
 #include "study/runs/scale_record.hpp"
 #include "study/runs/search_trials.hpp"
 
@@ -40,7 +41,8 @@ std::optional<RunWork> work_in(std::span<const std::optional<double>> values,
                  .lost_in_region = {regional.begin(), regional.end()},
                  .useful_flop = flop.empty() ? 0 : flop[0].value_or(0),
                  .useful_flop_rate = flop.empty() ? 0 : flop[1].value_or(0),
-                 .lost_work_share = named_value(key_figures, "lost_work_share").value_or(0)};
+                 .lost_work_share = named_value(key_figures, "lost_work_share").value_or(0),
+                 .missed_ratings = named_value(key_figures, experiment::kMissedRatingsPath).value_or(0)};
 }
 
 std::size_t place_among(const std::vector<StoredMetric>& metrics, std::string_view path) {

@@ -60,7 +60,8 @@ RunWork work_of(const experiment::Summary& summary) {
           .lost_share = lost,
           .useful_flop = summary.useful_flop.value_or(0),
           .useful_flop_rate = summary.virtual_time_s > 0 ? summary.useful_flop.value_or(0) / summary.virtual_time_s : 0,
-          .lost_work_share = summary.lost_work_share.value_or(0)};
+          .lost_work_share = summary.lost_work_share.value_or(0),
+          .missed_ratings = summary.consensus ? summary.consensus->missed_ratings.value_or(0) : 0};
 }
 
 std::string region_of_figure(const std::string& path) {

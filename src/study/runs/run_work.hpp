@@ -19,6 +19,7 @@ struct RunWork {
   std::vector<std::optional<double>> lost_in_region{};
   double useful_flop = 0, useful_flop_rate = 0;  ///< 0 before 0.7.0
   double lost_work_share = 0;                    ///< 0 if it is unknown; a journal has it among the key figures
+  double missed_ratings = 0;                     ///< the same
 
   /// 0 if no useful shard took any work.
   [[nodiscard]] double flop_per_shard() const { return useful > 0 ? useful_flop / useful : 0; }

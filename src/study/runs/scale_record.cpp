@@ -4,7 +4,9 @@
 #include "experiment/config/stop_condition.hpp"
 #include "experiment/summary/coordinator_load.hpp"
 #include "experiment/summary/equal_miners.hpp"
+#include "experiment/summary/key_figures.hpp"
 #include "experiment/summary/lost_work.hpp"
+#include "study/runs/round_trip.hpp"
 #include "study/runs/run_view.hpp"
 #include "study/runs/search_trials.hpp"
 
@@ -43,6 +45,7 @@ enum ProbeValue : std::size_t {
   kProbeRetries,  // The journals of 0.10.0 end before this one.
   kProbeCoordinatorUse,
   kProbeIdleGroup,  // The journals of 0.13.0 end before this one.
+  kProbeRoundTrip,  // The journals of 0.14.0 end before this one.
   kProbeEnd
 };
 
@@ -90,7 +93,12 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   const auto value = [&](std::size_t place) { return values[place].value_or(0); };
   const double committed_share = values[kProbeUseful].value_or(1);
   const std::optional<double> lost_work_share = named_value(record.key_figures, "lost_work_share");
-  const double loss = std::max(value(kProbeLoss), lost_work_share.value_or(0));
+  const double missing_share = std::max(value(kProbeLoss), lost_work_share.value_or(0));
+  const double missed_ratings = named_value(record.key_figures, experiment::kMissedRatingsPath).value_or(0);
+  const double loss = missed_ratings == 1 ? 1 : missing_share + (1 - missing_share) * missed_ratings;
+  const double hub_utilisation = std::max({value(kProbeCoordinatorUse),
+                                           value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_nodes)),
+                                           value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_hub))});
   return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
                .time_s = value(kProbeTime),
                .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
@@ -122,7 +130,16 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
                .participants = values[static_cast<std::size_t>(ScaleMeasure::participants)],
                .facts = facts_of(record),
                .lost_work_share = lost_work_share,
-               .idle_group = values[kProbeIdleGroup]};
+               .idle_group = values[kProbeIdleGroup],
+               .missed_ratings = missed_ratings,
+               .round_trip_s = value(kProbeRoundTrip),
+               .hub_utilisation = hub_utilisation,
+               .trial = record.trial};
+}
+
+double Probe::wait_s(std::string_view column) const {
+  const auto* const found = std::ranges::find(kProbeWaitColumns, column);
+  return waits_s.at(static_cast<std::size_t>(found - kProbeWaitColumns.begin())).value_or(0);
 }
 
 std::optional<double> scale_figure(const TrialRecord& record, std::string_view name) {
@@ -148,7 +165,7 @@ std::optional<double> scale_figure(const TrialRecord& record, std::string_view n
   return own ? own : named_value(record.key_figures, name);
 }
 
-void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
+void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result, const ScaleStudy& study,
                          std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
@@ -182,6 +199,7 @@ void append_probe_values(const experiment::RunResult& result, const ScaleStudy& 
   values[kProbeEfficiency] = summary.parallel_efficiency;
   values[kProbeStepTime] = summary.step_time_s;
   values[kProbeIdleGroup] = largest_idle_group(result.miners);
+  values[kProbeRoundTrip] = longest_round_trip_s(config, result.miners);
   append_target_values(result, study, values);
   if (summary.coordinator) values[kProbeCoordinatorUse] = summary.coordinator->utilisation;
   if (!summary.waits) return;

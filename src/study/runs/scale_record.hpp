@@ -7,6 +7,7 @@
 
 #include "study/runs/run_facts.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace stakemine::study {
@@ -24,7 +25,7 @@ struct Probe {
   double work = 0;        ///< useful work of a round: flop, or shards if they take no work
   double decisions = 0;   ///< changes of the model, committed rounds and ratings that arrived in time
   double lost_share = 0;  ///< of the shards
-  double loss = 0;        ///< the larger of the lost shares of the shards and of the work; all judges read this one
+  double loss = 0;        ///< missing_share(), and the work that no rating has covered; all judges read this one
   // Older journals lack the rest.
   std::optional<double> round_s{}, cost{};
   experiment::Measure measure = experiment::Measure::time;
@@ -45,16 +46,27 @@ struct Probe {
   RunFacts facts{};
   std::optional<double> lost_work_share{};  ///< absent if the shards are equal
   std::optional<double> idle_group{};       ///< the index of the largest group of miners that has computed nothing
+  double missed_ratings = 0;                ///< as in experiment::ConsensusReport
+  double round_trip_s = 0;                  ///< as longest_round_trip_s()
+  double hub_utilisation = 0;               ///< the highest among the coordinator's processor and its two directions
+  std::uint64_t trial = 0;                  ///< the number of its record
 
   /// The lost share of the work.
   [[nodiscard]] double lost_work() const { return lost_work_share.value_or(lost_share); }
+  /// The larger of the lost shares of the shards and of the work.
+  [[nodiscard]] double missing_share() const { return std::max(lost_share, lost_work()); }
+  [[nodiscard]] double rated_share() const { return 1 - missed_ratings; }
+  /// The useful work of a round, less the share whose ratings came too late.
+  [[nodiscard]] double rated_work() const { return work * rated_share(); }
+  /// The mean time of a round in this column of kProbeWaitColumns.
+  [[nodiscard]] double wait_s(std::string_view column) const;
 };
 
 /// The quality of the model by whose time the study ranks, as a condition on a column of rounds.csv.
 [[nodiscard]] std::optional<config::Condition> target_of(const ScaleStudy& study);
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
-void append_probe_values(const experiment::RunResult& result, const ScaleStudy& study,
+void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result, const ScaleStudy& study,
                          std::vector<std::optional<double>>& values);
 
 /// Whether a record has the values of append_probe_values().

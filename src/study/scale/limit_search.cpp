@@ -100,7 +100,7 @@ class StudySearch {
     });
     SizeLimits& main = reaching == search_.sizes.end() ? *largest : *reaching;
     Evaluator evaluator{study_, probes_, main.nodes};
-    Designs designs{evaluator, tuned_fields(evaluator)};
+    Designs designs{evaluator, limiting_fields(evaluator)};
     if (!evaluator.scorer().has_target())
       for (const std::uint64_t nodes : study_.sizes()) designs.offer({nodes}, evaluator.on_curve(nodes, {}));
     DecisionWithAdvice found;
@@ -109,6 +109,7 @@ class StudySearch {
               [&] { diagnose(evaluator); }});
     designs.name_untried(found.decision);
     found.decision.runs_without_memory = probes_.runs_without_memory();
+    found.decision.failed_runs = probes_.failed_runs();
     for (SizeLimits& size : search_.sizes) {
       add_new_remedies(found.remedies[size.nodes], size);
       if (&size == &main) add_new_remedies(advice.remedies, size);

@@ -52,7 +52,7 @@ struct Peer {
 [[nodiscard]] std::vector<Peer> peers_of(const experiment::ExperimentConfig& config);
 
 /// All changes of a config, in the order of its fields, each with the furthest target: 1 ns, or 10^15 bit/s. A time
-/// limit keeps its value as the target, because only a simulation can tell how short it may be.
+/// limit keeps its value as the target.
 [[nodiscard]] Change reliefs_of(const experiment::ExperimentConfig& config);
 /// The speeds of all groups of miners, each with a target of 1,000 times its value.
 [[nodiscard]] Change faster_miners(const experiment::ExperimentConfig& config);

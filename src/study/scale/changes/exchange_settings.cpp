@@ -230,7 +230,7 @@ SettingValues shared_link_values(const Draft& draft) {
                         .role = DesignRole::hardware,
                         .steps = steps};
   };
-  return {faster("limiting", draft.size().tuned, 1), faster("all", draft.size().reliefs, 1.5)};
+  return {faster("limiting", draft.size().limiting.shared_links, 1), faster("all", draft.size().reliefs, 1.5)};
 }
 
 // Only a target shows what rounding costs.

@@ -18,6 +18,8 @@ const config::FieldOptions& lost_work_field() {
   return kField;
 }
 
+constexpr std::string_view kLongEnough = "long enough";
+
 Change time_limit_in_rounds(std::string_view pointer, double rounds) {
   static const config::FieldOptions kLimit{.dimension = config::Dimension::duration,
                                            .relief = config::falls("the wait for lost work")};
@@ -59,9 +61,9 @@ SettingValues time_limit_values(const Draft& draft, FieldChange limit) {
                       .steps = 1 + static_cast<double>(values.size()) / 2,
                       .needs_loss = true});
   }
-  const Change& tuned = draft.size().tuned;
-  if (const auto own = std::ranges::find(tuned, limit.path, &FieldChange::path); own != tuned.end())
-    values.push_back({"tuned", {*own}});
+  const Change& lengthened = draft.size().limiting.time_limits;
+  if (const auto found = std::ranges::find(lengthened, limit.path, &FieldChange::path); found != lengthened.end())
+    values.push_back({std::string{kLongEnough}, {*found}});
   return values;
 }
 
@@ -72,7 +74,7 @@ SettingValues deadline_values(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   SettingValues values = values_of_written_limit(draft, "/protocol/deadline");
   if (config.protocol.is_asynchronous()) return values;  // Such a round does not tell how long a miner works.
-  if (!values.empty() && values.back().name == "tuned") values.back().companions = {{{"retries", "8"}}};
+  if (!values.empty() && values.back().name == kLongEnough) values.back().companions = {{{"retries", "8"}}};
   const bool has_faults = config.faults.can_lose();
   if (!has_faults) values.push_back(no_deadline(draft));
   // A new deadline without retries drops work, as a quorum does.
@@ -85,7 +87,7 @@ SettingValues deadline_values(const Draft& draft) {
                       .role = may_drop_work ? DesignRole::trade_off : DesignRole::setting,
                       .steps = steps,
                       .companions = {{{"retries", "8"}}},
-                      .is_fitted = true});
+                      .fitted_to = FittedTo::round});
     steps += 0.25;
   }
   return values;
@@ -99,13 +101,14 @@ SettingValues retry_values(const Draft& draft) {
       !(draft.has_deadline() || (notices_leave && has_faults)))
     return {};
   const std::uint64_t written = config.protocol.reassign;
+  const bool is_protection = has_faults && written == 0;  // Further retries must show their gain.
   return {{.name = "0",
            .change = set_field<std::uint64_t>(lost_work_field(), "/protocol/reassign", written, 0),
            .is_default = !has_faults},
           {.name = "8",
            .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
            .is_default = has_faults,
-           .steps = has_faults ? -0.5 : 1,
+           .steps = is_protection ? -0.5 : 1,
            .needs_loss = !has_faults}};
 }
 
@@ -167,7 +170,27 @@ SettingValues wait_values(const Draft& draft) {
   if (!draft.has_tree()) return {};
   SettingValues values = values_of_written_limit(draft, "/exchange/wait");
   if (draft.written().faults.can_lose())
-    values.push_back({.name = "fitted", .change = time_limit_in_rounds("/exchange/wait", 1.2), .is_fitted = true});
+    values.push_back({.name = "fitted", .change = time_limit_in_rounds("/exchange/wait", 1.2), .fitted_to = FittedTo::round});
+  return values;
+}
+
+// Each epoch waits for a silent validator until this deadline. A fitted value comes first, so that it wins a tie.
+SettingValues rating_deadline_values(const Draft& draft) {
+  static const config::FieldOptions kLimit{.dimension = config::Dimension::duration,
+                                           .relief = config::falls(kRatingDeadlineLimit)};
+  constexpr std::string_view kPointer = "/consensus/rating_deadline";
+  const SettingValues longer = values_of_written_limit(draft, kPointer);
+  if (longer.empty()) return {};
+  SettingValues values;
+  double steps = 1;
+  for (const double multiple : {kRatingDeadlineMultiple, 4.0}) {
+    values.push_back({.name = fmt::format("{} times the ratings", multiple),
+                      .change = {{.path = config::pointer_tokens(kPointer), .field = &kLimit, .target = multiple}},
+                      .steps = steps,
+                      .fitted_to = FittedTo::ratings});
+    steps += 0.25;
+  }
+  values.insert(values.end(), longer.begin(), longer.end());
   return values;
 }
 

@@ -7,9 +7,12 @@
 #include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace stakemine::study {
 namespace {
+
+constexpr std::array kTimeLimitsWithRow{"/protocol/deadline", "/exchange/wait", "/consensus/rating_deadline"};
 
 // A row sees the values of the rows above it.
 const std::vector<Setting>& setting_table() {
@@ -34,6 +37,7 @@ const std::vector<Setting>& setting_table() {
       {"pieces", piece_values},
       {"retries", retry_values},
       {"wait", wait_values},
+      {"rating deadline", rating_deadline_values},
       {"shared links", shared_link_values},
       {"compression", compression_values},
       {"quorum", quorum_values},
@@ -64,8 +68,7 @@ std::vector<Setting> settings_of(const WrittenSize& size) {
                     constant_setting(config::pointer_of(parts.path), server_values(parts)));
   for (const FieldChange& field : size.reliefs) {
     const std::string name = config::pointer_of(field.path);
-    const bool has_row = name == "/protocol/deadline" || name == "/exchange/wait";
-    if (field.kind() == config::Relief::Kind::shortens && !has_row)
+    if (field.kind() == config::Relief::Kind::shortens && std::ranges::count(kTimeLimitsWithRow, name) == 0)
       settings.push_back({name, [&field](const Draft& draft) { return time_limit_values(draft, field); }});
     if (SettingValues values = described_values(field); !values.empty())
       settings.push_back(constant_setting(name, std::move(values)));

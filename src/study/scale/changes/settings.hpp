@@ -34,6 +34,13 @@ struct NamedValue {
 };
 using NamedValues = std::vector<NamedValue>;
 
+/// Says which time of a run without faults and stragglers a time limit is a multiple of.
+enum class FittedTo : std::uint8_t {
+  nothing,
+  round,
+  ratings,  ///< the time that the validators which answer need for an epoch
+};
+
 struct SettingValue {
   std::string name;  ///< is the same at every size
   Change change;     ///< is empty if the config as written has this value
@@ -46,7 +53,7 @@ struct SettingValue {
   std::vector<NamedValues> companions{{}};
   std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
   std::string group{};      ///< the advice lists one change for each setting, or for each such group of its values
-  bool is_fitted = false;   ///< its first field is a time limit, in multiples of a round without faults and stragglers
+  FittedTo fitted_to = FittedTo::nothing;  ///< its first field is then a time limit, whose target is a multiple
   bool needs_loss = false;  ///< it can only help a network that loses work
   double least_s_of_miner = 0;  ///< a round with this value takes at least so long for each miner with work
 };
@@ -61,12 +68,18 @@ struct ScaleDesign {
   auto operator<=>(const ScaleDesign&) const = default;
 };
 
+/// Holds the changes that runs of the largest size have shown to be needed.
+struct LimitingFields {
+  Change shared_links{};  ///< that limit it
+  Change time_limits{};   ///< with longer values, if no update arrives within the written ones
+};
+
 /// Describes one size as written.
 struct WrittenSize {
   experiment::ExperimentConfig config;
   Probe run;
   Change reliefs;  ///< reliefs_of() the config
-  Change tuned;    ///< the tuned time limits of the largest size, and the shared links that limit it
+  LimitingFields limiting;
   bool has_target = false;
 };
 

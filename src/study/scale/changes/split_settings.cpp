@@ -154,9 +154,8 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
 bool is_unevenly_divided(const ExperimentConfig& config, const Probe& base) {
   if (config.task.make()->miners_hold_data() || config.protocol.is_asynchronous() || config.protocol.dispatch)
     return false;
-  const auto* const column = std::ranges::find(kProbeWaitColumns, std::string_view{"wait_compute_s"});
   const double even_s = base.parallel_efficiency.value_or(0) * base.round_s.value_or(0);
-  return base.waits_s.at(static_cast<std::size_t>(column - kProbeWaitColumns.begin())) > kLeastGain * even_s;
+  return base.wait_s("wait_compute_s") > kLeastGain * even_s;
 }
 
 }  // namespace

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decide/decision.hpp"
 
+#include "stakemine/network/graph.hpp"
+#include "stakemine/network/regions.hpp"
+#include "stakemine/network/star.hpp"
+
 #include "study/judge/figure_estimate.hpp"
+#include "study/scale/decide/side_effects.hpp"
 #include "study/scale/decide/winners.hpp"
 #include "study/scale/explain/remedies.hpp"
 
@@ -13,6 +18,25 @@
 
 namespace stakemine::study {
 namespace {
+
+template <class Model>
+bool has_fixed_servers(const experiment::ExperimentConfig& config) {
+  const auto* const options = config.network.options_as<typename Model::Options>();
+  return options != nullptr && !options->hub.has_server_per_miner;
+}
+
+// Whether the traffic of all miners passes one coordinator, which does not grow with them.
+bool has_fixed_hub(const experiment::ExperimentConfig& config, const Change& change) {
+  const auto changes_exchange = [](const FieldChange& field) { return field.path.front() == "exchange"; };
+  if (!config.exchange.is_hub() || std::ranges::any_of(change, changes_exchange)) return false;
+  return has_fixed_servers<network::Star>(config) || has_fixed_servers<network::Regions>(config) ||
+         has_fixed_servers<network::Graph>(config);
+}
+
+double throughput_of(std::span<const Probe> runs) {
+  const double round_s = mean_of_runs(runs, &Probe::round_s);
+  return round_s > 0 ? mean_of_runs(runs, &Probe::rated_work) / round_s : 0;
+}
 
 class DecisionSearch {
  public:
@@ -31,7 +55,12 @@ class DecisionSearch {
     decision.has_regions = !study_.base().network.make()->places().empty();
     decision.most_rounds = evaluator_.rounds(Length::whole);
     if (study_.options().target_accuracy) decision.stop_when = base_of_size(study_, evaluator_.largest()).stop_when;
-    if (!decision.own) return found;
+    if (!decision.own) {
+      decision.misses_all_ratings = misses_all_ratings();
+      return found;
+    }
+    decision.counts_flop = own.promise.runs.front().useful_flop > 0.0;
+    if (!scorer_.has_target()) decision.as_written = curve_as_written();
     decision.undecided = stopped_early(own);
     decision.learns_more = size_that_learns_more(own);
     found.peak = peak_of(own);
@@ -54,11 +83,12 @@ class DecisionSearch {
     const double serial_s =
         mean_of_runs(runs, [](const Probe& run) { return *run.round_s * run.speed_up.value_or(0); });
     return CurvePoint{.nodes = nodes,
-                      .time_s = scorer_.has_target() ? scorer_.cost(runs) : round_s,
+                      .time_s = scorer_.time_s(runs),
                       .round_s = round_s,
                       .lost_share = mean_of_runs(runs, &Probe::lost_share),
                       .lost_work = mean_of_runs(runs, &Probe::lost_work),
-                      .speed_up = round_s > 0 ? serial_s / round_s : 0};
+                      .speed_up = round_s > 0 ? serial_s / round_s : 0,
+                      .throughput = throughput_of(runs)};
   }
 
   std::vector<CurvePoint> curve_of(const Winner& winner) {
@@ -67,6 +97,22 @@ class DecisionSearch {
     for (const std::optional<CurvePoint>& point : map_together(study_.sizes(), at_size))
       if (point) curve.push_back(*point);
     return curve;
+  }
+
+  std::vector<CurvePoint> curve_as_written() {
+    std::vector<CurvePoint> curve;
+    for (const std::uint64_t nodes : study_.sizes())
+      if (const std::optional<CurvePoint> point = point_of(nodes, evaluator_.on_curve(nodes, {})))
+        curve.push_back(*point);
+    return curve;
+  }
+
+  bool misses_all_ratings() {
+    std::vector<Probe> working;
+    for (const std::uint64_t nodes : study_.sizes())
+      for (const Probe& run : designs_.screen({nodes}).runs)
+        if (run.work > 0) working.push_back(run);
+    return !working.empty() && mean_of_runs(working, &Probe::rated_share) == 0;
   }
 
   [[nodiscard]] DecidedDesign design_of(const Promise& promise) const {
@@ -121,14 +167,18 @@ class DecisionSearch {
     line.missed_fault = fault_event_after(study_.base().faults, line.run_s);
     if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
     if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
+    line.throughput = throughput_of(runs);
+    line.missed_ratings = mean_of_runs(runs, &Probe::missed_ratings);
+    if (has_fixed_hub(study_.base(), promise.change)) line.hub_utilisation = mean_of_runs(runs, &Probe::hub_utilisation);
     const auto compare_with_written = [&] {
-      if (promise.change.empty()) return;
-      // The budget may have left a promise too few rounds to show the faults that it avoids.
-      const std::vector<Probe> written = promise.extent.rounds < evaluator_.rounds(Length::whole)
-                                             ? evaluator_.on_curve(promise.nodes, {})
-                                             : evaluator_.beside(promise, {}, promise.extent.seeds.count);
+      if (promise.change.empty()) {
+        line.side_effects = side_effects_of(designs_, promise, {});
+        return;
+      }
+      const std::vector<Probe> written = evaluator_.beside(promise, {}, promise.extent.seeds.count);
       line.as_written = point_of(promise.nodes, written);
       line.pay_moved = {mean_of_runs(written, &Probe::pay_moved), mean_of_runs(runs, &Probe::pay_moved)};
+      line.side_effects = side_effects_of(designs_, promise, written);
       line.curve = curve_of(winner);
     };
     together(
@@ -163,7 +213,7 @@ class DecisionSearch {
   // As in a real race, a size has lost only when its clock has passed the winner's.
   std::vector<std::uint64_t> stopped_early(const Winner& winner) {
     std::vector<std::uint64_t> sizes;
-    const auto is_open = [&](const Probe& run) { return !run.time_to_target_s && run.time_s < winner.cost; };
+    const auto is_open = [&](const Probe& run) { return !run.time_to_target_s && run.time_s < winner.promise.time_s.value; };
     for (const std::uint64_t nodes : study_.sizes())
       if (scorer_.has_target() && nodes != winner.design.nodes &&
           std::ranges::any_of(designs_.screen(resized(winner.design, nodes)).runs, is_open))
@@ -187,10 +237,7 @@ class DecisionSearch {
   std::optional<PeakSize> peak_of(const Winner& winner) {
     const ScaleDesign& design = winner.design;
     if (scorer_.has_target() || std::ranges::count(study_.sizes(), design.nodes) > 0) return std::nullopt;
-    const auto throughput = [&](std::uint64_t nodes) {
-      const std::vector<Probe> runs = on_curve(winner, nodes);
-      return runs.empty() ? 0 : mean_of_runs(runs, &Probe::work) / mean_of_runs(runs, &Probe::round_s);
-    };
+    const auto throughput = [&](std::uint64_t nodes) { return throughput_of(on_curve(winner, nodes)); };
     const double listed = std::ranges::max(map_together(study_.sizes(), throughput));
     return PeakSize{design.nodes, winner.promise.time_s.value, winner.promise.time_s.interval,
                     listed > 0 ? throughput(design.nodes) / listed : INFINITY};

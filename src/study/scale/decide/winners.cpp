@@ -61,7 +61,7 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   Entrant changed = entrant_of(designs, winner, 1, messages);
   const bool must_gain =
       entry.value.steps > 0 ||
-      (entry.value.is_fitted && !designs.evaluator().has_miniature(design.nodes) && has_observed_faults(changed));
+      (entry.value.fitted_to == FittedTo::round && !designs.evaluator().has_miniature(design.nodes) && has_observed_faults(changed));
   changed.price = std::pow(kPriceOfStep, must_gain ? 1 : entry.value.steps);
   const std::array field{changed, entrant_of(designs, rest, 1, messages)};
   if (race(field, designs.evaluator().scorer()) != 1U || designs.is_vetoed(design)) return std::nullopt;

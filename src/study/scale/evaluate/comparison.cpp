@@ -35,17 +35,12 @@ std::optional<Probe> Comparison::run(const Change& change) const {
 }
 
 double Comparison::gain(const Change& change) const {
-  return gain_in(length_, fidelity_, change);
-}
-
-double Comparison::gain_in(Length length, Fidelity fidelity, const Change& change) const {
-  const std::optional<Probe> before = evaluator_->first_run(nodes_, {}, length, fidelity);
-  const std::optional<Probe> after = evaluator_->first_run(nodes_, change, length, fidelity);
+  const std::optional<Probe> before = evaluator_->first_run(nodes_, {}, length_, fidelity_);
+  const std::optional<Probe> after = evaluator_->first_run(nodes_, change, length_, fidelity_);
   if (!before || !after || !has_not_failed(*before, *after)) return 0;
   const std::array pair{ProbePair{*before, *after}};
-  if (loses_work(pair) || (length == Length::own && changes_design(change) && learns_less(pair))) return 0;
-  const bool moves_time_limit = std::ranges::count(change, config::Relief::Kind::shortens, &FieldChange::kind) > 0;
-  return !moves_time_limit || keeps_everything(*before, *after) ? compare(*before, *after).gain : 0;
+  if (loses_work(pair) || (length_ == Length::own && changes_design(change) && learns_less(pair))) return 0;
+  return compare(*before, *after).gain;
 }
 
 std::optional<SpeedFactor> Comparison::factor(const Change& change) const {
@@ -79,33 +74,8 @@ double Comparison::saved_share(const Change& change, const Change& complete) con
   return 1 - std::min(after_s, time_s(complete, after_s)) / before_s;
 }
 
-std::optional<FieldChange> Comparison::tuned(FieldChange time_limit) const {
-  constexpr int kMostSteps = 64;                     // of round_number()
-  if (time_limit.current <= 0) return std::nullopt;  // No factor changes it.
-  if (is_stalled()) return lengthened(std::move(time_limit));
-  const auto at = [&](int step) -> const FieldChange& {
-    time_limit.target = round_number(step);
-    return time_limit;
-  };
-  const int first = step_at_most(0.9 * time_limit.current);
-  if (gain_in(Length::own, Fidelity::real, {at(first)}) <= 1) return std::nullopt;
-  int safe = first;
-  for (int unsafe = first - kMostSteps; safe - unsafe > 1;) {
-    const int middle = unsafe + (safe - unsafe) / 2;
-    if (gain_in(Length::own, Fidelity::real, {at(middle)}) > 1) {
-      safe = middle;
-    } else {
-      unsafe = middle;
-    }
-  }
-  const auto loses_nothing = [](const ProbePair& pair) { return keeps_everything(pair.first, pair.second); };
-  while (!std::ranges::all_of(evaluator_->pairs_on_curve(nodes_, {at(safe)}), loses_nothing))
-    if (++safe > first) return std::nullopt;
-  return at(safe);
-}
-
-// No update is in time. Finds the shortest of a few longer limits under which as many arrive as under the longest.
 std::optional<FieldChange> Comparison::lengthened(FieldChange time_limit) const {
+  if (!is_stalled() || time_limit.current <= 0) return std::nullopt;
   const int now = step_at_most(time_limit.current);
   time_limit.target = round_number(now + 40);
   const std::optional<Probe> most = run({time_limit});

@@ -37,9 +37,9 @@ class Comparison {
   [[nodiscard]] std::optional<Preview> preview(const Change& change) const;
   /// The share of the time that the better of the two changes saves.
   [[nodiscard]] double saved_share(const Change& change, const Change& complete) const;
-  /// A time limit with the shortest round value that loses nothing under any seed, or a longer one if the present
-  /// one loses everything; absent if it does not matter.
-  [[nodiscard]] std::optional<FieldChange> tuned(FieldChange time_limit) const;
+  /// Returns the shortest of a few longer values of a time limit under which as many updates arrive as under the
+  /// longest. It is absent unless the network is stalled, and a longer value helps.
+  [[nodiscard]] std::optional<FieldChange> lengthened(FieldChange time_limit) const;
 
   /// Returns the unchanged network under the first seed.
   [[nodiscard]] const Probe& base() const { return base_; }
@@ -51,8 +51,6 @@ class Comparison {
       : evaluator_(&evaluator), nodes_(nodes), base_(std::move(base)) {}
 
   [[nodiscard]] std::optional<Probe> run(const Change& change) const;
-  [[nodiscard]] double gain_in(Length length, Fidelity fidelity, const Change& change) const;
-  [[nodiscard]] std::optional<FieldChange> lengthened(FieldChange time_limit) const;
 
   Evaluator* evaluator_;
   std::uint64_t nodes_;

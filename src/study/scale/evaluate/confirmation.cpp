@@ -85,7 +85,6 @@ class Evaluator::ChangeTest final : public CandidateSource {
     return Judge{}.decide(*this, seeds_) ? ruling_ : Ruling::untested;
   }
   JudgeRules rules() override { return rules_; }
-  [[nodiscard]] bool has_fallen_back() const { return steps_ > 0; }
 
   bool is_tight = false;  ///< the time limits lose work even on the config's own hardware
 
@@ -93,8 +92,7 @@ class Evaluator::ChangeTest final : public CandidateSource {
   void record(Ruling ruling) override { ruling_ = ruling; }
 
   std::optional<Sample> measure(SeedRange seeds, Hardware hardware) override {
-    STAKEMINE_ASSERT(!evaluator_.has_chosen_with(nodes_, change_, seeds),
-                     "no seed that confirms a change has chosen it");
+    STAKEMINE_ASSERT(!evaluator_.has_chosen_with(seeds), "no seed that confirms a change has chosen it");
     const std::uint64_t missing = evaluator_.probes_.missing();
     std::optional<Sample> sample = question_(seeds);
     const SeedRange of_margin{seeds.first, rules_.is_stochastic ? seeds_.count : 1};
@@ -129,7 +127,7 @@ class Evaluator::ChangeTest final : public CandidateSource {
 };
 
 Extent Evaluator::extent_of_confirmation(std::uint64_t nodes, const Change& change, Length length) {
-  return within_budget(nodes, change, {unused_seeds(nodes, change), rounds(length)}, kFewestSeedsOfPromise);
+  return within_budget(nodes, change, {unused_seeds(nodes), rounds(length)}, kFewestSeedsOfPromise);
 }
 
 Promise Evaluator::promise(std::uint64_t nodes, Change change) {
@@ -194,7 +192,7 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
   const std::optional<Probe> base = first_run(nodes, {}, Length::own), first = first_run(nodes, change, Length::own);
   if (!base || !first) return std::nullopt;
   const bool has_one_seed = study_.repetitions(nodes) == 1;
-  const Extent extent = has_one_seed ? Extent{unused_seeds(nodes, change), rounds(Length::own)}
+  const Extent extent = has_one_seed ? Extent{unused_seeds(nodes), rounds(Length::own)}
                                      : extent_of_confirmation(nodes, change, Length::own);
   const double messages =
       messages_of(*first) * static_cast<double>(extent.rounds) / static_cast<double>(rounds(Length::own));
@@ -206,9 +204,7 @@ std::optional<Remedy> Evaluator::confirm(std::uint64_t nodes, Change& change, Ev
     // A time limit or a quorum may cut off much work only under a rare seed.
     const auto added_loss = [](const ProbePair& pair) { return pair.second.loss - pair.first.loss; };
     const auto [least, most] = std::ranges::minmax(tested, {}, added_loss);
-    // A time limit that was tuned to the study's seeds has no slack, so even a small loss lengthens it once.
-    test.is_tight =
-        loses_work(tested) || (test.rules().tests_margin && !test.has_fallen_back() && added_loss(most) > kNotableLoss);
+    test.is_tight = loses_work(tested);
     const bool does_harm =
         changes_design(change) ? test.is_tight || study::learns_less(tested) : gives_up_sooner(tested);
     Sample sample{{best_aim(tested).second, {!does_harm}}};

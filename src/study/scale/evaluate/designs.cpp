@@ -42,7 +42,7 @@ SettingMenu* Designs::menu(std::uint64_t nodes) {
     experiment::ExperimentConfig config = base_of_size(evaluator_.study(), nodes);
     Change reliefs = reliefs_of(config);
     menus_.try_emplace(
-        nodes, WrittenSize{std::move(config), *base, std::move(reliefs), tuned_, evaluator_.scorer().has_target()});
+        nodes, WrittenSize{std::move(config), *base, std::move(reliefs), limiting_, evaluator_.scorer().has_target()});
   }
   return &menus_.at(nodes);
 }
@@ -52,8 +52,15 @@ const AppliedDesign& Designs::applied(const ScaleDesign& design) {
   return menu(design.nodes)->apply(design);
 }
 
-std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fidelity) {
+std::optional<double> Designs::time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity) {
   constexpr double kSilencesOfRound = 6;  // With heartbeats, a deadline limits only a silence.
+  const AppliedDesign& values = applied(design);
+  if (fitted_to == FittedTo::ratings) return evaluator_.time_of_ratings_s(design.nodes, values.change);
+  const double share_of_round = values.has_heartbeats ? 1 / kSilencesOfRound : 1;
+  return evaluator_.time_of_work_s(design.nodes, values.change, share_of_round, fidelity);
+}
+
+std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fidelity) {
   if (menu(design.nodes) == nullptr || !menu(design.nodes)->is_legal(design)) return std::nullopt;
   const AppliedDesign& values = applied(design);
   if (values.needed_budget > evaluator_.budget().total()) {
@@ -64,11 +71,11 @@ std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fid
   }
   Change change = values.change;
   for (const auto& [setting, value] : values.entries) {
-    if (!value.is_fitted) continue;
-    const std::optional<double> round_s = evaluator_.calm_round_s(design.nodes, values.change, fidelity);
-    if (!round_s) return std::nullopt;
+    if (value.fitted_to == FittedTo::nothing) continue;
+    const std::optional<double> time_s = time_to_fit_s(design, value.fitted_to, fidelity);
+    if (!time_s) return std::nullopt;
     FieldChange& limit = *std::ranges::find(change, value.change.front().path, &FieldChange::path);
-    limit.target = with_digits(limit.target * *round_s / (values.has_heartbeats ? kSilencesOfRound : 1), 2);
+    limit.target = with_digits(limit.target * *time_s, 2);
   }
   return change;
 }
@@ -84,8 +91,9 @@ Screened Designs::screen(const ScaleDesign& design, const ScaleDesign& start) {
 
 void Designs::offer(const ScaleDesign& design, std::span<const Probe> runs) {
   if (runs.empty() || menu(design.nodes) == nullptr || applied(design).role != DesignRole::setting) return;
-  const bool may_be_vetoed = evaluator_.may_veto() || mean_of_runs(runs, wrong_share_of) > kToleratedWrongShare;
-  if (may_be_vetoed && !applied(design).change.empty()) return;
+  const Change& fields = applied(design).change;
+  const bool may_be_vetoed = evaluator_.may_veto(fields) || mean_of_runs(runs, wrong_share_of) > kToleratedWrongShare;
+  if (may_be_vetoed && !fields.empty()) return;
   if (const std::optional<Change> change = change_of(design))
     evaluator_.progress().offer(evaluator_.scorer().cost(runs) * menu(design.nodes)->price(design, {}),
                                 design_of_runs(evaluator_, design.nodes, *change, runs));
@@ -174,7 +182,7 @@ DecidedDesign design_of_runs(const Evaluator& evaluator, std::uint64_t nodes, co
   return {.nodes = nodes,
           .set = overrides_of(change),
           .rounds = evaluator.rounds(Length::whole),
-          .time_s = scorer.has_target() ? scorer.cost(runs) : mean_of_runs(runs, &Probe::round_s),
+          .time_s = scorer.time_s(runs),
           .seeds = runs.size(),
           .lost_share = mean_of_runs(runs, &Probe::lost_share),
           .lost_work_share = mean_of_runs(runs, &Probe::lost_work)};

@@ -26,8 +26,7 @@ struct ScreenedNeighbour {
 
 class Designs {
  public:
-  /// \param tuned as in WrittenSize.
-  Designs(Evaluator& evaluator, Change tuned) : evaluator_(evaluator), tuned_(std::move(tuned)) {}
+  Designs(Evaluator& evaluator, LimitingFields limiting) : evaluator_(evaluator), limiting_(std::move(limiting)) {}
 
   /// Returns null for a size that cannot be run.
   [[nodiscard]] SettingMenu* menu(std::uint64_t nodes);
@@ -55,12 +54,13 @@ class Designs {
   [[nodiscard]] Evaluator& evaluator() const { return evaluator_; }
 
  private:
+  [[nodiscard]] std::optional<double> time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity);
   [[nodiscard]] Screened under_first_seed(const ScaleDesign& design, const ScaleDesign& start);
   [[nodiscard]] std::vector<Neighbour> worth_second_seed(const ScaleDesign& from, const ScaleDesign& start,
                                                          const std::vector<Neighbour>& neighbours);
 
   Evaluator& evaluator_;
-  Change tuned_;
+  LimitingFields limiting_;
   std::map<std::uint64_t, SettingMenu> menus_;
   std::map<std::pair<std::uint64_t, std::string>, Untried> too_slow_;
 };

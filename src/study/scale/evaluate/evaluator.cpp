@@ -2,6 +2,8 @@
 #include "study/scale/evaluate/evaluator.hpp"
 
 #include "stakemine/adversary/behavior.hpp"
+#include "stakemine/consensus/consensus_rule.hpp"
+#include "stakemine/core/assert.hpp"
 
 #include "study/runs/random_draws.hpp"
 
@@ -15,6 +17,7 @@ namespace {
 constexpr double kMessagesOfScreening = 2e4, kMessagesOfRace = 1e5;
 // The seeds of races and of the veto lie so far behind those of the curve that no promise reaches them.
 constexpr std::uint64_t kDistantSeeds = 10'000;
+constexpr double kNoDeadlineS = 1e7;
 
 // Returns how many rounds or seeds of so many messages fit.
 std::uint64_t count_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
@@ -96,13 +99,14 @@ double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
   return first_run(nodes, change, Length::screening, Fidelity::miniature).value_or(Probe{}).messages;
 }
 
-// The miniature shows how many of the first rounds stand for all. A price is that of a whole run.
+// The miniature shows how many of the first rounds stand for all. It cannot do so under faults, which build up in a run
+// and may not strike it at all. A price is that of a whole run.
 std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
   constexpr double kSameCost = 1.05;
   const auto cost = [&](std::uint64_t rounds) {
     return scorer_.cost(run(nodes, change, {{0, kSearchSeeds}, rounds, Fidelity::miniature}));
   };
-  if (study_.base().prices) return std::max(affordable, whole_rounds_);
+  if (study_.base().prices || study_.base().faults.any()) return std::max(affordable, whole_rounds_);
   std::uint64_t rounds = affordable;
   for (; rounds < whole_rounds_; rounds = std::min(2 * rounds, whole_rounds_))
     if (std::abs(std::log(cost(rounds) / cost(whole_rounds_))) <= std::log(kSameCost)) break;
@@ -132,16 +136,12 @@ SeedRange Evaluator::seeds_of_veto(std::uint64_t count) const {
   return {seeds_of_race(0).first + kDistantSeeds, count};
 }
 
-// A time limit may be tuned to all seeds of the curve.
-SeedRange Evaluator::unused_seeds(std::uint64_t nodes, const Change& change) const {
-  const std::uint64_t tuning = study_.repetitions(std::min(nodes, largest_));
-  return {std::max(kSearchSeeds, std::ranges::any_of(change, is_time_limit) ? tuning : 0), study_.repetitions(nodes)};
+SeedRange Evaluator::unused_seeds(std::uint64_t nodes) const {
+  return {kSearchSeeds, study_.repetitions(nodes)};
 }
 
-bool Evaluator::has_chosen_with(std::uint64_t nodes, const Change& change, SeedRange seeds) const {
-  const bool is_tuned = std::ranges::count(change, config::Relief::Kind::shortens, &FieldChange::kind) > 0;
-  return seeds.first < kSearchSeeds || (is_tuned && seeds.first < study_.repetitions(std::max(nodes, largest_))) ||
-         seeds.end() > seeds_of_race(0).first;
+bool Evaluator::has_chosen_with(SeedRange seeds) const {
+  return seeds.first < kSearchSeeds || seeds.end() > seeds_of_race(0).first;
 }
 
 std::vector<config::Override> Evaluator::with_rounds(const Change& change, std::uint64_t rounds) const {
@@ -169,7 +169,7 @@ std::vector<std::optional<Probe>> Evaluator::try_seeds(std::uint64_t nodes, cons
   std::vector<ProbeRequest> batch;
   const std::vector<config::Override> set = with_rounds(change, extent.rounds);
   for (std::uint64_t seed = seeds.first; seed < seeds.end(); ++seed)
-    batch.push_back({nodes, seed, set, Hardware::as_described, extent.fidelity});
+    batch.push_back({nodes, seed, set, Hardware::as_described, extent.fidelity, extent.order});
   probes_.prepare(batch);
   std::vector<std::optional<Probe>> runs;
   for (const ProbeRequest& request : batch) {
@@ -222,21 +222,51 @@ std::vector<ProbePair> Evaluator::pairs_in_miniature(std::uint64_t nodes, const 
   return pairs(nodes, change, {{0, kSearchSeeds}, rounds(Length::own), Fidelity::miniature});
 }
 
-// A single round is illegal if an epoch has several.
-std::optional<double> Evaluator::calm_round_s(std::uint64_t nodes, Change change, Fidelity fidelity) {
-  constexpr double kNoDeadlineS = 1e7;
+std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t rounds) const {
   std::erase_if(change, is_time_limit);
+  std::vector<config::Override> set = without_faults(with_rounds(change, rounds));
+  set.push_back({{"protocol", "deadline"}, kNoDeadlineS});
+  const std::vector<experiment::MinerGroup>& groups = study_.base().miners;
+  for (std::size_t group = 0; group < groups.size(); ++group)
+    if (!groups[group].slowdown.make()->keeps_speed())
+      set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
+  return set;
+}
+
+// With two round trips, a limit of 1.5 times the result still holds if all latencies double.
+double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const {
+  const double all_messages_s = static_cast<double>(nodes) * study_.base().protocol.message_time_s.value_or(0);
+  return std::max(2 * calm.round_trip_s, all_messages_s);
+}
+
+// A single round is illegal if an epoch has several.
+std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
+                                                Fidelity fidelity) {
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
-    std::vector<config::Override> set = without_faults(with_rounds(change, rounds));
-    set.push_back({{"protocol", "deadline"}, kNoDeadlineS});
-    const std::vector<experiment::MinerGroup>& groups = study_.base().miners;
-    for (std::size_t group = 0; group < groups.size(); ++group)
-      if (!groups[group].slowdown.make()->keeps_speed())
-        set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
-    if (const std::optional<Probe> calm = probes_.run({nodes, 0, set, Hardware::as_described, fidelity}))
-      return calm->round_s < kNoDeadlineS ? calm->round_s : std::nullopt;
+    const std::optional<Probe> calm = probes_.run({nodes, 0, made_calm(change, rounds), Hardware::as_described, fidelity});
+    if (!calm) continue;
+    const double round_s = calm->round_s.value_or(kNoDeadlineS);
+    if (round_s >= kNoDeadlineS) return std::nullopt;
+    return std::max(share_of_round * round_s, shortest_wait_s(nodes, *calm));
   }
   return std::nullopt;
+}
+
+// A silent validator is replaced by a lazy one, which answers at once. Votes on the aggregates add to the time.
+std::optional<double> Evaluator::time_of_ratings_s(std::uint64_t nodes, const Change& change) {
+  const experiment::ExperimentConfig& config = study_.base();
+  const std::optional<consensus::RatingOptions> ratings = config.consensus.make()->ratings();
+  STAKEMINE_ASSERT(ratings.has_value(), "only validators that rate have a deadline for ratings");
+  std::vector<config::Override> set = made_calm(change, ratings->rounds_per_epoch);
+  set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
+  for (std::size_t group = 0; group < config.validators.size(); ++group)
+    if (config.validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent)
+      set.push_back({{"validators", std::to_string(group), "behavior"}, "lazy"});
+  const std::optional<Probe> calm = probes_.run({nodes, 0, set});
+  if (!calm || calm->missed_ratings > 0) return std::nullopt;
+  const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);
+  if (epoch_s <= 0) return std::nullopt;  // Asynchronous miners do not wait for ratings.
+  return std::max(epoch_s, shortest_wait_s(nodes, *calm));
 }
 
 std::shared_ptr<const LongRun> Evaluator::longer_runs(std::uint64_t nodes, const Change& change) {
@@ -275,37 +305,6 @@ SeedRuns Evaluator::entrant(std::uint64_t nodes, const Change& change, double me
     for (std::size_t place = 0; !runs.empty() && runs.size() < count; ++place) runs.push_back(runs[place]);
     return runs;
   };
-}
-
-bool Evaluator::is_vetoed(std::uint64_t nodes, const Change& change) {
-  return !scorer_.has_target() && (harms_model(nodes, change) || adds_wrong_work(nodes, change));
-}
-
-bool Evaluator::harms_model(std::uint64_t nodes, const Change& change) {
-  const auto is_worse = [&](SeedRange seeds) {
-    const auto runs = map_together(std::array{Change{}, change}, [&](const Change& one) {
-      return run(nodes, one, {seeds, whole_rounds_});
-    });
-    return std::isinf(scorer_.cost(runs[1])) || scorer_.learns_less(runs[0], runs[1]);
-  };
-  return trains_model_ && (is_worse({0, kSearchSeeds}) || (!change.empty() && is_worse(seeds_of_race(kSeedsOfLap))));
-}
-
-// Without cheats, work can still be of no use if validators or a rule of aggregation reject it.
-bool Evaluator::adds_wrong_work(std::uint64_t nodes, const Change& change) {
-  constexpr std::uint64_t kFirstLook = 4;
-  if (change.empty()) return false;
-  if (!has_cheats_ && mean_of_runs(screen(nodes, change), wrong_share_of) <= kToleratedWrongShare) return false;
-  const auto tested = [&](std::uint64_t seeds) {
-    return pairs(nodes, change, {seeds_of_veto(seeds), rounds(Length::screening), Fidelity::miniature});
-  };
-  // A large run has so many checks that a few seeds often leave no doubt.
-  if (has_dear_runs_)
-    if (const std::optional<statistics::Interval> added =
-            statistics::student_interval(added_wrong_shares(tested(kFirstLook)));
-        added && !added->contains(kToleratedWrongShare))
-      return added->low > kToleratedWrongShare;
-  return has_more_wrong_work(tested(kSeedsOfVeto));
 }
 
 std::vector<Untried> Evaluator::too_large() const {

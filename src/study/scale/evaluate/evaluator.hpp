@@ -4,9 +4,11 @@
 /// | question                  | network   | seeds                         | rounds                                 |
 /// | ------------------------- | --------- | ----------------------------- | -------------------------------------- |
 /// | first_run()               | as asked  | the first                     | as asked                               |
-/// | calm_round_s()            | as asked  | the first                     | one                                    |
+/// | time_of_work_s()          | as asked  | the first                     | one                                    |
+/// | time_of_ratings_s()       | real      | the first                     | one epoch                              |
 /// | screen()                  | miniature | the first two                 | Length::screening                      |
-/// | is_vetoed(): wrong work   | miniature | 24 that only this test uses   | Length::screening                      |
+/// | is_vetoed(): wrong work   | miniature | 24 that only vetoes use       | Length::screening                      |
+/// | depends_on_order()        | miniature | the same                      | Length::screening                      |
 /// | is_vetoed(): a model      | real      | five of the search and races  | the config's                           |
 /// | entrant()                 | real      | 3 to 12 that only races use   | up to eight times the config's         |
 /// | promise(), confirm()      | real      | some that have chosen nothing | those of decision.json, the config's   |
@@ -14,9 +16,9 @@
 /// | pairs_on_curve()          | real      | those of the curve            | the config's                           |
 /// | pairs_in_miniature()      | miniature | the first two                 | the config's                           |
 ///
-/// A size that has a miniature gets fewer rounds if these exceed the budget, and then fewer seeds. One run stands for
-/// all seeds only if its config has no random draws. Parts of a search (batch/together.hpp) may share one object,
-/// because none of its answers depends on earlier calls.
+/// A size that has a miniature gets fewer rounds if these exceed the budget, unless it has faults, and then fewer
+/// seeds. One run stands for all seeds only if its config has no random draws. Parts of a search (batch/together.hpp)
+/// may share one object, because none of its answers depends on earlier calls.
 #pragma once
 
 #include "study/judge/decision.hpp"
@@ -45,6 +47,7 @@ struct Extent {
   SeedRange seeds{};
   std::uint64_t rounds = 0;
   Fidelity fidelity = Fidelity::real;
+  GroupOrder order = GroupOrder::as_written;
 };
 
 /// Holds what a change achieves under seeds that have chosen nothing.
@@ -76,18 +79,27 @@ class Evaluator {
   [[nodiscard]] std::optional<SpeedFactor> gain_without(Limit limit, std::uint64_t seeds) {
     return probes_.gain_without(limit, seeds);
   }
-  /// Returns the time of a round without faults, stragglers and time limits.
-  [[nodiscard]] std::optional<double> calm_round_s(std::uint64_t nodes, Change change, Fidelity fidelity);
+  /// Returns the time that a deadline must allow for: a share of a round without faults, stragglers and time limits.
+  /// It is never less than two round trips, or than the coordinator's time for one message of each miner.
+  [[nodiscard]] std::optional<double> time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
+                                                     Fidelity fidelity);
+  /// Does the same for the time in which all validators but the silent ones rate an epoch.
+  [[nodiscard]] std::optional<double> time_of_ratings_s(std::uint64_t nodes, const Change& change);
   /// Returns null if this network has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
 
   /// Returns a function that makes the runs of a race. \param messages the most that any entrant has in a round.
   [[nodiscard]] SeedRuns entrant(std::uint64_t nodes, const Change& change, double messages);
+
+  // vetoes.cpp has these three.
   /// Whether a change gives a worse model, or clearly more wrong work, than the same size as written. A training that
-  /// diverges is vetoed too.
+  /// diverges is vetoed too, and so is a change that depends_on_order().
   [[nodiscard]] bool is_vetoed(std::uint64_t nodes, const Change& change);
-  /// False if is_vetoed() can hold only for a change whose runs have wrong work.
-  [[nodiscard]] bool may_veto() const { return trains_model_ || has_cheats_; }
+  /// A rounding that is not random gives a tie to the earlier miner. Returns whether the cost or the wrong work of such
+  /// a change is clearly different with the groups reversed, although that of the same size as written is not.
+  [[nodiscard]] bool depends_on_order(std::uint64_t nodes, const Change& change);
+  /// False if is_vetoed() can hold only if the runs of this change have wrong work.
+  [[nodiscard]] bool may_veto(const Change& change) const;
 
   // confirmation.cpp has these four.
   [[nodiscard]] Promise promise(std::uint64_t nodes, Change change);
@@ -107,6 +119,7 @@ class Evaluator {
   [[nodiscard]] bool has_dear_runs() const { return has_dear_runs_; }
   /// Lists the designs that have lacked memory.
   [[nodiscard]] std::vector<Untried> too_large() const;
+  [[nodiscard]] std::span<const experiment::RunNote> notes_of(const Probe& run) const { return probes_.notes_of(run); }
 
   [[nodiscard]] const ScaleStudy& study() const { return study_; }
   [[nodiscard]] const Scorer& scorer() const { return scorer_; }
@@ -122,8 +135,8 @@ class Evaluator {
   void choose_short_runs(const Probe& base);
   [[nodiscard]] SeedRange seeds_of_race(std::uint64_t count) const;
   [[nodiscard]] SeedRange seeds_of_veto(std::uint64_t count) const;
-  [[nodiscard]] SeedRange unused_seeds(std::uint64_t nodes, const Change& change) const;
-  [[nodiscard]] bool has_chosen_with(std::uint64_t nodes, const Change& change, SeedRange seeds) const;
+  [[nodiscard]] SeedRange unused_seeds(std::uint64_t nodes) const;
+  [[nodiscard]] bool has_chosen_with(SeedRange seeds) const;
 
   /// \param fewest_seeds that the question needs, whatever they cost.
   [[nodiscard]] Extent within_budget(std::uint64_t nodes, const Change& change, Extent wanted,
@@ -133,12 +146,15 @@ class Evaluator {
   [[nodiscard]] double messages_of_round(std::uint64_t nodes, const Change& change);
 
   [[nodiscard]] std::vector<config::Override> with_rounds(const Change& change, std::uint64_t rounds) const;
+  [[nodiscard]] std::vector<config::Override> made_calm(Change change, std::uint64_t rounds) const;
+  [[nodiscard]] double shortest_wait_s(std::uint64_t nodes, const Probe& calm) const;
   [[nodiscard]] bool is_exact(std::uint64_t nodes, const Change& change, Fidelity fidelity);
   [[nodiscard]] std::vector<std::optional<Probe>> try_seeds(std::uint64_t nodes, const Change& change, Extent extent);
   /// A real size with one repetition gets one run, which is repeated.
   [[nodiscard]] std::vector<Probe> run(std::uint64_t nodes, const Change& change, Extent extent);
   [[nodiscard]] std::vector<ProbePair> pairs(std::uint64_t nodes, const Change& change, Extent extent);
   [[nodiscard]] bool adds_wrong_work(std::uint64_t nodes, const Change& change);
+  [[nodiscard]] bool differs_when_reversed(std::uint64_t nodes, const Change& change);
   [[nodiscard]] bool harms_model(std::uint64_t nodes, const Change& change);
   [[nodiscard]] double share_kept_on(Hardware hardware, std::uint64_t nodes, const Change& change, SeedRange seeds);
   [[nodiscard]] bool keeps_gain(std::uint64_t nodes, const Change& change, Remedy& remedy);

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/evaluate/probes.hpp"
 
+#include "stakemine/core/assert.hpp"
 #include "stakemine/core/error.hpp"
+#include "stakemine/study/limits.hpp"
 
 #include "core/input_transcript.hpp"
 #include "study/batch/lack_of_memory.hpp"
 #include "study/own_work_trials.hpp"
+#include "study/runs/random_draws.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <functional>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <fmt/core.h>
@@ -18,8 +22,12 @@
 namespace stakemine::study {
 namespace {
 
+// This fact marks the record of a config that was refused before it could run.
+constexpr const char* kIllegalFact = "/illegal";
+
 std::string text_of_network(const ProbeRequest& request, std::uint64_t simulated_miners) {
-  return fmt::format("{}{}{}", text_of_changes(request.set), mark_of(request.hardware),
+  return fmt::format("{}{}{}{}", text_of_changes(request.set), mark_of(request.hardware),
+                     request.order == GroupOrder::reversed ? " reversed" : "",
                      simulated_miners < request.nodes ? fmt::format(" miniature {}", simulated_miners) : "");
 }
 
@@ -65,6 +73,7 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
                                                .measure = std::bind_front(&ScaleStudy::measure, &study),
                                                .observer = std::bind_front(&Probes::observe, this),
                                                .estimates_tcp = false}}),
+      has_users_code_(has_users_code(study.base())),
       budget_(study, messages_of_curve(study, records)) {
   reuse_trials(records);
   for (const TrialRecord& record : records)
@@ -123,6 +132,12 @@ std::optional<SpeedFactor> Probes::gain_without(Limit limit, std::uint64_t seeds
   std::vector<TrialRecord> records;
   for (const std::uint64_t number : numbers)
     if (const TrialRecord* const record = runs_.find(number)) records.push_back(*record);
+  for (const auto& [number, trial] : request.runs) {
+    const TrialRecord* const record = runs_.find(number);
+    if (record == nullptr || record->failure.empty()) continue;
+    const std::uint64_t nodes = study_.sizes().back();
+    note_failure(*record, {nodes, trial.repetition, changes_without(limit, base_of_size(study_, nodes))});
+  }
   const std::vector<Gain> gains = gains_without_limits(study_, records);
   return gains.empty() ? std::nullopt : std::optional{SpeedFactor{gains.front().factor, gains.front().interval}};
 }
@@ -132,6 +147,7 @@ experiment::ExperimentConfig Probes::config_of(const ProbeRequest& request, std:
   experiment::ExperimentConfig changed =
       on_hardware(with_overrides(base_of_size(study_, request.nodes), request.set), request.hardware, request.set);
   if (miners < request.nodes) changed = miniature_of(std::move(changed), miners);
+  if (request.order == GroupOrder::reversed) std::ranges::reverse(changed.miners);
   changed.runtime.threads = study_.threads().back();
   skip_work(changed, study_.work_outline());
   return changed;
@@ -144,7 +160,7 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
   for (const ProbeRequest& request : batch) {
     const std::uint64_t number = number_of(request);
     if (runs_.find(number) != nullptr) continue;
-    const std::uint64_t key = number_of({request.nodes, 0, request.set, request.hardware, request.fidelity});
+    const std::uint64_t key = number_of({request.nodes, 0, request.set, request.hardware, request.fidelity, request.order});
     const Trial trial{request.nodes, request.repetition, study_.base().seed + request.repetition};
     try {
       if (!places.contains(key)) {
@@ -154,7 +170,9 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
       }
       requests[places[key]].runs.push_back({number, trial});
     } catch (const UserError& error) {
-      runs_.store({.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}}, trial);
+      TrialRecord refusal{.trial = number, .failure = error.lines().front(), .digest = {}, .values = {}, .cost = {}};
+      refusal.figures = {{kIllegalFact, 1}};
+      runs_.store(refusal, trial);
     }
   }
   runs_.prepare(requests);
@@ -169,9 +187,31 @@ std::optional<Probe> Probes::run(const ProbeRequest& request) {
     return std::nullopt;
   }
   if (lacks_memory(*record)) without_memory_.insert(number);
+  note_failure(*record, request);
   const std::optional<Probe> found = probe_of(*record);
   if (!found) return std::nullopt;
   return enlarged(*found, static_cast<double>(request.nodes) / static_cast<double>(simulated_miners(request)));
+}
+
+void Probes::note_failure(const TrialRecord& record, const ProbeRequest& request) {
+  if (record.failure.empty() || !has_users_code_) return;
+  if (lacks_memory(record) || named_value(record.figures, kIllegalFact)) return;
+  failed_[record.trial] = {request.nodes, request.set, study_.base().seed + request.repetition, record.failure};
+}
+
+std::vector<FailedRun> Probes::failed_runs() const {
+  std::vector<FailedRun> runs;
+  for (const auto& [number, run] : failed_) runs.push_back(run);
+  std::ranges::stable_sort(runs, {}, [](const FailedRun& run) {
+    return std::tuple{run.set.size(), run.nodes, text_of_changes(run.set), run.seed};
+  });
+  return runs;
+}
+
+std::span<const experiment::RunNote> Probes::notes_of(const Probe& run) const {
+  const TrialRecord* const record = runs_.find(run.trial);
+  STAKEMINE_ASSERT(record != nullptr, "each probe has a record");
+  return record->notes;
 }
 
 bool Probes::has_lacked_memory(const ProbeRequest& request) {

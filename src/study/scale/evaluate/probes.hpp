@@ -6,6 +6,7 @@
 
 #include "study/batch/together.hpp"
 #include "study/judge/budget.hpp"
+#include "study/judge/decision.hpp"
 #include "study/judge/long_run.hpp"
 #include "study/runs/changes.hpp"
 #include "study/runs/scale_record.hpp"
@@ -27,12 +28,15 @@ namespace stakemine::study {
 /// The search chooses its changes under so many of the first seeds.
 inline constexpr std::uint64_t kSearchSeeds = 2;
 
+enum class GroupOrder : std::uint8_t { as_written, reversed };
+
 /// The network of one size under one seed, with changes.
 struct ProbeRequest {
   std::uint64_t nodes = 0, repetition = 0;
   std::vector<config::Override> set{};
   Hardware hardware = Hardware::as_described;
   Fidelity fidelity = Fidelity::real;  ///< the run of a miniature has the work and the messages of its real size
+  GroupOrder order = GroupOrder::as_written;  ///< of the groups of miners
 };
 
 class Probes {
@@ -69,6 +73,11 @@ class Probes {
   /// Whether run() has found that this run does not fit into the memory. That says nothing about its network.
   [[nodiscard]] bool has_lacked_memory(const ProbeRequest& request);
   [[nodiscard]] std::uint64_t runs_without_memory() const { return without_memory_.size(); }
+  /// Lists the failed runs of a config with code of the user's, the one with the fewest changes first. Illegal configs
+  /// and runs without memory are not among them.
+  [[nodiscard]] std::vector<FailedRun> failed_runs() const;
+  /// Requires a result of run().
+  [[nodiscard]] std::span<const experiment::RunNote> notes_of(const Probe& run) const;
 
   /// Returns the miners that a request really simulates.
   [[nodiscard]] std::uint64_t simulated_miners(const ProbeRequest& request);
@@ -81,6 +90,7 @@ class Probes {
   [[nodiscard]] std::shared_ptr<const LongRun> long_run(const ProbeRequest& request, std::uint64_t seeds);
   [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request, std::uint64_t miners) const;
   void reuse_trials(std::span<const TrialRecord> records);
+  void note_failure(const TrialRecord& record, const ProbeRequest& request);
   void spend(const TrialRecord& record);
   void observe(const TrialRecord& record, const Trial& trial);
 
@@ -90,7 +100,9 @@ class Probes {
   std::map<std::uint64_t, std::optional<Probe>> curve_;  ///< by size
   std::map<std::uint64_t, std::uint64_t> miniatures_;    ///< their miners, by size
   std::set<std::uint64_t> without_memory_;
+  std::map<std::uint64_t, FailedRun> failed_;  ///< by their numbers
   std::uint64_t missing_ = 0;
+  bool has_users_code_;
   bool has_miniatures_ = true;
   Budget budget_;
   SearchProgress progress_;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/explain/relief_search.hpp"
 
+#include "stakemine/consensus/consensus_rule.hpp"
+
+#include "study/scale/changes/scaled_values.hpp"
 #include "study/scale/changes/setting_values.hpp"
 #include "study/scale/changes/split_settings.hpp"
 
@@ -77,6 +80,20 @@ Change without_verification(const experiment::ExperimentConfig& config) {
   return change;
 }
 
+// Returns the fitted deadline for ratings, if the written one is longer and some validator keeps the others waiting.
+Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const Comparison& comparison) {
+  static const config::FieldOptions kFitted{.relief = config::becomes("", kRatingDeadlineLimit)};
+  const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+  if (!ratings || !ratings->deadline) return {};
+  const double written_s = seconds(*ratings->deadline);
+  const std::optional<double> needed_s = comparison.evaluator().time_of_ratings_s(comparison.nodes(), {});
+  if (!needed_s) return {};
+  const double fitted_s = with_digits(kRatingDeadlineMultiple * *needed_s, 2);
+  const double waited_s = comparison.base().wait_s("wait_votes_s") * static_cast<double>(ratings->rounds_per_epoch);
+  if (fitted_s >= std::min(written_s, waited_s)) return {};
+  return set_fields(kFitted, {{"/consensus/rating_deadline", quantity_word(fitted_s, config::Dimension::duration)}});
+}
+
 }  // namespace
 
 Change joined_changes(std::span<const Change> changes) {
@@ -93,9 +110,9 @@ ReliefSearch::ReliefSearch(const experiment::ExperimentConfig& config, const Com
   for (FieldChange& changed : reliefs_of(config)) {
     if (changed.limit() == name_of(Limit::stake) && !has_stake_limit) continue;
     if (changed.kind() == config::Relief::Kind::shortens) {
-      std::optional<FieldChange> tuned = comparison.tuned(changed);
-      if (!tuned) continue;
-      changed = std::move(*tuned);
+      std::optional<FieldChange> longer = comparison.lengthened(changed);
+      if (!longer) continue;
+      changed = std::move(*longer);
     }
     const auto same = std::ranges::find(limits_, changed.limit(), [](const auto& all) { return all[0].limit(); });
     (same == limits_.end() ? limits_.emplace_back() : *same).push_back(std::move(changed));
@@ -108,8 +125,6 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
   for (const Change& limit : limits_) {
     const std::string_view name = limit.front().limit();
     if (std::ranges::any_of(released, [&](Limit one) { return name_of(one) == name; })) continue;
-    // If only a time limit can lose work, a shorter one gains by giving up sooner.
-    if (name == "time limits" && comparison_.base().loss > 0 && !config_.faults.can_lose()) continue;
     named.push_back({name, limit});
   }
   auto [mismatch, rounding] = imbalance_limits(config_, comparison_.base());
@@ -122,7 +137,8 @@ std::vector<NamedLimit> ReliefSearch::further_limits() {
        {std::pair{kMismatchLimit, mismatch}, std::pair{kRoundingLimit, rounding}, std::pair{kStragglerLimit, slowdowns},
         std::pair{kUnequalShardsLimit, equal_shards(config_)},
         std::pair{kLargeChunksLimit, smaller_chunks(config_, comparison_.base())},
-        std::pair{kVerificationLimit, without_verification(config_)}})
+        std::pair{kVerificationLimit, without_verification(config_)},
+        std::pair{kRatingDeadlineLimit, shorter_rating_deadline(config_, comparison_)}})
     if (!limit.empty()) named.push_back({name, limit});
   return named;
 }

@@ -126,18 +126,18 @@ std::size_t keep_affordable(std::vector<ProposedChange>& changes, Evaluator& eva
 
 }  // namespace
 
-Change tuned_fields(Evaluator& evaluator) {
+LimitingFields limiting_fields(Evaluator& evaluator) {
   const std::optional<Comparison> comparison = Comparison::of(evaluator, evaluator.largest());
   if (!comparison) return {};
   const experiment::ExperimentConfig config = base_of_size(evaluator.study(), evaluator.largest());
   const Change reliefs = reliefs_of(config);
-  Change tuned;
+  LimitingFields limiting;
   const Comparison small = comparison->in_miniature();
   if (const Change links = shared_links_among(reliefs); !links.empty() && small.gain(links) >= kLeastGain)
-    tuned = ReliefSearch{config, small}.smallest(links, kLargestPurchase).complete;
+    limiting.shared_links = ReliefSearch{config, small}.smallest(links, kLargestPurchase).complete;
   for (const FieldChange& limit : of_limit(reliefs, "time limits"))
-    if (std::optional<FieldChange> own = comparison->tuned(limit)) tuned.push_back(std::move(*own));
-  return tuned;
+    if (std::optional<FieldChange> longer = comparison->lengthened(limit)) limiting.time_limits.push_back(std::move(*longer));
+  return limiting;
 }
 
 SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {

@@ -6,8 +6,7 @@
 
 namespace stakemine::study {
 
-/// Returns WrittenSize::tuned.
-[[nodiscard]] Change tuned_fields(Evaluator& evaluator);
+[[nodiscard]] LimitingFields limiting_fields(Evaluator& evaluator);
 
 struct SizeAdvice {
   std::vector<Remedy> remedies{};                                ///< the confirmed ones first, and then by their scores

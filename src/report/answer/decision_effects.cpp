@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/answer/decision_effects.hpp"
+
+#include "stakemine/config/changes.hpp"
+#include "stakemine/report/result_figures.hpp"
+#include "stakemine/report/wording.hpp"
+
+#include "config/known_units.hpp"
+#include "experiment/summary/key_figures.hpp"
+#include "report/answer/choice.hpp"
+#include "report/answer/scale_curve.hpp"
+#include "study/judge/figure_estimate.hpp"
+#include "study/runs/changes.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using study::DecisionLine;
+using study::Harm;
+
+// A line states these figures whether or not they get worse (decision_notes.cpp).
+bool is_always_stated(const ScaleReport& report, const Harm& harm) {
+  constexpr std::array kStated{"lost_share", "lost_work_share", "verification/error_rate", "cost/total",
+                               experiment::kMissedRatingsPath};
+  const bool is_quality = !report.quality.empty() && harm.figure == path_of_scale_column(report.quality);
+  return is_quality || std::ranges::count(kStated, harm.figure) > 0;
+}
+
+// A line has other words for these warnings.
+bool is_always_stated(const experiment::RunNote& warning) {
+  constexpr std::array kStated{"idle_miners", "tcp", "unusual_outages"};
+  return std::ranges::count(kStated, warning.kind) > 0;
+}
+
+Clause changed_figure(const Harm& change) {
+  const std::string& path = change.figure;
+  return say("{} {} instead of {}", figure_of(path).label, format_result(path, change.mean.after),
+             format_result(path, change.mean.before));
+}
+
+Clause harms_of_settings(const ScaleReport& report, const DecisionLine& line) {
+  std::vector<Clause> figures;
+  for (const Harm& harm : line.side_effects.harms)
+    if (!is_always_stated(report, harm)) figures.push_back(changed_figure(harm));
+  return figures.empty() ? Clause{} : say("Worse than as written: {}.", join_clauses(figures, "; "));
+}
+
+// Names the size of the table at which the settings of the line save the most work. It is empty if they save none.
+Clause work_saved_at_other_size(const ScaleReport& report, const DecisionLine& line) {
+  Clause text;
+  double most = study::kLeastDifference;
+  for (std::size_t index = 0; index < report.network.cells.size(); ++index) {
+    const ScaleSize size{report.network, index};
+    const auto changed = std::ranges::find(line.curve, size.nodes(), &study::CurvePoint::nodes);
+    const double written = size.mean("lost_work_share").value_or(size.mean("lost_share").value_or(0));
+    if (changed == line.curve.end() || written - changed->lost_work <= most) continue;
+    most = written - changed->lost_work;
+    text = say("at {}, the lost work falls from {} to {}", plural(size.nodes(), "node"), format_percent(written),
+               format_percent(changed->lost_work));
+  }
+  return text;
+}
+
+bool adds_retries(const config::Override& change) {
+  return config::pointer_of(change.path) == "/protocol/reassign" && change.value.number() > 0;
+}
+
+std::vector<Clause> benefits_of_line(const ScaleReport& report, const DecisionLine& line,
+                                     const study::CurvePoint& written) {
+  std::vector<Clause> benefits;
+  if (!report.target && written.throughput > 0 && line.throughput > (1 + study::kLeastDifference) * written.throughput)
+    benefits.push_back(say("{} the useful work in a second", factor_text(line.throughput / written.throughput)));
+  if (written.lost_work > line.design.lost_work_share)
+    benefits.push_back(changed_figure({"lost_share", {written.lost_work, line.design.lost_work_share}}));
+  for (const Harm& benefit : line.side_effects.benefits)
+    if (!benefit.figure.starts_with("lost_")) benefits.push_back(changed_figure(benefit));
+  return benefits;
+}
+
+// Returns the point of the next smaller listed size with the settings of the line; null if there is none.
+const study::CurvePoint* next_smaller_size(const study::Decision& decision, const DecisionLine& line) {
+  const study::CurvePoint* found = nullptr;
+  for (const study::CurvePoint& point : line.design.set.empty() ? decision.as_written : line.curve)
+    if (point.nodes < line.design.nodes && point.throughput > 0) found = &point;
+  return found;
+}
+
+}  // namespace
+
+bool is_ranked_by_throughput(const ScaleReport& report) {
+  return !report.target && report.network.cells.size() > 1 && report.fits.kind != study::ScalingKind::strong;
+}
+
+std::string throughput_words(const ScaleReport& report, double throughput) {
+  if (!report.search.decision->counts_flop) return format_result("useful_rate", throughput) + " shards/s";
+  return config::format_rounded_quantity(study::with_digits(throughput, 3), config::Dimension::speed);
+}
+
+Clause throughput_of_line(const ScaleReport& report, const DecisionLine& line) {
+  if (!is_ranked_by_throughput(report)) return {};
+  Clause text = say("Its throughput is {}", throughput_words(report, line.throughput));
+  if (const study::CurvePoint* const smaller = next_smaller_size(*report.search.decision, line))
+    text += say(", {} that of {}", factor_text(line.throughput / smaller->throughput), plural(smaller->nodes, "node"));
+  return text += ".";
+}
+
+std::vector<Clause> side_effects_of_line(const ScaleReport& report, const DecisionLine& line) {
+  std::vector<Clause> notes{harms_of_settings(report, line)};
+  for (const auto& [harm, nodes] : line.side_effects.harms_of_size)
+    if (!is_always_stated(report, harm))
+      notes.push_back(say("Worse than with {}: {}.", plural(nodes, "node"), changed_figure(harm)));
+  for (const experiment::RunNote& warning : line.side_effects.new_warnings)
+    if (!is_always_stated(warning)) notes.push_back(say("New warning `{}`: {}.", warning.kind, warning.text));
+  return notes;
+}
+
+// Under faults, the search prefers retries even if none of its runs needs them.
+Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) {
+  const study::DecidedDesign& design = line.design;
+  if (!line.as_written || line.as_written->time_s > (1 + study::kLeastDifference) * design.time_s) return {};
+  const study::CurvePoint& written = *line.as_written;
+  const bool is_slower = design.time_s > (1 + study::kLeastDifference) * written.time_s;
+  Clause fact = design.set.size() == 1 ? "The change saves no time in these runs" : "The changes save no time in these runs";
+  if (is_slower) fact = say("It is slower than as written, by {}", format_percent(design.time_s / written.time_s - 1));
+  const std::vector<Clause> benefits = benefits_of_line(report, line, written);
+  if (!benefits.empty()) return say("{}. In return: {}.", fact, join_clauses(benefits, "; "));
+  const Clause purpose = std::ranges::any_of(design.set, adds_retries) ? "retries protect against your faults" : "";
+  const Clause reason = join_clauses({purpose, work_saved_at_other_size(report, line)}, ": ");
+  return say("{}{}{}.", fact, reason.empty() ? "" : ", but ", reason);
+}
+
+}  // namespace stakemine::report
