@@ -22,6 +22,6 @@ stakemine_module(NAME study
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp
           scale/decide/climb.cpp scale/decide/decision.cpp scale/decide/finalists.cpp scale/decide/side_effects.cpp
-          scale/decide/winners.cpp
+          scale/decide/standard_designs.cpp scale/decide/starts.cpp scale/decide/winners.cpp
           scale/limit_search.cpp scale/evaluate/progress.cpp
   DEPENDS core config engine network stake statistics tasks experiment)

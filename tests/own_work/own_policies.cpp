@@ -77,6 +77,13 @@ class Throws final : public AllocationPolicy {
   }
 };
 
+// It knows only networks of 4 and 16 miners.
+class KnowsTwoSizes final : public AllocationPolicy {
+  void weigh(const AllocationRound& /*round*/, std::span<double> weights) override {
+    if (weights.size() != 4 && weights.size() != 16) throw std::out_of_range("no table for this size");
+  }
+};
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -89,6 +96,7 @@ int main(int argc, char** argv) {
   stakemine::add_member<Gives<-1>, AllocationPolicy>("negative_chunk", "Gives negative chunks.");
   stakemine::add_member<Gives<0>, AllocationPolicy>("no_chunk", "Hands out nothing.");
   stakemine::add_member<Throws, AllocationPolicy>("throws", "Throws an exception.");
+  stakemine::add_member<KnowsTwoSizes, AllocationPolicy>("two_sizes", "Throws for other sizes.");
   stakemine::add_figure({"most_shards", [](const stakemine::experiment::RunResult& run) {
                            return static_cast<double>(std::ranges::max(run.miners.shards));
                          }});

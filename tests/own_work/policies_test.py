@@ -127,6 +127,13 @@ class Mistakes(WithPolicies):
                 self.assertIn(words, printed)
                 self.assertEqual(self.stored("summary")["rounds"], 2)
 
+    def test_a_mistake_in_one_design_of_scale_gives_one_warning(self):
+        self.network(rounds=2, task=TASK, miners=[{"count": 4}], allocation={"policy": "two_sizes"})
+        printed = " ".join(self.call(PROGRAM, "scale", "network.json", "--nodes", "4,16", "--out", "study").split())
+        self.assertIn("Decision: 16 nodes", printed)
+        self.assertEqual(printed.count("of the search failed"), 1)
+        self.assertRegex(printed, r'At 8 nodes as written, under seed \d+: .*"two_sizes" threw an exception: no table')
+
     def test_stress_finds_state_that_a_checkpoint_would_lose(self):
         for name, protocol in (("forgetful", {}), ("forgetful_chunks", CHUNKS)):
             self.network(task=TASK, allocation={"policy": name}, protocol=protocol)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import collections
+import json
 import pathlib
 import tempfile
 import threading
@@ -194,6 +195,25 @@ class OwnWork(unittest.TestCase):
             calls.clear()
             self.assertAlmostEqual(sm.scale(config, nodes=[3], repetitions=1).runs["round_time_s"][0], round_s)
         self.assertEqual(calls, [])
+
+    def test_the_overhead_of_calls_is_no_useful_work(self) -> None:
+        # Each call needs 20 ms, and each of the 100 shards 1 ms. One call for all shards thus needs 0.12 s.
+        divisions = [{"ranges": calls, "compute_s": 0.02 * calls + 0.1, "merge_s": 0} for calls in (1, 100)]
+        costs = {"costs_of": "Listing", "options": {}, "shards": 100, "call_s": 0.02, "apply_s": 0, "segments_s": [0.1],
+                 "divisions": divisions, "result_sizes": [{"shards": 1, "bytes": 8}], "state_bytes": [8]}
+        with tempfile.TemporaryDirectory() as folder:
+            pathlib.Path(folder, "costs.json").write_text(json.dumps(costs))
+
+            def config(**sections):
+                return {"rounds": 1, "task": {"type": Listing(), "costs": f"{folder}/costs.json"}, "miners": [{"count": 4}]} | sections
+
+            for sections in [{}, {"miners": [{"count": 50}]}, {"protocol": {"dispatch": {"queue": "shared", "chunk": 1}}},
+                             {"protocol": {"dispatch": {"queue": "guided", "backups": 4, "prefetch": 1}}},
+                             {"protocol": {"verification": "majority"}}]:
+                self.assertAlmostEqual(sm.run(config(**sections)).summary["useful_flop"] / 0.12e9, 1, msg=sections)
+            study = sm.scale(config(), nodes=[4, 10])
+            written_s = sm.run(config(miners=[{"count": study.decision["nodes"]}])).summary["round_s"]
+            self.assertLessEqual(sm.run(study.designs["decision"]).summary["round_s"], written_s)
 
     def test_profile_leaves_out_the_copy_of_a_result(self) -> None:
         class SlowToCopy(list):

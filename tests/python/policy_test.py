@@ -176,6 +176,23 @@ class Advice(unittest.TestCase):
         self.assertNotIn("/allocation/policy", study.decision["set"])
         self.assertIn("load imbalance from unequal stake (2.00×", str(study))
 
+    def test_a_policy_that_fails_in_one_design_neither_ends_the_study_nor_is_hidden(self):
+        def by_last_rate(r):
+            if r.round > 1 and not r.last_shards.all():
+                raise ZeroDivisionError("a miner had no work")
+            return r.last_shards / r.last_time_s if r.round > 1 else r.weights
+
+        network = THREE | {"rounds": 2, "miners": [{"count": 9}, {"count": 1, "speed": 2e8}]}
+        study = sm.scale(network, nodes=[10, 20], set={"/allocation/policy": by_last_rate})
+        printed = " ".join(str(study).split())
+        self.assertEqual(study.decision["nodes"], 20)
+        self.assertEqual(printed.count("of the search failed"), 1)
+        self.assertRegex(printed, r"At \d+ nodes with `--set /\S+=.*ZeroDivisionError: a miner had no work")
+
+    def test_a_policy_that_fails_as_written_still_raises(self):
+        with self.assertRaises(ZeroDivisionError):
+            sm.scale(THREE, nodes=[3], set={"/allocation/policy": lambda r: 1 // 0})
+
 
 class Tutorial(unittest.TestCase):
     def test_its_python_runs_and_prints_what_it_shows(self):

@@ -2,14 +2,15 @@
 stakemine_test(NAME study_test
   SOURCES cell_summary_test.cpp journal_test.cpp limits_test.cpp scale_test.cpp sweep_test.cpp
           limit_search_test.cpp relief_test.cpp tree_advice_test.cpp tree_runs_test.cpp judge_test.cpp
-          figure_estimate_test.cpp miniature_test.cpp
+          figure_estimate_test.cpp miniature_test.cpp race_of_designs_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
 stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp together_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   foreach(script estimates folders answers scaling stake_mine imbalance new_seeds one_judge remedies brute_force
-                 long_runs designs goal_laws decisions race yardstick loss_and_chance starts decided_lines large_studies)
+                 long_runs designs goal_laws decisions race yardstick loss_and_chance starts decided_lines large_studies
+                 harmless standard_designs)
     add_test(NAME study.${script} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script}_test.py $<TARGET_FILE:stakemine>)
     set_tests_properties(study.${script} PROPERTIES TIMEOUT 600)
   endforeach()

@@ -131,7 +131,7 @@ struct MoneyReport {
   std::optional<double> contribution_error;  ///< median standard error divided by median |contribution|
   std::uint64_t evaluations = 0;             ///< number of model evaluations for measuring contributions
   std::vector<SlashedOffence> by_offence{};  ///< only those that occurred
-  /// The share of the honest miners with a computed update that got no pay. Absent without an emission.
+  /// The share of the honest miners that have worked, but got no pay. Absent without an emission.
   std::optional<double> unpaid_share{};
   std::optional<double> honest_slashed_share{};  ///< of the honest miners' stake; absent without slashing
 };

@@ -36,7 +36,7 @@ void add_pay_figures(FigureTable& table) {
           {"evaluations", "evaluations for contributions", count, lower, plain, no_gain,
            "Evaluations of the model that measuring them took."},
           {"unpaid_share", "unpaid miners", share, lower, plain, no_gain,
-           "Share of the honest miners that computed an update, but got no pay in the whole run."},
+           "Share of the honest miners that worked, but got no pay in the whole run."},
       });
   table.add(
       "ledger/",

@@ -21,7 +21,8 @@ double unpaid_share_of(const MinerTable& miners) {
   std::uint64_t working = 0;
   std::uint64_t unpaid = 0;
   for (std::size_t miner = 0; miner < miners.results.size(); ++miner) {
-    if (!is_honest[miners.group[miner]] || miners.results[miner] == 0) continue;
+    const bool has_worked = miners.results[miner] > 0 || miners.compute_s[miner] > 0;
+    if (!is_honest[miners.group[miner]] || !has_worked) continue;
     ++working;
     if (miners.reward[miner] == 0) ++unpaid;
   }

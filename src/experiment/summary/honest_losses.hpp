@@ -6,7 +6,7 @@
 
 namespace stakemine::experiment {
 
-/// Returns the share of the honest miners that have computed an update, but got no pay.
+/// Returns the share of the honest miners that have worked, but got no pay.
 [[nodiscard]] double unpaid_share_of(const MinerTable& miners);
 /// Returns the share of the honest miners' stake that was slashed.
 [[nodiscard]] double honest_slashed_share_of(const MinerTable& miners);

@@ -38,8 +38,8 @@ std::vector<KeyFigure> key_figures_of(const Summary& summary) {
 }
 
 bool is_absent_harm(const KeyFigure& figure) {
-  constexpr std::array kRareHarms{"lost_work_share", "lost_share", "destroyed_work", "quorum/forged",
-                                  kMissedRatingsPath, kUnpaidPath, kSlashedPath};
+  constexpr std::array kRareHarms{"lost_work_share",  "lost_share", "destroyed_work", "quorum/forged",
+                                  kMissedRatingsPath, kUnpaidPath,  kSlashedPath};
   return figure.value == 0 && std::ranges::count(kRareHarms, figure.path) > 0;
 }
 

@@ -18,8 +18,9 @@ namespace {
 
 class RingWalk {
  public:
-  RingWalk(const RunParts& parts, const RingPattern& pattern, const RingStart& start)
+  RingWalk(const RunParts& parts, const RingPattern& pattern, const RingStart& start, KnownStreams& known)
       : setup_(parts.setup),
+        known_(known),
         pattern_(pattern),
         start_(start),
         count_(start.miners.size()),
@@ -55,7 +56,7 @@ class RingWalk {
   [[nodiscard]] std::uint64_t streams() const { return network::streams_per_member(count_, pattern_.rules); }
 
   std::vector<double> finish_times_s() {
-    if (pattern_.rules.all_to_all) return follow_streams();
+    if (pattern_.rules.all_to_all) return has_faults_ ? follow_streams() : recall_streams();
     if (has_faults_ || pattern_.sends_slices) return follow_pieces();
     return network::cost_of_ring(exchange_at(1, start_.other_crossings), pattern_.rules).finish_s;
   }
@@ -80,12 +81,53 @@ class RingWalk {
   }
 
   // The steps of a phase run at once, so the streams of all distances share the links of the regions.
-  std::vector<double> follow_streams() {
-    std::vector<double> all = crossings_at(0), others = all;
+  [[nodiscard]] std::vector<double> crossings_of_all_streams() const {
+    std::vector<double> all = crossings_at(0);
     for (std::size_t distance = 1; distance < count_; ++distance) {
       interruption_point();
       std::ranges::transform(all, crossings_at(distance), all.begin(), std::plus{});
     }
+    return all;
+  }
+
+  double slowest_step_s() {
+    const std::vector<double> all = crossings_of_all_streams();
+    std::vector<double> others = all;
+    double step_s = 0;
+    for (std::size_t distance = 1; distance < count_; ++distance) {
+      interruption_point();
+      std::ranges::transform(all, crossings_at(distance), others.begin(), std::minus{});
+      for (const network::PieceHop& hop : hops_at(distance, others))
+        step_s = std::max(step_s, hop.step_s(hop.piece_bytes));
+    }
+    return step_s;
+  }
+
+  // Gives the result of follow_streams() for pieces that have neither a fate nor a slow start.
+  [[nodiscard]] std::vector<double> add_phases(double step_s) const {
+    double end_s = std::ranges::max(start_.ready_s);
+    for (std::uint64_t phase = 0; phase < steps() / streams(); ++phase) end_s += step_s;
+    std::vector<double> finish_s(count_, end_s);
+    return finish_s;
+  }
+
+  std::vector<double> recall_streams() {
+    if (known_.miners != start_.miners || known_.update_bytes != bytes_.front())
+      known_ = {start_.miners, bytes_.front()};
+    if (setup_.tcp.config == nullptr) {
+      if (!known_.slowest_step_s) known_.slowest_step_s = slowest_step_s();
+      return add_phases(*known_.slowest_step_s);
+    }
+    if (known_.ready_s != start_.ready_s) {
+      known_.finish_s = follow_streams();
+      known_.ready_s = start_.ready_s;
+    }
+    return known_.finish_s;
+  }
+
+  std::vector<double> follow_streams() {
+    const std::vector<double> all = crossings_of_all_streams();
+    std::vector<double> others = all;
     double begin_s = 0, end_s = std::ranges::max(start_.ready_s);
     for (std::uint64_t step = 0; step < steps(); ++step) {
       interruption_point();
@@ -157,6 +199,7 @@ class RingWalk {
   }
 
   const ProtocolSetup& setup_;
+  KnownStreams& known_;
   const RingPattern& pattern_;
   const RingStart& start_;
   std::size_t count_;
@@ -171,9 +214,10 @@ class RingWalk {
 
 }  // namespace
 
-RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start) {
+RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start,
+                         KnownStreams& known) {
   interruption_point();
-  return RingWalk{parts, pattern, start}.run();
+  return RingWalk{parts, pattern, start, known}.run();
 }
 
 }  // namespace stakemine::protocol

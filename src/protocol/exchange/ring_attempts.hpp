@@ -45,7 +45,18 @@ struct RingAttempt {
   MinerIndex pausing = 0;
 };
 
+/// Remembers what the n² hops of an exchange from all to all have given without faults, because they stay the same from
+/// round to round. No checkpoint needs this, because it can be computed again.
+struct KnownStreams {
+  std::vector<MinerIndex> miners{};  ///< of the ring; the other members hold for it and for this size
+  double update_bytes = 0;
+  std::optional<double> slowest_step_s{};  ///< without TCP, it decides the time
+  /// With TCP, each piece has a slow start of its own, so `finish_s` holds only for these times.
+  std::vector<double> ready_s{}, finish_s{};
+};
+
 /// O(n log n) for n members. With faults of messages or with slices, each of the 2 n² pieces is followed by itself.
-[[nodiscard]] RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start);
+[[nodiscard]] RingAttempt attempt_ring(const RunParts& parts, const RingPattern& pattern, const RingStart& start,
+                                       KnownStreams& known);
 
 }  // namespace stakemine::protocol

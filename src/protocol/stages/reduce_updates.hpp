@@ -59,6 +59,7 @@ class ReduceUpdates final : public RoundStage {
   std::vector<std::size_t> by_miner_;  // the round's updates, in the order of their miners
   std::vector<Stretch> waits_;  // of the current ring
   RingPattern pattern_;
+  mutable KnownStreams known_streams_;
   std::optional<network::GossipRounds> gossip_;  // absent: all miners are in one ring
 };
 

@@ -125,7 +125,8 @@ Clause reason_without_gain(const ScaleReport& report, const DecisionLine& line) 
   if (!line.as_written || line.as_written->time_s > (1 + study::kLeastDifference) * design.time_s) return {};
   const study::CurvePoint& written = *line.as_written;
   const bool is_slower = design.time_s > (1 + study::kLeastDifference) * written.time_s;
-  Clause fact = design.set.size() == 1 ? "The change saves no time in these runs" : "The changes save no time in these runs";
+  Clause fact =
+      design.set.size() == 1 ? "The change saves no time in these runs" : "The changes save no time in these runs";
   if (is_slower) fact = say("It is slower than as written, by {}", format_percent(design.time_s / written.time_s - 1));
   const std::vector<Clause> benefits = benefits_of_line(report, line, written);
   if (!benefits.empty()) return say("{}. In return: {}.", fact, join_clauses(benefits, "; "));

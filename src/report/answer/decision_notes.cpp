@@ -48,6 +48,8 @@ Clause doubt_about_line(const ScaleReport& report, const DecisionLine& line) {
   if (line.ruling == study::Ruling::transient) return "Not confirmed: the time differs in longer runs.";
   if (line.ruling == study::Ruling::rare_fault)
     return fmt::format("Not confirmed: a fault that strikes by chance is too rare for {} seeds.", design.seeds);
+  if (line.lacks_seeds)
+    return fmt::format("Not confirmed: the time varies by seed, and `--budget` allows only {} seeds.", design.seeds);
   return "Not confirmed: the time varies much by seed.";
 }
 
@@ -110,7 +112,8 @@ Clause bound_on_more_nodes(const ScaleReport& report, const DecisionLine& line) 
     return say("More nodes can gain little, because the coordinator or its link is busy {} of the time.",
                format_percent(line.hub_utilisation));
   // The longest shard is a mean over the seeds of the curve, so the time must have these seeds too.
-  const std::vector<study::CurvePoint>& curve = line.design.set.empty() ? report.search.decision->as_written : line.curve;
+  const std::vector<study::CurvePoint>& curve =
+      line.design.set.empty() ? report.search.decision->as_written : line.curve;
   if (!report.longest_shard_s || report.fits.kind != study::ScalingKind::strong || curve.empty()) return {};
   if (curve.back().time_s > study::kGainOfFurtherLine * *report.longest_shard_s) return {};
   return "More nodes can gain little, because the longest shard takes most of a round.";

@@ -39,7 +39,8 @@ Clause words_of_failures(const std::vector<study::FailedRun>& runs) {
   const study::FailedRun& first = runs.front();
   const std::string settings = first.set.empty() ? "as written" : "with `" + set_arguments(first.set) + "`";
   return say("{} of the search failed, so a better design may be missing. At {} {}, under seed {}: {}",
-             plural(runs.size(), "run"), plural(first.nodes, "node"), settings, std::to_string(first.seed), first.failure);
+             plural(runs.size(), "run"), plural(first.nodes, "node"), settings, std::to_string(first.seed),
+             first.failure);
 }
 
 }  // namespace

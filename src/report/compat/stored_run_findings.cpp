@@ -137,7 +137,8 @@ class RunTopics {
     const experiment::Summary& summary = run_.summary;
     if (!run_.judgement.is_usable())
       findings_.keep("this run", card, join_clauses({outcome_words(run_.judgement), run_.judgement.cause}, ": "));
-    constexpr std::array kWithoutTopic{experiment::kMissedRatingsPath, experiment::kUnpaidPath, experiment::kSlashedPath};
+    constexpr std::array kWithoutTopic{experiment::kMissedRatingsPath, experiment::kUnpaidPath,
+                                       experiment::kSlashedPath};
     for (const experiment::KeyFigure& figure : experiment::key_figures_of(summary))
       if (!experiment::is_absent_harm(figure) && std::ranges::count(kWithoutTopic, figure.path) == 0)
         keep(topic_of_key_figure(figure.path), card, {figure.path});

@@ -73,6 +73,28 @@ bool is_as_listed(const StudyDirectory& directory, const std::string& name) try 
   return false;
 }
 
+bool is_decided_config(const std::string& name) {
+  return !is_advice_base(name) && name != kBestSoFarName;
+}
+
+// Returns the line that tells the user the new name.
+std::string set_aside(const StudyDirectory& directory, const std::string& name, std::string_view reason) {
+  const std::filesystem::path file = directory.path() / name;
+  std::string kept;
+  for (int number = 1; kept.empty() || directory.has(kept); ++number)
+    kept = fmt::format("{}.old-{}.json", file.stem().string(), number);
+  const std::string text = report::text_of(file);
+  (void)directory.write(kept, [&](std::ostream& out) { out << text; });
+  directory.remove(name);
+  return fmt::format("{}: {} is now {}", file.string(), reason, kept);
+}
+
+std::string_view why_answer_is_replaced(const study::ScaleStudy& study, const study::LimitSearch& search) {
+  if (!study.options().seeks_advice) return "without advice, the study decides nothing; the earlier answer";
+  if (!search.is_complete()) return "the new search is not finished; the earlier answer";
+  return "the options of this command give another answer; the earlier answer";
+}
+
 }  // namespace
 
 bool is_design_file(std::string_view name) {
@@ -96,29 +118,29 @@ std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directo
   const DesignTexts texts = design_texts(directory, study, search);
   std::vector<std::string> lines;
   for (const std::string& name : present_designs(directory)) {
-    const std::filesystem::path file = directory.path() / name;
     const bool is_unchanged = is_as_listed(directory, name);
-    const bool is_earlier_answer = !search.is_complete() && !is_advice_base(name) && name != kBestSoFarName;
-    if (is_unchanged && !is_earlier_answer) continue;
+    if (is_unchanged && !is_decided_config(name)) continue;
     // A killed study may have written the file and not yet its manifest.
     const auto own = std::ranges::find(texts, name, &DesignTexts::value_type::first);
-    if (own != texts.end() && own->second() == report::text_of(file)) continue;
-    std::string kept;
-    for (int number = 1; kept.empty() || directory.has(kept); ++number)
-      kept = fmt::format("{}.old-{}.json", file.stem().string(), number);
-    const std::string text = report::text_of(file);
-    (void)directory.write(kept, [&](std::ostream& out) { out << text; });
-    directory.remove(name);
-    const char* const reason = is_unchanged ? "the new search is not finished; the earlier answer is now"
-                                            : "is not as the study wrote it; your version is now";
-    lines.push_back(fmt::format("{}: {} {}", file.string(), reason, kept));
+    if (own != texts.end() && own->second() == report::text_of(directory.path() / name)) continue;
+    const std::string_view reason =
+        is_unchanged ? why_answer_is_replaced(study, search) : "is not as the study wrote it; your version";
+    lines.push_back(set_aside(directory, name, reason));
   }
   return lines;
 }
 
-void remove_unchanged_designs(const StudyDirectory& directory) {
-  for (const std::string& name : present_designs(directory))
-    if (is_as_listed(directory, name)) directory.remove(name);
+std::vector<std::string> retire_unchanged_designs(const StudyDirectory& directory) {
+  std::vector<std::string> lines;
+  for (const std::string& name : present_designs(directory)) {
+    if (!is_as_listed(directory, name)) continue;
+    if (is_decided_config(name)) {
+      lines.push_back(set_aside(directory, name, "the study now has other sizes or options; the earlier answer"));
+    } else {
+      directory.remove(name);
+    }
+  }
+  return lines;
 }
 
 }  // namespace stakemine::report

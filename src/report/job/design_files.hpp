@@ -19,14 +19,16 @@ namespace stakemine::report {
 [[nodiscard]] std::vector<NamedHash> write_design_files(const StudyDirectory& directory, const study::ScaleStudy& study,
                                                         const study::LimitSearch& search);
 
-/// Renames each file that write_design_files() would replace or remove, unless the study has written its content. An
-/// unfinished search also keeps the decided configs of an earlier answer in this way.
+/// Renames each file that write_design_files() would replace or remove, unless the study has written its content. The
+/// decided configs of an earlier answer are kept in this way too, because the new answer may be worse or missing.
 /// \return a line for the user for each of them.
 [[nodiscard]] std::vector<std::string> set_aside_changed_designs(const StudyDirectory& directory,
                                                                  const study::ScaleStudy& study,
                                                                  const study::LimitSearch& search);
 
-/// Removes the files that are as the manifest lists them. Call it before the manifest is removed.
-void remove_unchanged_designs(const StudyDirectory& directory);
+/// Makes room for the answer of a study with other trials. Of the files that are as the manifest lists them, it renames
+/// the decided configs, and removes the others. Call it before the manifest is removed.
+/// \return a line for the user for each renamed file.
+[[nodiscard]] std::vector<std::string> retire_unchanged_designs(const StudyDirectory& directory);
 
 }  // namespace stakemine::report

@@ -82,21 +82,22 @@ study::ScaleOptions with_stored_sizes(study::ScaleOptions options, const experim
   return options;
 }
 
-void extend_stored_study(const StudyDirectory& directory, const study::ScaleStudy& study,
-                         const std::vector<NamedHash>& identity) {
+std::vector<std::string> extend_stored_study(const StudyDirectory& directory, const study::ScaleStudy& study,
+                                             const std::vector<NamedHash>& identity) {
   std::optional<StoredScale> stored = read_similar_study(directory.path(), study.options(), study.base());
-  if (!stored || has_all_hashes(stored->trials, identity)) return;
+  if (!stored || has_all_hashes(stored->trials, identity)) return {};
   // The first hash is that of the trials. If another one differs, the runs must not be mixed.
   std::vector<NamedHash>& head = stored->trials.identity;
   if (!has_all_hashes(stored->trials, std::span{identity}.subspan(1)) || results_version_of(head) != results_version())
-    return;
+    return {};
   head.front() = identity.front();
 
   renumber_trials(*stored, study);
-  remove_unchanged_designs(directory);
+  std::vector<std::string> lines = retire_unchanged_designs(directory);
   directory.remove("manifest.json");  // It describes a finished study, and is written again at once.
   replace_journal(directory, std::move(stored->trials));
   directory.write("scale.json", [&](std::ostream& out) { write_scale_options(out, study); });
+  return lines;
 }
 
 }  // namespace stakemine::report

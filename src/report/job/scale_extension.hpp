@@ -17,7 +17,9 @@ namespace stakemine::report {
 
 /// If the folder has such another study, its journal and its scale.json become those of `study`. The finished runs
 /// stay. \param identity of `study` and its input files. \throws RunError if the disk fails.
-void extend_stored_study(const StudyDirectory& directory, const study::ScaleStudy& study,
-                         const std::vector<NamedHash>& identity);
+/// \return the lines that tell the user where the earlier answer now is.
+[[nodiscard]] std::vector<std::string> extend_stored_study(const StudyDirectory& directory,
+                                                           const study::ScaleStudy& study,
+                                                           const std::vector<NamedHash>& identity);
 
 }  // namespace stakemine::report

@@ -161,8 +161,8 @@ ScaleReport examine_curve(const study::ScaleStudy& study, study::Journal& journa
       show_progress(options, {.what = "repeating sizes for longer", .share = {}});
       return;
     }
-    show_progress(options,
-                  {.what = progress_text(progress), .share = progress.share(), .is_rough = true, .tries_designs = true});
+    show_progress(
+        options, {.what = progress_text(progress), .share = progress.share(), .is_rough = true, .tries_designs = true});
   };
   show_progress(options, {.what = "", .share = 0, .begins_part = true});
   show({}, 0);
@@ -204,7 +204,9 @@ ScaleJobResult ScaleJob::run(std::stop_token stop) try {
   const engine::DefaultThreads most_threads{most_threads_of(study_)};
   const experiment::ExperimentConfig& config = study_.base();
   const auto extend = [this](const StudyDirectory& directory, const std::vector<NamedHash>& identity) {
-    if (options_.out && options_.start == StudyStart::resume) extend_stored_study(directory, study_, identity);
+    if (!options_.out || options_.start != StudyStart::resume) return;
+    for (const std::string& line : extend_stored_study(directory, study_, identity))
+      if (options_.notify) options_.notify(line);
   };
   StudySession session{
       options_, {FolderKind::scale, name_of_scale_folder(config), config.files, extend}, study_.identity(), inputs_};

@@ -17,16 +17,14 @@ inline constexpr double kLeastDefaultBudget = 4e6;
 class Budget {
  public:
   Budget(const ScaleStudy& study, double messages_of_curve)
-      : expected_(std::max(kLeastDefaultBudget, kCurvesOfBudget * messages_of_curve)), total_(expected_) {
+      : total_(std::max(kLeastDefaultBudget, kCurvesOfBudget * messages_of_curve)) {
     const ScaleOptions& options = study.options();
     if (options.miniature >= study.sizes().back()) total_ = INFINITY;
-    if (options.budget) total_ = expected_ = static_cast<double>(*options.budget);
+    if (options.budget) total_ = static_cast<double>(*options.budget);
   }
 
   /// Is infinite if the user has asked for real sizes throughout, and has set no budget.
   [[nodiscard]] double total() const { return total_; }
-  /// Returns a finite total, against which the progress is shown.
-  [[nodiscard]] double expected() const { return expected_; }
   /// For the first seeds of one design in one stage.
   [[nodiscard]] double of_sample() const { return total_ / kSamples; }
   /// For further seeds that confirm a design, for one longer run, or for the further changes in advice.json.
@@ -35,7 +33,7 @@ class Budget {
  private:
   static constexpr double kCurvesOfBudget = 10, kSamples = 40, kExtras = 10;
 
-  double expected_, total_;
+  double total_;
 };
 
 /// Counts the messages of a whole run.

@@ -36,7 +36,7 @@ struct HarmAgainstSize {
 struct SideEffects {
   std::vector<Harm> harms{};     ///< against the same size
   std::vector<Harm> benefits{};  ///< the figures in which it is better than the same size; `before` is that size's
-  std::vector<HarmAgainstSize> harms_of_size{};  ///< further figures, against the other listed sizes
+  std::vector<HarmAgainstSize> harms_of_size{};     ///< further figures, against the other listed sizes
   std::vector<experiment::RunNote> new_warnings{};  ///< that most of its runs have, and few of those as written
 };
 
@@ -62,6 +62,7 @@ struct DecisionLine {
   /// The share of the time in which a coordinator is busy that all miners share, however many they are; else 0.
   double hub_utilisation = 0;
   SideEffects side_effects{};
+  bool lacks_seeds = false;  ///< the budget has allowed too few seeds to confirm it
 };
 
 /// Describes a run of the search that has failed, usually in a rule of the user's.

@@ -96,9 +96,9 @@ std::optional<Probe> probe_of(const TrialRecord& record) {
   const double missing_share = std::max(value(kProbeLoss), lost_work_share.value_or(0));
   const double missed_ratings = named_value(record.key_figures, experiment::kMissedRatingsPath).value_or(0);
   const double loss = missed_ratings == 1 ? 1 : missing_share + (1 - missing_share) * missed_ratings;
-  const double hub_utilisation = std::max({value(kProbeCoordinatorUse),
-                                           value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_nodes)),
-                                           value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_hub))});
+  const double hub_utilisation =
+      std::max({value(kProbeCoordinatorUse), value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_nodes)),
+                value(static_cast<std::size_t>(ScaleMeasure::hub_utilisation_to_hub))});
   return Probe{.outcome = stored_outcome(values[kProbeOutcome]),
                .time_s = value(kProbeTime),
                .speed_up = values[static_cast<std::size_t>(ScaleMeasure::speed_up)],
@@ -165,8 +165,8 @@ std::optional<double> scale_figure(const TrialRecord& record, std::string_view n
   return own ? own : named_value(record.key_figures, name);
 }
 
-void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result, const ScaleStudy& study,
-                         std::vector<std::optional<double>>& values) {
+void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
+                         const ScaleStudy& study, std::vector<std::optional<double>>& values) {
   const experiment::Summary& summary = result.summary;
   const auto rounds = static_cast<double>(summary.rounds);
   const double shards = experiment::ended_shards(summary) - result.totals["lost_shards"].sum.value();

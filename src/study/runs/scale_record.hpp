@@ -66,8 +66,8 @@ struct Probe {
 [[nodiscard]] std::optional<config::Condition> target_of(const ScaleStudy& study);
 
 /// The values that a trial stores for the search, behind those of ScaleMeasure.
-void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result, const ScaleStudy& study,
-                         std::vector<std::optional<double>>& values);
+void append_probe_values(const experiment::ExperimentConfig& config, const experiment::RunResult& result,
+                         const ScaleStudy& study, std::vector<std::optional<double>>& values);
 
 /// Whether a record has the values of append_probe_values().
 [[nodiscard]] bool has_probe_values(const TrialRecord& record);

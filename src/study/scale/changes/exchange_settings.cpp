@@ -132,12 +132,15 @@ void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, Setti
         true, 1 + levels / 2.0);
 }
 
+bool trains_model(const experiment::ExperimentConfig& config) {
+  return config.task.is<tasks::TimingTask>() || config.task.is<tasks::LearningTask>() ||
+         config.task.make()->miners_hold_data();
+}
+
 // A direct exchange leaves the sum with the miners, so it suits only those that train a model themselves. Under
 // privacy, the exchange decides who sees an update.
 DesignRole role_of_other_exchange(const experiment::ExperimentConfig& config) {
-  const bool trains_model = config.task.is<tasks::TimingTask>() || config.task.is<tasks::LearningTask>() ||
-                            config.task.make()->miners_hold_data();
-  return trains_model && !config.privacy ? DesignRole::setting : DesignRole::trade_off;
+  return trains_model(config) && !config.privacy ? DesignRole::setting : DesignRole::trade_off;
 }
 
 // A sum passes the link of each miner twice, and half of these links have at least the median latency.
@@ -154,14 +157,19 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
   static const config::FieldOptions kRing{
       .relief = config::becomes("", name_of(Limit::hub),
                                 "Miners must reach and trust each other, and one that fails breaks the ring.")},
+      kRingForResults{
+          .relief = config::becomes(
+              "", name_of(Limit::hub),
+              "Results must add up. Miners must reach and trust each other, and one that fails breaks the ring.")},
       kOtherRing{.relief = config::becomes("", "the ring")};
   const experiment::ExperimentConfig& config = draft.written();
   const bool is_direct = config.exchange.is_direct();
   // The pieces of a direct exchange take no `message_time`, so a new one would gain that for nothing.
   if (config.protocol.message_time_s > 0 && !is_direct) return;
+  const config::FieldOptions& new_ring = trains_model(config) ? kRing : kRingForResults;
   const auto add = [&](const char* name, std::string_view type, const std::string& flag) {
     values.push_back({.name = name,
-                      .change = other_exchange(draft, is_direct ? kOtherRing : kRing, type, flag),
+                      .change = other_exchange(draft, is_direct ? kOtherRing : new_ring, type, flag),
                       .role = role_of_other_exchange(config),
                       .group = name});
     if (!is_direct) values.back().relieves = {name_of(Limit::hub)};

@@ -231,8 +231,15 @@ SettingValues prefetch_values(const Draft& draft) {
   return counts_of(draft, "prefetch", written_rules(draft).prefetch, {name_of(Limit::latency), name_of(Limit::links)});
 }
 
+// Backups protect against stragglers as retries do against crashes, because a rare straggler may be in none of the
+// runs.
 SettingValues backup_values(const Draft& draft) {
-  return counts_of(draft, "backups", written_rules(draft).backups, {"slow miners", "faults"});
+  const auto slows_down = [](const experiment::MinerGroup& group) { return !group.slowdown.make()->keeps_speed(); };
+  const std::uint64_t written = written_rules(draft).backups;
+  SettingValues values = counts_of(draft, "backups", written, {"slow miners", "faults"});
+  if (!values.empty() && written == 0 && std::ranges::any_of(draft.written().miners, slows_down))
+    values.back().steps = -0.5;
+  return values;
 }
 
 SettingValues per_core_values(const Draft& draft) {

@@ -2,9 +2,11 @@
 // Lists the settings against faults and late work: retries, retransmission, pieces, time limits and a quorum.
 #include "stakemine/config/changes.hpp"
 
+#include "config/value_like.hpp"
 #include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/core.h>
 
@@ -58,8 +60,7 @@ SettingValues time_limit_values(const Draft& draft, FieldChange limit) {
     limit.target = round_number(step_at_most(limit.current) + steps);
     values.push_back({.name = fmt::format("{} steps longer", steps),
                       .change = {limit},
-                      .steps = 1 + static_cast<double>(values.size()) / 2,
-                      .needs_loss = true});
+                      .steps = 1 + static_cast<double>(values.size()) / 2});
   }
   const Change& lengthened = draft.size().limiting.time_limits;
   if (const auto found = std::ranges::find(lengthened, limit.path, &FieldChange::path); found != lengthened.end())
@@ -97,9 +98,7 @@ SettingValues retry_values(const Draft& draft) {
   const experiment::ExperimentConfig& config = draft.written();
   const bool notices_leave = config.protocol.notice_leave.value_or(draft.queue().has_value());
   const bool has_faults = config.faults.can_lose();
-  if (!draft.has_shards() || config.protocol.is_asynchronous() ||
-      !(draft.has_deadline() || (notices_leave && has_faults)))
-    return {};
+  if (!draft.has_shards() || !(draft.has_deadline() || (notices_leave && has_faults))) return {};
   const std::uint64_t written = config.protocol.reassign;
   const bool is_protection = has_faults && written == 0;  // Further retries must show their gain.
   return {{.name = "0",
@@ -108,8 +107,34 @@ SettingValues retry_values(const Draft& draft) {
           {.name = "8",
            .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
            .is_default = has_faults,
-           .steps = is_protection ? -0.5 : 1,
-           .needs_loss = !has_faults}};
+           .steps = is_protection ? -0.5 : 1}};
+}
+
+// An asynchronous assignment that is sent again gets twice the time. Without a bound, a miner that returns from a long
+// absence thus waits about as long again for work. The bound alone loses more work, so it comes with retries.
+SettingValues longest_retry_values(const Draft& draft) {
+  static const config::FieldOptions kBound{.dimension = config::Dimension::duration,
+                                           .relief = config::shortens("the wait for lost work")};
+  constexpr std::string_view kPointer = "/protocol/asynchronous/longest_retry";
+  const experiment::ExperimentConfig& config = draft.written();
+  SettingValues values = values_of_written_limit(draft, kPointer);
+  if (!config.protocol.is_asynchronous() || !config.protocol.deadline_s || !config.faults.can_lose()) return values;
+  const config::Value* const changed = draft.changed("/protocol/deadline");
+  const double deadline_s = changed != nullptr ? config::number_in_base_unit(*changed) : *config.protocol.deadline_s;
+  double steps = 1;
+  for (const int deadlines : {4, 1}) {
+    const FieldChange bound{.path = config::pointer_tokens(kPointer),
+                            .field = &kBound,
+                            .current = INFINITY,
+                            .target = deadlines * deadline_s};
+    values.push_back({.name = fmt::format("{} deadlines", deadlines),
+                      .change = {bound},
+                      .is_default = deadlines == 4,
+                      .steps = steps,
+                      .companions = {{{"retries", "8"}}}});
+    steps += 0.25;
+  }
+  return values;
 }
 
 SettingValues heartbeat_values(const Draft& draft) {
@@ -170,7 +195,8 @@ SettingValues wait_values(const Draft& draft) {
   if (!draft.has_tree()) return {};
   SettingValues values = values_of_written_limit(draft, "/exchange/wait");
   if (draft.written().faults.can_lose())
-    values.push_back({.name = "fitted", .change = time_limit_in_rounds("/exchange/wait", 1.2), .fitted_to = FittedTo::round});
+    values.push_back(
+        {.name = "fitted", .change = time_limit_in_rounds("/exchange/wait", 1.2), .fitted_to = FittedTo::round});
   return values;
 }
 

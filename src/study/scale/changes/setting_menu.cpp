@@ -78,8 +78,7 @@ std::vector<Neighbour> SettingMenu::neighbours(const ScaleDesign& design) {
     for (NamedValues step : value.companions) {
       step.insert(step.begin(), {setting, value.name});
       if (const std::optional<ScaleDesign> other = with(design, step); other && known.insert(apply(*other).text).second)
-        found.push_back(
-            {*other, step, value.group.empty() ? setting : value.group, value.needs_loss, value.least_s_of_miner});
+        found.push_back({*other, step, value.group.empty() ? setting : value.group, value.least_s_of_miner});
     }
   }
   return found;

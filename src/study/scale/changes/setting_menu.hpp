@@ -30,7 +30,6 @@ struct Neighbour {
   ScaleDesign design;
   NamedValues step;   ///< the values that differ, the main one first
   std::string group;  ///< of the main value
-  bool needs_loss = false;
   double least_s_of_miner = 0;
 };
 

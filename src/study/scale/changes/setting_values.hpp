@@ -10,6 +10,7 @@ namespace stakemine::study {
 [[nodiscard]] SettingValues shard_values(const Draft& draft);
 [[nodiscard]] SettingValues weighting_values(const Draft& draft);
 [[nodiscard]] SettingValues rounding_values(const Draft& draft);
+[[nodiscard]] SettingValues matched_step_values(const Draft& draft);
 
 // queue_settings.cpp
 [[nodiscard]] SettingValues queue_values(const Draft& draft);
@@ -33,6 +34,7 @@ inline constexpr std::string_view kLargeChunksLimit = "large chunks";
 // recovery_settings.cpp
 [[nodiscard]] SettingValues deadline_values(const Draft& draft);
 [[nodiscard]] SettingValues retry_values(const Draft& draft);
+[[nodiscard]] SettingValues longest_retry_values(const Draft& draft);
 [[nodiscard]] SettingValues heartbeat_values(const Draft& draft);
 [[nodiscard]] SettingValues probe_values(const Draft& draft);
 [[nodiscard]] SettingValues piece_values(const Draft& draft);

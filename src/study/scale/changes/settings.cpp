@@ -12,7 +12,8 @@
 namespace stakemine::study {
 namespace {
 
-constexpr std::array kTimeLimitsWithRow{"/protocol/deadline", "/exchange/wait", "/consensus/rating_deadline"};
+constexpr std::array kTimeLimitsWithRow{"/protocol/deadline", "/exchange/wait", "/consensus/rating_deadline",
+                                        "/protocol/asynchronous/longest_retry"};
 
 // A row sees the values of the rows above it.
 const std::vector<Setting>& setting_table() {
@@ -20,6 +21,7 @@ const std::vector<Setting>& setting_table() {
       {"shards", shard_values},
       {"weighting", weighting_values},
       {"rounding", rounding_values},
+      {"matched steps", matched_step_values},
       {"queue", queue_values},
       {"chunk", chunk_values},
       {"factor", factor_values},
@@ -36,6 +38,7 @@ const std::vector<Setting>& setting_table() {
       {"probe", probe_values},
       {"pieces", piece_values},
       {"retries", retry_values},
+      {"longest retry", longest_retry_values},
       {"wait", wait_values},
       {"rating deadline", rating_deadline_values},
       {"shared links", shared_link_values},

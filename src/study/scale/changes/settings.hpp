@@ -52,10 +52,9 @@ struct SettingValue {
   /// The last values of a list are left out if the config is illegal with them.
   std::vector<NamedValues> companions{{}};
   std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
-  std::string group{};      ///< the advice lists one change for each setting, or for each such group of its values
+  std::string group{};  ///< the advice lists one change for each setting, or for each such group of its values
   FittedTo fitted_to = FittedTo::nothing;  ///< its first field is then a time limit, whose target is a multiple
-  bool needs_loss = false;  ///< it can only help a network that loses work
-  double least_s_of_miner = 0;  ///< a round with this value takes at least so long for each miner with work
+  double least_s_of_miner = 0;             ///< a round with this value takes at least so long for each miner with work
 };
 using SettingValues = std::vector<SettingValue>;
 

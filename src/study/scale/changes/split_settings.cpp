@@ -2,6 +2,7 @@
 // Lists the settings that divide the job in another way: by other weights, by another rule, or into other shards.
 #include "study/scale/changes/split_settings.hpp"
 
+#include "stakemine/learning/federated_averaging.hpp"
 #include "stakemine/stake/apportionment_rules.hpp"
 #include "stakemine/stake/weighting.hpp"
 #include "stakemine/study/limits.hpp"
@@ -149,6 +150,17 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
   return values;
 }
 
+// Returns the pointer of `match_speed` if it is off, and all miners make several local steps. Otherwise it is empty.
+std::string_view pointer_of_unmatched_steps(const ExperimentConfig& config) {
+  if (const tasks::TimingTask::Options* const timing = timing_of(config))
+    return timing->local_steps > 1 && !timing->match_speed ? "/task/match_speed" : "";
+  const auto* const task = config.task.options_as<tasks::LearningTask::Options>();
+  if (task == nullptr) return "";
+  const auto* const averaging = task->training.options_as<learning::FederatedAveraging::Options>();
+  const bool is_unmatched = averaging != nullptr && averaging->local_steps > 1U && !averaging->match_speed;
+  return is_unmatched ? "/task/training/match_speed" : "";
+}
+
 // Whether the work is divided in advance, and a round waits clearly longer for computing than it would if all miners
 // ended together.
 bool is_unevenly_divided(const ExperimentConfig& config, const Probe& base) {
@@ -225,6 +237,15 @@ SettingValues rounding_values(const Draft& draft) {
           {.name = "systematic",
            .change = set_field<std::string_view>(kSystematic, "/allocation/type", allocation.rule.name(), "systematic"),
            .is_default = true}};
+}
+
+// Fewer steps on slower miners change what a model learns, so this is a trade-off.
+SettingValues matched_step_values(const Draft& draft) {
+  static const config::FieldOptions kMatched{
+      .relief = config::becomes("", "slow miners", "Slower miners make fewer steps, so their data count less.")};
+  const std::string_view pointer = pointer_of_unmatched_steps(draft.written());
+  if (pointer.empty() || draft.has_shards()) return {};
+  return {{.name = "on", .change = set_fields(kMatched, {{pointer, true}}), .role = DesignRole::trade_off}};
 }
 
 }  // namespace stakemine::study

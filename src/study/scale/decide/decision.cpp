@@ -167,9 +167,11 @@ class DecisionSearch {
     line.missed_fault = fault_event_after(study_.base().faults, line.run_s);
     if (runs.front().cost) line.cost = mean_of_runs(runs, &Probe::cost);
     if (runs.front().measure != experiment::Measure::time) line.quality = mean_of_runs(runs, &Probe::quality);
+    line.lacks_seeds = promise.lacks_seeds;
     line.throughput = throughput_of(runs);
     line.missed_ratings = mean_of_runs(runs, &Probe::missed_ratings);
-    if (has_fixed_hub(study_.base(), promise.change)) line.hub_utilisation = mean_of_runs(runs, &Probe::hub_utilisation);
+    if (has_fixed_hub(study_.base(), promise.change))
+      line.hub_utilisation = mean_of_runs(runs, &Probe::hub_utilisation);
     const auto compare_with_written = [&] {
       if (promise.change.empty()) {
         line.side_effects = side_effects_of(designs_, promise, {});
@@ -213,7 +215,9 @@ class DecisionSearch {
   // As in a real race, a size has lost only when its clock has passed the winner's.
   std::vector<std::uint64_t> stopped_early(const Winner& winner) {
     std::vector<std::uint64_t> sizes;
-    const auto is_open = [&](const Probe& run) { return !run.time_to_target_s && run.time_s < winner.promise.time_s.value; };
+    const auto is_open = [&](const Probe& run) {
+      return !run.time_to_target_s && run.time_s < winner.promise.time_s.value;
+    };
     for (const std::uint64_t nodes : study_.sizes())
       if (scorer_.has_target() && nodes != winner.design.nodes &&
           std::ranges::any_of(designs_.screen(resized(winner.design, nodes)).runs, is_open))

@@ -2,9 +2,12 @@
 #include "study/scale/decide/finalists.hpp"
 
 #include "study/scale/decide/climb.hpp"
+#include "study/scale/decide/standard_designs.hpp"
+#include "study/scale/decide/starts.hpp"
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <set>
 
 namespace stakemine::study {
@@ -31,25 +34,10 @@ ClimbResult climb_along(Designs& designs, const Route& route, DesignRole role) {
     if (std::isinf(result.end.score) || !designs.is_vetoed(result.end.design)) break;
     result.end = {};
   }
-  // Another start changes at least one setting of the user's config, and loses a tie against a single change.
-  const double price = route.start.values.empty() ? 1 : std::pow(kPriceOfStep, 1.25);
+  const double price = price_of_start(route.start);
   result.end.score *= price;
   for (Screened& one : result.seen) one.score *= price;
   return result;
-}
-
-// The starts are the config as written, and the same with the default settings, which include the hub. A batch without
-// shards also starts with some, because only shards allow a queue and retries.
-std::vector<ScaleDesign> starts_of(Designs& designs) {
-  const ScaleDesign written{designs.evaluator().largest()};
-  SettingMenu& menu = *designs.menu(written.nodes);
-  std::vector<ScaleDesign> all{written, menu.with_defaults(written)};
-  if (designs.evaluator().study().base().task.make()->miners_hold_data())
-    if (const auto sharded = menu.with(all.back(), {{"shards", "20 per miner"}, {"rounding", "D'Hondt"}}))
-      all.push_back(menu.with_defaults(*sharded));
-  std::set<std::string> known;
-  std::erase_if(all, [&](const ScaleDesign& one) { return !known.insert(menu.apply(one).text).second; });
-  return all;
 }
 
 Screened at_best_listed_size(Designs& designs, const ScaleDesign& start) {
@@ -129,48 +117,100 @@ ScaleDesign kind_of(const AppliedDesign& applied, std::uint64_t nodes) {
   return kind;
 }
 
-std::vector<Screened> best_few(Designs& designs, const std::vector<ClimbResult>& climbs, DesignRole role) {
-  constexpr std::size_t kFinalists = 5;
-  std::vector<const Screened*> ranked;
-  std::set<ScaleDesign> ends;
-  for (const ClimbResult& climb : climbs) {
-    ends.insert(climb.end.design);
-    for (const Screened& one : climb.seen)
-      if (designs.applied(one.design).role == role) ranked.push_back(&one);
+// Collects the finalists of one line. A design enters once, with the best of the scores that its starts give it.
+class FinalistList {
+ public:
+  FinalistList(Designs& designs, DesignRole role) : designs_(designs), role_(role) {}
+
+  void add(const std::vector<Screened>& candidates) {
+    for (const Screened& candidate : candidates)
+      if (std::isfinite(candidate.score) && designs_.applied(candidate.design).role == role_)
+        candidates_.push_back(candidate);
   }
-  std::ranges::stable_sort(ranked, {}, &Screened::score);
-  std::vector<Screened> field;
-  std::set<ScaleDesign> kinds;
-  std::set<std::pair<std::uint64_t, std::string>> known;
-  bool has_written = false, has_queue = false, has_plain = false;
-  for (const Screened* const one : ranked) {
-    const AppliedDesign& applied = designs.applied(one->design);
-    if (!known.emplace(one->design.nodes, applied.text).second) continue;
-    const bool is_best_written = applied.change.empty() && !std::exchange(has_written, true);
-    const bool is_best_queue = applied.has_queue && !std::exchange(has_queue, true);
-    // A queue or a tree may fit into the memory only as a miniature.
-    const bool is_best_plain = !applied.has_queue && !one->design.values.contains("exchange") &&
-                               designs.evaluator().has_miniature(one->design.nodes) && !std::exchange(has_plain, true);
-    const bool is_of_new_kind = kinds.insert(kind_of(applied, one->design.nodes)).second;
-    if ((is_of_new_kind && field.size() < kFinalists) || is_best_written || is_best_queue || is_best_plain ||
-        ends.contains(one->design))
-      field.push_back(*one);
+
+  [[nodiscard]] std::vector<Screened> best_first() const {
+    std::vector<Screened> ranked = candidates_;
+    std::ranges::stable_sort(ranked, {}, &Screened::score);
+    std::set<std::pair<std::uint64_t, std::string>> known;
+    std::vector<Screened> distinct;
+    for (Screened& candidate : ranked) {
+      const bool is_new = known.emplace(candidate.design.nodes, designs_.applied(candidate.design).text).second;
+      if (is_new) distinct.push_back(std::move(candidate));
+    }
+    return distinct;
   }
-  return field;
+
+ private:
+  Designs& designs_;
+  DesignRole role_;
+  std::vector<Screened> candidates_;
+};
+
+std::vector<Screened> ranked_designs(Designs& designs, const std::vector<ClimbResult>& climbs, DesignRole role) {
+  FinalistList all{designs, role};
+  for (const ClimbResult& climb : climbs) all.add(climb.seen);
+  return all.best_first();
 }
 
-// A climb drops backups and heartbeats if its short runs have met no fault, so the best queue also races with them.
-std::vector<Screened> with_protected_queue(Designs& designs, std::vector<Screened> field) {
-  const auto queue =
-      std::ranges::find_if(field, [&](const Screened& one) { return designs.applied(one.design).has_queue; });
-  if (queue == field.end() || !designs.evaluator().study().base().faults.can_lose()) return field;
-  const std::optional<ScaleDesign> safer =
-      designs.menu(queue->design.nodes)->with(queue->design, {{"backups", "4"}, {"heartbeats", "on"}});
-  if (!safer || designs.applied(*safer).text == designs.applied(queue->design).text) return field;
-  Screened rival = designs.screen(*safer);
-  rival.score *= queue->score / designs.screen(queue->design).score;  // as priced against the start of its climb
-  if (std::isfinite(rival.score)) field.push_back(std::move(rival));
-  return field;
+std::vector<Screened> best_of_each_kind(Designs& designs, const std::vector<Screened>& ranked) {
+  constexpr std::size_t kMaxKinds = 5;
+  std::vector<Screened> best;
+  std::set<ScaleDesign> kinds;
+  for (const Screened& candidate : ranked) {
+    if (best.size() == kMaxKinds) break;
+    const bool is_new_kind = kinds.insert(kind_of(designs.applied(candidate.design), candidate.design.nodes)).second;
+    if (is_new_kind) best.push_back(candidate);
+  }
+  return best;
+}
+
+std::vector<Screened> ends_of(const std::vector<ClimbResult>& climbs) {
+  std::vector<Screened> ends;
+  for (const ClimbResult& climb : climbs) ends.push_back(climb.end);
+  return ends;
+}
+
+// Returns one design, or none.
+std::vector<Screened> best_where(Designs& designs, const std::vector<Screened>& ranked,
+                                 const std::function<bool(const AppliedDesign&)>& holds) {
+  for (const Screened& candidate : ranked)
+    if (holds(designs.applied(candidate.design))) return {candidate};
+  return {};
+}
+
+bool is_as_written(const AppliedDesign& applied) {
+  return applied.change.empty();
+}
+
+// The standard designs are added to each start, at the listed sizes and at that of the climbs' best design.
+std::vector<StandardBase> bases_among_sizes(Designs& designs, const std::vector<Screened>& ranked) {
+  const std::span<const std::uint64_t> listed = designs.evaluator().study().sizes();
+  std::set<std::uint64_t> sizes(listed.begin(), listed.end());
+  if (!ranked.empty()) sizes.insert(ranked.front().design.nodes);
+  std::vector<StandardBase> bases;
+  for (const ScaleDesign& start : starts_of(designs))
+    for (const std::uint64_t nodes : sizes) bases.push_back({resized(start, nodes), start});
+  return bases;
+}
+
+// With more hardware, they are added to the best design of its climb, which is the last one.
+std::vector<StandardBase> bases_with_hardware(const std::vector<ClimbResult>& climbs,
+                                              const std::vector<Screened>& ranked) {
+  if (ranked.empty()) return {};
+  return {{ranked.front().design, climbs.back().start}};
+}
+
+std::vector<Screened> finalists_of(Designs& designs, const std::vector<ClimbResult>& climbs, DesignRole role) {
+  const std::vector<Screened> ranked = ranked_designs(designs, climbs, role);
+  const std::vector<StandardBase> bases =
+      role == DesignRole::hardware ? bases_with_hardware(climbs, ranked) : bases_among_sizes(designs, ranked);
+  FinalistList field{designs, role};
+  field.add(best_of_each_kind(designs, ranked));
+  field.add(ends_of(climbs));
+  field.add(best_where(designs, ranked, is_as_written));
+  field.add(best_where(designs, ranked, &AppliedDesign::has_queue));
+  field.add(standard_designs(designs, bases, role));
+  return field.best_first();
 }
 
 }  // namespace
@@ -181,8 +221,7 @@ Finalists find_finalists(Designs& designs) {
       routes_of(designs), [&](const Route& route) { return climb_along(designs, route, DesignRole::setting); });
   const auto best = std::ranges::min_element(climbs, {}, [](const ClimbResult& one) { return one.end.score; });
   if (best != climbs.end() && best->end.design.nodes > 0) climbs.push_back(climb_with_hardware(designs, *best));
-  return {with_protected_queue(designs, best_few(designs, climbs, DesignRole::setting)),
-          with_protected_queue(designs, best_few(designs, climbs, DesignRole::hardware))};
+  return {finalists_of(designs, climbs, DesignRole::setting), finalists_of(designs, climbs, DesignRole::hardware)};
 }
 
 }  // namespace stakemine::study

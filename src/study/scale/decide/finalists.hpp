@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Climbs from several starts, so that the decision does not depend on the settings that the user has written, and
-/// names the designs that then race (judge/race.hpp).
+/// Climbs from each start (starts.hpp), and names the designs that then race (judge/race.hpp). The climbs only propose:
+/// the standard designs (standard_designs.hpp) race whatever they have found.
 #pragma once
 
 #include "study/scale/evaluate/designs.hpp"
@@ -9,8 +9,7 @@
 
 namespace stakemine::study {
 
-/// Each list has the best design first. It also has the end of each climb, and the best queue, whose gain short runs
-/// without a crash would hide. The scores count the settings that differ from the start of a design's climb.
+/// Each list has the best design first. The scores count the settings that differ from the start of a design's climb.
 struct Finalists {
   std::vector<Screened> own;       ///< the best size as written is always among them
   std::vector<Screened> hardware;  ///< designs that add hardware

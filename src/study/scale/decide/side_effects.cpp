@@ -65,7 +65,8 @@ std::vector<experiment::RunNote> new_warnings_of(const Evaluator& evaluator, std
     for (const experiment::RunNote& note : evaluator.notes_of(run)) {
       const bool is_listed = std::ranges::count(warnings, note.kind, &experiment::RunNote::kind) > 0;
       if (is_listed || !experiment::warning_kind(note.kind).is_warning()) continue;
-      const double rise = share_with_warning(evaluator, runs, note.kind) - share_with_warning(evaluator, written, note.kind);
+      const double rise =
+          share_with_warning(evaluator, runs, note.kind) - share_with_warning(evaluator, written, note.kind);
       if (rise >= kMinRise) warnings.push_back(note);
     }
   return warnings;

@@ -35,10 +35,15 @@ std::vector<Observation> promised_times(const Promise& promise, const Scorer& sc
   return times_s;
 }
 
+bool is_imprecise(const FigureEstimate& time_s) {
+  constexpr double kPrecise = 0.05;
+  return time_s.interval && time_s.interval->high > (1 + kPrecise) * time_s.value;
+}
+
 // A promise has two constraints: its interval is within 25 %, and all its runs reach the target. It asks for more seeds
 // until the interval is within 5 %.
 Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
-  constexpr double kPrecise = 0.05, kWide = 0.25, kMostMessages = 4e5;
+  constexpr double kWide = 0.25, kMostMessages = 4e5;
   const std::uint64_t seeds = promise.runs.size();
   promise.reached = static_cast<std::uint64_t>(
       std::ranges::count_if(promise.runs, [](const Probe& run) { return run.time_to_target_s.has_value(); }));
@@ -51,8 +56,7 @@ Sample sample_of_promise(Promise& promise, const Scorer& scorer) {
     is_narrow.margins.push_back((1 + kWide) * mean_s - one.value);
     sample.runs.push_back(one.run);
   }
-  const bool needs_more = promise.time_s.interval && promise.time_s.interval->high > (1 + kPrecise) * mean_s &&
-                          seeds < kMostNewSeeds &&
+  const bool needs_more = is_imprecise(promise.time_s) && seeds < kMostNewSeeds &&
                           static_cast<double>(seeds) * messages_of(promise.runs.front()) <= kMostMessages;
   if (needs_more) sample.fewest_seeds = seeds + 1;
   sample.constraints = {is_narrow, {needs_more || !scorer.has_target() || promise.reached == seeds}};
@@ -147,6 +151,10 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
   if (promise.ruling == Ruling::untested) return {};
   if (promise.extent.seeds.count == 1 && test.rules().is_stochastic)
     promise.ruling = std::min(promise.ruling, Ruling::by_chance);
+  // A few runs may all have escaped the long waits that faults cause. If these vary at all, they confirm nothing.
+  const bool has_few_seeds = promise.extent.seeds.count < study_.repetitions(nodes);
+  promise.lacks_seeds = has_few_seeds && study_.base().faults.any() && is_imprecise(promise.time_s);
+  if (promise.lacks_seeds) promise.ruling = std::min(promise.ruling, Ruling::by_chance);
 
   // The longer runs have the seeds of the curve, so they count only if they also differ from the promise.
   promise.longer = longer_runs(nodes, promise.change);

@@ -108,25 +108,17 @@ Screened Designs::under_first_seed(const ScaleDesign& design, const ScaleDesign&
   return {design, {*run}, cost, cost * menu(design.nodes)->price(design, start)};
 }
 
-// A design that gains without its price stays, because one crash or straggler can hide a part of its gain. So does the
-// best queue of a miniature, because that must race at the real size, where more of these strike.
+// A design that gains without its price stays, because one crash or straggler can hide a part of its gain.
 std::vector<Neighbour> Designs::worth_second_seed(const ScaleDesign& from, const ScaleDesign& start,
                                                   const std::vector<Neighbour>& neighbours) {
   const Screened before = under_first_seed(from, start);
   const std::vector<Screened> after =
       map_together(neighbours, [&](const Neighbour& one) { return under_first_seed(one.design, start); });
-  const auto score_of_queue = [this](const Screened& one) {
-    const AppliedDesign& values = applied(one.design);
-    return values.has_queue && values.role == DesignRole::setting ? one.score : HUGE_VAL;
-  };
-  double best_queue = score_of_queue(before);
-  for (const Screened& one : after) best_queue = std::min(best_queue, score_of_queue(one));
-  const bool keeps_queue = evaluator_.has_miniature(from.nodes) && std::isfinite(best_queue);
   std::vector<Neighbour> kept;
   for (std::size_t place = 0; place < after.size(); ++place) {
     const Screened& one = after[place];
     if (one.runs.empty()) continue;
-    if (std::isinf(before.score) || one.score < before.score || (keeps_queue && score_of_queue(one) == best_queue) ||
+    if (std::isinf(before.score) || one.score < before.score ||
         compare(before.runs.front(), one.runs.front()).gain >= kLeastGain)
       kept.push_back(neighbours[place]);
   }
@@ -137,17 +129,13 @@ std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, 
                                                           std::pair<DesignRole, DesignRole> roles, double least_gain) {
   SettingMenu* const all = menu(from.design.nodes);
   if (all == nullptr) return {};
-  const bool loses_work = mean_of_runs(from.runs, [](const Probe& run) { return 1 - run.useful_share; }) > 0;
-  const double most_gain = evaluator_.scorer().most_gain(from.runs), price = all->price(from.design, start);
   const double longest_round_s = evaluator_.scorer().time_without_loss(from.runs) / least_gain;
   const double miners = mean_of_runs(from.runs, &Probe::participants);
   std::vector<Neighbour> neighbours = all->neighbours(from.design);
-  std::erase_if(neighbours, [&](const Neighbour& one) {
-    const DesignRole role = all->apply(one.design).role;
-    const bool cannot_gain =
-        role != DesignRole::levelling && most_gain < least_gain && all->price(one.design, start) > price;
-    if (one.least_s_of_miner * (miners - 1) > longest_round_s) return true;
-    return role < roles.first || role > roles.second || cannot_gain || (one.needs_loss && !loses_work);
+  std::erase_if(neighbours, [&](const Neighbour& neighbour) {
+    const DesignRole role = all->apply(neighbour.design).role;
+    const bool is_slow_ring = neighbour.least_s_of_miner * (miners - 1) > longest_round_s;
+    return role < roles.first || role > roles.second || is_slow_ring;
   });
   if (evaluator_.has_dear_runs() && !from.runs.empty()) neighbours = worth_second_seed(from.design, start, neighbours);
   std::vector<ScreenedNeighbour> tried = map_together(neighbours, [&](const Neighbour& one) {
@@ -168,6 +156,11 @@ double Designs::least_cost(std::uint64_t nodes) {
 bool Designs::is_vetoed(const ScaleDesign& design) {
   const std::optional<Change> change = change_of(design, Fidelity::miniature);
   return change && evaluator_.is_vetoed(design.nodes, *change);
+}
+
+bool Designs::depends_on_order(const ScaleDesign& design) {
+  const std::optional<Change> change = change_of(design, Fidelity::miniature);
+  return change && evaluator_.depends_on_order(design.nodes, *change);
 }
 
 void Designs::name_untried(Decision& decision) const {

@@ -38,13 +38,15 @@ class Designs {
   /// \param start the design against which its changes are priced. By default, that is the config as written.
   [[nodiscard]] Screened screen(const ScaleDesign& design, const ScaleDesign& start = {});
   /// Screens the neighbours whose roles lie in this range, and returns those with a result, the best first. It skips
-  /// those that cannot gain `least_gain`, because they would need an efficiency above 100 %, or a faster ring.
+  /// a ring whose latencies alone keep it from gaining `least_gain`.
   [[nodiscard]] std::vector<ScreenedNeighbour> screen_neighbours(const Screened& from, const ScaleDesign& start,
                                                                  std::pair<DesignRole, DesignRole> roles,
                                                                  double least_gain = kPriceOfStep);
   /// Returns the cost that a size would have at an efficiency of 100 %; 0 if it is unknown. No setting can beat it.
   [[nodiscard]] double least_cost(std::uint64_t nodes);
   [[nodiscard]] bool is_vetoed(const ScaleDesign& design);
+  /// Tests only the veto of Evaluator::depends_on_order().
+  [[nodiscard]] bool depends_on_order(const ScaleDesign& design);
   /// Lets the progress know of a design that has run at its real size, unless it may still be vetoed.
   void offer(const ScaleDesign& design, std::span<const Probe> runs);
 

@@ -243,7 +243,8 @@ double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const 
 std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
                                                 Fidelity fidelity) {
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
-    const std::optional<Probe> calm = probes_.run({nodes, 0, made_calm(change, rounds), Hardware::as_described, fidelity});
+    const std::optional<Probe> calm =
+        probes_.run({nodes, 0, made_calm(change, rounds), Hardware::as_described, fidelity});
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
     if (round_s >= kNoDeadlineS) return std::nullopt;
@@ -290,21 +291,31 @@ double Evaluator::share_kept_on(Hardware hardware, std::uint64_t nodes, const Ch
   return kept_share(runs[0], runs[1]);
 }
 
-// If the budget allows fewer seeds than a lap has, further laps add none.
-SeedRuns Evaluator::entrant(std::uint64_t nodes, const Change& change, double messages) {
-  constexpr std::uint64_t kMostTimes = 8, kFewestRounds = 3;
-  const std::uint64_t most_rounds = has_alike_rounds_ || trains_model_ ? whole_rounds_ : kMostTimes * whole_rounds_;
-  const std::uint64_t rounds = keeps_rounds_ || has_users_code(study_.base())
-                                   ? whole_rounds_
-                                   : count_within(trains_model_ ? 0 : kMessagesOfRace, messages,
-                                                  std::max(kFewestRounds, timing_rounds_), most_rounds);
-  return [this, nodes, change, rounds](std::uint64_t count) {
-    Extent extent = within_budget(nodes, change, {seeds_of_race(kSeedsOfLap), rounds}, 1);
-    if (extent.seeds.count == kSeedsOfLap) extent.seeds.count = count;
-    std::vector<Probe> runs = run(nodes, change, extent);
-    for (std::size_t place = 0; !runs.empty() && runs.size() < count; ++place) runs.push_back(runs[place]);
-    return runs;
-  };
+// The entrant with the most messages decides how many rounds are affordable. Each miniature may then ask for more.
+std::uint64_t Evaluator::rounds_of_race(std::span<const SizedChange> field) {
+  constexpr std::uint64_t kMaxTimes = 8, kMinRounds = 3;
+  double messages = 0;
+  for (const auto& [nodes, change] : field) messages = std::max(messages, messages_of_round(nodes, change));
+  std::uint64_t wanted = whole_rounds_;
+  if (!keeps_rounds_ && !has_users_code(study_.base())) {
+    const std::uint64_t max_rounds = has_alike_rounds_ || trains_model_ ? whole_rounds_ : kMaxTimes * whole_rounds_;
+    const std::uint64_t min_rounds = std::max(kMinRounds, timing_rounds_);
+    wanted = count_within(trains_model_ ? 0 : kMessagesOfRace, messages, min_rounds, max_rounds);
+  }
+  const std::uint64_t affordable = count_within(budget().of_sample(), kSeedsOfLap * messages, 1, wanted);
+  std::uint64_t needed = 0;
+  for (const auto& [nodes, change] : field)
+    if (has_miniature(nodes)) needed = std::max(needed, fewest_rounds(nodes, change, affordable));
+  return needed > 0 ? needed : wanted;
+}
+
+std::uint64_t Evaluator::seeds_of_lap(double messages) const {
+  return is_large(study_) ? count_within(budget().of_sample(), messages, 1, kSeedsOfLap) : kSeedsOfLap;
+}
+
+std::vector<Probe> Evaluator::race_runs(std::uint64_t nodes, const Change& change, std::uint64_t rounds,
+                                        std::uint64_t seeds) {
+  return run(nodes, change, {seeds_of_race(seeds), rounds});
 }
 
 std::vector<Untried> Evaluator::too_large() const {

@@ -10,7 +10,7 @@
 /// | is_vetoed(): wrong work   | miniature | 24 that only vetoes use       | Length::screening                      |
 /// | depends_on_order()        | miniature | the same                      | Length::screening                      |
 /// | is_vetoed(): a model      | real      | five of the search and races  | the config's                           |
-/// | entrant()                 | real      | 3 to 12 that only races use   | up to eight times the config's         |
+/// | race_runs()               | real      | up to 12 that only races use  | rounds_of_race(), the same for all     |
 /// | promise(), confirm()      | real      | some that have chosen nothing | those of decision.json, the config's   |
 /// | on_curve(), longer_runs() | real      | those of the curve            | those of decision.json; long_run.hpp   |
 /// | pairs_on_curve()          | real      | those of the curve            | the config's                           |
@@ -50,6 +50,11 @@ struct Extent {
   GroupOrder order = GroupOrder::as_written;
 };
 
+struct SizedChange {
+  std::uint64_t nodes = 0;
+  Change change{};
+};
+
 /// Holds what a change achieves under seeds that have chosen nothing.
 struct Promise {
   std::uint64_t nodes = 0;
@@ -59,6 +64,7 @@ struct Promise {
   FigureEstimate time_s{};    ///< of a round, or the total time over the successes
   std::uint64_t reached = 0;  ///< the runs that reach the target
   Ruling ruling = Ruling::untested;
+  bool lacks_seeds = false;  ///< it is not confirmed, because the budget has allowed too few seeds for its faults
   std::optional<double> long_run_s{}, long_run_loss{};  ///< only if longer runs differ
   std::shared_ptr<const LongRun> longer{};              ///< may be null
 };
@@ -88,8 +94,14 @@ class Evaluator {
   /// Returns null if this network has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
 
-  /// Returns a function that makes the runs of a race. \param messages the most that any entrant has in a round.
-  [[nodiscard]] SeedRuns entrant(std::uint64_t nodes, const Change& change, double messages);
+  /// Returns up to eight times the config's rounds. \param field has the changes that its miniatures were screened
+  /// with.
+  [[nodiscard]] std::uint64_t rounds_of_race(std::span<const SizedChange> field);
+  /// Returns Entrant::seeds_of_lap. \param messages of a whole run.
+  [[nodiscard]] std::uint64_t seeds_of_lap(double messages) const;
+  /// Returns a run for each seed, or none if one fails.
+  [[nodiscard]] std::vector<Probe> race_runs(std::uint64_t nodes, const Change& change, std::uint64_t rounds,
+                                             std::uint64_t seeds);
 
   // vetoes.cpp has these three.
   /// Whether a change gives a worse model, or clearly more wrong work, than the same size as written. A training that

@@ -76,8 +76,6 @@ Probes::Probes(const ScaleStudy& study, std::span<const TrialRecord> records, co
       has_users_code_(has_users_code(study.base())),
       budget_(study, messages_of_curve(study, records)) {
   reuse_trials(records);
-  for (const TrialRecord& record : records)
-    if (record.trial >= study.grid_trials()) spend(record);
 }
 
 std::uint64_t Probes::simulated_miners(const ProbeRequest& request) {
@@ -160,7 +158,8 @@ void Probes::prepare(std::span<const ProbeRequest> batch) {
   for (const ProbeRequest& request : batch) {
     const std::uint64_t number = number_of(request);
     if (runs_.find(number) != nullptr) continue;
-    const std::uint64_t key = number_of({request.nodes, 0, request.set, request.hardware, request.fidelity, request.order});
+    const std::uint64_t key =
+        number_of({request.nodes, 0, request.set, request.hardware, request.fidelity, request.order});
     const Trial trial{request.nodes, request.repetition, study_.base().seed + request.repetition};
     try {
       if (!places.contains(key)) {
@@ -270,12 +269,8 @@ std::optional<Probe> Probes::of_curve(std::uint64_t nodes) {
   return curve_.contains(nodes) ? curve_[nodes] : run({.nodes = nodes});
 }
 
-void Probes::spend(const TrialRecord& record) {
-  progress_.spend(messages_of(probe_of(record).value_or(Probe{})) / budget_.expected());
-}
-
 void Probes::observe(const TrialRecord& record, const Trial& trial) {
-  spend(record);
+  progress_.count_run();
   if (simulator_->observer)
     simulator_->observer(progress_, is_search_trial(record.trial) ? trial.cell : study_.sizes().back());
 }

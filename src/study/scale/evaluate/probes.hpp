@@ -35,7 +35,7 @@ struct ProbeRequest {
   std::uint64_t nodes = 0, repetition = 0;
   std::vector<config::Override> set{};
   Hardware hardware = Hardware::as_described;
-  Fidelity fidelity = Fidelity::real;  ///< the run of a miniature has the work and the messages of its real size
+  Fidelity fidelity = Fidelity::real;         ///< the run of a miniature has the work and the messages of its real size
   GroupOrder order = GroupOrder::as_written;  ///< of the groups of miners
 };
 
@@ -91,7 +91,6 @@ class Probes {
   [[nodiscard]] experiment::ExperimentConfig config_of(const ProbeRequest& request, std::uint64_t miners) const;
   void reuse_trials(std::span<const TrialRecord> records);
   void note_failure(const TrialRecord& record, const ProbeRequest& request);
-  void spend(const TrialRecord& record);
   void observe(const TrialRecord& record, const Trial& trial);
 
   const ScaleStudy& study_;

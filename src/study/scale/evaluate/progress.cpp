@@ -9,7 +9,9 @@
 namespace stakemine::study {
 
 void SearchProgress::begin(SearchStage stage) {
-  stage_ = std::max(stage_, stage);
+  if (stage <= stage_) return;
+  stage_ = stage;
+  runs_of_stage_ = 0;
 }
 
 // The text decides a tie, so that the order of the offers does not.
@@ -20,9 +22,16 @@ void SearchProgress::offer(double score, DecidedDesign design) {
   best_ = std::move(design);
 }
 
+// The number of a stage's runs is not known in advance. So the share approaches the stage's end, and is halfway there
+// after the typical number.
 double SearchProgress::share() const {
-  constexpr std::array kLeftAtStage{1.0, 0.95, 0.65, 0.5, 0.25};
-  return 1 - kLeftAtStage.at(static_cast<std::size_t>(stage_)) / (1 + spent_);
+  struct Span {
+    double begin = 0, end = 0, typical_runs = 0;
+  };
+  constexpr std::array kSpans{Span{0, 0.02, 10}, Span{0.02, 0.3, 200}, Span{0.3, 0.42, 40}, Span{0.42, 0.45, 10},
+                              Span{0.45, 1, 100}};
+  const Span& span = kSpans.at(static_cast<std::size_t>(stage_));
+  return span.begin + (span.end - span.begin) * runs_of_stage_ / (runs_of_stage_ + span.typical_runs);
 }
 
 }  // namespace stakemine::study

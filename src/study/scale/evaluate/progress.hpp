@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Follows the search of `scale`: its stage, the part of its budget that it has used, and its best design so far.
+/// Follows the search of `scale`: its stage, the runs of that stage, and its best design so far.
 /// Nothing in the search reads it, so it cannot change an answer.
 #pragma once
 
@@ -23,19 +23,19 @@ class SearchProgress {
 
   /// Ignores a stage that has passed.
   void begin(SearchStage stage);
-  void spend(double share_of_budget) { spent_ += share_of_budget; }
+  void count_run() { ++runs_of_stage_; }
   /// Keeps the design with the lowest score. \param design has run at its real size, and needs no veto.
   void offer(double score, DecidedDesign design);
 
   [[nodiscard]] SearchStage stage() const { return stage_; }
-  /// Returns an estimate of the finished part, in [0, 1). Most studies leave much of their budget, so each stage also
-  /// moves it forward.
+  /// Returns an estimate of the finished part, in [0, 1). It passes one half only in the last stage, because that stage
+  /// may take most of the time.
   [[nodiscard]] double share() const;
   [[nodiscard]] const std::optional<DecidedDesign>& best() const { return best_; }
 
  private:
   SearchStage stage_ = SearchStage::limits;
-  double spent_ = 0;
+  double runs_of_stage_ = 0;
   std::pair<double, std::string> rank_{INFINITY, ""};
   std::optional<DecidedDesign> best_;
 };

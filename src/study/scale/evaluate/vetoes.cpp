@@ -16,7 +16,8 @@ bool may_depend_on_order(const experiment::ExperimentConfig& config, const Chang
   if (config.miners.size() < 2 || change.empty()) return false;
   const std::vector<config::Override> set = overrides_of(change);
   const auto rounding = std::ranges::find(set, std::vector<std::string>{"allocation", "type"}, &config::Override::path);
-  if (rounding != set.end()) return !stake::Apportionment::family().choose(rounding->value.string()).make()->is_random();
+  if (rounding != set.end())
+    return !stake::Apportionment::family().choose(rounding->value.string()).make()->is_random();
   const stake::AllocationConfig allocation = config.allocation_or_default();
   return allocation.rule.info().is_built_in && !allocation.rule.make()->is_random();
 }
@@ -54,7 +55,9 @@ bool Evaluator::depends_on_order(std::uint64_t nodes, const Change& change) {
 // Each miner has other random draws in the reversed network, so a difference must be more than chance.
 bool Evaluator::differs_when_reversed(std::uint64_t nodes, const Change& change) {
   constexpr double kFailure = 1e99;
-  const auto logarithm_of_cost = [&](const Probe& run) { return std::log(std::min(kFailure, scorer_.cost({&run, 1}))); };
+  const auto logarithm_of_cost = [&](const Probe& run) {
+    return std::log(std::min(kFailure, scorer_.cost({&run, 1})));
+  };
   for (const std::uint64_t seeds : {kFirstLook, kSeedsOfVeto}) {
     const auto runs = map_together(std::array{GroupOrder::as_written, GroupOrder::reversed}, [&](GroupOrder order) {
       return try_seeds(nodes, change, {seeds_of_veto(seeds), rounds(Length::screening), Fidelity::miniature, order});

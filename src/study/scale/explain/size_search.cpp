@@ -136,7 +136,8 @@ LimitingFields limiting_fields(Evaluator& evaluator) {
   if (const Change links = shared_links_among(reliefs); !links.empty() && small.gain(links) >= kLeastGain)
     limiting.shared_links = ReliefSearch{config, small}.smallest(links, kLargestPurchase).complete;
   for (const FieldChange& limit : of_limit(reliefs, "time limits"))
-    if (std::optional<FieldChange> longer = comparison->lengthened(limit)) limiting.time_limits.push_back(std::move(*longer));
+    if (std::optional<FieldChange> longer = comparison->lengthened(limit))
+      limiting.time_limits.push_back(std::move(*longer));
   return limiting;
 }
 

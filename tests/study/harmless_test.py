@@ -1,0 +1,222 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A decision of `scale` takes no gain that only the model allows, and its line says what it wins and costs."""
+
+import sys
+import unittest
+from pathlib import Path
+from statistics import fmean
+
+from study_case import PROGRAM, StudyCase
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "bench"))
+from harm_bench import score
+from harm_draws import draw_shipped
+from harm_judge import Judge, seconds
+from harm_programs import Program
+
+SHARDS = {"type": "synthetic", "shards": 48, "shard_time": "1 s"}
+# A validator needs a second for each update, so 19 updates are rated in time.
+RATED = {
+    "rounds": 3,
+    "task": {"type": "synthetic", "shards_per_miner": 1, "shard_time": "20 s"},
+    "miners": [{"count": 16}],
+    "validators": [{"count": 3, "evaluation_time": "1 s"}],
+    "consensus": {"type": "yuma", "rating_deadline": "20 s"},
+    "incentives": {"reward": "consensus"},
+}
+SILENT = {"name": "gone", "count": 1, "behavior": "silent"}
+CRASH = {"churn": [{"type": "window", "from": "1.5 s", "until": "1 h", "share": 0.1}]}
+
+
+class Case(StudyCase):
+    def scale(self, network, nodes, *words):
+        self.write("network.json", network)
+        self.said = self.call("scale", "network.json", f"--nodes={nodes}", "--threads=1", "--out=out", "--force", *words)
+        return self.said
+
+    def summary(self, config, *words):
+        self.write("replay.json", config)
+        self.call("run", "replay.json", *words, "--out=run", "--force")
+        return self.read("run/summary.json")
+
+    def decision(self):
+        return self.read("out/decision.json")
+
+    def cards(self):
+        return {card["name"]: card["value"] for card in self.page_data("out")["cards"]}
+
+
+class TimeLimits(Case):
+    def test_a_deadline_survives_slower_machines(self):
+        stragglers = [{"count": 16, "slowdown": {"type": "share_of_rounds", "share": 0.05, "factor": 5}}]
+        task = {"type": "timing", "parameters": "1M", "step_time": "20 s"}
+        self.scale({"rounds": 6, "task": task, "miners": stragglers, "protocol": {"deadline": "60 s"}}, "8,32")
+        slower = self.summary(self.decision(), "--set=/miners/0/background=0.2", "--rounds=30")
+        self.assertLess(slower["lost_share"], 0.1, self.said)
+
+    def test_the_timeout_of_retransmissions_is_not_shortened(self):
+        faults = {"loss": {"rate": "5 %", "retransmit": {"timeout": "1 s"}}}
+        self.scale({"rounds": 6, "task": SHARDS, "miners": [{"count": 12}], "faults": faults,
+                    "protocol": {"deadline": "30 s"}}, "16")
+        self.assertGreaterEqual(seconds(self.decision()["faults"]["loss"]["retransmit"]["timeout"]), 1, self.said)
+        self.assertNotIn("time limits", self.said)
+
+    def fitted_deadline_s(self, network):
+        """Single chunks with heartbeats leave the search nothing but a shorter deadline against a crash."""
+        queue = {"queue": "shared", "chunk": 1, "heartbeat": True, "backups": 0}
+        protocol = {"deadline": "10 min", "reassign": 3, "dispatch": queue} | network.pop("protocol", {})
+        self.scale({"rounds": 1, "task": SHARDS, "miners": [{"count": 20}], "faults": CRASH, "protocol": protocol} | network,
+                   "20", "--verbose")
+        changes = [one["set"] for one in self.read("out/advice.json")]
+        deadlines = [one["/protocol/deadline"] for one in changes if "/protocol/deadline" in one]
+        self.assertTrue(deadlines, changes)
+        return min(float(one.removesuffix("ms")) / 1000 if one.endswith("ms") else float(one[:-1]) for one in deadlines)
+
+    def test_a_deadline_is_longer_than_the_round_trip_to_the_farthest_region(self):
+        regions = [{"name": "near", "share": 0.9}, {"name": "far", "share": 0.1}]
+        self.assertGreater(self.fitted_deadline_s({"network": {"type": "regions", "regions": regions, "latency": "2 s"}}), 4)
+
+    def test_a_deadline_lets_the_coordinator_hear_every_miner(self):
+        few = SHARDS | {"shards": 10, "shard_time": "3 s"}
+        self.assertGreater(self.fitted_deadline_s({"task": few, "protocol": {"message_time": "100 ms"}}), 2)
+
+    def test_the_wait_for_a_silent_validator_is_cut_to_a_multiple_of_the_time_of_the_others(self):
+        consensus = {"type": "yuma", "rating_deadline": "1 h"}
+        self.scale(RATED | {"validators": [*RATED["validators"], SILENT], "consensus": consensus}, "8,16")
+        decision = self.decision()
+        needed_s = decision["miners"][0]["count"]
+        self.assertAlmostEqual(seconds(decision["consensus"]["rating_deadline"]) / needed_s, 1.5, delta=0.1, msg=self.said)
+        self.assertIn("Bottleneck at 16 nodes: the wait for missing ratings", self.said)
+        slower = self.summary(decision, "--set=/validators/0/evaluation_time=1.25s")
+        self.assertEqual((slower["consensus"]["missed_ratings"], slower["pay"]["unpaid_share"]), (0, 0))
+
+
+class Ratings(Case):
+    def test_the_figure_leaves_silent_validators_out(self):
+        late = {"name": "slow", "count": 1, "evaluation_time": "2 s"}
+        summary = self.summary(RATED | {"validators": [*RATED["validators"], late, SILENT]})
+        self.assertEqual(summary["consensus"]["missed_ratings"], 1 / 4)
+        self.assertEqual((summary["lost_share"], summary["lost_work_share"]), (0, 0))
+
+    def test_the_decision_pays_its_miners(self):
+        self.scale(RATED, "8,16,32,64")
+        self.assertEqual(self.summary(self.decision())["consensus"]["unpaid_honest_miners"], 0, self.said)
+        self.assertIn("Bottleneck at 64 nodes: the validators' evaluation (", self.said)
+
+    def test_the_curve_names_a_size_that_is_rated(self):
+        said = self.scale(RATED, "8,16,32", "--no-advice")
+        self.assertIn("Highest throughput of the sizes with the most useful work: 16 nodes", said)
+        self.assertIn("No size gets a rating in time", self.scale(RATED, "32,64", "--no-advice"))
+
+    def test_without_any_rating_nothing_is_decided(self):
+        self.assertIn("No decision: at no size does a rating arrive", self.scale(RATED | {"validators": [SILENT]}, "4,8"))
+        self.assertFalse((self.folder / "out/decision.json").exists())
+
+    def test_a_plan_stops_where_the_ratings_do(self):
+        self.write("network.json", RATED)
+        plan = ["plan", "network.json", "--most=/miners/0/count=4,64", "--require=round_s <= 60 s", "--out=out", "--force"]
+        self.assertRegex(self.call(*plan), r"Largest `/miners/0/count` with `round_s <= 60 s`: 19,")
+        self.assertRegex(self.call(*plan, "--require=useful_shards >= 0"), r"`: 64 \(the end of the range\)")
+
+    def test_a_plan_still_finds_the_shortest_deadline(self):
+        self.write("network.json", RATED | {"validators": [*RATED["validators"], SILENT]})
+        self.call("plan", "network.json", "--least=/consensus/rating_deadline=1s,60s", "--require=round_s <= 60 s", "--out=out")
+        self.assertAlmostEqual(seconds(self.read("out/meets/config.json")["consensus"]["rating_deadline"]), 18, delta=2)
+
+    def test_a_sweep_does_not_recommend_a_deadline_that_no_rating_meets(self):
+        self.write("network.json", RATED)
+        axes = [{"pointer": "/consensus/rating_deadline", "values": ["1 s", "20 s"]}]
+        for goal in {"metrics": ["round_s"]}, {"metrics": ["useful_rate"]}, {"least": "round_s"}, {"most": "useful_rate"}:
+            self.write("sweep.json", {"base": "network.json", "axes": axes, "repetitions": 2} | goal)
+            self.call("sweep", "sweep.json", "--out=out", "--force")
+            answer = next(one["clause"] for one in self.read("out/findings.json") if one["rank"] == "answer")
+            self.assertRegex(answer, r"^[^;(]*20 s", goal)
+
+
+class OrderOfGroups(Case):
+    def test_the_decision_keeps_its_promise_and_its_wrong_work_with_the_groups_reversed(self):
+        batch = {"type": "timing", "parameters": "125M", "number_size": "fp16", "step_work": "4 Pflop", "shards": 512}
+        fleet = [{"name": "fast", "count": 2, "speed": "150 Tflop/s"}, {"name": "slow", "count": 6, "speed": "20 Tflop/s"}]
+        cheats = [{"name": "honest", "count": 8}, {"name": "cheats", "count": 2, "behavior": "sign_flip"}]
+        checked = {"task": SHARDS | {"shards": 20}, "miners": cheats, "protocol": {"verification": "adaptive"}}
+        for network, nodes in ({"task": batch, "miners": fleet, "protocol": {"message_time": 0.1}}, "32"), (checked, "30"):
+            self.scale({"rounds": 10} | network, nodes)
+            decision = self.decision()
+            means = []
+            for miners in decision["miners"], decision["miners"][::-1]:
+                runs = [self.summary(decision | {"miners": miners, "seed": seed}) for seed in range(100, 112)]
+                means.append((fmean(run["round_s"] for run in runs),
+                              fmean(run.get("verification", {}).get("error_rate", 0) for run in runs)))
+            (_, written_errors), (reversed_s, reversed_errors) = means
+            self.assertAlmostEqual(reversed_s / self.decided()["time_s"], 1, delta=0.1, msg=self.said)
+            self.assertAlmostEqual(reversed_errors, written_errors, delta=0.02, msg=self.said)
+
+
+class Lines(Case):
+    def test_a_slower_decision_says_what_it_buys(self):
+        said = self.scale(RATED, "32")
+        self.assertIn("It is slower than as written, by 30.", said)
+        self.assertIn("In return: missed ratings 0 % instead of 100 %; unpaid miners 0 % instead of 100 %.", said)
+
+    def test_the_gain_is_that_of_the_useful_work(self):
+        # As written, half of the miners miss the deadline: 4 shards count in 3 s. Without it, 8 shards count in 4.04 s.
+        task = {"type": "timing", "parameters": 1000, "step_time": "2 s"}
+        miners = [{"count": 4}, {"count": 4, "speed": "0.5 Gflop/s"}]
+        said = self.scale({"rounds": 2, "task": task, "miners": miners, "protocol": {"deadline": "3 s"}}, "8")
+        self.assertEqual(self.cards()["Gain"], f"{(8 / 4.04) / (4 / 3):.2f}×", said)
+        self.assertRegex(said, r"slower than as written.*In return: 1\.\d+× the useful work in a second; lost work 0 % instead of 50")
+
+    def test_weak_scaling_states_the_throughput(self):
+        task = {"type": "synthetic", "shards_per_miner": 1, "shard_work": "10 Gflop", "shard_size": 0, "result_size": 0}
+        network = {"rounds": 1, "task": task, "miners": [{"count": 4}], "network": {"link": {"latency": "1 us"}}}
+        self.assertIn("as written. Its throughput is 20 Gflop/s, 4.0× that of 5 nodes.", self.scale(network, "5,20"))
+        self.assertEqual(self.cards()["Throughput"], "20 Gflop/s")
+        self.assertNotIn("throughput", self.scale(network | {"task": SHARDS}, "4,16"))
+
+    def test_miners_that_work_for_nothing_are_named(self):
+        # Backups beat the slow miners to every chunk.
+        miners = [{"name": "fast", "count": 6}, {"name": "slow", "count": 2, "speed": "0.1 Gflop/s"}]
+        queue = {"dispatch": {"queue": "shared", "chunk": 1}}
+        said = self.scale({"rounds": 3, "task": SHARDS | {"shards": 24}, "miners": miners, "protocol": queue}, "8")
+        unpaid = self.summary(self.decision())["pay"]["unpaid_share"]
+        self.assertEqual(unpaid, 2 / 8, said)
+        self.assertIn("Worse than as written: unpaid miners 25.0 % instead of 0 %.", said)
+
+    def test_a_size_that_pays_fewer_miners_is_named(self):
+        validators = [{"count": 3, "sample": 8}]
+        said = self.scale(RATED | {"validators": validators, "consensus": "yuma"}, "8,64")
+        self.assertRegex(said, r"Decision: 64 nodes.* Worse than with 8 nodes: unpaid miners [\d.]+ % instead of 0 %")
+
+    def test_more_nodes_are_not_suggested_if_the_figures_exclude_a_gain(self):
+        lengths = {"type": "explicit", "values": [100] + [10] * 99}
+        said = self.scale({"rounds": 1, "task": {"type": "synthetic", "shard_time": lengths}, "miners": [{}]}, "4,100")
+        self.assertNotIn("a larger one may be better", said)
+        task = {"type": "synthetic", "shards_per_miner": 1, "shard_time": "1 s", "result_size": "100 MB"}
+        hub = {"hub": {"bandwidth": "1 Gbit/s"}, "link": {"bandwidth": "10 Gbit/s"}}
+        said = self.scale({"rounds": 1, "task": task, "miners": [{}], "network": hub}, "2,8")
+        self.assertRegex(said, r"Decision: 8 nodes.*More nodes can gain little, because the coordinator or its link is busy 8\d")
+
+    def test_written_retries_are_not_raised_without_a_gain(self):
+        self.call("scale", "dask", "--nodes=4", "--set=/task/shards=400", "--set=/faults/churn/0/effect=crash", "--out=out")
+        self.assertNotIn("/protocol/reassign", self.decided()["set"])
+        self.assertGreater(seconds(self.decision()["protocol"]["deadline"]), 0.1)
+
+
+class Yardstick(StudyCase):
+    def test_drawn_cases_are_harmless(self):
+        for number in 1, 18, 29, 30:  # They have votes, far miners, ratings and a tree.
+            judge = Judge(Program(PROGRAM, self.folder))
+            text, harm = score(judge, *draw_shipped(judge, 1, number))
+            self.assertEqual(harm, {"slower": [], "outcome": [], "brittle": []}, text)
+
+    def test_it_finds_a_planted_deadline_for_ratings(self):
+        judge = Judge(Program(PROGRAM, self.folder))
+        judge.run(RATED | {"consensus": {"type": "yuma", "rating_deadline": "30 s"}}, 1)
+        written = self.read("run/config.json")
+        for deadline, kind in ("1 s", "outcome"), ("16.5 s", "brittle"):
+            planted = written | {"consensus": written["consensus"] | {"rating_deadline": deadline}}
+            self.assertTrue(judge.judge(planted, written, [16], "")[kind], deadline)
+
+
+if __name__ == "__main__":
+    unittest.main()
