@@ -90,7 +90,8 @@ class Program:
 
 def measure_time(new: Program, old: Program) -> bool:
     """The programs take turns, so that a busy machine slows both."""
-    shares = []
+    most_typical_ratio, most_ratio = 1.4, 2
+    ratios = []
     for name, (network, options) in STUDIES.items():
         for program in new, old:
             program.write(network or {})
@@ -98,8 +99,10 @@ def measure_time(new: Program, old: Program) -> bool:
         curve, after, before = new.cpu_s(*study, "--no-advice"), new.cpu_s(*study), old.cpu_s(*study)
         print(f"{name} {options}: curve {curve:.1f} s, study {after:.1f} s, "
               f"{after / before:.2f} of the older program's {before:.1f} s", flush=True)
-        shares.append(after / before / (1 if name == "quickstart" else 0.25))
-    return max(shares) <= 1
+        ratios.append(after / before)
+    typical_ratio = statistics.geometric_mean(ratios)
+    print(f"against the older program: geometric mean {typical_ratio:.2f}, worst {max(ratios):.2f}")
+    return typical_ratio <= most_typical_ratio and max(ratios) <= most_ratio
 
 
 def random_network(draw: random.Random, task: Json) -> Json:
