@@ -62,6 +62,7 @@ stakemine_module(NAME experiment
     summary/cost.cpp
     summary/delegation_report.cpp
     summary/equal_miners.cpp
+    summary/exceeded_cap.cpp
     summary/judgement.cpp
     summary/large_results.cpp
     summary/load_imbalance.cpp

@@ -10,6 +10,8 @@
 #include "core/index_blocks.hpp"
 #include "core/repeated_sum.hpp"
 #include "protocol/nobody_can_work.hpp"
+#include "stake/capped_stakes.hpp"
+#include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -202,6 +204,7 @@ void Assigner::assign_to_clients(Round round, WorkPlan& plan, Assignments& assig
   for (const MinerIndex miner : drawn) weights_of_clients_[miner] = of_all[miner];
   std::ranges::fill(shards_, 0);
   if (drawn.empty()) return;
+  if (const auto* const cap = stake::as_capped_share(setup_.stake_weighting)) cap->cap_again(weights_of_clients_);
   use_weights(weights_of_clients_);
   assign_by_weight(round, plan, assignments, runner);
   use_weights(of_all);
@@ -265,14 +268,31 @@ std::vector<MinerIndex> Assigner::able_miners() const {
   return able;
 }
 
-learning::ClientDraw Assigner::draw_among(std::span<const MinerIndex> able, Round round) const {
-  const bool keeps_rates = !first_able_.empty();
-  return {.seed = setup_.seed,
-          .round = round,
-          .able = keeps_rates ? first_able_ : able,
-          .stakes = keeps_rates ? setup_.population->stake.units : current_.stakes,
-          .count = workload_.clients()->among(keeps_rates ? first_able_.size() : able.size())};
-}
+// If rates are kept, the draw has the miners and the stakes of the first round.
+class Assigner::DrawInputs {
+ public:
+  DrawInputs(const Assigner& assigner, std::span<const MinerIndex> able)
+      : assigner_(assigner),
+        able_(keeps_rates() ? assigner.first_able_ : able),
+        stakes_(assigner.weighting(), keeps_rates() ? assigner.setup_.population->stake.units : assigner.stakes(),
+                able_) {}
+
+  // The result refers to this object.
+  [[nodiscard]] learning::ClientDraw of_round(Round round) const {
+    return {.seed = assigner_.setup_.seed,
+            .round = round,
+            .able = able_,
+            .stakes = stakes_.all(),
+            .count = assigner_.workload_.clients()->among(able_.size())};
+  }
+
+ private:
+  [[nodiscard]] bool keeps_rates() const { return !assigner_.first_able_.empty(); }
+
+  const Assigner& assigner_;
+  std::span<const MinerIndex> able_;
+  stake::CappedStakes stakes_;
+};
 
 std::vector<MinerIndex> Assigner::clients(Round round) {
   std::vector<MinerIndex>& able = pool_.able;
@@ -280,7 +300,8 @@ std::vector<MinerIndex> Assigner::clients(Round round) {
   if (able.empty()) throw RunError(kNobodyCanWork);
   const auto wanted = workload_.clients();
   if (!wanted) return able;
-  const learning::ClientDraw from = draw_among(able, round);
+  const DrawInputs inputs{*this, able};
+  const learning::ClientDraw from = inputs.of_round(round);
   if (wanted->method == learning::DrawMethod::sparse && !pool_.draws) pool_.draws = wanted->by->prepare(from);
   std::vector<MinerIndex> drawn =
       config::call_member(*wanted->by, [&] { return pool_.draws ? pool_.draws->draw(round) : wanted->by->draw(from); });
@@ -300,7 +321,8 @@ std::vector<double> Assigner::independent_rates(Round round) const {
   const auto wanted = workload_.clients();
   if (!wanted) return {};
   const std::vector<MinerIndex> able = able_miners();
-  const learning::ClientDraw from = draw_among(able, round);
+  const DrawInputs inputs{*this, able};
+  const learning::ClientDraw from = inputs.of_round(round);
   const auto rates = wanted->by->independent_rates(from);
   if (!rates) return {};
   std::vector<double> by_miner(setup_.population->size());

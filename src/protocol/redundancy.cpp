@@ -2,6 +2,7 @@
 #include "stakemine/protocol/redundancy.hpp"
 
 #include "core/tie_rank.hpp"
+#include "stake/capped_stakes.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -47,7 +48,8 @@ void replicate(std::size_t copies, const Population&, const Workload& workload, 
   if (copies <= 1) return;
   std::vector<std::size_t> by_stake(participants), rank(participants);
   std::iota(by_stake.begin(), by_stake.end(), std::size_t{0});
-  std::ranges::sort(by_stake, ByStake{assigner.stakes(), tie_seed},
+  const stake::CappedStakes stakes{assigner.weighting(), assigner.stakes()};
+  std::ranges::sort(by_stake, ByStake{stakes.all(), tie_seed},
                     [&](std::size_t participant) { return plan.miner[participant]; });
   for (std::size_t i = 0; i < participants; ++i) rank[by_stake[i]] = i;
   const WorkPlan once = std::exchange(plan, {});
@@ -65,7 +67,8 @@ void replicate(std::size_t copies, const Population&, const Workload& workload, 
 void reassign(std::vector<LostWork> lost, std::span<const MinerIndex> available, const Population&,
               const Workload& workload, const Assigner& assigner, WorkPlan& plan, Assignments& assignments,
               std::uint64_t tie_seed) {
-  const ByStake larger_stake_first{assigner.stakes(), tie_seed};
+  const stake::CappedStakes stakes{assigner.weighting(), assigner.stakes()};
+  const ByStake larger_stake_first{stakes.all(), tie_seed};
   std::ranges::sort(lost, larger_stake_first, &LostWork::miner);
   if (lost.size() > available.size()) lost.resize(available.size());
   std::vector<MinerIndex> by_stake(available.begin(), available.end());

@@ -22,6 +22,7 @@
 #include "protocol/round_aggregator.hpp"
 #include "protocol/waits/critical_path.hpp"
 #include "protocol/work_exchange.hpp"
+#include "stake/capped_stakes.hpp"
 
 #include <optional>
 
@@ -67,6 +68,8 @@ struct RunParts {
   }
   /// The shards that the round has assigned, and on which the plan has no update.
   [[nodiscard]] std::uint64_t lost_shards(const WorkPlan& plan) const;
+  /// [miners] the stakes by which these miners share checks and pieces.
+  [[nodiscard]] stake::CappedStakes capped_stakes(std::span<const MinerIndex> among) const;
   /// Whether the validator had left when the round began. It then has no turn and no vote in this round.
   [[nodiscard]] bool has_left(std::uint32_t validator, const RoundState& round) const;
   /// [validators] their voting power in this round, scaled to 62 bits.

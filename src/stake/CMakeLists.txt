@@ -5,6 +5,6 @@ stakemine_module(NAME stake
     allocation/largest_remainder.cpp allocation/quota_method.cpp allocation/systematic.cpp allocation/webster.cpp
     weighting/by_speed.cpp weighting/capped.cpp weighting/equal.cpp weighting/power.cpp weighting/stake.cpp
     allocation_config.cpp allocation_policy.cpp
-    apportionment.cpp stake_table.cpp weighting.cpp wide.cpp weighting/capped_share.cpp weighting/collateral.cpp
+    apportionment.cpp capped_stakes.cpp stake_table.cpp weighting.cpp wide.cpp weighting/capped_share.cpp weighting/collateral.cpp
   DEPENDS core config
   PRIVATE_LIBRARIES fmt::fmt)

@@ -94,6 +94,9 @@ add_test(NAME Round.LargeModelsAreShardedAndSummed COMMAND ${round_python}/large
 set_tests_properties(Round.DeadlinesSpareHealthyMiners Round.LargeModelsAreShardedAndSummed
   PROPERTIES LABELS random TIMEOUT 600)
 
+add_test(NAME Round.ACapGovernsAllWork COMMAND ${round_python}/caps_test.py $<TARGET_FILE:stakemine>)
+set_tests_properties(Round.ACapGovernsAllWork PROPERTIES LABELS random TIMEOUT 600)
+
 add_test(NAME Round.RetriesFindAnotherMiner COMMAND ${round_python}/retries_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Round.MinersWorkAgainAfterOutages COMMAND ${round_python}/outages_test.py $<TARGET_FILE:stakemine>)
 set_tests_properties(Round.RetriesFindAnotherMiner Round.MinersWorkAgainAfterOutages PROPERTIES LABELS random TIMEOUT 600)

@@ -73,6 +73,8 @@ class Assigner {
   [[nodiscard]] bool can_work(MinerIndex miner) const;
   /// [n] the stakes that count now.
   [[nodiscard]] std::span<const std::uint64_t> stakes() const { return current_.stakes; }
+  /// Turns these stakes into weights; may be null.
+  [[nodiscard]] const stake::Weighting* weighting() const { return setup_.stake_weighting; }
   /// If miners hold the data: from now on, those with 1 do not take part. \param absent [n] or empty; must stay valid
   /// until the next call.
   void leave_out(std::span<const std::uint8_t> absent) {
@@ -140,8 +142,8 @@ class Assigner {
   [[nodiscard]] double weight_share(MinerIndex miner) const;
   /// The miners that can take part if miners hold the data, ascending: those with shards, and attackers that need none.
   [[nodiscard]] std::vector<MinerIndex> able_miners() const;
-  /// Returns the inputs of a draw among these miners.
-  [[nodiscard]] learning::ClientDraw draw_among(std::span<const MinerIndex> able, Round round) const;
+  /// Holds the inputs of a draw of clients.
+  class DrawInputs;
   /// Those that take part in the round.
   [[nodiscard]] std::vector<MinerIndex> clients(Round round);
   void use_standing(const Standing& standing);

@@ -15,6 +15,7 @@
 #include "network/readers/whole_graph.hpp"
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/extra_work.hpp"
+#include "stake/capped_stakes.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
 #include "tasks/draw_lengths.hpp"
 
@@ -107,9 +108,9 @@ void check_pieces(const Network& network, const protocol::Workload& workload) {
   const ExperimentConfig& config = network.config;
   if (!config.protocol.pieces || !config.protocol.verification) return;
   const auto rule = config.protocol.verification.make();
+  const stake::CappedStakes stakes{network.stake_weighting.get(), network.population.stake.units};
   const std::uint64_t pieces =
-      workload.shards() /
-      protocol::largest_piece(config.protocol, rule.get(), network.population.stake.units, workload.shards());
+      workload.shards() / protocol::largest_piece(config.protocol, rule.get(), stakes.all(), workload.shards());
   const double update_bytes = sizeof(double) * static_cast<double>(workload.update_size());
   const double bytes = static_cast<double>(pieces) * rule->most_updates() * (kChunkBytes + 2 * update_bytes);
   if (const double limit = limit_or_usable_bytes(config.runtime.memory_limit_bytes); bytes > limit)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Finds settings that are legal, but do not do in this run what their users expect.
 #include "stakemine/config/cell_text.hpp"
-#include "stakemine/core/running_sum.hpp"
 #include "stakemine/experiment/population.hpp"
 #include "stakemine/learning/client_sampling.hpp"
 #include "stakemine/protocol/model_workload.hpp"
@@ -12,14 +11,13 @@
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/aggregation_warnings.hpp"
 #include "experiment/summary/approximation_warnings.hpp"
+#include "experiment/summary/exceeded_cap.hpp"
 #include "experiment/summary/long_shards.hpp"
 #include "experiment/summary/offence_warnings.hpp"
 #include "experiment/summary/privacy_warnings.hpp"
 #include "experiment/summary/training_warnings.hpp"
 #include "experiment/summary/warning_kinds.hpp"
 #include "protocol/as_model_workload.hpp"
-#include "protocol/dispatch/queue_properties.hpp"
-#include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -256,89 +254,12 @@ std::string refused_honest_miners(const Network& network) {
                          : fmt::format("{} groups", groups.size()));
 }
 
-constexpr double kCapTolerance = 1.05;  // the factor by which a share may exceed a cap without a warning
-
-template <class Amounts>
-double total_of(const Amounts& amounts) {
-  RunningSum total;
-  for (const auto amount : amounts) total.add(static_cast<double>(amount));
-  return total.value();
-}
-
-template <class Amounts>
-double share_of_miner(const Amounts& amounts, std::size_t miner) {
-  return miner < amounts.size() ? static_cast<double>(amounts[miner]) / total_of(amounts) : 0;
-}
-
-// Why a miner's share of the weights has grown during the run; empty if the cause is not known.
-std::string_view cause_of_grown_weight(const ExperimentConfig& config, const NetworkRun& run) {
-  const stake::AllocationConfig allocation = config.allocation_or_default();
-  if (allocation.has_policy()) return "/allocation/policy changes the weights after the cut";
-  if (allocation.weighting.is<stake::CappedWeighting>()) {
-    if (allocation.speed != stake::SpeedSource::none) return "/allocation/speed multiplies the weights after the cut";
-    if (config.protocol.reputation || !run.stakes_at_end.empty()) return {};
-  }
-  const auto leaves = [](const network::ChurnConfig& churn) { return churn.effect == network::WhenDown::leave; };
-  return std::ranges::any_of(config.faults.churn, leaves) ? "the work of absent miners goes to those that are left"
-                                                          : "";
-}
-
-// Why a miner has done more than the share `expected` of the work; empty if the cause is not known.
-std::string_view cause_of_more_work(const ExperimentConfig& config, const NetworkRun& run, std::size_t miner,
-                                    double expected) {
-  if (config.protocol.is_asynchronous()) return "in asynchronous mode, a miner that answers sooner gets more work";
-  const double quota = share_of_miner(run.quota, miner), assigned = share_of_miner(run.shards, miner);
-  if (quota > kCapTolerance * expected) return cause_of_grown_weight(config, run);
-  if (config.protocol.dispatch && (run.dispatch.stolen_shards > 0 || protocol::queue_of(config.protocol).is_shared))
-    return "under /protocol/dispatch, a miner that finishes early takes more work";
-  const double rounding = run.largest_deviation * static_cast<double>(run.totals.rounds());
-  if (assigned > kCapTolerance * expected && (assigned - quota) * total_of(run.shards) <= kCapTolerance * rounding)
-    return "the allocation rounds to whole shards";
-  if (run.shards_done[miner] <= kCapTolerance * expected * total_of(run.shards))
-    return "other miners have not done all their work";
-  return {};
-}
-
-// Why the weights with which a run begins exceed the cap.
-std::string cause_of_large_weight(const Network& network, double cap) {
-  const auto miners = std::ranges::count_if(network.allocation_weights(), [](std::uint64_t one) { return one > 0; });
-  if (cap * static_cast<double>(miners) < 1)
-    return fmt::format("the miners with stake are too few for this cap: it needs {:.0f}", std::ceil(1 / cap));
-  return R"("capped" refers to the total stake before the cut; the weighting "capped_share" limits the share itself)";
-}
-
-std::string exceeded_cap(const Network& network, const NetworkRun& run) {
-  constexpr double kRoundedShards = 2;  // in the whole run
-  const config::Choice<stake::Weighting> weighting = network.config.allocation_or_default().weighting;
-  double cap = 1;
-  if (const auto* const of_stake = weighting.options_as<stake::CappedWeighting::Options>()) {
-    cap = of_stake->maximum_share;
-  } else if (const auto* const of_weights = weighting.options_as<stake::CappedShareWeighting::Options>()) {
-    cap = of_weights->maximum_share;
-  }
-  if (cap == 1) return {};
-  const auto miner = static_cast<std::size_t>(std::ranges::max_element(run.shards_done) - run.shards_done.begin());
-  const double done = share_of_miner(run.shards_done, miner);
-  if (!(done > kCapTolerance * cap)) return {};
-  const double weight = share_of_miner(network.allocation_weights(), miner);
-  std::string causes = weight > kCapTolerance * cap ? cause_of_large_weight(network, cap) : "";
-  if (causes.empty() && (done - cap) * total_of(run.shards_done) <= kRoundedShards) return {};
-  if (causes.empty() || done > kCapTolerance * weight) {
-    const std::string_view more = cause_of_more_work(network.config, run, miner, causes.empty() ? cap : weight);
-    if (!more.empty()) causes = fmt::format("{}{}{}", more, causes.empty() ? "" : ", and ", causes);
-  }
-  return fmt::format(
-      "one miner has {:.3g} % of the work that was done, although /allocation/weighting/maximum_share is "
-      "{:.3g} %{}",
-      100 * done, 100 * cap, causes.empty() ? "; the cause is not known" : ", because " + causes);
-}
-
 }  // namespace
 
 Warnings find_warnings(const Network& network, const NetworkRun& run, const protocol::Workload& workload) {
   Warnings warnings = config_notes(network.config, run.totals.rounds());
   add_warning(warnings, "shut_out", refused_honest_miners(network));
-  add_warning(warnings, "exceeded_cap", exceeded_cap(network, run));
+  add_warning(warnings, "exceeded_cap", exceeded_cap(network, run, workload));
   add_warning(warnings, "long_shard", shard_beyond_deadline(network, run, workload.lengths()));
   add_privacy_warnings(network, run, workload, warnings);
   add_aggregation_warnings(network, run, workload, warnings);

@@ -7,6 +7,7 @@
 #include "core/tie_rank.hpp"
 #include "protocol/checks/copy_dealer.hpp"
 #include "protocol/run_parts.hpp"
+#include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -28,8 +29,9 @@ std::uint64_t largest_piece(const ProtocolConfig& protocol, const Verification* 
 
 std::uint64_t ExtraWork::largest_piece_among(std::span<const MinerIndex> miners) const {
   if (!parts_.setup.protocol.pieces) return parts_.workload.shards();
+  const stake::CappedStakes capped = parts_.capped_stakes(miners);
   std::vector<std::uint64_t> stakes;
-  for (const MinerIndex miner : miners) stakes.push_back(parts_.payroll.effective_stakes()[miner]);
+  for (const MinerIndex miner : miners) stakes.push_back(capped[miner]);
   return largest_piece(parts_.setup.protocol, parts_.setup.verification, stakes, parts_.workload.shards());
 }
 
@@ -85,6 +87,14 @@ std::uint64_t ExtraWork::room_of(MinerIndex miner) const {
   return static_cast<std::uint64_t>(std::min(room, static_cast<double>(parts_.workload.shards())));
 }
 
+// A retry may double a miner's work.
+bool ExtraWork::retry_fits_cap(MinerIndex miner) const {
+  const stake::CappedShareWeighting* const cap = stake::as_capped_share(parts_.setup.stake_weighting);
+  if (cap == nullptr) return true;
+  const double share = static_cast<double>(own_shards(miner)) / static_cast<double>(parts_.workload.shards());
+  return 2 * share <= cap->maximum_share();
+}
+
 // The lost shards go to as few miners as possible. Each further miner could fail too, and the round would then wait for
 // another deadline.
 std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork> lost,
@@ -100,6 +110,7 @@ std::vector<LostWork> ExtraWork::divide(RoundState& round, std::vector<LostWork>
   const double least = miners.empty() ? 0 : std::min(1.0, quota_of(std::ranges::min(miners, {}, quota_of)));
   for (const MinerIndex miner : idle)
     if (quota_of(miner) >= least) miners.push_back(miner);
+  std::ranges::stable_partition(miners, [this](MinerIndex miner) { return retry_fits_cap(miner); });
   std::ranges::stable_partition(miners, [&](MinerIndex miner) { return !std::ranges::binary_search(failed, miner); });
 
   std::uint64_t shards = 0, covered = 0;

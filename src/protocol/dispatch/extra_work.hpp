@@ -56,6 +56,7 @@ class ExtraWork {
                                              std::span<const MinerIndex> failed) const;
 
  private:
+  [[nodiscard]] bool retry_fits_cap(MinerIndex miner) const;
   [[nodiscard]] std::uint64_t own_shards(MinerIndex miner) const;
   [[nodiscard]] ShardRange cut_front(ShardRange& rest, std::uint64_t most) const;
 

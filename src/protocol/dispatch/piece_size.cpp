@@ -18,7 +18,10 @@ namespace {
 class PieceSizer {
  public:
   PieceSizer(RunParts& parts, const WorkerPool& workers)
-      : parts_(parts), workers_(workers), rules_(*parts.setup.protocol.dispatch) {}
+      : parts_(parts),
+        workers_(workers),
+        rules_(*parts.setup.protocol.dispatch),
+        stakes_(parts.capped_stakes(workers.miners())) {}
 
   [[nodiscard]] std::uint64_t fit_to_checkers(std::uint64_t piece) const;
 
@@ -37,6 +40,7 @@ class PieceSizer {
   RunParts& parts_;
   const WorkerPool& workers_;
   const DispatchConfig& rules_;
+  stake::CappedStakes stakes_;
 };
 
 // Without heartbeats, a copy must end within the deadline. It should also end before its checker's next crash. Like
@@ -48,8 +52,7 @@ double PieceSizer::longest_copy_s() const {
   if (parts_.setup.availability == nullptr) return by_deadline_s;
   std::vector<std::pair<double, double>> rates;
   for (const MinerIndex miner : workers_.miners())
-    rates.emplace_back(parts_.setup.availability->failure_rate(miner),
-                       static_cast<double>(parts_.payroll.effective_stakes()[miner]));
+    rates.emplace_back(parts_.setup.availability->failure_rate(miner), static_cast<double>(stakes_[miner]));
   const double rate = median_by_weight(std::move(rates));
   return rate > 0 ? std::min(by_deadline_s, kShareOfUptime / rate) : by_deadline_s;
 }
@@ -104,7 +107,7 @@ double PieceSizer::checked_in(double time_s) const {
 }
 
 double PieceSizer::stake_of(WorkerIndex index) const {
-  return static_cast<double>(parts_.payroll.effective_stakes()[workers_[index].miner]);
+  return static_cast<double>(stakes_[workers_[index].miner]);
 }
 
 WorkerIndex PieceSizer::largest_miner() const {

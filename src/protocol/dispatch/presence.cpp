@@ -2,6 +2,7 @@
 #include "protocol/dispatch/presence.hpp"
 
 #include "core/tie_rank.hpp"
+#include "stake/capped_stakes.hpp"
 #include "stake/weighting/capped_share.hpp"
 
 #include <algorithm>
@@ -28,7 +29,7 @@ std::vector<MinerIndex> Presence::idle_miners(std::span<const MinerIndex> busy, 
     if (usual[miner] > 0 && !std::ranges::binary_search(busy, miner) && may_work(miner, now) &&
         (setup_.scheduler == nullptr || setup_.scheduler->weight(miner) > 0))
       idle.push_back(miner);
-  const std::span<const std::uint64_t> stakes = setup_.assigner->stakes();
+  const stake::CappedStakes stakes{setup_.cap, setup_.assigner->stakes()};
   std::ranges::sort(idle, [&](MinerIndex a, MinerIndex b) {
     return stakes[a] != stakes[b] ? stakes[a] > stakes[b] : tie_rank(tie_seed, a) < tie_rank(tie_seed, b);
   });

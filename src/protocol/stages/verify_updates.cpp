@@ -268,7 +268,7 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_uniformly(const RoundState&
 
 std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& round,
                                                               std::span<const std::size_t> open_ranges) {
-  const StakeLottery lottery{available_, parts_.payroll.effective_stakes().first(parts_.population.size())};
+  const StakeLottery lottery{available_, parts_.capped_stakes(available_).all()};
   std::vector<Copy> copies;
   std::vector<MinerIndex> excluded;
   for (const std::size_t index : open_ranges) {
@@ -293,7 +293,8 @@ std::vector<VerifyUpdates::Copy> VerifyUpdates::draw_by_stake(const RoundState& 
 std::vector<VerifyUpdates::Copy> VerifyUpdates::deal_pieces(const RoundState& round,
                                                             std::span<const std::size_t> open_ranges) {
   std::vector<CheckerCandidate> candidates(parts_.population.size());
-  for (const MinerIndex miner : available_) candidates[miner].weight = parts_.payroll.effective_stakes()[miner];
+  const stake::CappedStakes stakes = parts_.capped_stakes(available_);
+  for (const MinerIndex miner : available_) candidates[miner].weight = stakes[miner];
   std::vector<ShardHolders> holders(ranges_.size());
   std::vector<CopyToDeal> wanted;
   std::vector<std::size_t> range_of_copy;

@@ -22,6 +22,7 @@ class CappedShareWeighting final : public Weighting {
   };
   explicit CappedShareWeighting(const Options& options) : options_(options) {}
 
+  [[nodiscard]] double maximum_share() const { return options_.maximum_share; }
   /// Cuts weights [n] again, after something has multiplied them or has set some to 0. O(n log n) if weights are cut.
   void cap_again(std::span<std::uint64_t> weights) const;
 
@@ -30,5 +31,10 @@ class CappedShareWeighting final : public Weighting {
   void do_weigh_miners(const WeightingInput& miners, std::span<std::uint64_t> weights) const override;
   Options options_;
 };
+
+/// Returns null if the weighting is another one, or null.
+[[nodiscard]] inline const CappedShareWeighting* as_capped_share(const Weighting* weighting) {
+  return dynamic_cast<const CappedShareWeighting*>(weighting);
+}
 
 }  // namespace stakemine::stake
