@@ -7,7 +7,7 @@ stakemine_module(NAME protocol
           round_aggregator.cpp round_history.cpp round_metrics.cpp round_state.cpp run_parts.cpp stake_lottery.cpp
           staleness.cpp update_store.cpp validator_population.cpp verification.cpp work_exchange.cpp work_plan.cpp
           asynchronous/asynchronous_stages.cpp asynchronous/owed_work.cpp asynchronous/pending_updates.cpp
-          asynchronous/rating_traffic.cpp asynchronous/work_turns.cpp
+          asynchronous/checker_queues.cpp asynchronous/rating_traffic.cpp asynchronous/work_turns.cpp
           checks/balanced_draw.cpp checks/copy_dealer.cpp checks/copy_queue.cpp checks/dispatched_copies.cpp
           checks/drawn_checkers.cpp checks/vote_tally.cpp
           exchange/gossip_rule.cpp exchange/local_rules.cpp exchange/masked_sum.cpp exchange/releases.cpp

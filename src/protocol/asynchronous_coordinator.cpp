@@ -216,9 +216,26 @@ void AsynchronousCoordinator::offer_work(MinerIndex miner, engine::Context& cont
 }
 
 void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& context, Duration head_start) {
+  send_assignment(miner, context, head_start);
+  hand_out_copies(context);
+}
+
+void AsynchronousCoordinator::hand_out_copies(engine::Context& context) {
+  while (work_->owed().needs_draws()) {
+    const CheckerPool pool{.working = turns_->planned_miners(),
+                           .may_check = [&](MinerIndex miner) { return work_->may_check(miner, context.now()); }};
+    for (const MinerIndex miner : work_->owed().draw_checkers(pool)) send_assignment(miner, context, {});
+  }
+}
+
+// An idle miner either begins its oldest copy or releases all of them, so no copy waits for a miner that is gone.
+void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context& context, Duration head_start) {
   const VirtualTime now = context.now();
-  if (!work_->is_idle(miner) || parts_.presence.has_left(miner, now) || !work_->can_afford(miner)) return;
+  if (!work_->is_idle(miner)) return;
+  if (work_->owed().has_copies() && !work_->may_check(miner, now)) work_->owed().release_copies(miner);
+  if (parts_.presence.has_left(miner, now) || !work_->can_afford(miner)) return;
   const std::optional<ShardRange> owed = work_->take_owed_work(miner);
+  if (!owed && work_->owed().has_full_backlog(miner)) return;
   const std::optional<WorkTurns::Offer> offer = owed ? WorkTurns::Offer{*owed} : turns_->take(miner);
   if (!offer) return;
   MinerIndex& slot = slot_of_miner_[miner];
@@ -341,6 +358,7 @@ void AsynchronousCoordinator::take_update(const engine::Message& message, engine
   work_->add_to_path(miner, message.time, context.now());
   if (work_->take(miner, message.time) == WorkOutcome::counted) {
     last_miner_ = miner;
+    hand_out_copies(context);
   } else {
     round_.record.metrics.add(kLateMessages, 1);
     offer_work(miner, context);

@@ -54,6 +54,10 @@ std::optional<ShardRange> InFlightWork::take_owed_work(MinerIndex miner) {
   return piece != nullptr ? std::optional{piece->shards} : std::nullopt;
 }
 
+bool InFlightWork::may_check(MinerIndex miner, VirtualTime now) const {
+  return miners_[miner].timeouts == 0 && parts_.presence.may_work(miner, now) && can_afford(miner);
+}
+
 void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
   Miner& own = miners_[miner];
   // A real thread may still work on an assignment that was given up, and read its steps.
@@ -131,7 +135,7 @@ void InFlightWork::pass_on(WorkPiece piece) {
   if (!closed) return;
   if (closed->copies.empty()) {
     round_.record.metrics.add(kLostShards, closed->shards.count);
-    parts_.book.lost_work().lose(closed->shards);
+    parts_.book.lost_work().give_up(closed->shards);
     return;
   }
   if (owed_.has_copies()) gathered_.push_back({closed->copies.size(), closed->draw});
@@ -153,6 +157,20 @@ void InFlightWork::complete_updates(const BlockRunner& runner) {
   }
 }
 
+bool InFlightWork::is_gone(MinerIndex miner, VirtualTime now) const {
+  const bool has_assignment = of(miner).tag != 0;
+  if (!has_assignment && !parts_.presence.is_admitted(miner)) return true;
+  return parts_.faults.blocked_until(miner, has_assignment ? of(miner).sent : now) == kNever;
+}
+
+bool InFlightWork::all_are_gone(VirtualTime now) {
+  for (std::size_t tried = 0; tried < miners_.size(); ++tried) {
+    if (!is_gone(survivor_, now)) return false;
+    survivor_ = (survivor_ + 1) % parts_.population.size();
+  }
+  return true;
+}
+
 std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
   constexpr std::uint8_t kMostCounted = 64;  // Even a nanosecond has then doubled beyond the longest limit.
   const std::uint64_t tag = of(miner).tag;
@@ -162,6 +180,8 @@ std::string InFlightWork::time_out(MinerIndex miner, VirtualTime now) {
   if (parts_.presence.given_up_at(miner, sent) <= now) return {};  // No time limit has passed.
   Miner& own = miners_[miner];
   const VirtualTime back = parts_.faults.blocked_until(miner, sent);
+  if (back == kNever && !is_complete() && all_are_gone(now))
+    return "no miner can work any more: all are down or cut off for good";
   const bool is_explained = back > sent && back != kNever;
   if (is_explained) idle_retry_ = std::max(idle_retry_, now - back);
   if (own.timeouts < kMostCounted) ++own.timeouts;

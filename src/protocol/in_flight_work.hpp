@@ -62,6 +62,9 @@ class InFlightWork {
   [[nodiscard]] bool can_afford(MinerIndex miner) const;
   /// Gives an idle miner shards that it must repeat for another one, if there are any. send() must follow.
   [[nodiscard]] std::optional<ShardRange> take_owed_work(MinerIndex miner);
+  /// Whether the miner may be given copies: it may work, and has not missed its latest deadline.
+  [[nodiscard]] bool may_check(MinerIndex miner, VirtualTime now) const;
+  [[nodiscard]] OwedWork& owed() { return owed_; }
   /// Orders the update of an assignment that is being sent now.
   void send(MinerIndex miner, const Assignment& assignment);
 
@@ -80,8 +83,8 @@ class InFlightWork {
   /// Ends an assignment whose update has arrived, and stores the update if the miner is still admitted and the
   /// update is not too old. \return its outcome.
   WorkOutcome take(MinerIndex miner, VirtualTime now);
-  /// Ends an assignment that is due. Returns why the run should end: after very many consecutive timeouts of all
-  /// miners, it never would if no miner can respond any more. Empty: it should go on.
+  /// Ends an assignment that is due. Returns why the run should end: all miners are gone for good, or have had very
+  /// many consecutive timeouts. Empty: it should go on.
   [[nodiscard]] std::string time_out(MinerIndex miner, VirtualTime now);
   /// Call it before either of the two. \param arrived kNever if the assignment is due.
   void add_to_path(MinerIndex miner, VirtualTime arrived, VirtualTime now) const;
@@ -129,6 +132,9 @@ class InFlightWork {
 
   /// \param wait has the members that the assignment does not give.
   [[nodiscard]] EndedAssignment end_assignment(Wait wait);
+  /// Whether no update can come from the miner any more, not even one that is on its way.
+  [[nodiscard]] bool is_gone(MinerIndex miner, VirtualTime now) const;
+  [[nodiscard]] bool all_are_gone(VirtualTime now);
   /// Lets another miner repeat the piece, stores its updates for the round, or counts it as lost.
   void pass_on(WorkPiece piece);
   /// Computes all updates, and weighs those that have arrived by their staleness.
@@ -149,6 +155,7 @@ class InFlightWork {
   std::size_t busy_ = 0;          // miners that are not idle
   std::uint64_t consecutive_timeouts_ = 0;
   Duration idle_retry_{};
+  MinerIndex survivor_ = 0;  // only for speed: all_are_gone() begins with this miner
   PendingUpdates pending_;
   OwedWork owed_;
   StepMatching steps_;

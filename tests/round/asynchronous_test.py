@@ -73,5 +73,53 @@ class Asynchronous(unittest.TestCase):
         self.assertNotIn("working miners", str(run(fast_and_slow(3, 2), 10).summary))
 
 
+class Checkers(unittest.TestCase):
+    """Twenty miners check each other by majority."""
+
+    def checked(self, miners, rounds=400, faults=None, **protocol):
+        config = {"rounds": rounds, "task": {"type": "synthetic", "shards": 20, "shard_time": "5 s"}, "miners": miners}
+        rules = {"mode": "asynchronous", "asynchronous": {"buffer": 5}, "verification": "majority"}
+        return WholeRun(PROGRAM, config | {"protocol": rules | protocol, "faults": faults or {}}, ["--history"])
+
+    def share_of_checks(self, result, checkers):
+        """Returns the share of the checks of the other miners' shards that went to these two miners."""
+        rows = [(int(row["miner"]), int(row["first_shard"])) for row in result.tables["history"]]
+        checks = [miner for miner, shard in rows if miner != shard and shard not in checkers]  # Miner i owns shard i.
+        return sum(miner in checkers for miner in checks) / len(checks)
+
+    def test_the_share_of_the_checks_depends_neither_on_place_nor_on_speed(self):
+        for cheat in ({"behavior": "sign_flip"}, {"behavior": "free_rider"}, {"behavior": "sign_flip", "speed": 1e10}):
+            together = [{"count": 18}, {"count": 2, **cheat}]
+            apart = [cheat, {"count": 9}, cheat, {"count": 9}]
+            for miners, cheats in ((together, (18, 19)), (apart, (0, 10))):
+                with self.subTest(miners):
+                    result = self.checked(miners)
+                    self.assertAlmostEqual(self.share_of_checks(result, cheats), 2 / 19, delta=0.025)
+                    self.assertLess(result.summary["lost_share"], 0.02)
+
+    def test_colluders_win_a_vote_only_if_the_other_one_is_drawn(self):
+        for behavior in ("sign_flip", "free_rider"):
+            result = self.checked([{"count": 18}, {"count": 2, "behavior": behavior}])
+            # A cheat's update meets the other cheat in two of 19 cases, and cheats send less than half of the updates.
+            self.assertGreater(result.summary["verification"]["error_rate"], 0.005)
+            self.assertLess(result.summary["verification"]["error_rate"], 2 / 19 * 0.5)
+
+    def test_waiting_for_checkers_costs_equal_miners_little_time(self):
+        # Each update takes two computations of 5 s, so 20 miners fill a buffer of five in 2.5 s.
+        self.assertAlmostEqual(self.checked([{"count": 20}]).summary["round_s"], 2.5, delta=0.15)
+
+    def test_a_checker_that_is_gone_holds_no_copy(self):
+        for effect, protocol in (("crash", {}), ("leave", {}), ("leave", {"notice_leave": True}), ("pause", {})):
+            with self.subTest(effect, **protocol):
+                faults = {"churn": [{"type": "window", "from": 22, "effect": effect, "groups": ["gone"]}]}
+                miners = [{"count": 15}, {"name": "gone", "count": 5}]
+                result = self.checked(miners, 200, faults, deadline=12, reassign=2, **protocol)
+                self.assertEqual(result.summary["rounds"], 200)
+                # The history lists the updates that still wait for a checker at the end as not needed.
+                waiting = [row for row in result.tables["history"] if row["outcome"] == "not_needed" and row["arrived_s"]]
+                oldest_s = min(float(row["arrived_s"]) for row in waiting)
+                self.assertGreater(oldest_s, 0.8 * result.summary["virtual_time_s"])
+
+
 if __name__ == "__main__":
     unittest.main()

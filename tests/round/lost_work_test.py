@@ -11,6 +11,7 @@ import unittest
 from pathlib import Path
 
 from stored_run import read_table
+from whole_run import WholeRun
 
 PROGRAM = str(Path(sys.argv.pop(1)).absolute())
 NO_SIZES = {"type": "synthetic", "shard_size": 0, "result_size": 0}
@@ -101,6 +102,33 @@ class LostWork(unittest.TestCase):
                 lost = sum(own for own, row in zip(work, ended, strict=True) if row["outcome"] != "counted")
                 self.assertGreater(lost, 0)
                 self.assertAlmostEqual(summary["lost_work_share"], lost / sum(work))
+
+    def test_updates_that_are_not_finite_are_lost(self):
+        miners = [{"count": 9}, {"behavior": "infinite"}]
+        for protocol in ({}, {"dispatch": {"steal": False}}, {"mode": "asynchronous", "asynchronous": {"buffer": 10}}):
+            with self.subTest(protocol):
+                task = {"type": "learning", "data": "make_blobs"}
+                summary, history, _ = run({"rounds": 5, "task": task, "miners": miners, "protocol": protocol})
+                shards = {"counted": 0, "rejected": 0, "not_needed": 0}
+                for row in history:
+                    shards[row["outcome"]] += int(row["shards"])
+                self.assertGreater(shards["rejected"], 0)
+                for figure in ("lost_share", "lost_work_share"):
+                    self.assertAlmostEqual(summary[figure], shards["rejected"] / (shards["rejected"] + shards["counted"]))
+
+    def test_both_figures_agree_in_asynchronous_mode_if_shards_are_almost_equal(self):
+        lengths = [10 + 1e-6 * shard for shard in range(16)]
+        rules = {"mode": "asynchronous", "deadline": 25, "asynchronous": {"buffer": 10}}
+        for name, protocol, faults in (
+            ("copies", rules | {"verification": "majority"}, CRASHES),
+            ("an early end", rules, {"churn": [{"type": "lifetime", "mean": "100 s"}]}),
+        ):
+            with self.subTest(name):
+                miners = [{"count": 6}, CHEATS]
+                config = job(lengths, rounds=40, miners=miners, protocol=protocol, faults=faults)
+                summary = WholeRun(PROGRAM, config).summary
+                self.assertGreater(summary["lost_share"], 0)
+                self.assertAlmostEqual(summary["lost_work_share"], summary["lost_share"], places=5)
 
 
 class Regions(unittest.TestCase):

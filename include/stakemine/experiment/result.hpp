@@ -450,6 +450,8 @@ struct Summary {
   std::vector<std::string> warning_kinds{};     ///< the RunNote::kind of each of the `warnings`
   /// The share of the assigned work without an accepted update. Absent before 0.14.0.
   std::optional<double> lost_work_share{};
+  /// Of an asynchronous run: the lost shards that are not in `work_total`. Absent before 0.15.0.
+  std::optional<double> work_given_up{};
 };
 
 /// The simulator's real time in one phase of the run.

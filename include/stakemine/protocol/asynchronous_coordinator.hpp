@@ -68,6 +68,10 @@ class AsynchronousCoordinator final : public engine::ActorGroup {
   /// Sends an assignment, if the miner is idle and the plan has one for it. \param head_start time for which the miner
   /// has already worked on it.
   void dispatch(MinerIndex miner, engine::Context& context, Duration head_start = {});
+  /// The same without hand_out_copies().
+  void send_assignment(MinerIndex miner, engine::Context& context, Duration head_start);
+  /// Draws the checkers of new copies, and sends work to the idle miners that now have some.
+  void hand_out_copies(engine::Context& context);
   /// Sends the next assignment of a miner whose update has arrived, or lets it wait for others that arrive soon.
   void begin_again(MinerIndex miner, engine::Context& context);
   void end_grace(engine::Context& context);

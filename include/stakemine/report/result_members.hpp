@@ -403,6 +403,7 @@ void members_of(Io& io, typename Io::template Of<experiment::Summary>& summary) 
     work("total", summary.work_total);
     work("largest_deviation", summary.work_largest_deviation);
     work("idle_share", summary.idle_share);
+    work("given_up", summary.work_given_up);
   });
   io.group("metrics", [&](Io& metrics) {
     for (std::size_t i = 0; i < summary.metrics.size(); ++i)

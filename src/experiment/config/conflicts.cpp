@@ -29,7 +29,7 @@ std::vector<Conflict> conflict_rows() {
     {Step::reading, {&kQuorum, &kOverProvisioning}, &kAsynchronous, contradicts,
      R"(a round ends when the "buffer" is full)"},
     {Step::reading, {&kPieces}, &kAsynchronous, not_simulated, "the next miner that is free repeats a whole assignment"},
-    {Step::reading, {&kWeightedCopies}, &kAsynchronous, not_simulated, "the next miner that is free computes a copy"},
+    {Step::reading, {&kWeightedCopies}, &kAsynchronous, not_simulated, "all working miners have the same chance to check"},
     {Step::reading, {&kReplication}, &kAsynchronous},
     {Step::reading, {&kVerification}, &kReplication, not_simulated, "", "choose one of the two"},
     {Step::reading, {&kOverProvisioning}, &kQuorum, contradicts, "both say when a round ends", "choose one of the two"},

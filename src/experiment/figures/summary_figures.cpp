@@ -63,6 +63,8 @@ void add_run_figures(FigureTable& table) {
           {"step_time_s", "step time", seconds, neither, plain, flatters_run,
            "A step of the median miner, if `speed` changes the `step_time` of the task `timing`."},
           {"work/total", "assigned shards", count, neither, plain, no_gain, "Shards assigned over all rounds."},
+          {"work/given_up", "shards given up", count, lower, plain, no_gain,
+           "In asynchronous mode, the lost shards that reached no buffer. `work/total` lacks them."},
           {"work/largest_deviation", "deviation from the quota", number, lower, plain, no_gain,
            "Most shards by which a miner's work in a round missed its quota."},
           {"work/idle_share", "idle miners", share, neither, steady, no_gain,

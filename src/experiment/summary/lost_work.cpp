@@ -27,9 +27,10 @@ double lost_shards_of(const Summary& summary) {
 }  // namespace
 
 // The rounds of an asynchronous run have only the shards of their buffers, so those that were given up earlier are
-// added.
+// added. For older results, their number is estimated.
 double ended_shards(const Summary& summary) {
   const auto of_rounds = static_cast<double>(summary.work_total);
+  if (summary.work_given_up) return of_rounds + *summary.work_given_up;
   if (!combined_column(summary, "staleness_mean")) return of_rounds;
   // Results without outcomes count all shards that were given up as reassigned.
   if (!summary.outcomes)

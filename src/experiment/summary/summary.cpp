@@ -244,6 +244,7 @@ void summarise(const Network& network, NetworkRun& run, RunResult& result) {
   summary.huge_bytes = if_huge(run.totals["bytes"].sum.value());
   summary.outcomes = run.outcomes;
   summary.work_total = run.totals["shards"].count();
+  if (network.config.protocol.is_asynchronous()) summary.work_given_up = static_cast<double>(run.given_up_shards);
   if (!run.parameters.empty()) summary.rounds_without_update = summary.rounds - run.totals["updated"].nonzero;
   if (!run.rounds.empty()) {
     summary.virtual_time_s = run.rounds.back()["virtual_time_s"].value_or(0);

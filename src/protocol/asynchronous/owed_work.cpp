@@ -4,6 +4,7 @@
 #include "protocol/checks/recomputation.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace stakemine::protocol {
 
@@ -11,14 +12,45 @@ std::uint32_t OwedWork::most_copies() const {
   return parts_.setup.verification != nullptr ? parts_.setup.verification->maximum_copies() : 1;
 }
 
-const WorkPiece* OwedWork::give_to(MinerIndex miner) {
+std::optional<WorkPiece> OwedWork::pop_copy(MinerIndex checker) {
+  std::optional<WorkPiece> piece = checks_.pop(checker);
+  if (piece) to_wake_.push_back(piece->author());
+  return piece;
+}
+
+std::optional<WorkPiece> OwedWork::pop_waiting(MinerIndex miner) {
   const auto found = std::ranges::find_if(
       waiting_, [miner](const WorkPiece& piece) { return std::ranges::count(piece.asked, miner) == 0; });
-  if (found == waiting_.end() || !parts_.presence.is_admitted(miner)) return nullptr;
-  WorkPiece& piece = given_[miner] = std::move(*found);
+  if (found == waiting_.end()) return std::nullopt;
+  WorkPiece piece = std::move(*found);
   waiting_.erase(found);
+  return piece;
+}
+
+const WorkPiece* OwedWork::give_to(MinerIndex miner) {
+  if (!is_used() || !parts_.presence.is_admitted(miner)) return nullptr;
+  std::optional<WorkPiece> next = pop_copy(miner);
+  if (!next) next = pop_waiting(miner);
+  if (!next) return nullptr;
+  WorkPiece& piece = given_[miner] = std::move(*next);
   piece.asked.push_back(miner);
   return &piece;
+}
+
+void OwedWork::release_copies(MinerIndex checker) {
+  while (std::optional<WorkPiece> piece = pop_copy(checker)) undrawn_.push_back(std::move(*piece));
+}
+
+std::vector<MinerIndex> OwedWork::draw_checkers(const CheckerPool& pool) {
+  for (WorkPiece& piece : std::exchange(undrawn_, {})) {
+    if (const std::optional<MinerIndex> checker = checks_.draw_checker(piece, pool)) {
+      checks_.push(*checker, std::move(piece));
+      to_wake_.push_back(*checker);
+    } else {
+      waiting_.push_back(std::move(piece));
+    }
+  }
+  return std::exchange(to_wake_, {});
 }
 
 const WorkPiece* OwedWork::of(MinerIndex miner) const {
@@ -60,8 +92,13 @@ bool OwedWork::needs_another(const WorkPiece& piece) const {
 std::optional<WorkPiece> OwedWork::pass_on(WorkPiece piece) {
   constexpr std::size_t kMostForEachMiner = 4;
   if (!needs_another(piece)) return piece;
-  waiting_.push_back(std::move(piece));
-  if (waiting_.size() <= kMostForEachMiner * parts_.population.size()) return std::nullopt;
+  if (piece.copies.empty()) {
+    waiting_.push_back(std::move(piece));
+  } else {
+    undrawn_.push_back(std::move(piece));
+  }
+  const std::size_t queued = waiting_.size() + checks_.size() + undrawn_.size();
+  if (waiting_.empty() || queued <= kMostForEachMiner * parts_.population.size()) return std::nullopt;
   WorkPiece oldest = std::move(waiting_.front());
   waiting_.pop_front();
   return oldest;
@@ -71,6 +108,8 @@ std::vector<WorkPiece::Copy*> OwedWork::held_copies() {
   std::vector<WorkPiece::Copy*> copies;
   for (WorkPiece& piece : waiting_)
     for (WorkPiece::Copy& copy : piece.copies) copies.push_back(&copy);
+  for (WorkPiece* piece : checks_.pieces())
+    for (WorkPiece::Copy& copy : piece->copies) copies.push_back(&copy);
   for (auto& [miner, piece] : given_)
     for (WorkPiece::Copy& copy : piece.copies) copies.push_back(&copy);
   return copies;

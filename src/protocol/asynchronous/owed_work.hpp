@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Work of an asynchronous run that another miner must repeat: it has timed out, or verification wants a copy. The next
-/// miner that is free takes the oldest piece that it has not had yet, before it gets work of its own.
+/// Work of an asynchronous run that another miner must repeat: it has timed out, or verification wants a copy. A copy
+/// waits for a checker that is drawn at random. Work that has timed out goes to the next free miner that has not had it
+/// yet, and so does a copy for which no checker can be drawn. A miner does both before it gets work of its own.
 ///
 /// A copy uses the version of the model from which the original update was computed. Once verification has reached a
 /// decision, the update and its copies together fill one slot in the buffer.
 #pragma once
 
-#include "protocol/asynchronous/pending_updates.hpp"
-#include "protocol/books/ended_assignment.hpp"
+#include "protocol/asynchronous/checker_queues.hpp"
 
 #include <deque>
 #include <map>
@@ -16,27 +16,11 @@
 
 namespace stakemine::protocol {
 
-/// Some shards on one model, with the updates that have arrived for them.
-struct WorkPiece {
-  struct Copy {
-    EndedAssignment ended;
-    UpdateHandle update;  ///< null for an honest copy, which equals the true value of the first one
-
-    void serialize(Archive& archive) { archive(ended, update); }
-  };
-  ShardRange shards{};
-  std::uint64_t finished_rounds = 0;  ///< when the first of the updates was ordered
-  double draw = 0;                    ///< for the verification
-  std::vector<Copy> copies{};
-  std::vector<MinerIndex> asked{};
-
-  void serialize(Archive& archive) { archive(shards, finished_rounds, draw, copies, asked); }
-};
-
 class OwedWork {
  public:
   /// \param parts, \param round must outlive this.
-  OwedWork(const RunParts& parts, const RoundState& round) : parts_(parts), round_(round) {}
+  OwedWork(const RunParts& parts, const RoundState& round)
+      : parts_(parts), round_(round), checks_(parts.setup.seed, parts.population.size()) {}
 
   /// Whether the config asks for copies.
   [[nodiscard]] bool has_copies() const { return most_copies() > 1; }
@@ -49,19 +33,34 @@ class OwedWork {
   [[nodiscard]] WorkPiece take_from(MinerIndex miner, ShardRange shards, std::uint64_t tag);
   /// Keeps the piece for another miner if it needs one. \return a piece that gets no further update, if there is one.
   [[nodiscard]] std::optional<WorkPiece> pass_on(WorkPiece piece);
+  /// Takes back the copies that wait for a miner that cannot check now.
+  void release_copies(MinerIndex checker);
+  /// Whether draw_checkers() must be called before the current event ends.
+  [[nodiscard]] bool needs_draws() const { return !undrawn_.empty() || !to_wake_.empty(); }
+  /// Draws a checker for each copy that has none. Returns the miners that may have work now: these checkers, and the
+  /// miners whose backlog has shrunk.
+  [[nodiscard]] std::vector<MinerIndex> draw_checkers(const CheckerPool& pool);
+  [[nodiscard]] bool has_full_backlog(MinerIndex miner) const { return checks_.has_full_backlog(miner); }
   /// All updates that still wait for copies.
   [[nodiscard]] std::vector<WorkPiece::Copy*> held_copies();
 
-  void serialize(Archive& archive) { archive(waiting_, given_); }
+  void serialize(Archive& archive) { archive(waiting_, checks_, given_); }
 
  private:
   [[nodiscard]] std::uint32_t most_copies() const;
   [[nodiscard]] bool needs_another(const WorkPiece& piece) const;
+  [[nodiscard]] std::optional<WorkPiece> pop_copy(MinerIndex checker);
+  [[nodiscard]] std::optional<WorkPiece> pop_waiting(MinerIndex miner);
 
   const RunParts& parts_;
   const RoundState& round_;
-  std::deque<WorkPiece> waiting_;
+  std::deque<WorkPiece> waiting_;  // for any miner
+  CheckerQueues checks_;
   std::map<MinerIndex, WorkPiece> given_;
+
+  // These two are empty between events.
+  std::vector<WorkPiece> undrawn_;
+  std::vector<MinerIndex> to_wake_;
 };
 
 }  // namespace stakemine::protocol

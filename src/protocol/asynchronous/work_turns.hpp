@@ -9,6 +9,7 @@
 #include "protocol/run_parts.hpp"
 
 #include <optional>
+#include <span>
 #include <vector>
 
 namespace stakemine::protocol {
@@ -26,6 +27,7 @@ class WorkTurns {
   [[nodiscard]] bool ask_for_plan();
   [[nodiscard]] bool is_outdated() const { return is_outdated_; }
   [[nodiscard]] bool is_planned(MinerIndex miner) const { return entries_[miner].standing != Standing::unplanned; }
+  [[nodiscard]] std::span<const MinerIndex> planned_miners() const { return planned_; }
   [[nodiscard]] std::vector<MinerIndex> steady_miners() const;
   [[nodiscard]] bool has_free_turn() const { return in_turn_ < turns_; }
   /// The next miner in line for a turn; nothing if all have been called.

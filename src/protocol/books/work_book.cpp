@@ -126,6 +126,7 @@ void WorkBook::screen(const RoundState& round) {
   }
   std::sort(refused.begin(), refused.end());
   useful_.reject(refused);
+  lost_work_.reject(refused);
   if (lanes_ != nullptr && !refused.empty()) lanes_->screen(refused);
   for (AssignmentRecord& record : records_)
     if (record.outcome == WorkOutcome::counted && std::ranges::binary_search(refused, record.miner))
@@ -174,6 +175,7 @@ void WorkBook::report(RunOutcome& outcome) const {
   outcome.useful_shards = useful_.total().shards;
   outcome.useful_flop = useful_.total().flop;
   outcome.lost_work_share = lost_work_.lost_share();
+  outcome.given_up_shards = lost_work_.given_up_shards();
 }
 
 }  // namespace stakemine::protocol

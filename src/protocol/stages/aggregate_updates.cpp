@@ -73,8 +73,10 @@ void AggregateUpdates::aggregate(RoundState& round, const std::vector<bool>& is_
     metrics.set(kHonestRejected, measure.honest_rejected);
     metrics.set(kAttackLetThrough, measure.let_through);
   }
-  for (const std::size_t update : round.aggregate.rejected)
+  for (const std::size_t update : round.aggregate.rejected) {
     round.offences.push_back({.kind = RoundOffence::Kind::invalid_update, .holder = round.plan.miner[update]});
+    metrics.add(kLostShards, round.plan.shards[update].count);
+  }
   metrics.set(kRejected, round.aggregate.rejected.size());
   metrics.set(kUpdated, !round.aggregate.refused());
   if (round.aggregate.refused()) round.last_refusal = round.aggregate.refusal;  // The model does not change.

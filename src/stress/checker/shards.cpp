@@ -54,7 +54,6 @@ void check_repeated_work(const CheckedRun& run, const LawCheck& law) {
 
 }  // namespace
 
-// An update that is not finite is reported in the column "rejected", so rejected shards may or may not be lost ones.
 void check_shards(const CheckedRun& run, const LawCheck& law) {
   if (passes_work_on(run)) check_repeated_work(run, law);
   for (const CheckedRound& round : run.rounds) {
@@ -87,7 +86,13 @@ void check_shards(const CheckedRun& run, const LawCheck& law) {
         run.has_sums && run.most_copies > 1
             ? count_shards(run, round, [](const HistoryRow& row) { return row.is_dropped; }).distinct
             : 0;
-    law.expect_between(lost, std::max(all - taken.distinct, without_sum), all - counted.distinct + without_sum,
+    // So do the spare replicas of an update that is not finite.
+    const double with_invalid_first =
+        run.config.protocol.replication.copies > 1
+            ? count_shards(run, round, [](const HistoryRow& row) { return row.outcome == Outcome::rejected; }).distinct
+            : 0;
+    const double uncounted = all - counted.distinct;
+    law.expect_between(lost, std::max(uncounted, without_sum), uncounted + without_sum + with_invalid_first,
                        "lost_shards are those without a counted update", place);
     if (round.is_void) law.expect_between(shards - lost, 0, 0, "a void round loses all its shards", place);
     law.expect_between(counted.with_copies, counted.distinct,
