@@ -118,13 +118,7 @@ NetworkTrials::Ending NetworkTrials::play(const experiment::ExperimentConfig& co
                                           experiment::SimulateOptions options) {
   options.data = &data_;
   options.recording = &recording_;
-  try {
-    return {.result = simulate_trial(config, options)};
-  } catch (const MemberError&) {
-    throw;
-  } catch (const RunError& error) {
-    return {.error = error.what()};
-  }
+  return try_trial(config, options);
 }
 
 std::optional<NetworkTrials::Ending> NetworkTrials::play_again(experiment::ExperimentConfig config,

@@ -15,6 +15,7 @@
 #include "stress/checked_history.hpp"
 #include "stress/node_watch.hpp"
 #include "stress/recording_text.hpp"
+#include "stress/simulate_trial.hpp"
 #include "stress/time_limit.hpp"
 
 namespace stakemine::stress {
@@ -52,11 +53,7 @@ class NetworkTrials {
   [[nodiscard]] tasks::LoadedData& data() { return data_; }
 
  private:
-  /// A run, or why it has none: late miners may be slashed until nobody can work.
-  struct Ending {
-    experiment::RunResult result{};
-    std::string error{};
-  };
+  using Ending = TrialEnding;
   [[nodiscard]] experiment::ExperimentConfig prepare(const RunVariation& variation);
   [[nodiscard]] NodePauses pauses_of(const RunVariation& variation) const;
   [[nodiscard]] Ending play(const experiment::ExperimentConfig& config, experiment::SimulateOptions options);

@@ -74,10 +74,13 @@ class RoundClock final : public protocol::RoundObserver {
 constexpr std::uint64_t kMostFaultyRounds = 100;
 
 // The updates of an asynchronous round may have been assigned in earlier ones, and secure aggregation has several
-// phases. A checker sends several copies in one response, and a leader that has failed ignores responses.
+// phases. A checker sends several copies in one response, and a leader that has failed ignores responses. If
+// goodbyes end assignments, their messages are no events of the engine, just like those of `dispatch`.
 bool has_one_exchange_per_round(const experiment::ExperimentConfig& config) {
   const auto votes = config.consensus ? config.consensus.make()->vote_options() : std::nullopt;
   if (config.protocol.verification || (votes && votes->leader)) return false;
+  const auto leaves = [](const network::ChurnConfig& churn) { return churn.effect == network::WhenDown::leave; };
+  if (config.protocol.notices_leave() && std::ranges::any_of(config.faults.churn, leaves)) return false;
   return !config.protocol.is_asynchronous() && !config.protocol.dispatch && !config.protocol.accumulate &&
          !(config.privacy && config.privacy->secure_aggregation);
 }
@@ -106,10 +109,19 @@ void check_under_faults(experiment::ExperimentConfig config, double longest_roun
   CheckedHistory history;
   history.follow(config, recorded, verdicts);
   config.runtime.threads = 1;
-  const experiment::RunResult alone = simulate_trial(config, recorded);
+  const TrialEnding on_one = try_trial(config, recorded);
   config.runtime.threads = threads;
-  const experiment::RunResult together = simulate_trial(config, options);
+  const TrialEnding on_many = try_trial(config, options);
+  const experiment::RunResult &alone = on_one.result, &together = on_many.result;
   if (alone.summary.interrupted || together.summary.interrupted) return;
+  // Random faults may delay the first round until all miners are gone. That is no fault of the engine.
+  if (!on_one.error.empty() || !on_many.error.empty()) {
+    verdicts.expect(Invariant::equals_virtual, on_one.error == on_many.error, [&] {
+      return fmt::format(R"(with the faults of seed {}, {} threads end with "{}", one thread ends with "{}")", seed,
+                         threads, on_many.error, on_one.error);
+    });
+    return;
+  }
   history.check(config, alone, verdicts);
   if (has_one_exchange_per_round(config)) deliveries.compare_with(alone, verdicts);
   verdicts.expect(Invariant::stake_conserved, alone.summary.money.ledger.conserved(),
@@ -194,8 +206,12 @@ void test_network(const NetworkStress& network, const StressOptions& options, Ve
   const double began_s = limit.elapsed_s();
   const double until_s = network.duration_s.value_or(began_s + (network.messages ? 1e9 : kUsualDurationS));
   if (!network.replay.empty()) trials.replay(network.replay, {.stop = watchdog.stop()}, cell);
+  // On threads, all miners may be gone before the first round ends. The wanted messages would then never come.
+  constexpr std::uint64_t kMaxEmptyRuns = 20;
+  std::uint64_t empty_runs = 0;
   for (std::uint64_t run = 0; network.replay.empty() && verdicts.clean() && !watchdog.stop().stop_requested(); ++run) {
     const RunVariation variation = trials.variation(run);
+    const std::uint64_t messages_before = messages();
     RoundClock& unmeasured = variation.fault_seed || variation.pause_seed ? disturbed : others;
     RoundClock& clock = trials.is_measured(variation) ? measured : unmeasured;
     const double longest_s = network.duration_s ? (limit.left_s() - kSimulationsPerCheck * simulation_s) / 2
@@ -206,7 +222,9 @@ void test_network(const NetworkStress& network, const StressOptions& options, Ve
     if (variation.fault_seed)
       check_under_faults(whole, trials.longest_round_s(), *variation.fault_seed,
                          {.stop = watchdog.stop(), .observers = {&simulated}, .data = &trials.data()}, of_simulations);
-    const bool has_enough = limit.elapsed_s() >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX);
+    empty_runs = messages() == messages_before ? empty_runs + 1 : 0;
+    const bool has_enough = limit.elapsed_s() >= until_s || cell.messages >= network.messages.value_or(UINT64_MAX) ||
+                            (network.messages && empty_runs >= kMaxEmptyRuns);
     if ((run + 1) % trials.kinds() == 0 && has_enough) break;
   }
   cell.elapsed_s = limit.elapsed_s() - began_s;

@@ -166,6 +166,22 @@ class StressVerdicts(unittest.TestCase):
             deepest = self.summary("run")["waits"]["deepest_queue"]
             self.assertEqual(self.summary("out")["cells"][0]["deepest_queue"], deepest)
 
+    def test_goodbyes_are_no_fault_of_the_engine(self):
+        churn = [{"type": "exponential", "up": "1 min", "down": "10 s", "effect": "leave"}]
+        network = self.network(faults={"churn": churn}, protocol={"deadline": "10 s", "notice_leave": True})
+        self.assertNotIn("violated", self.said("stress", network, "--chaos", "1", "--messages", "50"))
+
+    def test_a_test_ends_although_all_miners_are_gone_for_good(self):
+        for rounds, lifetime, buffer in ((100, "5 s", 2), (1, "2 s", 5)):
+            network = self.network(
+                rounds=rounds,
+                task={"type": "synthetic", "shards": 6, "shard_time": "1 s"},
+                miners=[{"count": 6}],
+                faults={"churn": [{"type": "lifetime", "mean": lifetime}]},
+                protocol={"mode": "asynchronous", "deadline": "3 s", "asynchronous": {"buffer": buffer}},
+            )
+            self.assertNotIn("violated", self.said("stress", network, "--chaos", "1", "--messages", "300"))
+
     def test_an_ignored_condition_to_stop_is_named(self):
         network = self.network(stop_when="round >= 1")
         self.assertIn("stop_when", self.said("stress", network, "--messages", "1"))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "stakemine/stress/stress.hpp"
 
+#include "stress/checked_history.hpp"
 #include "stress/delivery_record.hpp"
 #include "stress/random_faults.hpp"
 
@@ -178,6 +179,25 @@ TEST(NetworkStress, ViolatesNothingUnderChaosAndFaults) {
   for (const Invariant invariant : {Invariant::equals_virtual, Invariant::shards_counted_once,
                                     Invariant::equals_replay, Invariant::round_laws})
     EXPECT_GT(checks_of(cell, invariant), 0U) << invariant_name(invariant);
+}
+
+// The engine's events do not show the messages of such a run, so only its history can reveal a miscount.
+TEST(NetworkStress, FindsAPlantedMiscountAlthoughMinersSayGoodbye) {
+  using config::Override;
+  const auto leaving = experiment::read_config(
+      kConfigs + "quickstart.json",
+      {Override::parse("/rounds=12"), Override::parse(R"(/protocol={"deadline": 10, "notice_leave": true})"),
+       Override::parse(R"(/faults/churn=[{"type": "exponential", "up": 3, "down": 1, "effect": "leave"}])")});
+  const auto config = with_random_faults(leaving, 0.5, 1);
+  CheckedHistory history;
+  auto run = experiment::simulate(config, {.stop = {}, .history = &history});
+  Verdicts sound, planted;
+  history.check(config, run, sound);
+  EXPECT_TRUE(sound.clean());
+  protocol::RoundRecord& round = run.rounds.at(5);
+  round.set("lost_shards", round["lost_shards"].value_or(0) + 1);
+  history.check(config, run, planted);
+  EXPECT_FALSE(planted.clean());
 }
 
 TEST(NetworkStress, CountsFaultsLikeAnIndependentRecord) {
