@@ -15,7 +15,7 @@ stakemine_module(NAME protocol
           leader/led_stage.cpp leader/validator_transfer.cpp
           live/live_errand.cpp live/live_network.cpp live/live_post.cpp live/live_run.cpp live/recording.cpp
           stages/aggregate_updates.cpp stages/assign_work.cpp stages/censor_updates.cpp stages/close_collection.cpp
-          stages/collect_sums.cpp
+          stages/collect_sums.cpp stages/fetch_updates.cpp
           stages/collect_updates.cpp stages/commit_aggregate.cpp stages/dispatch_chunks.cpp stages/elect_leader.cpp
           stages/epoch_updates.cpp stages/evaluate_model.cpp stages/judge_leader.cpp stages/matches.cpp
           stages/measure_contributions.cpp stages/propose_aggregate.cpp stages/protect_aggregate.cpp

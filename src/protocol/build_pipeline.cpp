@@ -145,7 +145,7 @@ constexpr StageEntry kStages[] = {
     stage<WitnessUpdates>(is_recorded),                 // records the updates for a stress test
     stage<CensorUpdates>(has_leaders),                  // a dishonest leader drops updates
     stage<CloseCollection>(is_synchronous),             // attackers replace their updates; the first copies are kept
-    stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads all updates
+    stage<FetchUpdates>(gathers_all),                   // simulates how each miner downloads the updates
     stage<AwaitResults>(awaits_updates),                // waits for the exchange as far as miners need its result
     stage<TakeMajority>(takes_majority),                // keeps the replicated copies on which a majority agrees
     stage<VerifyUpdates>(is_verified),                  // finds wrong updates by audits and copies

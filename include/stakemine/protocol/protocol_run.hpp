@@ -105,6 +105,8 @@ struct ProtocolSetup {
   LaneLog* lanes = nullptr;                                     ///< set by the library; may be null
   /// Is called before the run fills so many further bytes. Throws Interrupted if they do not fit; may be null.
   std::function<void(double bytes)> check_memory{};
+  /// If aggregation begins with the step "best_rated": the number of miners whose updates it keeps.
+  std::optional<std::uint64_t> best_rated_count{};
 };
 
 /// Whether a stage of the run needs individual updates (it declares kReadsUpdates), so that they must be stored. Does

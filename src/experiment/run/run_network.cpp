@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "stakemine/aggregation/pre_aggregators.hpp"
 #include "stakemine/config/input_files.hpp"
 #include "stakemine/config/units.hpp"
 #include "stakemine/core/assert.hpp"
@@ -175,6 +176,14 @@ std::optional<config::Condition> end_of(const ExperimentConfig& config, const Si
   return config::Condition{.figure = "round", .limit = static_cast<double>(*options.last_round)};
 }
 
+// A step before "best_rated" may need all updates.
+std::optional<std::uint64_t> best_rated_count(const aggregation::AggregationConfig& aggregation) {
+  if (aggregation.pre.empty()) return std::nullopt;
+  const auto* const options = aggregation.pre.front().options_as<aggregation::BestRated::Options>();
+  if (options == nullptr) return std::nullopt;
+  return options->count;
+}
+
 protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, const SimulateOptions& options) {
   const ExperimentConfig& config = network.config;
   return {.seed = config.seed,
@@ -207,7 +216,8 @@ protocol::ProtocolSetup setup_of(const Network& network, const Parts& parts, con
           .tcp = parts.tcp->connections(),
           .merger = parts.workload->merger(),
           .allocation_policy = config.allocation_or_default().has_policy() ? config.allocation->policy
-                                                                           : config::Choice<stake::AllocationPolicy>{}};
+                                                                           : config::Choice<stake::AllocationPolicy>{},
+          .best_rated_count = best_rated_count(config.aggregation)};
 }
 
 // Some errors can only be found with the data. They name the field, and this function adds the file.
