@@ -8,7 +8,8 @@ stakemine_module(NAME study
           judge/advice_check.cpp judge/design_check.cpp judge/field_goal.cpp judge/figure_estimate.cpp judge/goal.cpp
           judge/judge.cpp judge/long_run.cpp judge/plan_check.cpp judge/run_length.cpp judge/sweep_check.cpp
           judge/sweep_long_runs.cpp judge/sweep_ranking.cpp judge/sweep_trials.cpp judge/time_limits.cpp
-          judge/fixed_faults.cpp judge/harms.cpp judge/race.cpp judge/score.cpp judge/useful_work.cpp
+          judge/fixed_faults.cpp judge/harms.cpp judge/race.cpp judge/score.cpp judge/trade_offs.cpp
+          judge/useful_work.cpp
           plan/design_guide.cpp plan/design_runs.cpp plan/design_space.cpp plan/plan.cpp plan/plan_config.cpp
           plan/sizing_search.cpp plan/surrogate.cpp plan/sweep_goal.cpp
           scale/changes/change.cpp scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp

@@ -280,6 +280,23 @@ class Goal(Case):
         self.assertIn("85.5 %: no change", text)
         self.assertNotIn("looser", text)
 
+    def test_a_design_that_new_seeds_refute_misses_its_condition(self):
+        speed = {"type": "lognormal", "median": "1 Gflop/s", "sigma": 0.15}
+        task = {"type": "synthetic", "shards": 1000, "shard_work": "1 Gflop"}
+        network = {"rounds": 1, "task": task, "miners": [{"speed": speed}], "allocation": {"weighting": "nominal_speed"}}
+        self.write("network.json", network)
+        axis = {"name": "miners", "pointer": "/miners/0/count", "values": [8, 16, 32, 64]}
+        goal = {"axes": [axis], "least": "miners", "repetitions": None}
+        text = self.study("plan", require=["round_s <= 66 s"], **goal)
+        plan = self.read("plan/summary.json")
+        self.assertEqual([plan["set"], plan["check"]["rejected"]["set"]], [{axis["pointer"]: n} for n in (32, 16)])
+        condition = plan["conditions"][0]
+        self.assertTrue(condition["binds"])
+        self.assertIn("72.6 s: 16", text)
+        for change in ("looser", "tighter"):
+            self.study("plan", require=[f"round_s <= {condition[change]['limit']} s"], **goal)
+            self.assertEqual(condition[change]["set"], self.read("plan/summary.json")["set"])
+
     def test_a_looser_limit_gets_no_credit_for_a_design_that_meets_the_present_one(self):
         upload = {"type": "lognormal", "median": "10 Mbit/s", "sigma": 0.6}
         network = {

@@ -150,11 +150,8 @@ class DesignFindings {
     const std::string text = with_currency(format_result(own.figure.path, limit), own.figure.path, study_->currency);
     const auto best = share > 0 ? study_->trade_offs[index].looser : study_->trade_offs[index].tighter;
     if (!best) return say("{}: not met", text);
-    // After a step back from a limit, a better design may meet the present limits. A looser one is not the cause then.
-    const study::Design& design = study_->result.designs[*best];
-    const bool stays =
-        study::standing_of(changed, study_->chosen).meets() && study::standing_of(*goal_, design).meets();
-    return say("{}: {}", text, stays ? "no change" : mean(design, goal_->objective.metric));
+    if (best == study_->result.chosen) return say("{}: no change", text);
+    return say("{}: {}", text, mean(study_->result.designs[*best], goal_->objective.metric));
   }
 
   [[nodiscard]] ResultTable table_of_limits() const {

@@ -160,8 +160,7 @@ std::vector<std::size_t> DesignStudy::telling_requirements() const {
 void complete_study(DesignStudy& designs) {
   if (!designs.result.chosen) return;
   designs.chosen = study::criteria_of(designs.goal, designs.chosen_design());
-  if (designs.chosen && designs.is_met())
-    designs.trade_offs = study::trade_offs_of(designs.goal, designs.result.designs, *designs.chosen);
+  if (designs.chosen && designs.is_met()) designs.trade_offs = study::trade_offs_of(designs.goal, designs.result);
   const auto make_config = [&, cell = *designs.result.chosen] {
     return designs.is_plan ? designs.sweep->config_with(designs.chosen_design().changes) : designs.sweep->config(cell);
   };

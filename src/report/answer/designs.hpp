@@ -7,6 +7,7 @@
 #include "report/answer/finding.hpp"
 #include "study/judge/design_check.hpp"
 #include "study/judge/goal.hpp"
+#include "study/judge/trade_offs.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -12,11 +12,6 @@
 namespace stakemine::study {
 namespace {
 
-std::optional<std::size_t> best_that_meets(const Goal& goal, std::span<const Design> designs) {
-  const std::optional<std::size_t> best = best_design(goal, designs);
-  return best && standing_of(goal, designs[*best]).meets() ? best : std::nullopt;
-}
-
 // Absent if a run has not worked or lacks the figure. Without an objective, all designs are equally good.
 std::optional<double> objective_of(const Goal& goal, const Design& design) {
   const auto counts = [&](const RunView& run) { return goal.ignores_outcomes ? run.failure.empty() : has_worked(run); };
@@ -246,23 +241,6 @@ std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design>
     }
   }
   return best;
-}
-
-std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> designs, const Criteria& chosen) {
-  constexpr double kClose = 0.01;
-  std::vector<TradeOff> trade_offs;
-  // A figure of 0, such as no loss, has not been pushed to its limit.
-  for (std::size_t i = 0; i < goal.requirements.size(); ++i)
-    trade_offs.push_back({.binds = chosen[i + 1] != 0 && goal.requirements[i].distance(chosen[i + 1]) <= kClose,
-                          .looser = best_that_meets(goal.loosened(i, kLimitStep), designs),
-                          .tighter = best_that_meets(goal.loosened(i, -kLimitStep), designs)});
-  for (const Design& design : designs) {
-    const std::optional<Criteria> criteria = criteria_of(goal, design);
-    if (!criteria || goal.gain(criteria->front(), chosen.front()) <= kClose) continue;
-    if (const std::vector<std::size_t> missed = missed_requirements(goal, *criteria); missed.size() == 1)
-      trade_offs[missed.front()].binds = true;
-  }
-  return trade_offs;
 }
 
 }  // namespace stakemine::study

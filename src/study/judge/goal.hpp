@@ -141,15 +141,4 @@ struct Misses {
 /// The best design with all seeds that meets the goal, or else the closest. Absent if none has a result.
 [[nodiscard]] std::optional<std::size_t> best_design(const Goal& goal, std::span<const Design> designs);
 
-/// What one requirement costs.
-struct TradeOff {
-  /// Whether the chosen design is within 1 % of the limit, or a clearly better one misses only this requirement.
-  bool binds = false;
-  /// The best designs that meet the goal if the limit is moved by kLimitStep.
-  std::optional<std::size_t> looser{}, tighter{};
-};
-/// \param chosen the figures of a design that meets the goal. \return [requirements]
-[[nodiscard]] std::vector<TradeOff> trade_offs_of(const Goal& goal, std::span<const Design> designs,
-                                                  const Criteria& chosen);
-
 }  // namespace stakemine::study

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/plan/sizing_search.hpp"
 
+#include "study/judge/trade_offs.hpp"
 #include "study/plan/design_guide.hpp"
 #include "study/plan/design_space.hpp"
 
@@ -379,7 +380,7 @@ class SizingSearch {
     if (!chosen || !standing_of(goal_, chosen).meets()) return;
     const bool is_at_bound = !result_.axes_at_end.empty() &&
                              std::ssize(result_.axes_at_end) == std::ranges::count_if(axes, &SearchAxis::is_range) &&
-                             std::ranges::none_of(trade_offs_of(goal_, result_.designs, *chosen), &TradeOff::binds);
+                             std::ranges::none_of(trade_offs_of(goal_, result_), &TradeOff::binds);
     result_.outcome = is_at_bound ? PlanOutcome::at_bound : PlanOutcome::found;
   }
 
