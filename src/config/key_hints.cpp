@@ -127,6 +127,7 @@ class KeyHint {
     if (is_legal(key_.substr(0, key_.find_first_of(".["))))
       return did_you_mean(reader_.pointer() + pointer_of_dotted_key(key_));
     if (std::string cap = misplaced_cap(); !cap.empty()) return cap;
+    if (std::string loss = packet_loss(); !loss.empty()) return loss;
     if (const std::string meant = with_unit(); !meant.empty()) return did_you_mean_any(meant);
     if (const std::string keys = keys_to_lift(); !keys.empty()) return "write its keys directly here, such as " + keys;
     if (std::string choice = misplaced_choice(); !choice.empty()) return choice;
@@ -252,6 +253,16 @@ class KeyHint {
     if (!value.is_object() || std::ranges::none_of(value.object(), is_cap)) return {};
     const std::string others = std::ranges::all_of(value.object(), is_cap) ? "" : meaning_of(key_);
     return (others.empty() ? "" : did_you_mean_any(others) + " But ") + hint + example_of_field(*allocation);
+  }
+
+  // The loss of a link is that of packets. "/faults/loss" would drop whole messages, and hardly slow a transfer.
+  [[nodiscard]] std::string packet_loss() const {
+    const auto has_word = [this](std::string_view word) { return in_style_of_keys(key_).find(word) != std::string::npos; };
+    const bool is_of_link = reader_.pointer().starts_with("/network") && !has_word("message");
+    if (!(has_word("loss") || has_word("drop_")) || !(has_word("packet") || is_of_link)) return {};
+    const std::string example = FittingFields{root(), "/network"}.example_named("max_window");
+    if (example.empty()) return {};
+    return "packets are not simulated, but TCP's window can follow from their loss p." + example;
   }
 
   // A key such as "type" says nothing, but its value may: "type": "asynchronous" means the key "mode".

@@ -150,8 +150,9 @@ const config::ObjectDescription& HubOutageConfig::description() {
 const config::ObjectDescription& FaultsConfig::description() {
   static const auto described =
       Description<FaultsConfig>("faults", "Faults of the network and of miners.")
-          .field("loss", &FaultsConfig::loss, "Messages that are lost. For packet loss, set retransmit and /network/tcp."
-                 R"( Example: "faults": {"loss": {"rate": 0.01 /* of whole messages, not of packets */,)"
+          .field("loss", &FaultsConfig::loss,
+                 "Whole messages that are lost. For packet loss, lower /network/tcp/max_window instead."
+                 R"( Example: "faults": {"loss": {"rate": 0.01 /* of whole messages; for packets, see /network/tcp/max_window */,)"
                  R"( "retransmit": {} /* as TCP does; without it, work is lost */}},)"
                  R"( "protocol": {"deadline": "120 s"})")
           .field("duplicates", &FaultsConfig::duplicates, "Messages that are sent twice.")

@@ -299,7 +299,7 @@ class Guesses(Case):
         for guess, section in [
             ({"round_deadline": 60}, "protocol"),
             ({"coordinator": {"timeout": 60}}, "protocol"),
-            ({"network": {"link": {"packet_loss": 0.1}}}, "faults"),
+            ({"network": {"link": {"packet_loss": 0.1}}}, "network"),
             ({"miners": [{"cost_per_hour": 2}]}, "miners"),
             ({"miners": [{"gpu": "H100"}]}, "miners"),
             ({"compression": "topk"}, "exchange"),
@@ -308,11 +308,17 @@ class Guesses(Case):
             with self.subTest(guess):
                 self.assertIn(section, self.fragment_for(**guess))
 
-    def test_the_hint_for_lost_packets_loses_no_work(self):
-        for guess in [{"network": {"link": {"packet_loss": 0.01}}}, {"faults": {"packet_loss_rate": 0.01}}]:
+    def test_the_hint_for_lost_packets_gives_the_rate_of_tcp(self):
+        task = {"type": "synthetic", "shards": 1, "shard_time": 0.001, "shard_size": 0, "result_size": "20 MB"}
+        satellite = {"rounds": 1, "task": task, "miners": [{"latency": "300 ms"}]}
+        bytes_per_s = 1.22 * 1460 / (0.6 * 0.01**0.5)  # Mathis et al. 1997, for a loss of 1 %
+        link_guesses = [{"network": {"link": {key: 0.01}}} for key in ("packet_loss", "loss")]
+        for guess in [*link_guesses, {"faults": {"packet_loss_rate": 0.01}}]:
             with self.subTest(guess):
-                self.on({**STAR, "rounds": 20, "miners": [{"count": 100}], **self.fragment_for(**guess)}, "run")
-                self.assertEqual(self.read("out/summary.json")["lost_share"], 0)
+                self.on({**satellite, **self.fragment_for(**guess)}, "run")
+                summary = self.read("out/summary.json")
+                self.assertAlmostEqual(summary["round_s"] * bytes_per_s / 20e6, 1, delta=0.01)
+                self.assertEqual(summary["lost_share"], 0)
 
     def test_the_hint_for_the_price_of_a_group_stays_in_the_group(self):
         for key in ("cost_per_hour", "price", "hourly_rate"):

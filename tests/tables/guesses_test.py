@@ -58,8 +58,8 @@ GUESSES = [
     ),
     (
         {"network": {"link": {"bandwidth": "100 Mbit/s", "latency": "20 ms", "packet_loss": "1 %", "jitter": "5 ms"}}},
-        ['"loss": {"rate"', '"retransmit"', '"deadline"'],
-        {"network": {"link": {"jitter": "5 ms"}}, "faults": {"loss": {"rate": "1 %", "retransmit": {}}}} | DEADLINE,
+        ['"tcp": {"max_window": "17.8 kB"', "1.22 * 1460 B / sqrt(p)"],
+        {"network": {"link": {"jitter": "5 ms"}, "tcp": {"max_window": "17.8 kB"}}},
     ),
     (
         {"network": {"type": "ring", "link": {"bandwidth": "1 Gbit/s"}}},
