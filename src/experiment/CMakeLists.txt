@@ -63,6 +63,7 @@ stakemine_module(NAME experiment
     summary/delegation_report.cpp
     summary/equal_miners.cpp
     summary/exceeded_cap.cpp
+    summary/hub_place.cpp
     summary/judgement.cpp
     summary/large_results.cpp
     summary/load_imbalance.cpp

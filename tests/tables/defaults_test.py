@@ -106,5 +106,35 @@ class TypedConfigs(InFolder):
         self.assertNotIn("comma", self.command("validate", "c.json", status=2).stderr)
 
 
+class PlaceOfTheCoordinator(InFolder):
+    """Two racks have four miners each. The links between the racks are slow."""
+
+    def said(self, network, shard_time="1 s"):
+        task = {"type": "synthetic", "shards": 8, "shard_time": shard_time, "shard_size": "100 MB"}
+        links = {"link": {"bandwidth": "10 Gbit/s", "latency": "1 ms"}, "hub": {"bandwidth": "100 Gbit/s"}}
+        network = links | network | {"hub": links["hub"] | network.get("hub", {})}
+        Path("a.json").write_text(json.dumps({"rounds": 1, "task": task, "miners": [{"count": 8}], "network": network}))
+        return " ".join(self.command("run", "a.json", "--out=run", "--force").stdout.split())
+
+    def test_the_first_region_is_named_if_it_decides_the_time(self):
+        regions = [{"name": name, "count": 4, "uplink": "1 Gbit/s"} for name in ("r1", "r2")]
+        racks = {"type": "regions", "regions": regions, "latency": "1 ms"}
+        default = 'coordinator in the first region, "r1"'
+        self.assertIn("r1 (coordinator)", self.said(racks))
+        self.assertIn(default, self.said(racks))
+        self.assertNotIn(default, self.said(racks, shard_time="100 s"))
+        chosen = self.said(racks | {"hub": {"region": "r2"}})
+        self.assertIn("r2 (coordinator)", chosen)
+        self.assertNotIn("first region", chosen)
+
+    def test_the_first_node_of_a_graph_is_named_if_it_decides_the_time(self):
+        link = {"name": "trunk", "from": "r1", "to": "r2", "bandwidth": "1 Gbit/s", "latency": "1 ms"}
+        racks = {"type": "graph", "nodes": [{"name": "r1"}, {"name": "r2"}], "links": [link]}
+        self.assertIn('coordinator at the first node, "r1"', self.said(racks))
+        chosen = self.said(racks | {"hub": {"node": "r2"}})
+        self.assertIn('coordinator at "r2"', chosen)
+        self.assertNotIn("first node", chosen)
+
+
 if __name__ == "__main__":
     unittest.main()

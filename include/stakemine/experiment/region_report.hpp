@@ -16,6 +16,7 @@ struct RegionReport {
   std::optional<double> response_s{};
   /// The share of the shards assigned to these miners whose update did not arrive in time. Absent without any.
   std::optional<double> lost_share{};
+  bool has_coordinator = false;  ///< false in all regions if validators take turns as the leader
 };
 
 }  // namespace stakemine::experiment

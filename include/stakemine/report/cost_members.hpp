@@ -26,6 +26,7 @@ void members_of(Io& io, typename Io::template Of<experiment::RegionReport>& regi
   io("miners", region.miners);
   io("response_s", region.response_s);
   io("lost_share", region.lost_share);
+  io.only_if(region.has_coordinator, "has_coordinator", region.has_coordinator);
 }
 
 template <class Io>

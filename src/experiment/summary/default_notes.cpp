@@ -8,6 +8,7 @@
 
 #include "experiment/run/network_run.hpp"
 #include "experiment/summary/assumed_values.hpp"
+#include "experiment/summary/hub_place.hpp"
 
 #include <algorithm>
 #include <array>
@@ -34,10 +35,14 @@ bool uses_default_speed(const ExperimentConfig& config) {
   return false;
 }
 
+bool has_link_times(const ExperimentConfig& config) {
+  return config.runtime.clock != Clock::wall || config.runtime.delay_scale > 0;
+}
+
 std::vector<UsedDefault> defaults_of_time(const ExperimentConfig& config) {
   using config::Dimension;
   using enum UsedDefault::Effect;
-  if (config.runtime.clock == Clock::wall && config.runtime.delay_scale == 0) return {};
+  if (!has_link_times(config)) return {};
   std::vector<UsedDefault> all = defaults_of_network(config);
   if (const double speed = MinerGroup{}.speed.constant(); uses_default_speed(config))
     all.push_back({"speed " + config::format_quantity(speed, Dimension::speed), speed, computing});
@@ -176,6 +181,12 @@ std::vector<RunNote> input_notes_of(const Network& network, const RunResult& res
     append_input(defaults, used.text);
     if (time_of_default_s(used, network, result) > kDecidingShare * result.summary.virtual_time_s)
       add_warning(notes, "default_of_time", used.text);
+  }
+  if (const std::optional<DefaultHubPlace> place = default_hub_place(network, result); place && has_link_times(config)) {
+    append_input(defaults, place->text);
+    const UsedDefault distance{place->text, place->latency_s, UsedDefault::Effect::latency};
+    const double time_s = place->shared_link_s + time_of_default_s(distance, network, result);
+    if (time_s > kDecidingShare * result.summary.virtual_time_s) add_warning(notes, "default_of_time", place->text);
   }
   if (omitted_audits_s(network, result.summary) > kDecidingShare * result.summary.virtual_time_s) {
     const std::string text = "coordinator_speed unlimited (audits take no time)";

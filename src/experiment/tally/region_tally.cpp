@@ -4,6 +4,7 @@
 #include "stakemine/network/regions.hpp"
 
 #include "experiment/config/leaders.hpp"
+#include "experiment/run/faulty_network.hpp"
 #include "experiment/run/network_run.hpp"
 
 #include <algorithm>
@@ -30,7 +31,10 @@ RegionTally::RegionTally(const Network& network)
       drops_work_(drops_work(network.config.protocol)),
       has_earlier_phases_(!needs_outcomes_ && network.config.privacy && network.config.privacy->secure_aggregation) {
   if (network.config.network.options_as<network::Regions::Options>() == nullptr) return;
-  for (const std::string& name : network.model->places()) regions_.push_back({.name = name});
+  const bool has_fixed_hub = !leader_options(network.config);
+  const std::string hub = place_of_hub(network.config);
+  for (const std::string& name : network.model->places())
+    regions_.push_back({.name = name, .has_coordinator = has_fixed_hub && name == hub});
   if (regions_.empty()) return;
   region_of_ = places_of_nodes(network);
   for (MinerIndex miner = 0; miner < network.population.size(); ++miner) ++regions_[region_of_[miner]].miners;

@@ -34,6 +34,16 @@ Clause critical_path_row(const JudgedRun& run) {
   return join_clauses(parts, ", ");
 }
 
+void mark_coordinator(const std::vector<experiment::RegionReport>& regions, ResultTable& table) {
+  const auto region = std::ranges::find(regions, true, &experiment::RegionReport::has_coordinator);
+  if (region == regions.end()) return;
+  if (const auto row = static_cast<std::size_t>(region - regions.begin()); row < table.rows.size()) {
+    table.rows[row].front() += " (coordinator)";
+  } else {
+    table.caption += fmt::format(R"(; the coordinator is in "{}")", config::shown_text(region->name));
+  }
+}
+
 bool is_wait_for_fault(const experiment::WaitCause& cause) {
   return cause.name.ends_with("pause") || cause.name.ends_with("failure") || cause.name == "crash" ||
          cause.name == "loss" || cause.name == "partition" || cause.name == "hub_outage";
@@ -94,6 +104,8 @@ void add_time_rows(const JudgedRun& run, Findings& findings) {
                  say(R"("{}", mean use {} forward and {} back)", config::shown_text(summary.graph->links.front().name),
                      run.at("graph/links/0/busy_forward"), run.at("graph/links/0/busy_back")),
                  "busiest link");
+  if (summary.graph && !(summary.quorum && summary.quorum->has_leaders))
+    findings.add("links", line, say(R"("{}")", config::shown_text(summary.graph->hub)), "coordinator at");
   findings.add("traffic", detail, run.labelled("", {"messages", "bytes", "lost_messages"}, {"faults/late_messages"}));
   findings.add("work", detail, run.labelled("", {"work/total", "compute_utilisation"}, {"work/largest_deviation"}));
   if (const auto idle = static_cast<std::uint64_t>(std::ranges::count(run.result.miners.shards, 0U)); idle > 0)
@@ -221,9 +233,11 @@ void add_feature_rows(const JudgedRun& run, Findings& findings) {
   const auto has_lost = [](const experiment::RegionReport& region) { return region.lost_share > 0.0; };
   if (run.number("lost_share") == 0.0 && std::ranges::any_of(summary.regions, has_lost)) lost = "replaced by copies";
   if (run.number("faults/reassigned_shards") > 0.0) lost = "lost before reassignment";
-  findings.add(
+  ResultTable regions =
       run.list("regions", "regions",
-               {{"region", "name"}, {"miners", "miners"}, {"response time", "response_s"}, {lost, "lost_share"}}));
+               {{"region", "name"}, {"miners", "miners"}, {"response time", "response_s"}, {lost, "lost_share"}});
+  mark_coordinator(summary.regions, regions);
+  findings.add(std::move(regions));
   findings.add(run.list("tree", "tree/by_level",
                         {{"aggregators of a level", "aggregators"},
                          {"link use to children", "utilisation_to_children"},
