@@ -12,6 +12,7 @@ KINDS = ("queue", "download", "compute", "paused", "upload", "shared_link", "tim
 LINK = {"latency": 0.1, "bandwidth": 8e6}  # A megabyte takes a second.
 TREE = {"type": "tree", "fan_in": 2, "latency": 0, "bandwidth": 8e6}
 STEPS = {"type": "timing", "parameters": 1, "step_time": 1}
+MEGABYTE = STEPS | {"parameters": 250_000}
 PAIR = [{}, {"name": "odd"}]
 
 
@@ -147,11 +148,32 @@ class Exchanges(PathTest):
         (path,) = self.paths(task=shards(20), miners=miners, exchange="all_gather", protocol=protocol)
         self.expect(path, download=0.2, compute=9.8, upload=0.1)
 
-    def test_a_ring_is_upload_until_it_breaks(self):
+    def test_a_ring_is_an_exchange_until_it_breaks(self):
         ring = {"task": STEPS, "miners": [*PAIR, {}], "exchange": "all_reduce", "protocol": {"deadline": 5}}
         self.expect(self.paths(**ring)[0], compute=1, upload=0.8)
         self.expect(self.paths(**ring, faults=outage("pause", 1.1, until=3.1))[0], compute=1, upload=0.8, paused=2)
         self.expect(self.paths(**ring, faults=outage("crash", 1.1))[0], compute=1, upload=0.5, timeout=5)
+        for faults in ({}, outage("crash", 1.1)):
+            (path,) = self.paths(**ring, faults=faults)
+            self.assertEqual((path["exchange_s"], path["fetch_s"]), (path["upload_s"], "0"))
+
+    def test_peers_upload_one_update_and_download_the_others(self):
+        (path,) = self.paths(task=MEGABYTE, miners=[{"count": 4}], exchange="all_gather")
+        self.expect(path, compute=1, upload=1.1 + 3.1)
+        self.assertAlmostEqual(float(path["fetch_s"]), 3.1, places=3)
+        self.assertEqual(path["exchange_s"], "0")
+
+    def test_peers_download_only_the_best_rated_updates(self):
+        rated = {"rounds": 3, "exchange": "all_gather", "validators": [{"bandwidth": 1e12}], "consensus": "yuma"}
+        rated["incentives"] = {"reward": "consensus"}
+        rated["aggregation"] = {"type": "mean", "pre": [{"type": "best_rated", "count": 3}]}
+        for peers, downloads in ((3, 2), (4, 3), (12, 3)):
+            for path in self.paths(task=MEGABYTE, miners=[{"count": peers}], **rated):
+                self.assertAlmostEqual(float(path["fetch_s"]), 0.1 + downloads, places=3)
+        # A model is changed by all updates until the first ratings exist.
+        paths = self.paths(task={"type": "learning", "data": "make_blobs"}, miners=[{"count": 10}], **rated)
+        first_s, second_s, _ = (float(path["fetch_s"]) - 0.1 for path in paths)
+        self.assertAlmostEqual(first_s / second_s, 9 / 3, places=2)
 
 
 class Summaries(unittest.TestCase):
@@ -160,6 +182,14 @@ class Summaries(unittest.TestCase):
 
     def causes(self, **fields):
         return {cause["name"]: cause for cause in self.summary(**fields)["waits"]["causes"]}
+
+    def test_the_report_calls_no_download_and_no_ring_an_upload(self):
+        for exchange, words in (
+            ("all_gather", "download of updates 60 %, upload 21 %, computing 19 %"),  # 3.1 s, 1.1 s and 1 s
+            ("all_reduce", "exchange 73 %, computing 27 %"),  # six steps of 0.45 s, and 1 s
+        ):
+            config = {"rounds": 1, "task": MEGABYTE, "miners": [{"count": 4}], "network": {"link": LINK}}
+            self.assertIn(f'"{words}"', WholeRun(PROGRAM, config | {"exchange": exchange}).findings)
 
     def test_an_asynchronous_run_divides_whole_assignments(self):
         miners = [{"count": 10, "speed": {"type": "uniform", "minimum": 0.99e9, "maximum": 1.01e9}}]

@@ -21,9 +21,9 @@ from few_cases import few_or_all  # noqa: E402
 
 HEADER = (
     "round,miner,shards,work_flop,queue_s,download_s,compute_s,paused_s,upload_s,shared_link_s,link,timeout_s,"
-    "coordinator_s,votes_s,deepest_queue"
+    "coordinator_s,votes_s,deepest_queue,fetch_s,exchange_s"
 )
-TIMES = [name for name in HEADER.split(",") if name.endswith("_s")]
+TIMES = [name for name in HEADER.split(",")[:-2] if name.endswith("_s")]  # The last two are parts of upload_s.
 TASK = {"type": "timing", "parameters": 25_000, "step_time": "1 s"}  # Each way takes 20 + 8 ms.
 CROWD = {
     "seed": 1,

@@ -38,6 +38,7 @@ struct SlowestRound {
   WaitTimes times_s{};
   std::optional<double> others_s{};  ///< the mean duration of the other rounds; absent if there are none
   std::optional<WaitCause> cause{};  ///< that exceeds its mean in the other rounds most; absent if none does
+  double fetch_s = 0, exchange_s = 0;  ///< parts of `upload_s`, as in protocol::RoundWaits
 };
 
 /// The shares of a run's time that are lost because some miners compute longer than others.
@@ -55,6 +56,7 @@ struct WaitReport {
   std::vector<WaitCause> causes{};  ///< the longest first; their shares add up to 1
   SlowestRound slowest{};
   double retry_s = 0;  ///< the part of `compute_s` that was spent on shards whose earlier attempt had failed
+  double fetch_s = 0, exchange_s = 0;  ///< parts of `upload_s`, as in protocol::RoundWaits
 };
 
 }  // namespace stakemine::experiment

@@ -64,11 +64,13 @@ struct RoundWaits {
   std::optional<MinerIndex> straggler{};       ///< whose update arrived a fifth of the round after all others
   std::optional<std::uint32_t> cut{};  ///< that caused the longest timeout, as in network::FirstCut
   double retry_s = 0;                  ///< the part of `compute_s` for shards whose earlier attempt had failed
+  double fetch_s = 0;                  ///< the part of `upload_s` in which miners download updates from a store
+  double exchange_s = 0;               ///< the part of `upload_s` in which miners exchange updates directly
 
   [[nodiscard]] WaitPart& operator[](WaitKind kind) { return parts[static_cast<std::size_t>(kind)]; }
   [[nodiscard]] const WaitPart& operator[](WaitKind kind) const { return parts[static_cast<std::size_t>(kind)]; }
   void serialize(Archive& archive) {
-    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler, cut, retry_s);
+    archive(miner, shards, work_flop, link, missing, absent_s, deepest_queue, straggler, cut, retry_s, fetch_s, exchange_s);
     for (WaitPart& part : parts) archive(part);
   }
 };

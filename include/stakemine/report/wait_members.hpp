@@ -31,6 +31,8 @@ void members_of(Io& io, typename Io::template Of<experiment::SlowestRound>& slow
   io("round", slowest.round);
   io.only_if(slowest.has_miner, "miner", slowest.miner);
   wait_times_of(io, slowest.times_s);
+  io("fetch_s", slowest.fetch_s);
+  io("exchange_s", slowest.exchange_s);
   io("others_s", slowest.others_s);
   io("cause", slowest.cause);
 }
@@ -41,6 +43,8 @@ void members_of(Io& io, typename Io::template Of<experiment::WaitReport>& waits)
   io("absent_s", waits.absent_s);
   io("retry_s", waits.retry_s);
   io("hub_s", waits.hub_s);
+  io("fetch_s", waits.fetch_s);
+  io("exchange_s", waits.exchange_s);
   io("deepest_queue", waits.deepest_queue);
   io("causes", waits.causes);
   io("slowest", waits.slowest);

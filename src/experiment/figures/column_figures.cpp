@@ -241,7 +241,7 @@ void add_wait_figures(FigureTable& table) {
           {"compute_s", "wait for computing", seconds, lower, plain, flatters_run, "Without pauses."},
           {"paused_s", "wait for pauses", seconds, lower, plain, flatters_run, "Of miners, aggregators or the leader."},
           {"upload_s", "wait for uploads", seconds, lower, plain, flatters_run,
-           "What the updates take alone, or an exchange among miners."},
+           "What the updates take alone. It includes `fetch_s` and `exchange_s`, which reports show separately."},
           {"shared_link_s", "wait for shared links", seconds, lower, plain, flatters_run,
            "What other transfers add to these."},
           {"timeout_s", "wait for timeouts", seconds, lower, plain, flatters_run,
@@ -251,10 +251,14 @@ void add_wait_figures(FigureTable& table) {
           {"votes_s", "wait for validators", seconds, lower, plain, flatters_run, "For their ratings and votes."},
           {"deepest_queue", "max queue depth", count, lower, plain, no_gain,
            "The most messages that waited for the coordinator."},
+          {"fetch_s", "wait for downloads of updates", seconds, lower, plain, flatters_run,
+           "The part of `upload_s` in which the miners of `all_gather` download updates from the store."},
+          {"exchange_s", "wait for the exchange", seconds, lower, plain, flatters_run,
+           "The part of `upload_s` in which miners exchange updates directly, as in a ring."},
       });
   const FigureTable::Likeness of_run{.from = "waits.csv/", .whose = "", .remark = "over all rounds"};
   for (const std::string_view name : protocol::kWaitColumns) table.repeat("waits/", of_run, {name});
-  table.repeat("waits/", of_run, {"deepest_queue"});
+  table.repeat("waits/", of_run, {"deepest_queue", "fetch_s", "exchange_s"});
   table.add("waits/", {
                           {"retry_s", "wait for retries", seconds, lower, plain, flatters_run,
                            "The part of `compute_s` for shards that had failed."},
@@ -282,6 +286,7 @@ void add_wait_figures(FigureTable& table) {
       .from = "waits.csv/", .whose = "in the slowest round", .remark = "in that round", .is_of_round = true};
   table.repeat("waits/slowest/", of_slowest, {"miner"});
   for (const std::string_view name : protocol::kWaitColumns) table.repeat("waits/slowest/", of_slowest, {name});
+  table.repeat("waits/slowest/", of_slowest, {"fetch_s", "exchange_s"});
   table.repeat("waits/slowest/cause/",
                {.from = "waits/causes/*/",
                 .whose = "in the slowest round",

@@ -64,7 +64,7 @@ std::string slow_sum(const WaitTotals& waits, const NetworkRun& run, const RunRe
   const auto* const longest = waits[WaitSource::messages].miners.longest();
   const std::vector<double>& uploads_bps = uplinks_bps(result.miners);
   if (longest == nullptr || !run.hub || !has_thin_link(uploads_bps, longest->key)) return {};
-  const double uploads_s = waits.times_s[static_cast<std::size_t>(protocol::WaitKind::upload)];
+  const double uploads_s = waits.own_uploads_s();
   const double share = uploads_s / result.summary.virtual_time_s;
   // The uploads on the critical path also contain latencies, for which no link is too slow.
   const bool is_of_bytes = 8 * run.hub->received_bytes / uploads_bps[longest->key] > uploads_s / 2;

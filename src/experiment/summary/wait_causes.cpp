@@ -192,7 +192,9 @@ SlowestRound report_slowest_round(const WaitTotals& totals, double run_s, const 
   SlowestRound slowest{.round = totals.slowest_round,
                        .has_miner = totals.slowest.miner.has_value(),
                        .miner = totals.slowest.miner.value_or(0),
-                       .times_s = own.times_s};
+                       .times_s = own.times_s,
+                       .fetch_s = own.fetch_s,
+                       .exchange_s = own.exchange_s};
   if (totals.rounds == 1) return slowest;
   const auto others = static_cast<double>(totals.rounds - 1);
   slowest.others_s = std::max(0.0, run_s - totals.slowest_s) / others;
@@ -221,7 +223,9 @@ std::optional<WaitReport> report_waits(const RoundTimes& times, const Network& n
                     .hub_s = totals.hub_s,
                     .deepest_queue = rounds.deepest_queue,
                     .slowest = report_slowest_round(rounds, result.totals["duration_s"].sum.value(), causes),
-                    .retry_s = totals.retry_s};
+                    .retry_s = totals.retry_s,
+                    .fetch_s = totals.fetch_s,
+                    .exchange_s = totals.exchange_s};
   for (std::size_t index = 0; index < totals.sources.size(); ++index)
     if (totals.sources.at(index).time_s > 0) report.causes.push_back(causes.of(totals, static_cast<WaitSource>(index)));
   std::ranges::stable_sort(report.causes, std::greater{}, &WaitCause::time_s);

@@ -28,6 +28,8 @@ void WaitTotals::add(const protocol::RoundWaits& waits, double duration_s) {
   }
   for (std::size_t kind = 0; kind < times_s.size(); ++kind) times_s.at(kind) += waits.parts.at(kind).time_s;
   retry_s += waits.retry_s;
+  fetch_s += waits.fetch_s;
+  exchange_s += waits.exchange_s;
   deepest_queue = std::max(deepest_queue, waits.deepest_queue);
   const double shared_s = waits[WaitKind::shared_link].time_s;
   if (shared_s > 0) links.add(waits.link, shared_s, 0);
@@ -100,7 +102,8 @@ WaitTotals WaitTotals::in_proportions_of(WaitTotals assignments) const {
 }
 
 void WaitTotals::serialize(Archive& archive) {
-  archive(rounds, times_s, hub_s, retry_s, deepest_queue, links, cuts, slowest_round, slowest_s, slowest);
+  archive(rounds, times_s, hub_s, retry_s, fetch_s, exchange_s, deepest_queue, links, cuts);
+  archive(slowest_round, slowest_s, slowest);
   for (OfSource& source : sources) archive(source);
 }
 

@@ -94,7 +94,7 @@ struct WaitTotals {
 
   Round rounds = 0;
   WaitTimes times_s{};
-  double hub_s = 0, retry_s = 0;
+  double hub_s = 0, retry_s = 0, fetch_s = 0, exchange_s = 0;
   std::uint64_t deepest_queue = 0;
   std::array<OfSource, kWaitSourceNames.size()> sources{};
   LongestWaits<std::string> links;
@@ -111,6 +111,10 @@ struct WaitTotals {
   [[nodiscard]] WaitTotals in_proportions_of(WaitTotals assignments) const;
   [[nodiscard]] const OfSource& operator[](WaitSource source) const {
     return sources.at(static_cast<std::size_t>(source));
+  }
+  /// The time of `upload_s` without the exchanges among miners.
+  [[nodiscard]] double own_uploads_s() const {
+    return times_s.at(static_cast<std::size_t>(protocol::WaitKind::upload)) - fetch_s - exchange_s;
   }
   void serialize(Archive& archive);
 };

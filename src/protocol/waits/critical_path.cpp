@@ -249,9 +249,19 @@ void CriticalPath::follow_timer(const Request& request, VirtualTime now) {
   tally_.extend({request.waits_for, now, {}, WorkOutcome::down});
 }
 
+// The column `upload_s` has always included exchanges among miners, so they are named as parts of it.
+void CriticalPath::name_exchange(Duration time) {
+  if (parts_.setup.exchange.is_direct()) {
+    tally_.count_exchange(time);
+  } else if (asks_miners_) {
+    tally_.count_fetch(time);
+  }
+}
+
 void CriticalPath::end_request(const RoundState& round, const engine::Responses& responses, VirtualTime now) {
   const Request& request = round.request;
   const std::uint64_t kind = request.tag & kStageTag;
+  const Duration earlier_uploads = tally_.uploads();
   std::optional<std::uint32_t> cut;
   if (request.conversation != nullptr) {
     cut = cut_after_last_trip(now);
@@ -269,6 +279,7 @@ void CriticalPath::end_request(const RoundState& round, const engine::Responses&
   } else {
     follow_timer(request, now);
   }
+  if (request.waits_for == WaitKind::upload) name_exchange(tally_.uploads() - earlier_uploads);
   // The leader has failed, or probes have found no miner.
   tally_.extend({WaitKind::timeout,
                  now,

@@ -88,6 +88,7 @@ class CriticalPath {
   void follow_trips();
   [[nodiscard]] std::optional<std::uint32_t> cut_after_last_trip(VirtualTime now) const;
   void follow_timer(const Request& request, VirtualTime now);
+  void name_exchange(Duration time);
 
   const RunParts& parts_;
   // A chain of chunks begins behind the cursors of the original, which would replay all outages to go back.

@@ -13,6 +13,7 @@ void WaitTally::begin(VirtualTime now) {
   shares_.clear();
   links_.clear();
   absent_ = longest_timeout_ = computing_ = retries_ = {};
+  uploads_ = fetches_ = exchanges_ = {};
 }
 
 void WaitTally::extend(const Stretch& stretch) {
@@ -20,6 +21,7 @@ void WaitTally::extend(const Stretch& stretch) {
   if (stretch.miner) add_lag(*stretch.miner, stretch.lag);
   const Share share{{stretch.kind, stretch.miner}, stretch.until - std::exchange(covered_, stretch.until)};
   if (stretch.kind == WaitKind::compute) computing_ += share.time;
+  if (stretch.kind == WaitKind::upload) uploads_ += share.time;
   if (stretch.kind == WaitKind::timeout && share.time > longest_timeout_) {
     longest_timeout_ = share.time;
     waits_.missing = stretch.missing;
@@ -79,6 +81,8 @@ RoundWaits WaitTally::finish(double factor) {
   }
   waits_.absent_s = factor * seconds(absent_);
   waits_.retry_s = factor * seconds(retries_);
+  waits_.fetch_s = factor * seconds(fetches_);
+  waits_.exchange_s = factor * seconds(exchanges_);
   if (!links_.empty())
     waits_.link = std::ranges::max_element(links_, {}, [](const auto& one) { return one.second; })->first;
   return std::exchange(waits_, {});

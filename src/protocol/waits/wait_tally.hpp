@@ -41,6 +41,12 @@ class WaitTally {
   [[nodiscard]] Duration computing() const { return computing_; }
   /// Records that this part of the computing was for retries.
   void count_retry(Duration time) { retries_ += time; }
+  /// Returns the total time of the kind `upload` so far.
+  [[nodiscard]] Duration uploads() const { return uploads_; }
+  /// Records that this part of it was for downloads from a store.
+  void count_fetch(Duration time) { fetches_ += time; }
+  /// Records that this part of it was for a direct exchange among miners.
+  void count_exchange(Duration time) { exchanges_ += time; }
   /// Adds an assignment to the path. The last one has ended the collection.
   void add_work(MinerIndex miner, std::uint64_t shards, double flop);
   /// In one wait of the round, this miner has responded so long after all others.
@@ -61,6 +67,7 @@ class WaitTally {
   std::vector<std::pair<std::string, Duration>> links_;
   std::map<MinerIndex, Duration> lags_;
   Duration absent_{}, longest_timeout_{}, computing_{}, retries_{};
+  Duration uploads_{}, fetches_{}, exchanges_{};
 };
 
 }  // namespace stakemine::protocol

@@ -83,6 +83,8 @@ std::vector<Activity> critical_path(const std::function<double(const std::string
                                    {"computing", "compute_s"},
                                    {"retries", "retry_s"},
                                    {"upload", "upload_s"},
+                                   {"download of updates", "fetch_s"},
+                                   {"exchange", "exchange_s"},
                                    {"coordinator's link", "hub_s"},
                                    {"shared links", "shared_link_s"},
                                    {"queues", "queue_s"},
@@ -96,6 +98,7 @@ std::vector<Activity> critical_path(const std::function<double(const std::string
     activity.share = waited_s(activity.column);
     if (activity.column == "shared_link_s") activity.share -= waited_s("hub_s");
     if (activity.column == "compute_s") activity.share -= waited_s("retry_s");
+    if (activity.column == "upload_s") activity.share -= waited_s("fetch_s") + waited_s("exchange_s");
     if (activity.column == "queue_s") activity.share -= waited_s("absent_s");
     total_s += activity.share;
   }

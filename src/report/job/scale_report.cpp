@@ -88,7 +88,7 @@ std::vector<std::string> columns_of_scale(const ScaleStudy& study, const std::ve
       if (paths.insert(figure.path).second) names.push_back(figure.path);
   for (const std::string& name : study.options().metrics)
     if (std::ranges::count(names, name) == 0) names.push_back(name);
-  for (const char* name : {"wait_retry_s", "coordinator/utilisation"}) {
+  for (const char* name : {"wait_retry_s", "coordinator/utilisation", "wait_fetch_s", "wait_exchange_s"}) {
     const auto has_it = [&](const TrialRecord& record) { return study::scale_figure(record, name) > 0.0; };
     if (std::ranges::count(names, name) == 0 && std::ranges::any_of(records, has_it)) names.emplace_back(name);
   }

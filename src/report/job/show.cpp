@@ -31,8 +31,7 @@ namespace {
 
 void write_shown_waits(std::ostream& out, const experiment::WaitTotals& waits, double whole_s) {
   ResultTable table{.heads = {"time", "share", "waited for"}, .words = {"waited for"}};
-  for (const auto& [kind, label] : kLabelledWaits) {
-    const double time_s = waits.times_s.at(static_cast<std::size_t>(kind));
+  for (const auto& [kind, label, time_s] : labelled_waits(waits.times_s, waits.fetch_s, waits.exchange_s)) {
     if (time_s <= 0) continue;
     std::string words{label};
     if (const auto* link = waits.links.with_most_of(time_s); link != nullptr && kind == protocol::WaitKind::shared_link)

@@ -162,14 +162,20 @@ function addNetwork() {
   addHub(causes);
 }
 
-// The parts of a round: [measure, name, colour]. A study of an earlier release has only three.
+// The parts of a round, each with its time at every size. A study of an earlier release has only three.
 function partsOfRound() {
-  const waits = kWaitKinds.map(([key, ...rest]) => [`wait_${key}`, ...rest]).filter(([measure]) => network[measure]?.mean.some((time) => time > 0));
-  return waits.length ? waits : [['compute_s', 'computing', 'run'], ['transfer_s', 'the miner’s link', 'good'], ['hub_s', 'the rest', 'bad']];
+  const timeOf = (measure, size) => network[measure]?.mean[size] || 0;
+  const waitsOf = (size) => separateWaits(Object.fromEntries(kWaitKinds.map(([key]) => [key, timeOf(`wait_${key}`, size)])));
+  const sizes = nodes.map((_, size) => waitsOf(size));
+  const waits = kWaitKinds.map(([key, name, colour]) => ({name, colour, times: sizes.map((times) => times[key])}))
+      .filter(({times}) => times.some((time) => time > 0));
+  if (waits.length) return waits;
+  return [['compute_s', 'computing', 'run'], ['transfer_s', 'the miner’s link', 'good'], ['hub_s', 'the rest', 'bad']]
+      .map(([measure, name, colour]) => ({name, colour, times: nodes.map((_, size) => timeOf(measure, size))}));
 }
 
 function addParts(id) {
-  const parts = partsOfRound().map(([measure, name, colour]) => ({name, colour, symbol: 'rect', times: nodes.map((_, i) => network[measure].mean[i] || 0)}));
+  const parts = partsOfRound().map((part) => ({...part, symbol: 'rect'}));
   const whole = nodes.map((_, i) => parts.reduce((sum, part) => sum + part.times[i], 0) || 1);
   for (const part of parts) part.values = part.times.map((t, i) => t / whole[i]);
   addChart(id, {title: 'What takes the time of a round', quantity: 'share of a round', key: parts, gist: 'The critical path at each size, by activity.',

@@ -19,7 +19,7 @@ function stackedTimes(colours, {rows, kinds, seconds, titleOf}) {
 }
 
 function addWaitsByRound() {
-  const rows = data.waits.rounds, kinds = usedKinds(kWaitKinds, rows);
+  const rows = data.waits.rounds.map(separateWaits), kinds = usedKinds(kWaitKinds, rows);
   const {unit, seconds} = timeUnit(summary.longest_round_s);
   const shown = rows.length < summary.rounds ?
     `${count(rows.length)} of ${plural(summary.rounds, 'round')}, among them the slowest. ` : '';
@@ -65,7 +65,7 @@ function addTimeline() {
     const {miner} = data.waits.rounds.find((row) => row.round === slowest.round);
     const last = rows.findIndex((row) => row.label === String(slowest.miner));
     if (last >= 0) rows.unshift(...rows.splice(last, 1));
-    rows.unshift({...slowest, label: 'round', title: 'The round waited for'});
+    rows.unshift({...separateWaits(slowest), label: 'round', title: 'The round waited for'});
     gist.unshift(`The ${timeline ? 'first ' : ''}bar adds up its waits by kind.`);
     if (miner) gist.unshift(`It ended with ${miner}.`);
   }

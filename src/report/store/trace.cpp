@@ -25,7 +25,7 @@ constexpr std::string_view kTransfer = "transfer", kCompute = "compute", kIdle =
 // The largest number of slices that one request, and the sums after it, add to the lane of a group.
 constexpr std::uint64_t kMostSlices = 7;
 // The end of a round adds its slice, its waits and the counter.
-constexpr std::uint64_t kEventsOfRound = kLabelledWaits.size() + 2;
+constexpr std::uint64_t kEventsOfRound = protocol::kWaitColumns.size() + 3;
 
 std::uint64_t shards_of(const protocol::EndedRequest& request, std::size_t assignment) {
   std::uint64_t shards = 0;
@@ -274,16 +274,16 @@ void Trace::Picture::draw_round(const protocol::RoundRecord& record) {
   const protocol::RoundWaits& waits = record.waits;
   events_.counter(kRounds, "deepest queue", began, {"messages", waits.deepest_queue});
   VirtualTime from = began;
-  for (const auto& [kind, label] : kLabelledWaits) {
+  for (const auto& [kind, label, time_s] : labelled_waits(waits)) {
     const protocol::WaitPart& part = waits[kind];
-    if (part.time_s <= 0) continue;
+    if (time_s <= 0) continue;
     std::string name{label};
     if (kind == protocol::WaitKind::shared_link) {
       name += ": " + waits.link;
-    } else if (part.miner) {
+    } else if (part.miner && time_s == part.time_s) {  // A miner is known only for a whole column.
       name += fmt::format(": miner {}", *part.miner);
     }
-    const TraceSlice slice{name, "wait", from, from + std::min(ended - from, duration_from_seconds(part.time_s))};
+    const TraceSlice slice{name, "wait", from, from + std::min(ended - from, duration_from_seconds(time_s))};
     waits.miner ? events_.slice(kWaitsLane, slice, {{"round", record.round}, {"last_miner", *waits.miner}})
                 : events_.slice(kWaitsLane, slice, {{"round", record.round}});
     from = slice.until;

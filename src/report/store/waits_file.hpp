@@ -2,6 +2,7 @@
 /// Writes, reads and describes waits.csv, which has the critical path of each round.
 #pragma once
 
+#include "stakemine/experiment/wait_report.hpp"
 #include "stakemine/protocol/round_record.hpp"
 
 #include <array>
@@ -16,19 +17,12 @@ inline constexpr const char* kWaitsName = "waits.csv";
 struct LabelledWait {
   protocol::WaitKind kind;
   std::string_view label;
+  double time_s = 0;
 };
-/// The kinds in the order in which a round usually meets them, for tables, charts and the trace.
-inline constexpr std::array<LabelledWait, protocol::kWaitColumns.size()> kLabelledWaits{{
-    {protocol::WaitKind::download, "download"},
-    {protocol::WaitKind::compute, "computing"},
-    {protocol::WaitKind::paused, "pause"},
-    {protocol::WaitKind::timeout, "timeout"},
-    {protocol::WaitKind::upload, "upload"},
-    {protocol::WaitKind::shared_link, "shared link"},
-    {protocol::WaitKind::queue, "queue"},
-    {protocol::WaitKind::coordinator, "coordinator's work"},
-    {protocol::WaitKind::votes, "votes"},
-}};
+using LabelledWaits = std::array<LabelledWait, protocol::kWaitColumns.size() + 2>;
+/// The times in the order in which a round usually meets them, for tables and the trace. They add up to the whole.
+[[nodiscard]] LabelledWaits labelled_waits(const experiment::WaitTimes& times_s, double fetch_s, double exchange_s);
+[[nodiscard]] LabelledWaits labelled_waits(const protocol::RoundWaits& waits);
 
 /// Calls `see` for each row of the run's table, and not at all if it has none. \throws UserError if it is damaged.
 void read_waits_csv(const std::filesystem::path& directory,

@@ -46,6 +46,8 @@ enum ProbeValue : std::size_t {
   kProbeCoordinatorUse,
   kProbeIdleGroup,  // The journals of 0.13.0 end before this one.
   kProbeRoundTrip,  // The journals of 0.14.0 end before this one.
+  kProbeFetch,
+  kProbeExchange,
   kProbeEnd
 };
 
@@ -154,6 +156,8 @@ std::optional<double> scale_figure(const TrialRecord& record, std::string_view n
                                                    {"parallel_efficiency", kProbeEfficiency},
                                                    {"step_time_s", kProbeStepTime},
                                                    {"wait_retry_s", kProbeRetries},
+                                                   {"wait_fetch_s", kProbeFetch},
+                                                   {"wait_exchange_s", kProbeExchange},
                                                    {"coordinator/utilisation", kProbeCoordinatorUse}};
     for (std::size_t i = 0; i < kScaleMeasures; ++i) places[scale_measure_names()[i]] = i;
     for (std::size_t i = 0; i < kProbeWaitColumns.size(); ++i) places[kProbeWaitColumns[i]] = kProbeWaits + i;
@@ -204,6 +208,8 @@ void append_probe_values(const experiment::ExperimentConfig& config, const exper
   if (summary.coordinator) values[kProbeCoordinatorUse] = summary.coordinator->utilisation;
   if (!summary.waits) return;
   values[kProbeRetries] = summary.waits->retry_s / rounds;
+  values[kProbeFetch] = summary.waits->fetch_s / rounds;
+  values[kProbeExchange] = summary.waits->exchange_s / rounds;
   std::size_t place = kProbeWaits;
   for (const double time_s : summary.waits->times_s) values[place++] = time_s / rounds;
   for (const double time_s : {summary.waits->absent_s, summary.waits->hub_s}) values[place++] = time_s / rounds;
