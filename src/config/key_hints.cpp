@@ -257,9 +257,11 @@ class KeyHint {
 
   // The loss of a link is that of packets. "/faults/loss" would drop whole messages, and hardly slow a transfer.
   [[nodiscard]] std::string packet_loss() const {
-    const auto has_word = [this](std::string_view word) { return in_style_of_keys(key_).find(word) != std::string::npos; };
+    const std::string key = in_style_of_keys(key_);
+    const auto has_word = [&key](std::string_view word) { return key.find(word) != std::string::npos; };
     const bool is_of_link = reader_.pointer().starts_with("/network") && !has_word("message");
-    if (!(has_word("loss") || has_word("drop_")) || !(has_word("packet") || is_of_link)) return {};
+    const bool is_of_packets = has_word("packet") && (has_word("loss") || has_word("drop"));
+    if (!is_of_packets && !(is_of_link && has_word("loss"))) return {};
     const std::string example = FittingFields{root(), "/network"}.example_named("max_window");
     if (example.empty()) return {};
     return "packets are not simulated, but TCP's window can follow from their loss p." + example;

@@ -34,9 +34,10 @@ const config::ObjectDescription& TcpConfig::description() {
                  "What a connection sends in the first round trip of slow start.",
                  {.dimension = config::Dimension::size, .range = kWindows})
           .field("max_window", &TcpConfig::max_window_bytes,
-                 "The most that a connection sends in one round trip. If the share p of the packets is lost, set it to "
-                 "1.22 × 1460 B / √p (Mathis et al. 1997)."
-                 R"( Example: "network": {"tcp": {"max_window": "17.8 kB" /* 1.22 * 1460 B / sqrt(p), for p = 1 % */}})",
+                 "The most that a connection sends in one round trip. If the share p of the packets is lost, set it "
+                 "to 1.22 × 1460 B / √p (Mathis et al. 1997)."
+                 R"( Example: "network": {"tcp": {"max_window": "17.8 kB")"
+                 R"( /* 1.22 * 1460 B / sqrt(p), for p = 1 % */}})",
                  {.dimension = config::Dimension::size, .range = kWindows, .relief = config::rises("TCP's window")})
           .field("slow_start", &TcpConfig::slow_start,
                  "Whether a sender halves its window for each 0.2 s plus a round trip in which it is idle, and then "

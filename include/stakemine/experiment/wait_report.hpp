@@ -36,8 +36,8 @@ struct SlowestRound {
   bool has_miner = false;
   MinerIndex miner = 0;  ///< that ended its collection
   WaitTimes times_s{};
-  std::optional<double> others_s{};  ///< the mean duration of the other rounds; absent if there are none
-  std::optional<WaitCause> cause{};  ///< that exceeds its mean in the other rounds most; absent if none does
+  std::optional<double> others_s{};    ///< the mean duration of the other rounds; absent if there are none
+  std::optional<WaitCause> cause{};    ///< that exceeds its mean in the other rounds most; absent if none does
   double fetch_s = 0, exchange_s = 0;  ///< parts of `upload_s`, as in protocol::RoundWaits
 };
 

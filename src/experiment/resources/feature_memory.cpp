@@ -15,8 +15,8 @@
 #include "network/readers/whole_graph.hpp"
 #include "protocol/dispatch/chunk_queues.hpp"
 #include "protocol/dispatch/extra_work.hpp"
-#include "stake/capped_stakes.hpp"
 #include "protocol/dispatch/queue_properties.hpp"
+#include "stake/capped_stakes.hpp"
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>

@@ -182,7 +182,7 @@ std::vector<RunNote> input_notes_of(const Network& network, const RunResult& res
     if (time_of_default_s(used, network, result) > kDecidingShare * result.summary.virtual_time_s)
       add_warning(notes, "default_of_time", used.text);
   }
-  if (const std::optional<DefaultHubPlace> place = default_hub_place(network, result); place && has_link_times(config)) {
+  if (const auto place = default_hub_place(network, result); place && has_link_times(config)) {
     append_input(defaults, place->text);
     const UsedDefault distance{place->text, place->latency_s, UsedDefault::Effect::latency};
     const double time_s = place->shared_link_s + time_of_default_s(distance, network, result);

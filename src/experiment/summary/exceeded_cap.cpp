@@ -125,7 +125,8 @@ class CapExcess {
       return "/allocation/speed multiplies the weights after the cut";
     if (draws_clients_) return "only the drawn clients share the work of a round";
     const auto leaves = [](const network::ChurnConfig& churn) { return churn.effect == network::WhenDown::leave; };
-    if (std::ranges::any_of(config.faults.churn, leaves)) return "the work of absent miners goes to those that are left";
+    if (std::ranges::any_of(config.faults.churn, leaves))
+      return "the work of absent miners goes to those that are left";
     if (cuts_once && config.protocol.reputation) return "reputations multiply the weights after the cut";
     if (!run_.stakes_at_end.empty()) return "the stakes have changed";
     return {};

@@ -73,7 +73,8 @@ class TradeOffFinder {
   }
 
   // Whether the checks allow the design under the changed goal, whose one limit has moved by this share.
-  [[nodiscard]] bool passes_checks(std::size_t index, const Goal& changed, std::size_t requirement, double share) const {
+  [[nodiscard]] bool passes_checks(std::size_t index, const Goal& changed, std::size_t requirement,
+                                   double share) const {
     const DesignCheck* const check = result_.check_of(index);
     if (index == result_.chosen)
       return share > 0 || check == nullptr || sample_of(changed, check->design).constraints[requirement].holds;
