@@ -3,6 +3,7 @@
 
 #include "stakemine/protocol/messages.hpp"
 
+#include "protocol/asynchronous/assignment_bodies.hpp"
 #include "protocol/asynchronous/asynchronous_stages.hpp"
 #include "protocol/asynchronous/tied_updates.hpp"
 #include "protocol/in_flight_work.hpp"
@@ -18,19 +19,6 @@
 
 namespace stakemine::protocol {
 namespace {
-
-// The body of an assignment. Network faults are drawn by the tag, with which it begins.
-struct AssignmentBody {
-  engine::ScatterItem item;
-  Duration head_start{};
-};
-
-// The body of an assignment of other shards than those of the first plan.
-struct NewAssignmentBody {
-  std::uint64_t tag = 0;
-  std::uint32_t first_shard = 0, shards = 0;
-  Duration head_start{};
-};
 
 constexpr MinerIndex kNoSlot = ~MinerIndex{0};
 
@@ -221,19 +209,15 @@ void AsynchronousCoordinator::dispatch(MinerIndex miner, engine::Context& contex
 }
 
 void AsynchronousCoordinator::hand_out_copies(engine::Context& context) {
-  while (work_->owed().needs_draws()) {
-    const CheckerPool pool{.working = turns_->planned_miners(),
-                           .may_check = [&](MinerIndex miner) { return work_->may_check(miner, context.now()); }};
-    for (const MinerIndex miner : work_->owed().draw_checkers(pool)) send_assignment(miner, context, {});
-  }
+  while (work_->owed().needs_draws())
+    for (const MinerIndex miner : work_->draw_checkers(turns_->planned_miners(), context.now()))
+      send_assignment(miner, context, {});
 }
 
-// An idle miner either begins its oldest copy or releases all of them, so no copy waits for a miner that is gone.
 void AsynchronousCoordinator::send_assignment(MinerIndex miner, engine::Context& context, Duration head_start) {
   const VirtualTime now = context.now();
-  if (!work_->is_idle(miner)) return;
-  if (work_->owed().has_copies() && !work_->may_check(miner, now)) work_->owed().release_copies(miner);
-  if (parts_.presence.has_left(miner, now) || !work_->can_afford(miner)) return;
+  work_->release_stranded_copies(miner, now);
+  if (!work_->is_idle(miner) || parts_.presence.has_left(miner, now) || !work_->can_afford(miner)) return;
   const std::optional<ShardRange> owed = work_->take_owed_work(miner);
   if (!owed && work_->owed().has_full_backlog(miner)) return;
   const std::optional<WorkTurns::Offer> offer = owed ? WorkTurns::Offer{*owed} : turns_->take(miner);

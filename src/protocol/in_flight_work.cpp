@@ -58,6 +58,11 @@ bool InFlightWork::may_check(MinerIndex miner, VirtualTime now) const {
   return miners_[miner].timeouts == 0 && parts_.presence.may_work(miner, now) && can_afford(miner);
 }
 
+std::vector<MinerIndex> InFlightWork::draw_checkers(std::span<const MinerIndex> planned, VirtualTime now) {
+  const auto is_able = [&](MinerIndex miner) { return may_check(miner, now); };
+  return owed_.draw_checkers({.working = planned, .may_check = is_able});
+}
+
 void InFlightWork::send(MinerIndex miner, const Assignment& assignment) {
   Miner& own = miners_[miner];
   // A real thread may still work on an assignment that was given up, and read its steps.

@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -62,9 +63,14 @@ class InFlightWork {
   [[nodiscard]] bool can_afford(MinerIndex miner) const;
   /// Gives an idle miner shards that it must repeat for another one, if there are any. send() must follow.
   [[nodiscard]] std::optional<ShardRange> take_owed_work(MinerIndex miner);
-  /// Whether the miner may be given copies: it may work, and has not missed its latest deadline.
-  [[nodiscard]] bool may_check(MinerIndex miner, VirtualTime now) const;
-  [[nodiscard]] OwedWork& owed() { return owed_; }
+  [[nodiscard]] const OwedWork& owed() const { return owed_; }
+  /// As OwedWork::draw_checkers(). \param planned the miners of the current plan.
+  [[nodiscard]] std::vector<MinerIndex> draw_checkers(std::span<const MinerIndex> planned, VirtualTime now);
+  /// Takes back the copies of an idle miner that may not check. Call it whenever the miner could get work, so that no
+  /// copy waits for a miner that is gone.
+  void release_stranded_copies(MinerIndex miner, VirtualTime now) {
+    if (owed_.has_copies() && is_idle(miner) && !may_check(miner, now)) owed_.release_copies(miner);
+  }
   /// Orders the update of an assignment that is being sent now.
   void send(MinerIndex miner, const Assignment& assignment);
 
@@ -132,6 +138,8 @@ class InFlightWork {
 
   /// \param wait has the members that the assignment does not give.
   [[nodiscard]] EndedAssignment end_assignment(Wait wait);
+  /// Whether the miner may be given copies: it may work, and has not missed its latest deadline.
+  [[nodiscard]] bool may_check(MinerIndex miner, VirtualTime now) const;
   /// Whether no update can come from the miner any more, not even one that is on its way.
   [[nodiscard]] bool is_gone(MinerIndex miner, VirtualTime now) const;
   [[nodiscard]] bool all_are_gone(VirtualTime now);

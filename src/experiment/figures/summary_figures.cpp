@@ -333,6 +333,8 @@ void add_network_figures(FigureTable& table) {
                 {"lost_share", "share of a region's lost shards", share, lower, loss, no_gain,
                  "Shards of its miners whose update did not arrive in time, also if others repeated them. "
                  "Copies that were not needed do not count."},
+                {"has_coordinator", "region of the coordinator", flag, neither, plain, no_gain,
+                 "True for the coordinator's region, and absent for the others."},
             });
   table.add(
       "cost/",
