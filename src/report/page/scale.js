@@ -235,7 +235,7 @@ function addTables() {
     ...(data.target ? [{...column('Time to the target', 'time_to_target_s', targetTime, false), cell: (i) => (reachesTarget(i) ? targetTime(at('time_to_target_s', i)) : 'not always reached')}] : []),
     ...(data.quality ? [column(capitalised(data.quality_label), data.quality, writerOfMeasure(data.quality), false)] : []),
     column('Messages', 'messages', (x) => count(Math.round(x))), column('Bytes', 'bytes', (x) => bytes(Math.round(x))), column('Participants', 'participants', (x) => count(Math.round(x))),
-    ...partsOfRound().map(([measure, name]) => column(capitalised(name), measure, duration))]}));
+    ...partsOfRound().map(({name, times}) => ({head: capitalised(name), number: true, wide: true, cell: (i) => duration(times[i]), by: (i) => times[i]}))]}));
   const rows = simulator.flatMap((run) => nodes.map((_, i) => ({run, i})));
   const cost = (head, measure, write, wide = true) => ({head, number: true, wide, by: ({run, i}) => finite(run.measures[measure].mean[i]),
     cell: ({run, i}) => finite(run.measures[measure].mean[i]) === null ? '–' : write(run.measures[measure].mean[i])});
