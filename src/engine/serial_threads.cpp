@@ -5,6 +5,7 @@
 #include "stakemine/core/digest.hpp"
 
 #include "core/platform/fiber.hpp"
+#include "core/platform/thread_room.hpp"
 
 #include <algorithm>
 #include <array>
@@ -19,12 +20,20 @@ namespace {
 
 constexpr std::size_t kNobody = ~std::size_t{0};
 
+// An actor gets as much stack as on a real thread. If the address space is limited, it gets a 512th of it.
+std::size_t stack_bytes_of_actors() {
+  constexpr std::size_t kStackOfThread = std::size_t{8} << 20, kMaxThreads = 64;
+  const std::size_t stacks = std::min(platform::room_for_stacks().value_or(kMaxThreads), kMaxThreads);
+  return std::max(platform::Fiber::kSmallStackBytes, stacks * (kStackOfThread / kMaxThreads));
+}
+
 }  // namespace
 
 struct SerialThreads::Thread {
   enum class State { ready, asleep, done };
 
-  Thread(std::function<void()> body, std::int64_t first_priority) : fiber(std::move(body)), priority(first_priority) {}
+  Thread(std::function<void()> body, std::int64_t first_priority)
+      : fiber(std::move(body), stack_bytes_of_actors()), priority(first_priority) {}
 
   platform::Fiber fiber;
   State state = State::ready;

@@ -29,18 +29,20 @@ namespace stakemine::platform {
 
 class Fiber::State {
  public:
-  explicit State(std::function<void()> body)
+  State(std::function<void()> body, std::size_t stack_bytes)
       : body_(std::move(body)),
-        stack_(::mmap(nullptr, kStackBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0)) {
+        bytes_(stack_bytes),
+        stack_(::mmap(nullptr, bytes_, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0)) {
     if (stack_ == MAP_FAILED) throw std::bad_alloc{};
     ::mprotect(stack_, kGuardBytes, PROT_NONE);
+    ::madvise(stack_, bytes_, MADV_NOHUGEPAGE);  // Clearing a huge page would take longer than most bodies.
     ::getcontext(&inside_.context);
     inside_.context.uc_stack.ss_sp = stack_;
-    inside_.context.uc_stack.ss_size = kStackBytes;
+    inside_.context.uc_stack.ss_size = bytes_;
     ::makecontext(&inside_.context, &begin, 0);
 #ifdef STAKEMINE_ASAN
     inside_.stack = stack_;
-    inside_.bytes = kStackBytes;
+    inside_.bytes = bytes_;
 #endif
 #ifdef STAKEMINE_TSAN
     inside_.fiber = __tsan_create_fiber(0);
@@ -54,9 +56,9 @@ class Fiber::State {
     __tsan_destroy_fiber(inside_.fiber);
 #endif
 #ifdef STAKEMINE_ASAN
-    __asan_unpoison_memory_region(stack_, kStackBytes);
+    __asan_unpoison_memory_region(stack_, bytes_);
 #endif
-    ::munmap(stack_, kStackBytes);
+    ::munmap(stack_, bytes_);
   }
 
   bool resume() {
@@ -70,8 +72,7 @@ class Fiber::State {
   void pass_to(State& next) { next.enter(inside_, *outside_); }
 
  private:
-  // Stacks count against `ulimit -v` and `ulimit -d`, so they are far smaller than those of threads.
-  static constexpr std::size_t kStackBytes = std::size_t{512} << 10, kGuardBytes = std::size_t{64} << 10;
+  static constexpr std::size_t kGuardBytes = std::size_t{64} << 10;
 
   // The C++ runtime keeps this for each thread, but it belongs to a stack (`__cxa_eh_globals` of the Itanium C++ ABI).
   struct OpenExceptions {
@@ -133,12 +134,14 @@ class Fiber::State {
   }
 
   std::function<void()> body_;
+  std::size_t bytes_;
   void* stack_;
   Side inside_;
   Side* outside_ = nullptr;  // of the call of resume() that waits
 };
 
-Fiber::Fiber(std::function<void()> body) : state_(std::make_unique<State>(std::move(body))) {}
+Fiber::Fiber(std::function<void()> body, std::size_t stack_bytes)
+    : state_(std::make_unique<State>(std::move(body), stack_bytes)) {}
 
 Fiber::~Fiber() = default;
 

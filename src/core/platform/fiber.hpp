@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstddef>
 #include <functional>
 #include <memory>
 
@@ -10,8 +11,12 @@ namespace stakemine::platform {
 /// thread's `thread_local` variables, and must stay on it.
 class Fiber {
  public:
-  /// \param body must not throw. It starts in the first resume(). \throws std::bad_alloc
-  explicit Fiber(std::function<void()> body);
+  /// Stacks count against `ulimit -v` and `ulimit -d`, so the default is far smaller than the stack of a thread.
+  static constexpr std::size_t kSmallStackBytes = std::size_t{512} << 10;
+
+  /// \param body must not throw. It starts in the first resume(). \param stack_bytes includes a guard of 64 KiB.
+  /// \throws std::bad_alloc
+  explicit Fiber(std::function<void()> body, std::size_t stack_bytes = kSmallStackBytes);
   Fiber(const Fiber&) = delete;
   Fiber& operator=(const Fiber&) = delete;
   /// A suspended body is abandoned: the objects on its stack are not destroyed.
