@@ -13,6 +13,7 @@
 #include <utility>
 
 #include <oneapi/tbb/global_control.h>
+#include <oneapi/tbb/info.h>
 #include <oneapi/tbb/parallel_for.h>
 #include <oneapi/tbb/partitioner.h>
 #include <oneapi/tbb/task_arena.h>
@@ -23,6 +24,8 @@ namespace stakemine::engine {
 // TBB has one limit of threads for the whole process, by default the number of cores. It must leave room for all pools
 // that exist at the same time: of several limits TBB takes the lowest, so that there is only one, their sum. The pools
 // in which one run helps take turns, so only the largest of them counts.
+//
+// The limit also applies to the host program, so it is only raised, unless keep_limit_of_workers() was called.
 class SharedThreads {
  public:
   // TBB counts the calling thread.
@@ -30,6 +33,7 @@ class SharedThreads {
       : claim_(callers == Pool::Callers::help ? Claim{thread_of_run(), threads} : Claim{kNoRun, threads + 1}) {
     // A run on the wall clock cannot go on with fewer threads, and its timers need one more.
     if (claim_.first == kNoRun && platform::room_for_threads(threads + 1) <= threads) throw OutOfThreads{};
+    if (claim_.first == kNoRun) keep_limit_if_scarce(threads);
     const std::lock_guard lock{mutex};
     claims().insert(claim_);
     set_limit();
@@ -63,16 +67,51 @@ class SharedThreads {
     return all;
   }
 
+  struct Demand {
+    std::size_t of_helped_pools = 0, of_other_pools = 0;
+  };
+
+  static Demand demand() {
+    Demand all;
+    std::thread::id previous = kNoRun;
+    for (const auto& [run, threads] : claims()) {
+      if (run == kNoRun) {
+        all.of_other_pools += threads;
+      } else if (run != previous) {
+        all.of_helped_pools += threads;
+      }
+      previous = run;
+    }
+    return all;
+  }
+
+  // A caller that helps needs no worker, so its pool shares those of the host. The other pools need workers of their
+  // own, because all of the host's may be waiting for them. Returns 0 if the host's limit suffices.
+  static std::size_t raised_limit(const Demand& demand, std::size_t of_host) {
+    const std::size_t needed = std::max(of_host, demand.of_helped_pools) + demand.of_other_pools;
+    return needed > of_host ? needed : 0;
+  }
+
+  // A caller that does not help may itself be a worker. It occupies that worker while it waits, so its pool needs a
+  // second one.
+  static std::size_t kept_limit(const Demand& demand, std::size_t highest) {
+    constexpr std::size_t kLimitOfTwoWorkers = 3;
+    const std::size_t total = demand.of_helped_pools + demand.of_other_pools;
+    if (total == 0) return highest > 1 ? highest : 0;
+    return demand.of_other_pools > 0 ? std::max(total, kLimitOfTwoWorkers) : total;
+  }
+
   static void set_limit() {
     static auto& limit = *new std::unique_ptr<Limit>;  // Lifting it at the exit would start threads.
-    static std::size_t highest = 0;
-    std::size_t total = 0;
-    std::thread::id previous = kNoRun;
-    for (const auto& [run, threads] : claims())
-      if (std::exchange(previous, run) != run || run == kNoRun) total += threads;
-    highest = std::max(highest, total);
-    if (total == 0 && keeps_limit && highest > 1) total = highest;
-    limit = total > 0 ? std::make_unique<Limit>(Limit::max_allowed_parallelism, total) : nullptr;
+    static std::size_t highest = 0, of_host = 0;
+    if (limit == nullptr) {
+      const auto cores = static_cast<std::size_t>(oneapi::tbb::info::default_concurrency());
+      of_host = std::max(cores, Limit::active_value(Limit::max_allowed_parallelism));
+    }
+    const Demand now = demand();
+    highest = std::max(highest, now.of_helped_pools + now.of_other_pools);
+    const std::size_t threads = keeps_limit ? kept_limit(now, highest) : raised_limit(now, of_host);
+    limit = threads > 0 ? std::make_unique<Limit>(Limit::max_allowed_parallelism, threads) : nullptr;
   }
 
   platform::OwnThreads workers_;

@@ -30,10 +30,17 @@ ThreadRole& role_of_thread() {
   return role;
 }
 
-// Between runs, oneTBB has no limit and may start a worker for each core. Says whether these would fit too.
+// Without a lower limit, oneTBB may start a worker for each core. Says whether these would fit beside a run's threads.
 bool has_room_for_all_cores(std::size_t threads_of_run) {
   const std::size_t all = threads_of_run + std::thread::hardware_concurrency();
-  return platform::room_for_stacks().value_or(all) >= all && platform::room_for_threads(all) == all;
+  if (const auto stacks = platform::room_for_stacks()) {
+    // The stacks of all threads may fill half of the address space. Those that a run starts also get heaps, so they may
+    // fill only an eighth. A run has a few pools, and oneTBB may start workers for each of them.
+    constexpr std::size_t kEighthsInHalf = 4, kPoolsOfRun = 4;
+    if (all > kEighthsInHalf * *stacks) return false;
+    if (std::min(all, kPoolsOfRun * threads_of_run) > *stacks) return false;
+  }
+  return platform::room_for_threads(all) == all;
 }
 
 }  // namespace
@@ -43,6 +50,12 @@ bool is_failed_start_of_worker(const std::exception& error) {
   return std::string_view{error.what()}.starts_with("pthread_create");
 }
 
+// The test for room starts threads, so a program that keeps the limit anyway leaves it out.
+void keep_limit_if_scarce(unsigned threads) {
+  if (keeps_limit_of_workers()) return;
+  if (!has_room_for_all_cores(2 * std::size_t{threads} + kServiceThreads)) keep_limit_of_workers();
+}
+
 unsigned affordable_threads(unsigned threads) {
   constexpr std::size_t kFewThreads = 2;
   if (threads <= 1) return 1;
@@ -50,8 +63,8 @@ unsigned affordable_threads(unsigned threads) {
   if (const auto stacks = platform::room_for_stacks()) wanted = std::min(wanted, std::max(kFewThreads, *stacks / 2));
   const std::size_t room = platform::room_for_threads(2 * wanted + kServiceThreads);
   const std::size_t allowed = (std::max<std::size_t>(room, kServiceThreads + 2) - kServiceThreads) / 2;
-  // The test for room starts threads, so a program that keeps the limit anyway leaves it out.
-  if (!keeps_limit_of_workers() && (allowed < threads || !has_room_for_all_cores(room))) keep_limit_of_workers();
+  if (allowed < threads) keep_limit_of_workers();
+  keep_limit_if_scarce(threads);
   if (allowed < wanted)
     note_input("--threads", fmt::format("the system limits threads, so work in virtual time uses {}", allowed));
   return static_cast<unsigned>(allowed);

@@ -50,10 +50,13 @@ class OutOfThreads final : public std::runtime_error {
 /// and room for their stacks.
 [[nodiscard]] unsigned most_runs_on_wall_clock(unsigned threads);
 
-/// From now on, oneTBB's limit of threads also holds between runs. Otherwise it starts up to one thread per core for
-/// pools that have just ended. This affects all users of oneTBB in the process, so a library does it only in need.
+/// From now on, oneTBB's limit of threads is lowered to what the runs need, also between runs. Otherwise it starts up
+/// to one thread per core for pools that have just ended. This affects all users of oneTBB in the process, so only a
+/// command does it, or a library whose threads are scarce.
 void keep_limit_of_workers();
 [[nodiscard]] bool keeps_limit_of_workers();
+/// Calls keep_limit_of_workers() if the system has no room for a worker on each core beside work on `threads` threads.
+void keep_limit_if_scarce(unsigned threads);
 
 /// While it lives, "one thread per core" means at most `threads` to the calling thread. A value of 0 sets no limit.
 class DefaultThreads {

@@ -39,10 +39,17 @@ def end_own():
     wait_until_alone()
 """
 
+# This function of oneTBB's binary interface is behind global_control::active_value.
+LIMIT_OF_ONETBB = """
+import ctypes, resource
+limit_of_onetbb = ctypes.CDLL(sm._core.__file__)._ZN3tbb6detail2r127global_control_active_valueEi
+"""
+
 
 class HostThreads(unittest.TestCase):
-    def threads_of_runs(self, script):
-        variables = {"LD_PRELOAD": os.environ["STAKEMINE_IMITATIONS"], "IMITATED_CORES": "16", "IMITATED_THREADS": "24"}
+    def threads_of_runs(self, script, cores=16, threads=24):
+        variables = {"LD_PRELOAD": os.environ["STAKEMINE_IMITATIONS"]}
+        variables |= {"IMITATED_CORES": str(cores), "IMITATED_THREADS": str(threads)}
         variables |= {"OPENBLAS_NUM_THREADS": "1"}
         command = [sys.executable, "-B", "-c", BEGINNING + script]
         with tempfile.TemporaryDirectory() as folder:
@@ -69,6 +76,17 @@ class HostThreads(unittest.TestCase):
         # These are the script, seven workers, and perhaps the coordinator's thread, which is just ending.
         script = "for _ in range(20): run(8); assert living_threads() <= 9, living_threads(); wait_until_alone()"
         self.assertEqual(self.threads_of_runs(script), [8] * 20)
+
+    def test_the_script_keeps_its_limit_if_the_system_has_room_for_all_cores(self):
+        # An eighth of this address space holds only 61 stacks of 8 MiB, but a worker for each core fits well.
+        limit = "resource.setrlimit(resource.RLIMIT_AS, (4_096_000_000, 4_096_000_000))"
+        script = f"{LIMIT_OF_ONETBB}{limit}; run(2); assert limit_of_onetbb(0) == 64, limit_of_onetbb(0)"
+        self.assertEqual(self.threads_of_runs(script, cores=64, threads=1000), [2])
+
+    def test_a_run_on_the_wall_clock_lowers_the_limit_if_threads_are_scarce(self):
+        config = '{"rounds": 2, "task": "synthetic", "miners": [{"count": 20}], "runtime": {"clock": "wall"}}'
+        script = f"{LIMIT_OF_ONETBB}sm.run({config}, threads=3); assert limit_of_onetbb(0) < 24; run(1)"
+        self.assertEqual(self.threads_of_runs(script, cores=64), [1])
 
 
 if __name__ == "__main__":

@@ -5,8 +5,8 @@ stakemine_test(NAME study_test
           figure_estimate_test.cpp miniature_test.cpp race_of_designs_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
-stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp together_test.cpp
-  LIBRARIES stakemine::study fmt::fmt)
+stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp together_test.cpp host_program_test.cpp
+  LIBRARIES stakemine::study fmt::fmt TBB::tbb)
 if(NOT STAKEMINE_SANITIZE)  # The test presets with sanitizers do not build the program.
   foreach(script estimates folders answers scaling stake_mine imbalance new_seeds one_judge remedies brute_force
                  long_runs designs goal_laws decisions race yardstick loss_and_chance starts decided_lines large_studies
