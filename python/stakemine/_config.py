@@ -6,7 +6,7 @@ import math
 import os
 import re
 
-from . import _core, _graphs, _learning, _members, _shard_work, _spellings, _task_object
+from . import _core, _designs, _graphs, _learning, _members, _shard_work, _spellings, _task_object
 from ._errors import ConfigError
 from ._paths import full_path
 
@@ -23,11 +23,20 @@ class Functions(dict):
     rules = None  # The config has these by their names.
 
 
+def _refuse_line_of_scale(config):
+    """`Scale.decision` and `Scale.hardware` describe a design, and name the file of its config."""
+    if not isinstance(config, collections.abc.Mapping) or not {"config", "nodes", "set"} <= config.keys():
+        return
+    key = next((key for key, file in _designs.FILES.items() if file == config["config"]), "decision")
+    raise ConfigError([f'config: has the figures of a design of `scale`, not its config; pass study.designs["{key}"]'])
+
+
 class Request:
     """A config as the compiled half of this module reads it."""
 
     def __init__(self, config, changes, rules=None):
         """`config` is a dict, a file or the name of a shipped config; `changes` are values by JSON pointer."""
+        _refuse_line_of_scale(config)
         self.functions = Functions()
         self.rules = self.functions.rules = rules or _members.Rules()
         parts = {"": config, **changes}

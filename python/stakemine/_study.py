@@ -188,6 +188,14 @@ def _complete_scale(request: _config.Request, study: Scale) -> list[str]:
     return ["some designs were not tried for lack of memory, so there may be a better decision"]
 
 
+def _number_of_seeds(seeds: int | None, repetitions: int | None) -> int | None:
+    if seeds is not None and repetitions is not None:
+        raise ConfigError(["seeds and repetitions: these mean the same; give only one of them"])
+    if seeds is not None:
+        return whole_number("seeds", seeds)
+    return None if repetitions is None else whole_number("repetitions", repetitions)
+
+
 def scale(
     config: Config,
     *,
@@ -207,12 +215,14 @@ def scale(
     metrics: Metric | Iterable[Metric] | None = None,
     miniature: float | None = None,
     budget: float | None = None,
+    seeds: int | None = None,
 ) -> Scale:
     """Runs a network with different numbers of miners, and searches for the best size and settings.
 
     nodes        the numbers of miners, such as [10, 1000, 1e6]
     threads      the numbers of threads with which each size is simulated; default: the config's
-    repetitions  number of seeds for each size; default: 5, and fewer for large networks
+    seeds        number of runs for each size; default: 5, and fewer for large networks
+    repetitions  another name for `seeds`
     workers      as for `run`, but only for your own work
     target       a test accuracy; sizes and advice are ranked by the time until it is reached
     advice       False makes only the curve
@@ -226,7 +236,7 @@ def scale(
     request = network_request(config, set, seed=seed, rounds=rounds)
     sizes = [whole_number("nodes", count) for count in _as_list(nodes)]
     counts = [] if threads is None else [thread_count(count) for count in _as_list(threads)]
-    seeds = None if repetitions is None else whole_number("repetitions", repetitions)
+    seeds = _number_of_seeds(seeds, repetitions)
     accuracy = None if target is None else real_number("target", target)
     chosen = metrics_of(metrics)
     columns = (chosen.names, chosen.of_parts())

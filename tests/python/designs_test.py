@@ -62,6 +62,21 @@ class Designs(unittest.TestCase):
             for key in study.designs:
                 self.assertIn(f'\n  sm.run(study.designs["{key}"])', printed)
 
+    def test_the_figures_of_a_line_lead_to_its_config(self):
+        study = sm.scale(NETWORK, nodes=[10, 80], **QUICK)
+        for key in ("decision", "hardware"):
+            with self.assertRaises(sm.ConfigError) as refusal:
+                sm.run(getattr(study, key))
+            (line,) = refusal.exception.errors
+            self.assertIn(f'pass study.designs["{key}"]', line)
+
+    def test_seeds_are_counted_as_for_a_sweep(self):
+        for name in ("seeds", "repetitions"):
+            sm.scale(NETWORK, nodes=[10], threads=1, advice=False, out=name, **{name: 2})
+            self.assertEqual(len(pathlib.Path(name, "scale.csv").read_text().splitlines()), 1 + 2)
+        with self.assertRaisesRegex(sm.ConfigError, "give only one"):
+            sm.scale(NETWORK, nodes=[10], seeds=2, repetitions=3)
+
     def test_the_example_of_the_manual(self):
         manual_examples.check_example(self, "code/python.md", "### Run the decision of scale")
 
