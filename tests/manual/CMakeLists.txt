@@ -13,6 +13,7 @@ add_test(NAME Manual.Commands
 add_test(NAME Manual.ConfigIndex COMMAND sh -c "tools/config_index | diff configs/README.md -"
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 add_test(NAME Manual.RuleTables COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/rule_tables_test.py)
+add_test(NAME Manual.ExportSubnet COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/export_subnet_test.py)
 add_test(NAME Manual.Help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help_test.py $<TARGET_FILE:stakemine>)
 add_test(NAME Manual.Pictures COMMAND ${PROJECT_SOURCE_DIR}/tools/pictures $<TARGET_FILE:stakemine> --check)
 stakemine_add_test_with_tools(NAME Manual.Site TOOLS mkdocs doxygen
