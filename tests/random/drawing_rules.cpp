@@ -193,6 +193,8 @@ double presence(const std::string& name) {
       {"distribution.unit", 0},
       {"distribution.round_trip", 0},
       {"distribution.where", 0},
+      {"distribution.distinct", 0},
+      {"distribution.count_column", 0},
       {"distribution.missing", 0},
       {"recorded_counts", 0},
       {"renumber", 0},

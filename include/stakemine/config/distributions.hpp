@@ -165,6 +165,8 @@ class CsvColumn final : public Distribution {
     std::optional<std::string> start_column{};  ///< if given, `column` has the ends of the tasks
     std::optional<std::string> order_by{};      ///< a column of dates or numbers; absent or empty: as the rows stand
     std::optional<std::vector<InputFile>> more_paths{};
+    std::optional<std::string> distinct{};      ///< a column; of the rows with the same text in it, the first is taken
+    std::optional<std::string> count_column{};  ///< says for how many nodes each row stands
     static const ObjectDescription& description();
   };
   explicit CsvColumn(const Options& options) : values_(options.values) {}

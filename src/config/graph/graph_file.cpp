@@ -10,6 +10,7 @@
 
 #include "config/table/column_roles.hpp"
 #include "config/table/commented_rows.hpp"
+#include "config/table/json_shapes.hpp"
 #include "config/table/json_table.hpp"
 #include "config/table/quantity_cells.hpp"
 
@@ -111,6 +112,44 @@ const Value* links_of_document(const Value& document) {
   return links != nullptr && links->is_array() && nodes != nullptr && nodes->is_array() ? links : nullptr;
 }
 
+// Whether the value is a list of objects whose keys name two ends, such as "from" and "to".
+bool is_table_of_links(const Value* list) {
+  if (list == nullptr || !is_list_of_objects(*list)) return false;
+  std::vector<std::string> keys;
+  for (const Entry& entry : list->array().front().object()) keys.push_back(entry.key);
+  return end_columns(keys).has_value();
+}
+
+bool has_table_of_links(const Value& value) {
+  return is_table_of_links(&value) ||
+         (value.is_object() && std::ranges::any_of(value.object(), has_table_of_links, &Entry::value));
+}
+
+// Node-link JSON has objects as nodes, and calls the ends of its links "source" and "target".
+bool is_node_link(const Value& document) {
+  const Value* const links = links_of_document(document);
+  if (links == nullptr) return false;
+  if (!is_table_of_links(links)) return true;
+  const auto is_source = [](const Entry& entry) { return name_key(entry.key) == "source"; };
+  return std::ranges::all_of(document.find("nodes")->array(), &Value::is_object) &&
+         std::ranges::any_of(links->array().front().object(), is_source);
+}
+
+// The key "links" or "edges" of a document that is no node-link JSON, if it has a list.
+std::optional<std::string> key_of_plain_links(const Value& document) {
+  if (is_node_link(document)) return std::nullopt;
+  for (const char* const key : {"links", "edges"})
+    if (is_table_of_links(document.find(key))) return key;
+  return std::nullopt;
+}
+
+// Nothing for JSON Lines, which only the reader of tables understands.
+std::optional<Value> single_document(const std::string& text, const std::string& path) {
+  const std::size_t end = text.find_first_of("\r\n"), next = text.find_first_not_of("\r\n", end);
+  if (next != std::string::npos && text[end - 1] == '}' && text[next] == '{') return std::nullopt;
+  return parse_json(text, path);
+}
+
 void copy_json_item(const Value& value, GraphItem& item, GraphFile& graph) {
   if (!value.is_object())
     graph.refuse(value.line, fmt::format("a node or link is {}; expected an object", value.kind()));
@@ -186,7 +225,8 @@ void GraphFile::add_attribute(GraphItem& item, std::string_view name, std::strin
 void read_node_link(const Value& document, GraphFile& graph) {
   const Value* const links = links_of_document(document);
   if (links == nullptr)
-    graph.refuse(document.line, R"(is not node-link JSON; expected the lists "nodes", and "links" or "edges")");
+    graph.refuse(document.line, R"(is not node-link JSON; expected the lists "nodes", and "links" or "edges", )"
+                                R"(or a list of objects with the keys "from" and "to")");
   const Value* const directed = document.find("directed");
   graph.is_directed = directed != nullptr && directed->is_bool() && directed->boolean();
   for (const Value& value : document.find("nodes")->array()) {
@@ -197,6 +237,22 @@ void read_node_link(const Value& document, GraphFile& graph) {
   for (const Value& value : links->array()) copy_json_item(value, graph.add_link(value.line), graph);
 }
 
+namespace {
+
+// An object that is no node-link JSON is read as a table, if it has a list of links.
+void read_json_object(const std::string& text, TableFormat format, GraphFile& graph) {
+  if (const std::optional<Value> document = single_document(text, graph.path)) {
+    format.list = key_of_plain_links(*document);
+    if (is_node_link(*document) || !has_table_of_links(*document)) {
+      read_node_link(*document, graph);
+      return;
+    }
+  }
+  read_edge_list(format, graph);
+}
+
+}  // namespace
+
 GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
   GraphFile graph{.path = path};
   const TextFile file = open_text_file(path, {.format = format});
@@ -206,7 +262,7 @@ GraphFile read_graph_file(const std::string& path, const TableFormat& format) {
   if (head.starts_with('<')) {
     read_graphml(document_text(*file.bytes), graph);
   } else if (head.starts_with('{') && !format.list) {
-    read_node_link(parse_json(document_text(*file.bytes), path), graph);
+    read_json_object(document_text(*file.bytes), format, graph);
   } else if (begins_like_gml(head)) {
     read_gml(document_text(*file.bytes), graph);
   } else if (begins_with_dictionary_edge(head)) {
@@ -246,10 +302,22 @@ bool is_graph_document(const std::string& path, const TableFormat& format) {
   if (head.starts_with('{') && !format.list) {
     const std::string text = document_text(*open_text_file(path, {.format = format}).bytes);
     return text.find(R"("nodes")") != std::string::npos && text.find(R"("source")") != std::string::npos &&
-           links_of_document(parse_json(text, path)) != nullptr;
+           is_node_link(parse_json(text, path));
   }
   const bool is_simgrid = head.starts_with('<') && head.find("<platform") != std::string::npos;
   return is_simgrid || begins_like_graph_markup(*file.bytes) || begins_with_dictionary_edge(head);
+}
+
+std::optional<std::string> links_among_lists(const std::string& path, const TableFormat& format) {
+  const TextFile file = open_text_file(path, {.format = format, .extent = TextRequest::Extent::head});
+  if (!document_head(*file.bytes).starts_with('{')) return std::nullopt;
+  try {
+    const Value document = parse_json(document_text(*open_text_file(path, {.format = format}).bytes), path);
+    if (std::ranges::count_if(document.object(), is_list_of_objects, &Entry::value) < 2) return std::nullopt;
+    return key_of_plain_links(document);
+  } catch (const UserError&) {
+    return std::nullopt;  // The reader of the table will say why.
+  }
 }
 
 TableFormat format_of_pairs(const std::string& path, TableFormat format) {

@@ -70,9 +70,15 @@ constexpr std::array kRoleRules{
              .parts = "cores ncores corecount cpus ncpus vcpus cpucount numcpu ncpu nproc",
              .excluded = kNoProcessors},
     RoleRule{.role = ColumnRole::gpus,
-             .usual = "gpus gpu numgpus gpucount",
+             .usual = "gpus gpu numgpus gpucount gres",
              .parts = "gpus ngpus gpucount numgpu ngpu accelerators acceleratorcount",
              .excluded = kNoProcessors},
+    RoleRule{.role = ColumnRole::node_count,
+             .usual = "nodes nodecount numnodes nnodes numberofnodes totalnodes machines machinecount nummachines "
+                      "numberofmachines instances instancecount numinstances servers servercount numservers hosts "
+                      "hostcount numhosts replicas count quantity qty",
+             .parts = "nodes nodecount machines instances servers hosts quantity qty",
+             .excluded = "gpu gpus cpu cpus core cores disk disks numa per memory mem"},
     RoleRule{.role = ColumnRole::latency,
              .dimension = Dimension::duration,
              .usual = "latency delay rtt ping roundtrip roundtriptime ms",
@@ -292,6 +298,11 @@ std::optional<EndColumns> end_columns(std::span<const std::string> names) {
     if (const auto from = column_of_end(names, from_mark), to = column_of_end(names, to_mark); from && to)
       return EndColumns{*from, *to};
   return std::nullopt;
+}
+
+bool has_listed_word(std::string_view name, std::string_view list) {
+  return std::ranges::any_of(words_of_name(name),
+                             [&](const std::string& word) { return place_in_list(list, name_key(word)).has_value(); });
 }
 
 bool is_name_of_round_trip(std::string_view name) {

@@ -29,6 +29,7 @@ enum class ColumnRole : std::uint8_t {
   place,
   cores,
   gpus,
+  node_count,  ///< for how many equal nodes a row stands
   // These columns describe nodes and links.
   latency,
   // These columns describe links.
@@ -72,6 +73,8 @@ struct ColumnMatch {
 
 /// Divides a list at its spaces.
 [[nodiscard]] std::vector<std::string_view> listed_keys(std::string_view list);
+/// Whether the name_key() of a word of the name is in such a list.
+[[nodiscard]] bool has_listed_word(std::string_view name, std::string_view list);
 
 /// Dimension::none for texts, stakes and lengths.
 [[nodiscard]] Dimension dimension_of(ColumnRole role);

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -79,22 +80,36 @@ bool is_libsvm_entry(std::string_view word) {
          word.find_first_not_of("+-.0123456789eE", colon + 1) == std::string_view::npos;
 }
 
-}  // namespace
-
-bool begins_like_libsvm(std::string_view text) {
+// The label and the first entries of the first line after any comments; empty unless all these are entries.
+std::vector<std::string_view> first_words_of_libsvm(std::string_view text) {
   constexpr std::size_t kEnoughEntries = 8;  // The text may end within a long line.
   while (text.starts_with('#')) text = after_white_space(text.substr(std::min(text.find('\n'), text.size())));
   std::string_view line = text.substr(0, text.find_first_of("#\r\n"));
-  const auto next_word = [&] {
-    const std::string_view word = line.substr(0, line.find(' '));
-    line = after_white_space(line.substr(word.size()));
-    return word;
-  };
   if (line.starts_with('+')) line.remove_prefix(1);
-  if (double label = 0; !parse_number(next_word(), label) || line.empty()) return false;
-  for (std::size_t entry = 0; entry < kEnoughEntries && !line.empty(); ++entry)
-    if (!is_libsvm_entry(next_word())) return false;
-  return true;
+  std::vector<std::string_view> words;
+  while (words.size() <= kEnoughEntries && !line.empty()) {
+    const std::string_view word = line.substr(0, line.find(' '));
+    if (!words.empty() && !is_libsvm_entry(word)) return {};
+    words.push_back(word);
+    line = after_white_space(line.substr(word.size()));
+  }
+  return words;
+}
+
+}  // namespace
+
+bool begins_like_libsvm(std::string_view text) {
+  const std::vector<std::string_view> words = first_words_of_libsvm(text);
+  double label = 0;
+  return words.size() > 1 && parse_number(words.front(), label);
+}
+
+bool begins_like_libsvm_with_names(std::string_view text) {
+  const std::vector<std::string_view> words = first_words_of_libsvm(text);
+  if (words.size() < 3 || words.front().find_first_of(",;:\t") != std::string_view::npos) return false;
+  // A table may have times of day after a name.
+  const auto may_be_clock = [](std::string_view word) { return word.size() <= 5 && word.find(':') + 3 == word.size(); };
+  return !std::all_of(words.begin() + 1, words.end(), may_be_clock);
 }
 
 void refuse_file_kind(const std::string& path, std::string_view what, std::string_view remedy) {

@@ -12,6 +12,8 @@ namespace stakemine::config {
 
 /// Whether the first line after any comments has a number, and then entries index:value.
 [[nodiscard]] bool begins_like_libsvm(std::string_view text);
+/// The same for a file whose labels may be words, such as "benign". It needs two entries.
+[[nodiscard]] bool begins_like_libsvm_with_names(std::string_view text);
 
 /// \throws UserError that names the format and how to make CSV of it, if the file is not text.
 void refuse_binary_file(const std::string& path, std::string_view head);

@@ -5,6 +5,7 @@
 #include "stakemine/core/input_notes.hpp"
 
 #include "config/known_units.hpp"
+#include "config/table/processor_count.hpp"
 #include "config/table/written_number.hpp"
 
 #include <algorithm>
@@ -236,7 +237,8 @@ QuantityCells::QuantityCells(const TableReader& table, std::size_t column, Dimen
       column_(column),
       dimension_(dimension),
       unit_(unit ? *unit : unit_of_column(table, column, dimension)),
-      must_tell_unit_(!unit && !unit_.empty() && in_base_unit(1, unit_, dimension) != 1.0) {
+      must_tell_unit_(!unit && !unit_.empty() && in_base_unit(1, unit_, dimension) != 1.0),
+      counts_processors_(dimension == Dimension::speed && unit && !unit->empty()) {
   if (!unit_.empty()) check_unit(table.path(), unit_, dimension);
   const std::optional<std::size_t> units = column_of_units(table, column, dimension);
   if (!unit && unit_.empty()) units_ = units;
@@ -267,6 +269,16 @@ std::optional<double> QuantityCells::duration_in(std::string_view text) const {
   return seconds_of_parts(text, in_base_unit(1, unit_, dimension_) == 3600.0 ? 60 : 1);
 }
 
+std::optional<double> QuantityCells::speed_of_processors() {
+  const std::string_view text = table_.text(column_);
+  const std::optional<ProcessorCount> processors = read_processor_count(text);
+  if (!processors) return std::nullopt;
+  if (!std::exchange(has_told_processors_, true))
+    note_input(table_.path(), fmt::format(R"(column "{}": its cells are read as numbers of processors, so "{}" is {})",
+                                          shown_text(table_.header()[column_]), shown_text(text), processors->count));
+  return in_base({processors->count});
+}
+
 std::optional<double> QuantityCells::value() {
   std::optional<NumberWithUnit> cell = table_.number_with_unit(column_);
   if (const auto number = cell ? std::nullopt : number_of_python(table_.text(column_))) cell = NumberWithUnit{*number};
@@ -281,6 +293,7 @@ std::optional<double> QuantityCells::value() {
                fmt::format(R"(column "{}": its numbers are read in {}, as its name says; "unit" sets another)",
                            shown_text(table_.header()[column_]), unit_));
   if (const std::optional<double> number = cell ? in_base(*cell) : std::nullopt) return number;
+  if (counts_processors_) return speed_of_processors();
   const std::string_view text = table_.text(column_);
   const std::optional<double> seconds = duration_in(text);
   if (seconds && unit_.empty() && std::ranges::count(text, ':') == 1 &&

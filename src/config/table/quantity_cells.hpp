@@ -63,6 +63,7 @@ class LineList {
 
 /// A cell's own unit comes first, then the given one, then that in the column's name, then that in a column of units,
 /// and last the base unit. Durations may also be written as "2-03:04:05", "04:05", "2 days, 3:04:05" and "1h 2m 3s".
+/// If the unit of a speed is given, it is also that of one processor in a cell such as "2 vCPUs" (processor_count.hpp).
 class QuantityCells {
  public:
   /// \param table must outlive this. \param unit if it is empty, the column's name has no effect either.
@@ -95,6 +96,7 @@ class QuantityCells {
   [[nodiscard]] std::optional<double> in_base(const NumberWithUnit& number) const;
   [[nodiscard]] std::string unit_beside_cell() const;
   [[nodiscard]] std::optional<double> duration_in(std::string_view text) const;
+  [[nodiscard]] std::optional<double> speed_of_processors();
 
   const TableReader& table_;
   std::size_t column_;
@@ -102,6 +104,7 @@ class QuantityCells {
   std::string unit_;
   std::optional<std::size_t> units_;  // the column of units, unless unit_ replaces it
   bool is_bare_ = false, must_tell_unit_ = false, has_told_clock_ = false;
+  bool counts_processors_ = false, has_told_processors_ = false;
 };
 
 }  // namespace stakemine::config

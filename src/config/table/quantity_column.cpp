@@ -6,7 +6,9 @@
 
 #include "config/known_units.hpp"
 #include "config/table/quantity_cells.hpp"
+#include "config/table/split_time.hpp"
 #include "config/table/task_times.hpp"
+#include "config/table/unanswered_pings.hpp"
 #include "config/unit_hints.hpp"
 
 #include <algorithm>
@@ -17,6 +19,27 @@
 
 namespace stakemine::config {
 namespace {
+
+// The starts and the ends of tasks.
+class TaskPeriods {
+ public:
+  TaskPeriods(const TableReader& table, std::size_t start, std::size_t end, const CsvColumn::Options& options)
+      : table_(table),
+        starts_(table, start, Dimension::duration, options.unit),
+        split_(SplitPeriod::open(table, start, end, options.format.value_or(TableFormat{}))) {}
+
+  // Of the current row.
+  [[nodiscard]] double length_s(QuantityCells& ends) {
+    if (!split_) return ends.instant() - starts_.instant();
+    const double start_s = split_->start.read(table_);
+    return split_->read_end(table_, start_s) - start_s;
+  }
+
+ private:
+  const TableReader& table_;
+  QuantityCells starts_;
+  std::optional<SplitPeriod> split_;
+};
 
 class QuantityReader {
  public:
@@ -29,16 +52,17 @@ class QuantityReader {
         column_(column),
         name_(shown_text(table.header()[column])),
         cells_(table, column, cell.dimension, options.unit) {
-    if (options.start_column)
-      starts_.emplace(table, table.column_index(*options.start_column), cell.dimension, options.unit);
+    if (options.start_column) periods_.emplace(table, table.column_index(*options.start_column), column, options);
+    if (field == "latency") unanswered_.emplace(table, column);
   }
 
   std::vector<double> read(const std::function<bool()>& is_left_out) {
     check_round_trip();
-    for (RowFilter rows{table_, options_.where}; rows.next();)
-      if (!is_left_out()) read_row();
+    for (RowFilter rows{table_, RowChoice::of(options_)}; rows.next();)
+      if (!is_left_out()) read_row(rows.copies());
+    if (unanswered_) unanswered_->warn(R"(add "missing" beside "column", or leave them out with "where")");
     if (options_.missing) fill_gaps();
-    check_last_row();
+    if (!options_.count_column) check_last_row();
     if (lacks_unit_) check_unit_of_bare_numbers();
     return std::move(values_);
   }
@@ -53,7 +77,7 @@ class QuantityReader {
                                                name_));
   }
 
-  void read_row() {
+  void read_row(std::uint64_t copies) {
     const bool is_empty = table_.text(column_).empty(), is_total = table_.is_named_total();
     if (!is_total && table_.type(column_) == CellType::formula_without_value)
       throw table_.error(column_, "the value is missing");
@@ -69,7 +93,7 @@ class QuantityReader {
       note_total(table_.line());
       return;
     }
-    values_.push_back(value());
+    values_.insert(values_.end(), copies, value());
     last_line_ = table_.line();
     if (is_total) total_line_ = last_line_;
     last_name_.clear();
@@ -80,12 +104,14 @@ class QuantityReader {
   // NaN for a gap.
   double value() {
     constexpr double kStakeLimit = 0x1p62;
-    if (options_.missing && cells_.is_missing(cell_.range)) {
+    const bool is_unanswered = unanswered_ && unanswered_->is_in_row();
+    if (options_.missing && (is_unanswered || cells_.is_missing(cell_.range))) {
       gaps_.add(table_.line());
       return std::nan("");
     }
-    const double cell = starts_ ? cells_.instant() - starts_->instant() : cells_.value().value_or(std::nan(""));
-    if (starts_ && cell < 0) throw table_.error(column_, "the task ends before it starts; correct or remove the row");
+    if (is_unanswered) unanswered_->keep_row();
+    const double cell = periods_ ? periods_->length_s(cells_) : cells_.value().value_or(std::nan(""));
+    if (periods_ && cell < 0) throw table_.error(column_, "the task ends before it starts; correct or remove the row");
     const double value = cell / options_.divide_by.value_or(1);
     lacks_unit_ = lacks_unit_ || cells_.lacks_unit();
     if (value > 0) (cells_.lacks_unit() ? bare_ : stated_).add(table_.line());
@@ -171,7 +197,8 @@ class QuantityReader {
   std::size_t column_;
   std::string name_;
   QuantityCells cells_;
-  std::optional<QuantityCells> starts_;
+  std::optional<TaskPeriods> periods_;
+  std::optional<UnansweredPings> unanswered_;
   LineList gaps_, bare_, stated_;  // The last two have numbers without and with a unit.
   std::vector<double> values_;
   std::string last_name_;  // the first text before the last value
@@ -190,6 +217,8 @@ std::vector<double> read_quantity_rows(TableReader& table, std::size_t column, c
 
 std::shared_ptr<const std::vector<double>> read_quantity_column(const CsvColumn::Options& options,
                                                                 const FieldOptions& cell, std::string_view field) {
+  if (field == "shard_time" && options.count_column)
+    throw UserError(R"("count_column" is only for nodes; remove it, and give each task a row)");
   if (field == "shard_time") return std::make_shared<const std::vector<double>>(read_task_times(options));
   if (options.start_column || options.order_by || options.more_paths)
     throw UserError(R"("start_column", "order_by" and "more_paths" are only for "shard_time"; remove them)");

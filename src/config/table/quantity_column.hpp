@@ -27,7 +27,7 @@ namespace stakemine::config {
                                                                               const FieldOptions& cell,
                                                                               std::string_view field);
 
-/// The same for the rest of an open table. \param is_left_out is asked once about each row that "where" takes.
+/// The same for the rest of an open table. \param is_left_out is asked once about each row that RowFilter takes.
 [[nodiscard]] std::vector<double> read_quantity_rows(TableReader& table, std::size_t column,
                                                      const CsvColumn::Options& options, const FieldOptions& cell,
                                                      std::string_view field, const std::function<bool()>& is_left_out);
@@ -44,13 +44,15 @@ Description<T>&& describe_quantity_column(Description<T>&& description) {
       .template field<std::optional<std::string>>(
           "unit", &T::unit,
           R"(The unit of cells that have none, such as "ms". Default: the unit in the column's name, as in "ping_ms", )"
-          "or else the base unit.")
+          R"(or else the base unit. For a speed, it is also that of one processor in cells such as "2 vCPUs".)")
       .template field<std::optional<double>>("divide_by", &T::divide_by,
                                              "Divisor of every value, such as 1e18 for stakes with 18 decimals.",
                                              {.range = above(0)})
       .template field<std::optional<bool>>("round_trip", &T::round_trip,
                                            "Whether the cells are times there and back, which are halved.")
       .template field<std::optional<Value>>("where", &T::where, kWhereText)
+      .template field<std::optional<std::string>>("distinct", &T::distinct, kDistinctText)
+      .template field<std::optional<std::string>>("count_column", &T::count_column, kCountColumnText)
       .template field<std::optional<Value>>("missing", &T::missing, kMissingText)
       .template field<std::optional<std::string>>(
           "start_column", &T::start_column,

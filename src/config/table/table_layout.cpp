@@ -120,10 +120,16 @@ std::array<std::size_t, 3> rank_of_separator(const TableSample& probe) {
   return {probe.has_wanted ? 1U : 0U, is_divided ? 1U : 0U, is_divided ? probe.agreeing : 0};
 }
 
+// Tools such as `sinfo -l` print the date and the time above their table.
+bool is_time_above_table(const HeadRecord& record) {
+  const auto is_clock = [](const std::string& cell) { return std::ranges::count(cell, ':') == 2; };
+  return record.index == 0 && std::ranges::any_of(record.cells, is_clock);
+}
+
 bool spaces_divide_better(const TableSample& spaced, const TableSample& best) {
   // Spaces also stand within texts, so they must divide nearly all records alike, or all but the comments.
   const auto fits = [&](const HeadRecord& record) {
-    return record.cells.size() == spaced.width || begins_comment(record.cells.front());
+    return record.cells.size() == spaced.width || begins_comment(record.cells.front()) || is_time_above_table(record);
   };
   const bool divides_rows = agreeing_rows(spaced) > 1 && std::ranges::all_of(spaced.records, fits);
   const bool is_regular = spaced.width > 1 && (divides_rows || 10 * spaced.agreeing >= 9 * spaced.records.size());
@@ -226,13 +232,29 @@ void tell_of_cells(const Sheet& sheet, const TableLayout& layout) {
   }
 }
 
+// Slurm's `sinfo -l` ends each row with a reason such as "Not responding", whose spaces separate nothing.
+std::size_t most_gaps_in_line(const ByteSource& text) {
+  std::string head(512, '\0');
+  head.resize(text.read(0, head));
+  const std::size_t begin = head.find("NODELIST "), reason = head.find(" REASON", begin);
+  if (reason == std::string::npos) return std::string::npos;
+  const std::size_t end = head.find_first_of("\r\n", begin);
+  const bool begins_line = begin == 0 || head[begin - 1] == '\n';
+  if (!begins_line || end < reason || trimmed(head.substr(reason, end - reason)) != "REASON") return std::string::npos;
+  std::size_t gaps = 0;
+  for (std::size_t place = begin; place <= reason; ++place)
+    if (head[place] == ' ' && head[place + 1] != ' ') ++gaps;
+  return gaps;
+}
+
 }  // namespace
 
 std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request, std::size_t least_gap) {
   TextInMemory converted{text.path(), request.memory_bytes};
   std::string piece(std::size_t{1} << 16, '\0'), out;
   bool is_in_quotes = false, is_at_line_begin = true;
-  std::size_t gap = 0;
+  const std::size_t most_gaps = most_gaps_in_line(text);
+  std::size_t gap = 0, gaps = 0;
   for (std::uint64_t offset = 0;;) {
     const std::size_t count = text.read(offset, piece);
     if (count == 0) return converted.take();
@@ -244,7 +266,11 @@ std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& requ
         continue;
       }
       const bool ends_line = byte == '\n' || byte == '\r';
-      if (gap > 0 && !is_at_line_begin && !ends_line) out += gap < least_gap ? ' ' : '\t';
+      if (gap > 0 && !is_at_line_begin && !ends_line) {
+        ++gaps;
+        out += gap < least_gap || gaps > most_gaps ? ' ' : '\t';
+      }
+      if (ends_line) gaps = 0;
       out += byte;
       is_in_quotes = !ends_line && is_in_quotes != (byte == '"');
       is_at_line_begin = ends_line;

@@ -8,6 +8,7 @@
 #include "config/table/quantity_cells.hpp"
 #include "config/table/quantity_column.hpp"
 #include "config/table/slurm_rows.hpp"
+#include "config/table/split_time.hpp"
 
 #include <algorithm>
 #include <array>
@@ -180,6 +181,9 @@ class TaskLog {
     std::optional<QuantityCells> order;
     if (options.order_by && !options.order_by->empty())
       order.emplace(table, table.column_index(*options.order_by), Dimension::duration, "");
+    std::optional<SplitTime> split_order;
+    if (const auto halves = order ? split_time_of(table, order->column()) : std::nullopt)
+      split_order.emplace(table, *halves, request.text.format);
     if (!options.order_by) warn_of_order(table);
     watch_columns(table);
     TaskRows rows{table, column, options, files_ == 1 && FileStamp::of(path).is_regular ? &request : nullptr};
@@ -189,7 +193,8 @@ class TaskLog {
       if (rows.is_skipped_by_reader()) return false;
       warn_of_unmodelled(table);
       tasks_.emplace_back();
-      if (order && !is_unknown_time(table.text(order->column()))) tasks_.back().rank = order->instant();
+      if (order && !is_unknown_time(table.text(order->column())))
+        tasks_.back().rank = split_order ? split_order->read(table) : order->instant();
       return false;
     });
     rows.report();

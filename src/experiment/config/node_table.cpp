@@ -42,8 +42,10 @@ void read_names_and_places(NodeTable& nodes) {
   const std::optional<std::size_t> name = nodes.name ? table.column_index(*nodes.name) : table.find_column("name");
   const std::size_t place = nodes.place ? table.column_index(*nodes.place) : 0;
   std::uint64_t total_line = 0;
+  std::uint64_t taken_rows = 0;
   config::LineList unplaced;
-  for (config::RowFilter rows{table, nodes.where}; rows.next();) {
+  RepeatedNames repeated;
+  for (config::RowFilter rows{table, config::RowChoice::of(nodes)}; rows.next();) {
     if (table.header().size() == 1 && table.text(0).empty()) continue;
     // The reader of a column skips such a row, so names and values would no longer belong together.
     if (total_line != 0)
@@ -52,17 +54,21 @@ void read_names_and_places(NodeTable& nodes) {
                       table.path(), total_line));
     if (table.is_named_total() && std::ranges::any_of(table.records().row(), &std::string_view::empty))
       total_line = table.line();
-    ++nodes.rows;
-    if (name && !nodes.draw) nodes.names.emplace_back(table.text(*name));
-    if (nodes.place && nodes.places.emplace_back(table.text(place)).empty()) unplaced.add(table.line());
+    ++taken_rows;
+    nodes.rows += rows.copies();
+    if (name && !nodes.draw) {
+      nodes.names.insert(nodes.names.end(), rows.copies(), std::string{table.text(*name)});
+      if (!nodes.count_column) repeated.add(table.text(*name));
+    }
+    if (!nodes.place) continue;
+    nodes.places.insert(nodes.places.end(), rows.copies(), std::string{table.text(place)});
+    if (table.text(place).empty()) unplaced.add(table.line());
   }
   if (nodes.rows == 0) throw UserError(fmt::format("{}: has no rows; expected one for each node", table.path()));
-  RepeatedNames repeated;
-  for (const std::string& one : nodes.names) repeated.add(one);
   repeated.warn(table.path());
   if (unplaced.size() > 0)
     warn_of_input(table.path(), fmt::format("{} of {} rows have no place, so the network places them: {}",
-                                            unplaced.size(), nodes.rows, unplaced.text()));
+                                            unplaced.size(), taken_rows, unplaced.text()));
 }
 
 // The distribution that reads a column of the table.
@@ -72,7 +78,7 @@ config::Value distribution_of_column(const config::Value& column, const config::
   const config::Value* const draw = table.find("draw");
   if (distribution.find("type") == nullptr)
     distribution.set("type", draw != nullptr && draw->boolean() ? "empirical" : "csv");
-  for (const char* key : {"path", "format", "where"})
+  for (const char* key : {"path", "format", "where", "distinct", "count_column"})
     if (const config::Value* const value = table.find(key); value != nullptr && distribution.find(key) == nullptr)
       distribution.set(key, *value);
   return distribution;
@@ -90,7 +96,7 @@ void RepeatedNames::warn(const std::string& path) {
   hashes_.erase(std::unique(hashes_.begin(), hashes_.end()), hashes_.end());
   if (hashes_.size() == rows) return;
   warn_of_input(path, fmt::format("{} rows have only {} name{}, but each row becomes a node; if a name means one "
-                                  R"(machine, keep one row for it, or choose the rows with "where")",
+                                  R"(machine, keep one row for it with "distinct", or choose the rows with "where")",
                                   rows, hashes_.size(), hashes_.size() == 1 ? "" : "s"));
 }
 
@@ -104,6 +110,8 @@ const config::ObjectDescription& NodeTable::description() {
                  {.required = true})
           .field("format", &NodeTable::format, "How the table is written. Default: as the file shows.")
           .field("where", &NodeTable::where, config::kWhereText)
+          .field("distinct", &NodeTable::distinct, config::kDistinctText)
+          .field("count_column", &NodeTable::count_column, config::kCountColumnText)
           .field("draw", &NodeTable::draw,
                  "Whether nodes draw their values, each column by itself. They then have no names, and may be more "
                  "than the rows.")
@@ -143,6 +151,8 @@ std::shared_ptr<const NodeTable> read_node_table(const config::ObjectDescription
       reader.error(*column, "is only for miners; remove it");
     } else if (column->find("path") != nullptr || column->find("where") != nullptr) {
       reader.error(*column, R"(would have other rows than its table; move "path" and "where" to the table)");
+    } else if (column->find("distinct") != nullptr || column->find("count_column") != nullptr) {
+      reader.error(*column, R"(would have other rows than its table; move "distinct" and "count_column" to the table)");
     } else if (document.find(key) != nullptr) {
       note_input(table->path.path, fmt::format(R"(a group's own "{}" replaces the column of its table)", key));
     } else {

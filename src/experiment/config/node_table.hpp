@@ -20,6 +20,7 @@ struct NodeTable {
   config::InputFile path{};
   std::optional<config::TableFormat> format{};
   std::optional<config::Value> where{};
+  std::optional<std::string> distinct{}, count_column{};
   bool draw = false;
   std::optional<std::string> name{}, place{};  ///< columns
   /// The name of a column, or an object with the options of the distribution "csv".
@@ -27,7 +28,7 @@ struct NodeTable {
       confirmed{};
 
   // Not fields of the document:
-  std::uint64_t rows = 0;                      ///< that `where` takes
+  std::uint64_t rows = 0;                      ///< that are taken; each counts as often as `count_column` says
   std::vector<std::string> names{}, places{};  ///< [rows], or empty
   /// The fields of the group that follow from the table, as JSON. A resolved config omits them while they have these
   /// values, so that a change of the table in it has its effect.

@@ -40,11 +40,12 @@ Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
   constexpr std::size_t kDecidingRows = 1000;  // so that a long table without names is not read again
   std::size_t numbers = 0;
   const auto has_names = [&] { return found != header.end() || 2 * numbers < identifiers->size(); };
-  for (config::RowFilter rows{table, stakes.where}; rows.next();) {
+  for (config::RowFilter rows{table, config::RowChoice::of(stakes)}; rows.next();) {
     if (table.text(stake).empty()) continue;  // as the rows that have a stake
-    identifiers->emplace_back(table.text(column));
-    if (table.parse(column, table.text(column))) ++numbers;
-    if (identifiers->size() == kDecidingRows && !has_names()) return nullptr;
+    const bool was_short = identifiers->size() < kDecidingRows;
+    identifiers->insert(identifiers->end(), rows.copies(), std::string{table.text(column)});
+    if (table.parse(column, table.text(column))) numbers += rows.copies();
+    if (was_short && identifiers->size() >= kDecidingRows && !has_names()) return nullptr;
   }
   return has_names() ? identifiers : nullptr;
 }
@@ -53,7 +54,8 @@ Identifiers read_identifiers(const config::CsvColumn::Options& stakes) {
 std::string table_name(const config::CsvColumn::Options& options) {
   const config::TableFormat format = options.format.value_or(config::TableFormat{});
   return options.path.path + '\0' + format.sheet.value_or("") + format.list.value_or("") + '\0' +
-         (options.where ? config::to_json(*options.where) : "");
+         (options.where ? config::to_json(*options.where) : "") + '\0' + options.distinct.value_or("") + '\0' +
+         options.count_column.value_or("");
 }
 
 // A group that reads the column.

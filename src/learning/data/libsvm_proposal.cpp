@@ -26,10 +26,10 @@ void survey_libsvm_file(LibsvmProposal& proposal) {
   std::set<double> labels;
   for (std::string_view line; lines.next(line);) {
     interruption_point();
+    if (line.find(" 0:") < line.find('#')) proposal.data.first_index = 0;
     double label = 0;
     if (!config::parse_number(scan_line(line, extent), label) || !std::isfinite(label)) continue;
     if (labels.size() <= CsvProposal::kMostClasses) labels.insert(label);
-    if (line.find(" 0:") < line.find('#')) proposal.data.first_index = 0;
   }
   proposal.rows = extent.rows;
   proposal.features = extent.largest_index + 1 - proposal.data.first_index;
@@ -55,7 +55,8 @@ std::optional<LibsvmProposal> propose_for_libsvm(const std::string& file, const 
   // Scaled rows have a mean squared length of at most 2. With the bias, the curvature is at most 3, so this is stable.
   constexpr double kRateOfScaledRows = 0.5;
   const auto head = config::open_text_file(file, {.format = format, .extent = config::TextRequest::Extent::head});
-  if (!config::begins_like_libsvm(config::document_head(*head.bytes))) return std::nullopt;
+  const std::string text = config::document_head(*head.bytes);
+  if (!config::begins_like_libsvm(text) && !config::begins_like_libsvm_with_names(text)) return std::nullopt;
   LibsvmProposal proposal;
   proposal.data.path = config::InputFile{file, file};
   survey_libsvm_file(proposal);

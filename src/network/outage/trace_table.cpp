@@ -8,6 +8,7 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_cells.hpp"
 #include "config/table/row_filter.hpp"
+#include "config/table/split_time.hpp"
 #include "network/outage/drawn_rows.hpp"
 #include "network/outage/trace_dates.hpp"
 #include "network/outage/trace_words.hpp"
@@ -59,6 +60,11 @@ std::optional<TraceColumns> columns_of_events(const config::TableReader& table, 
   std::erase_if(others, [&](std::size_t column) {
     const std::optional<TraceWord> word = event_in_name(table.header()[column]);
     return word && word->is_up && word->kind == TraceWord::Kind::period;
+  });
+  // A date beside a time of day is a part of that time.
+  std::erase_if(others, [&](std::size_t column) {
+    const std::optional<config::DayAndClock> split = config::split_time_of(table, column);
+    return split && split->day == column;
   });
   std::optional<std::size_t> time = take(ColumnRole::event_time), miner = take(ColumnRole::miner);
   const std::size_t unnamed = (time ? 0U : 1U) + (miner ? 0U : 1U);
@@ -273,38 +279,75 @@ class EventCells {
   std::map<std::string, TraceWord, std::less<>> known_;
 };
 
-double read_end_of_period(const config::TableReader& table, const TraceColumns& columns, config::QuantityCells& ends,
-                          const TraceDates& dates, const TraceOutages::Options& options, double start_s) {
-  const bool is_length = columns.period == TraceColumns::Period::start_and_length;
-  const double end_s = read_trace_time(table, ends, dates, options) + (is_length ? start_s : 0);
-  if (end_s >= start_s) return end_s;
-  throw table.error(columns.up_at, is_length
-                                       ? "is negative; expected the length of the outage"
-                                       : "must be later than " + config::shown_text(table.header()[columns.time]));
-}
+// Reads the times of the current row: of its event, or of the start and the end of its period.
+class TraceTimes {
+ public:
+  TraceTimes(const config::TableReader& table, const TraceColumns& columns, const TraceOutages::Options& options)
+      : table_(table),
+        columns_(columns),
+        options_(options),
+        times_(table, columns.time, config::Dimension::duration, options.unit),
+        ends_(table, columns.event ? columns.time : columns.up_at, config::Dimension::duration,
+              has_length_with_unit() ? std::nullopt : options.unit),
+        dates_(table, columns) {
+    const config::TableFormat format = options.format.value_or(config::TableFormat{});
+    if (columns.event || has_length()) {
+      const std::optional<config::DayAndClock> halves = config::split_time_of(table, columns.time);
+      if (halves && (columns.event || halves->clock != columns.up_at)) split_time_.emplace(table, *halves, format);
+    } else {
+      split_period_ = config::SplitPeriod::open(table, columns.time, columns.up_at, format);
+    }
+    if (!are_split()) dates_.settle(table.path(), format);
+  }
 
-std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceColumns& columns,
+  [[nodiscard]] bool are_split() const { return split_time_ || split_period_; }
+
+  [[nodiscard]] double start_s() {
+    if (split_period_) return split_period_->start.read(table_);
+    return split_time_ ? split_time_->read(table_) : read_trace_time(table_, times_, dates_, options_);
+  }
+
+  [[nodiscard]] double end_s(double start_s) {
+    const double end_s = split_period_
+                             ? split_period_->read_end(table_, start_s)
+                             : read_trace_time(table_, ends_, dates_, options_) + (has_length() ? start_s : 0);
+    if (end_s >= start_s) return end_s;
+    throw table_.error(columns_.up_at,
+                       has_length() ? "is negative; expected the length of the outage"
+                                    : "must be later than " + config::shown_text(table_.header()[columns_.time]));
+  }
+
+ private:
+  [[nodiscard]] bool has_length() const { return columns_.period == TraceColumns::Period::start_and_length; }
+
+  // A length such as "duration_min" keeps its own unit beside a timestamp.
+  [[nodiscard]] bool has_length_with_unit() const {
+    return has_length() && !config::QuantityCells{table_, columns_.up_at, config::Dimension::duration}.unit().empty();
+  }
+
+  const config::TableReader& table_;
+  const TraceColumns& columns_;
+  const TraceOutages::Options& options_;
+  config::QuantityCells times_, ends_;
+  TraceDates dates_;
+  std::optional<config::SplitTime> split_time_;
+  std::optional<config::SplitPeriod> split_period_;
+};
+
+std::vector<TraceRow> read_trace_rows(config::TableReader& table, const TraceColumns& columns, TraceTimes& times,
                                       const TraceOutages::Options& options, Trace& trace) {
   TracedMiners miners{options};
-  config::QuantityCells times{table, columns.time, config::Dimension::duration, options.unit};
-  // A length such as "duration_min" keeps its own unit beside a timestamp.
-  const bool has_own_unit = columns.period == TraceColumns::Period::start_and_length &&
-                            !config::QuantityCells{table, columns.up_at, config::Dimension::duration}.unit().empty();
-  config::QuantityCells ends{table, columns.event ? columns.time : columns.up_at, config::Dimension::duration,
-                             has_own_unit ? std::nullopt : options.unit};
   EventCells events{columns};
-  TraceDates dates{table, columns};
-  dates.settle(table.path(), options.format.value_or(config::TableFormat{}));
   std::vector<TraceRow> rows;
   for (config::RowFilter all{table}; all.next();) {
     const std::vector<std::uint64_t> named = miners.of(table, columns.miner);
-    TraceRow row{.line = table.line(), .time_s = read_trace_time(table, times, dates, options)};
+    TraceRow row{.line = table.line(), .time_s = times.start_s()};
     if (columns.event) {
       const TraceWord word = events.of(table);
       row.is_up = word.is_up;
       row.is_paired = word.kind != TraceWord::Kind::state;
     } else if (!table.text(columns.up_at).empty()) {
-      row.up_at_s = read_end_of_period(table, columns, ends, dates, options, row.time_s);
+      row.up_at_s = times.end_s(row.time_s);
     }
     trace.first_s = trace.rows++ == 0 ? row.time_s : std::min(trace.first_s, row.time_s);
     trace.last_s = std::max(trace.last_s, row.up_at_s.value_or(row.time_s));
@@ -455,11 +498,15 @@ Trace read_trace(const TraceOutages::Options& options) {
     warn_of_input(table.path(), R"(each "id" is taken for another miner; if the ids name the rows, call the column )"
                                 R"(of the machines "miner", or add one)");
   Trace trace;
-  const std::vector<TraceRow> rows = read_trace_rows(table, columns, options, trace);
+  TraceTimes times{table, columns, options};
+  const std::vector<TraceRow> rows = read_trace_rows(table, columns, times, options, trace);
   trace.begins_empty = true;
   for (std::size_t i = 0; i < rows.size() && columns.period != TraceColumns::Period::session; ++i)
     if (!rows[i].is_up && (i == 0 || rows[i - 1].node != rows[i].node)) trace.begins_empty = false;
-  const double start_s = options.shift_times == true ? trace.first_s : 0;
+  // Unless they are shifted, times of day count from the first midnight.
+  const double midnight_s = std::floor(trace.first_s / config::kSecondsOfDay) * config::kSecondsOfDay;
+  double start_s = times.are_split() ? midnight_s : 0;
+  if (options.shift_times == true) start_s = trace.first_s;
   if (columns.event) {
     const std::vector<TraceRow> events = without_inner_ends(table.path(), rows);
     warn_of_nested_events(table.path(), events);

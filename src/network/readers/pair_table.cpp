@@ -10,6 +10,7 @@
 #include "config/known_units.hpp"
 #include "config/table/commented_rows.hpp"
 #include "config/table/row_filter.hpp"
+#include "config/table/unanswered_pings.hpp"
 #include "core/did_you_mean.hpp"
 #include "network/readers/matrix_layout.hpp"
 
@@ -86,6 +87,8 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
   const std::size_t column = table.column_index(columns[2]);
   config::QuantityCells cells{table, column, values_.dimension, unit};
   config::LineList gaps, unnamed;
+  const bool has_times = values_.dimension == config::Dimension::duration;
+  config::UnansweredPings unanswered{table, column};
   // "NA" may be North America.
   const auto lacks_name = [&](std::size_t end) {
     return table.text(end).size() > 2 && config::is_gap(table.text(end));
@@ -97,8 +100,16 @@ void PairTable::read_pairs(config::TableReader& table, std::span<const std::stri
     }
     const Ends ends{add_name(table.text(from), &NameUse::is_source),
                     add_name(table.text(to), &NameUse::is_destination)};
+    const bool is_unanswered = has_times && ends.first != ends.second && unanswered.is_in_row();
+    if (is_unanswered && fills_gaps_) {
+      has_failures_ = true;
+      gaps.add(table.line());
+      continue;
+    }
+    if (is_unanswered) unanswered.keep_row();
     if (!add_cell(table, cells, ends) && ends.first != ends.second) gaps.add(table.line());
   }
+  unanswered.warn(R"(add "missing" beside "path", or remove these rows)");
   if (unnamed.size() > 0) warn_of_input(path_, fmt::format("rows that lack a place are left out: {}", unnamed.text()));
   if (gaps.size() > 0)
     warn_of_input(path_, fmt::format(R"(column "{}" has no value in {}; other rows of the same pair stand in, or else )"

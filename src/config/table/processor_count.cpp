@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "config/table/processor_count.hpp"
+
+#include "stakemine/config/cell_text.hpp"
+
+#include "config/table/column_roles.hpp"
+#include "config/table/written_number.hpp"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+namespace stakemine::config {
+namespace {
+
+std::optional<double> whole_number_in(std::string_view text) {
+  if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos) return std::nullopt;
+  return read_written_number(text).with_point;
+}
+
+// "16" or "16 cores".
+std::optional<double> number_of_processors(std::string_view text) {
+  constexpr std::string_view kWords =
+      "core cores cpu cpus vcpu vcpus vcore vcores ocpu ocpus cpucores thread threads processor processors gpu gpus";
+  const WrittenNumber number = read_written_number(text);
+  if (!number.unit.empty() && std::ranges::count(listed_keys(kWords), name_key(number.unit)) == 0) return std::nullopt;
+  return number.with_point ? number.with_point : number.with_comma;
+}
+
+// Slurm writes "gpu:4" or "gpu:a100:4", and may append the sockets, as in "(S:0-1)".
+std::optional<double> gpus_of_slurm(std::string_view text) {
+  if (!text.starts_with("gpu:") || text.find("gpu:", 1) != std::string_view::npos) return std::nullopt;
+  text = text.substr(0, text.find_first_of("(,"));
+  return whole_number_in(text.substr(text.rfind(':') + 1));
+}
+
+// The parts of a text between its signs of multiplication. The "x" of "Xeon", "RTX" or "5950X" is no such sign.
+std::vector<std::string_view> factors_of(std::string_view text) {
+  const auto is_letter = [&](std::size_t place) {
+    return place < text.size() && (text[place] | ' ') >= 'a' && (text[place] | ' ') <= 'z';
+  };
+  const auto length_of_sign = [&](std::size_t place) -> std::size_t {
+    constexpr std::string_view kTimes = "×";
+    if (text.substr(place).starts_with(kTimes)) return kTimes.size();
+    const bool follows_count = place <= 2 && whole_number_in(trimmed(text.substr(0, place)));
+    const bool is_x = text[place] == 'x' || (text[place] == 'X' && follows_count && !is_letter(place + 1));
+    return text[place] == '*' || (is_x && !is_letter(place - 1)) ? 1 : 0;
+  };
+  std::vector<std::string_view> factors;
+  std::size_t begin = 0;
+  for (std::size_t place = 1; place + 1 < text.size(); ++place) {
+    const std::size_t length = length_of_sign(place);
+    if (length == 0) continue;
+    factors.push_back(trimmed(text.substr(begin, place - begin)));
+    begin = place + length;
+  }
+  factors.push_back(trimmed(text.substr(begin)));
+  return factors;
+}
+
+}  // namespace
+
+std::optional<ProcessorCount> read_processor_count(std::string_view text) {
+  using enum ProcessorCount::Form;
+  if (const auto count = number_of_processors(text)) return ProcessorCount{*count, number};
+  if (const auto count = gpus_of_slurm(text)) return ProcessorCount{*count, model};
+  const std::vector<std::string_view> factors = factors_of(text);
+  if (factors.size() != 2 || text.find('+') != std::string_view::npos) return std::nullopt;
+  const std::optional<double> first = whole_number_in(factors[0]);
+  if (const auto each = number_of_processors(factors[1]); first && each) return ProcessorCount{*first * *each, product};
+  const std::optional<double> count = first ? first : whole_number_in(factors[1]);
+  return count ? std::optional{ProcessorCount{*count, model}} : std::nullopt;
+}
+
+}  // namespace stakemine::config
