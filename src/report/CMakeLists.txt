@@ -47,6 +47,8 @@ stakemine_module(NAME report
     compat/stored_sweep_findings.cpp
     inspect/file_kind.cpp
     inspect/inspection.cpp
+    inspect/inventory.cpp
+    inspect/node_columns.cpp
     inspect/node_proposal.cpp
     inspect/ping_proposal.cpp
     inspect/proposal.cpp

@@ -6,7 +6,7 @@ endif()
 set(environment "STAKEMINE_PROGRAM=$<TARGET_FILE:stakemine>")
 foreach(name IN ITEMS forms learning limits law groups nodes topology doubts kinds remedies columns
                      columns_law defaults tasks shapes journeys decisions warnings spellings patients comments nested
-                     inventories resized_traces guesses allocation)
+                     inventories resized_traces guesses allocation machines logs)
   add_test(NAME Tables.${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
   set_tests_properties(Tables.${name} PROPERTIES TIMEOUT 300 ENVIRONMENT "${environment}")
 endforeach()

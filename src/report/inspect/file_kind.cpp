@@ -6,6 +6,7 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/log_formats.hpp"
 #include "config/table/slurm_rows.hpp"
+#include "config/table/split_time.hpp"
 #include "config/table/task_times.hpp"
 #include "core/shell_words.hpp"
 #include "network/outage/trace_table.hpp"
@@ -46,6 +47,13 @@ std::string names_of_kinds(FileKind last) {
   return names;
 }
 
+// A separator at the end of each line makes an empty column.
+std::size_t width_of(const config::TableReader& table) {
+  std::size_t width = table.header().size();
+  while (width > 1 && table.is_empty_column(width - 1)) --width;
+  return width;
+}
+
 // Logs of jobs also have a "start" and an "end", and lists of nodes an "up" and a "down".
 bool looks_like_periods(const config::TableReader& table, const network::TraceColumns& columns) {
   using enum config::ColumnRole;
@@ -66,7 +74,8 @@ bool looks_like_trace(const config::TableReader& table) {
   if (!columns) return false;
   if (!columns->event) return looks_like_periods(table, *columns);
   const auto has = [&](config::ColumnRole role) { return config::column_for(table.header(), role).has_value(); };
-  const bool has_names = has(config::ColumnRole::event_time) && has(config::ColumnRole::miner);
+  const bool is_time_split = config::split_time_of(table, columns->time).has_value();
+  const bool has_names = (has(config::ColumnRole::event_time) || is_time_split) && has(config::ColumnRole::miner);
   // Many tables to learn from have a label of 0 or 1.
   if (const std::string& first = table.sample()[0][*columns->event]; first == "0" || first == "1") {
     const std::string miner = config::name_key(table.header()[columns->miner]);
@@ -79,9 +88,10 @@ bool looks_like_trace(const config::TableReader& table) {
   for (const auto& row : table.sample()) miners.insert(row[columns->miner]);
   if (table.header().size() > kFewColumns && miners.size() == table.sample().size()) return false;
   if (has(config::ColumnRole::label)) return false;
+  const std::size_t plain_width = is_time_split ? 4 : 3;
   return has_names ||
-         (table.header().size() == 3 && table.header()[0] == "column_1" && miners.size() < table.sample().size() &&
-          !table.parse(columns->miner, table.sample()[0][columns->miner])) ||
+         (table.header().size() == plain_width && table.header()[0] == "column_1" &&
+          miners.size() < table.sample().size() && !table.parse(columns->miner, table.sample()[0][columns->miner])) ||
          (columns->time < *columns->event && *columns->event < columns->miner);
 }
 
@@ -119,18 +129,18 @@ bool looks_like_tasks(const config::TableReader& table) {
     return true;
   const std::optional<std::size_t> of_task = config::column_for(header, task);
   if (of_task) return config::name_key(header[*of_task]) != "job" || header.size() <= 4;  // It may be a profession.
-  if (header.size() != 2) return header.size() == 1;
+  if (width_of(table) != 2) return width_of(table) == 1;
   return config::column_for(header, name) || numbers_rows(table, 1 - *times) || names_rows(table, 1 - *times);
 }
 
-bool looks_like_weights(const config::TableReader& table) {
+bool has_weights(const config::TableReader& table) {
   const auto first = std::ranges::find_if(table.sample(), [](const auto& row) { return !row[0].starts_with('#'); });
   const auto has_numbers = [&](std::string_view name) {
     const auto column = std::ranges::find(table.header(), name, config::name_key);
     const auto index = static_cast<std::size_t>(column - table.header().begin());
     return column != table.header().end() && first != table.sample().end() && table.parse(index, (*first)[index]);
   };
-  return table.header().size() == 3 && has_numbers("validator") && has_numbers("miner") && has_numbers("weight");
+  return has_numbers("validator") && has_numbers("miner") && has_numbers("weight");
 }
 
 // In a list of validators, --column chooses the stakes.
@@ -194,7 +204,7 @@ FileKind sure_kind(const config::TableReader& table, const InspectOptions& optio
       !config::column_for(table.header(), config::ColumnRole::label))
     return FileKind::tasks;
   if (!options.more_files.empty()) return options.column.empty() ? FileKind::data : FileKind::tasks;
-  if (looks_like_weights(table)) return FileKind::weights;
+  if (width_of(table) == 3 && has_weights(table)) return FileKind::weights;
   if (looks_like_trace(table)) return FileKind::trace;
   if (config::looks_like_edge_list(table) && !has_times_as_ends(table)) {
     // A small matrix below a row of IP addresses looks like links without a header.
@@ -224,7 +234,7 @@ std::string guess_in_words(FileKind kind) {
 
 std::string other_kind_in_words(FileKind kind, const InspectOptions& options) {
   const KindOfFile& row = *std::ranges::find(kKindsOfFiles, kind, &KindOfFile::kind);
-  return fmt::format("It may also be {}: {}\n", row.words, shell_words(command_to_inspect(options, row.name)));
+  return fmt::format("It may also be {}: {}", row.words, shell_words(command_to_inspect(options, row.name)));
 }
 
 std::vector<FittingKind> fitting_kinds(const InspectOptions& options) {
@@ -234,17 +244,19 @@ std::vector<FittingKind> fitting_kinds(const InspectOptions& options) {
   std::vector<FittingKind> kinds{{sure}};
   if (!options.more_files.empty() || !options.column.empty() || table.sample().empty()) return kinds;
   const bool has_label = config::column_for(table.header(), config::ColumnRole::label).has_value();
-  const bool has_pairs = looks_like_measured_pairs(table);
+  const KindFit fit_of_pairs = fit_of_measured_pairs(table);
+  const bool has_pairs = fit_of_pairs == KindFit::likely;
   const auto add = [&](FileKind kind, KindFit fit) {
     // A column of names also makes a log of pings look like a list of nodes.
     const bool is_open = sure == FileKind::data || (sure == FileKind::nodes && has_pairs && kind == FileKind::pings);
     if (kind != sure && fit != KindFit::none) kinds.push_back({kind, is_open && !has_label ? fit : KindFit::possible});
   };
-  add(FileKind::pings, has_pairs || looks_like_part_of_matrix(table) ? KindFit::likely : KindFit::none);
+  add(FileKind::pings, looks_like_part_of_matrix(table) ? KindFit::likely : fit_of_pairs);
   add(FileKind::links,
       has_pairs && config::end_columns(table.header()) && !holds_times(table, 0) ? KindFit::possible : KindFit::none);
   add(FileKind::tasks, fit_of_tasks(table));
   add(FileKind::nodes, has_pairs ? KindFit::none : fit_of_nodes(table));
+  add(FileKind::weights, has_weights(table) ? KindFit::possible : KindFit::none);
   add(FileKind::trace, network::find_trace_columns(table) ? KindFit::possible : KindFit::none);
   const bool may_be_data = has_label || (sure == FileKind::nodes && nodes_may_be_data(table));
   add(FileKind::data, may_be_data && !has_pairs ? KindFit::possible : KindFit::none);

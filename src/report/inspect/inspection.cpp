@@ -11,6 +11,7 @@
 #include "stakemine/report/json_members.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/graph/graph_file.hpp"
 #include "config/table/json_table.hpp"
 #include "core/input_warnings.hpp"
 #include "core/printable.hpp"
@@ -353,14 +354,6 @@ Inspection inspect_as(FileKind kind, const InspectOptions& options) {
   return inspection;
 }
 
-// An error may come from a wrong guess.
-Inspection inspect_as_guessed(FileKind kind, const InspectOptions& options) try {
-  return inspect_as(kind, options);
-} catch (const UserError& error) {
-  if (error.lines().size() != 1 || error.lines().front().find(" --as") != std::string::npos) throw;
-  throw UserError(fmt::format("{} ({})", error.lines().front(), guess_in_words(kind)));
-}
-
 std::string line_of_guess(FileKind kind, const InspectOptions& options) {
   return fmt::format("{}: {}.\n", printable(options.file), guess_in_words(kind));
 }
@@ -375,23 +368,41 @@ bool can_propose(FileKind kind, const InspectOptions& options) {
   return true;
 }
 
-// Proposes the kind that fits best. Of the others, it names only those whose command works.
+// Names only the kinds whose command works.
+std::vector<std::string> lines_of_other_kinds(const std::vector<FittingKind>& kinds, const InspectOptions& options) {
+  std::vector<std::string> lines;
+  for (const FittingKind& other : kinds)
+    if (other.kind != kinds.front().kind && can_propose(other.kind, options))
+      lines.push_back(other_kind_in_words(other.kind, options));
+  return lines;
+}
+
+// An error may come from a wrong guess.
+Inspection inspect_as_guessed(const std::vector<FittingKind>& kinds, const InspectOptions& options) try {
+  return inspect_as(kinds.front().kind, options);
+} catch (const UserError& error) {
+  std::vector<std::string> lines = error.lines();
+  if (lines.size() == 1 && lines.front().find(" --as") == std::string::npos)
+    lines.front() += fmt::format(" ({})", guess_in_words(kinds.front().kind));
+  for (std::string& line : lines_of_other_kinds(kinds, options)) lines.push_back(std::move(line));
+  throw UserError(std::move(lines));
+}
+
+// Proposes the kind that fits best, and names the others.
 Inspection inspect_unknown_kind(const InspectOptions& options) {
   std::vector<FittingKind> kinds = fitting_kinds(options);
   while (kinds.front().fit != KindFit::sure && !can_propose(kinds.front().kind, options)) kinds.erase(kinds.begin());
   const FileKind kind = kinds.front().kind;
   if (kind == FileKind::data && !options.more_files.empty()) return inspect_as(kind, options);
-  Inspection inspection = inspect_as_guessed(kind, options);
+  Inspection inspection = inspect_as_guessed(kinds, options);
   inspection.guess = line_of_guess(kind, options);
-  for (const FittingKind& other : kinds)
-    if (other.kind != kind && can_propose(other.kind, options))
-      inspection.description += other_kind_in_words(other.kind, options);
+  for (const std::string& line : lines_of_other_kinds(kinds, options)) inspection.description += line + "\n";
   return inspection;
 }
 
-Inspection inspect_list(const config::ProposedList& list, InspectOptions options) {
-  const std::string choice = fmt::format(R"("{}" is read, as its largest table; --format list=NAME chooses another)",
-                                         config::shown_text(list.name));
+Inspection inspect_list(const config::ProposedList& list, std::string_view reason, InspectOptions options) {
+  const std::string choice =
+      fmt::format(R"("{}" is read, {}; --format list=NAME chooses another)", config::shown_text(list.name), reason);
   if (list.is_guess) {
     warn_of_input(options.file, choice);
   } else {
@@ -403,14 +414,24 @@ Inspection inspect_list(const config::ProposedList& list, InspectOptions options
   return inspection;
 }
 
+std::optional<std::string> list_of_links(const InspectOptions& options) {
+  const bool may_have_links = !options.kind || options.kind == FileKind::links || options.kind == FileKind::pings;
+  if (!may_have_links || !options.label.empty() || !options.miners.empty()) return std::nullopt;
+  return config::links_among_lists(options.file, options.format);
+}
+
 }  // namespace
 
 Inspection inspect(const InspectOptions& options) {
   if (options.file == "-" && !std::filesystem::exists(options.file))
     throw UserError("-: the proposed config must name its file, so save standard input as one, and inspect that");
   const bool can_be_read_again = config::FileStamp::of(options.file).is_regular;
-  if (can_be_read_again && !options.format.list)
-    if (const auto list = config::propose_json_list(options.file, options.format)) return inspect_list(*list, options);
+  if (can_be_read_again && !options.format.list) {
+    if (const auto list = config::propose_json_list(options.file, options.format))
+      return inspect_list(*list, "as its largest table", options);
+    if (const auto links = list_of_links(options))
+      return inspect_list({.name = *links, .is_guess = true}, "and its other lists are not", options);
+  }
   const bool may_be_data = options.kind.value_or(FileKind::data) == FileKind::data || stated_target(options);
   if (!options.label.empty() || !options.miners.empty()) {
     if (!may_be_data) throw UserError("--as: --label and --miners are only for data; remove them, or write --as data");

@@ -6,12 +6,14 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/quantity_column.hpp"
 #include "config/table/row_filter.hpp"
+#include "config/table/unanswered_pings.hpp"
 #include "core/printable.hpp"
 #include "experiment/config/repeated_names.hpp"
+#include "report/inspect/inventory.hpp"
+#include "report/inspect/node_columns.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>
-#include <array>
 #include <map>
 
 #include <fmt/core.h>
@@ -21,276 +23,30 @@ namespace {
 
 using config::ColumnRole;
 
-// In wider tables, only the names of the columns tell what they hold.
-constexpr std::size_t kMostGuessedColumns = 100;
-
-struct NodeQuantity {
-  std::string_view key;
-  ColumnRole role;
-};
-constexpr std::array kNodeQuantities{
-    NodeQuantity{"latency", ColumnRole::latency}, NodeQuantity{"upload", ColumnRole::upload},
-    NodeQuantity{"download", ColumnRole::download}, NodeQuantity{"bandwidth", ColumnRole::bandwidth},
-    NodeQuantity{"speed", ColumnRole::speed}};
-
-bool has_word_of(const std::string& name, std::initializer_list<std::string_view> keys) {
-  return std::ranges::any_of(config::words_of_name(name), [&](const std::string& word) {
-    return std::ranges::find(keys, config::name_key(word)) != keys.end();
-  });
-}
-
-// The columns of a list of nodes.
-class NodeColumns {
- public:
-  explicit NodeColumns(const config::TableReader& table, const std::string& stakes = {}) : table_(table) {
-    if (!stakes.empty()) stake = table.column_index(stakes);
-    for (const NodeQuantity& quantity : kNodeQuantities) find_quantity(quantity.role);
-    find_by_units();
-    judge_bare_speed();
-    if (!stake) find_stake();
-    find_name();
-    if (!quantities.contains(ColumnRole::speed)) find_processors();
-    if (!stake && quantities.empty() && table.header().size() <= kMostGuessedColumns) guess_stake();
-  }
-
-  // Tables to learn from also have columns such as "tokens", "speed" and "latency", but hardly one about stake.
-  [[nodiscard]] bool is_likely() const {
-    constexpr std::size_t kFewColumns = 3, kSomeColumns = 8;
-    const std::size_t columns = table_.header().size();
-    if (config::column_for(table_.header(), ColumnRole::label)) return false;
-    if (processors && table_.header().front() == "NODELIST") return true;  // Slurm's sinfo
-    if (is_inventory() && columns <= kSomeColumns) return true;
-    if (is_stake_guessed) return name && columns <= (has_addresses_ ? kSomeColumns : 2) && is_stake_plausible_;
-    if (lacks_header() && name && !sure_.empty() && columns <= sure_.size() + 2) return true;
-    if (has_sure_stake_) return name || columns <= kFewColumns || !quantities.empty() || !ends_with_outcome();
-    if (has_usual_name_ && (stake || !sure_.empty())) return true;
-    const bool has_both_directions = sure_.contains(ColumnRole::upload) && sure_.contains(ColumnRole::download);
-    return columns <= kSomeColumns && (has_both_directions || (name && sure_.contains(ColumnRole::bandwidth)));
-  }
-
-  // Whether each row is another machine, with the number of its processors.
-  [[nodiscard]] bool is_inventory() const {
-    return processors && name && has_distinct_texts(*name) &&
-           has_word_of(table_.header()[*name], {"host", "hostname", "node", "nodename", "machine", "server", "sn"});
-  }
-
-  [[nodiscard]] KindFit fit() const {
-    if (processors && name && has_distinct_texts(*name)) return KindFit::likely;
-    return processors || has_sure_stake_ || !sure_.empty() ? KindFit::possible : KindFit::none;
-  }
-
-  // Whether the other columns could be a label and features. Lists of stakes and inventories often have more columns.
-  [[nodiscard]] bool may_be_data() const {
-    if (is_inventory()) return false;
-    const std::vector<std::string>& header = table_.header();
-    const std::optional<std::size_t> place = config::column_for(header, ColumnRole::place);
-    const auto is_unused = [&](std::size_t column) { return !is_taken(column) && column != name && column != place; };
-    std::size_t unused = 0;
-    for (std::size_t column = 0; column < header.size(); ++column) unused += is_unused(column) ? 1U : 0U;
-    return (is_unused(header.size() - 1) && ends_with_outcome()) || (unused >= 2 && !has_sure_stake_);
-  }
-
-  // The column with the number of GPUs, or of cores.
-  [[nodiscard]] std::optional<std::size_t> count_of(ColumnRole role) const {
-    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role))
-      if (!is_taken(match.column) && largest_in(match.column) >= 1) return match.column;
-    return std::nullopt;
-  }
-
-  [[nodiscard]] double largest_in(std::size_t column) const {
-    const std::vector<double> numbers = config::QuantityCells{table_, column, config::Dimension::none}.sample();
-    return numbers.empty() ? -1 : std::ranges::max(numbers);
-  }
-
-  std::optional<std::size_t> name, stake;
-  std::map<ColumnRole, std::size_t> quantities;
-  std::optional<std::size_t> bare_speed;    // It has no unit, so it may be that of a link or of a processor.
-  std::optional<std::size_t> processors;    // Their number stands in for a speed.
-  std::optional<std::size_t> gpus_of_some;  // Other machines have none, so these give no speed.
-  bool is_stake_guessed = false;
-
- private:
-  [[nodiscard]] bool lacks_header() const { return table_.header().front() == "column_1"; }
-
-  // A table of bets also has stakes, and its last column says which were won.
-  [[nodiscard]] bool ends_with_outcome() const {
-    std::set<std::string_view> texts;
-    for (const auto& row : table_.sample()) texts.insert(row.back());
-    return texts.size() == 2 && table_.sample().size() > 2;
-  }
-
-  [[nodiscard]] bool has_bandwidth() const {
-    return quantities.contains(ColumnRole::bandwidth) || quantities.contains(ColumnRole::upload) ||
-           quantities.contains(ColumnRole::download);
-  }
-
-  [[nodiscard]] bool has_distinct_texts(std::size_t column) const {
-    std::set<std::string_view> texts;
-    for (const auto& row : table_.sample()) texts.insert(row[column]);
-    return !is_taken(column) && 10 * texts.size() >= 9 * table_.sample().size() && largest_in(column) < 0;
-  }
-
-  [[nodiscard]] bool has_addresses_in(std::size_t column) const {
-    const auto is_address = [&](const auto& row) { return config::is_address(row[column]); };
-    return 2 * std::ranges::count_if(table_.sample(), is_address) > std::ssize(table_.sample());
-  }
-
-  [[nodiscard]] bool is_taken(std::size_t column) const {
-    return column == stake || std::ranges::any_of(quantities, [&](const auto& one) { return one.second == column; });
-  }
-
-  void find_quantity(ColumnRole role) {
-    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role)) {
-      const config::QuantityCells cells{table_, match.column, config::dimension_of(role)};
-      if (is_taken(match.column) || cells.sample().empty()) continue;
-      quantities[role] = match.column;
-      const bool is_plain_word = role == ColumnRole::speed || table_.header()[match.column].size() <= 2 ||
-                                 config::name_key(table_.header()[match.column]) == "delay";
-      if (!cells.sample_lacks_unit() || (match.is_usual && !is_plain_word)) sure_.insert(role);
-      return;
-    }
-  }
-
-  // Cells such as "100 mbps" tell their quantity. A time with a name may be anything, such as an uptime.
-  void find_by_units() {
-    if (table_.header().size() > kMostGuessedColumns) return;
-    for (const ColumnRole role : {ColumnRole::bandwidth, ColumnRole::speed, ColumnRole::latency}) {
-      if (quantities.contains(role) || (role == ColumnRole::bandwidth && has_bandwidth()) ||
-          (role == ColumnRole::latency && !lacks_header()))
-        continue;
-      const std::optional<std::size_t> column = column_with_units(table_, config::dimension_of(role));
-      if (!column || is_taken(*column) ||
-          has_word_of(table_.header()[*column],
-                      {"memory", "mem", "ram", "disk", "storage", "read", "write", "used", "usage", "traffic"}))
-        continue;
-      quantities[role] = *column;
-      sure_.insert(role);
-    }
-  }
-
-  // In a list of servers that says nothing of processors, "speed" is that of the link.
-  void judge_bare_speed() {
-    constexpr double kFastestLink_bps = 1e11;
-    const auto speed = quantities.find(ColumnRole::speed);
-    if (speed == quantities.end() || sure_.contains(ColumnRole::speed) || has_bandwidth()) return;
-    const std::size_t column = speed->second;
-    const auto is_of_computing = [](const std::string& one) {
-      return has_word_of(one, {"compute", "flops", "flop", "performance", "cpu", "cpus", "gpu", "gpus", "cores"});
-    };
-    const auto is_of_servers = [](const std::string& one) {
-      return has_word_of(one, {"ping", "ip", "port", "url", "isp", "vpn", "proxy", "mirror", "traffic", "jitter"});
-    };
-    if (is_of_computing(table_.header()[column]) || largest_in(column) > kFastestLink_bps) return;
-    bare_speed = column;
-    if (std::ranges::any_of(table_.header(), is_of_computing) || std::ranges::none_of(table_.header(), is_of_servers))
-      return;
-    quantities.erase(speed);
-    quantities[ColumnRole::bandwidth] = column;
-  }
-
-  // An inventory of a cluster counts processors. GPUs count only if all machines have some. Cores may have gaps.
-  void find_processors() {
-    for (const ColumnRole role : {ColumnRole::gpus, ColumnRole::cores})
-      for (const config::ColumnMatch& match : config::columns_for(table_.header(), role)) {
-        const auto has_some = [&](const auto& row) {
-          double count = 0;
-          if (role == ColumnRole::cores && config::is_gap(row[match.column])) return true;
-          return config::parse_number(row[match.column], count) && count >= 1;
-        };
-        if (is_taken(match.column) || largest_in(match.column) < 1) continue;
-        if (!std::ranges::all_of(table_.sample(), has_some)) {
-          if (role == ColumnRole::gpus) gpus_of_some = match.column;
-          continue;
-        }
-        processors = match.column;
-        quantities[ColumnRole::speed] = match.column;
-        if (!name && has_distinct_texts(0) && !holds_times(table_, 0)) name = 0;
-        return;
-      }
-  }
-
-  // No column is called stake, so the largest amount is taken, or else the one number beside a name.
-  void guess_stake() {
-    const std::vector<std::string>& header = table_.header();
-    std::vector<std::size_t> numbers;
-    for (std::size_t column = 0; column < header.size(); ++column) {
-      // Data to learn from may have a hash as its "id".
-      has_addresses_ = has_addresses_ || (has_addresses_in(column) && !has_word_of(header[column], {"id", "hash"}));
-      if (column == name || config::measured_number(header[column]) || largest_in(column) <= 0) continue;
-      numbers.push_back(column);
-      const bool is_amount =
-          lacks_header() || has_word_of(header[column], {"amount", "balance", "power", "weight", "shares", "coins",
-                                                         "tokens", "value", "quantity", "lamports", "wei"});
-      if (is_amount && (!stake || largest_in(column) > largest_in(*stake))) stake = column;
-    }
-    is_stake_plausible_ = stake ? has_addresses_ || has_usual_name_ || (lacks_header() && largest_in(*stake) > 1)
-                                : has_addresses_ && header.size() == 2;
-    if (!stake && numbers.size() == 1 && header.size() <= 2) stake = numbers.front();
-    if (lacks_header() && !has_addresses_ && header.size() > 2) stake.reset();
-    is_stake_guessed = stake.has_value();
-  }
-
-  // Of several columns without a usual name, the largest is taken: the others are parts of it, shares or ranks.
-  void find_stake() {
-    const std::vector<std::string>& header = table_.header();
-    bool is_usual = false;
-    for (const config::ColumnMatch& match : config::columns_for(header, ColumnRole::stake)) {
-      const double largest = largest_in(match.column);
-      if (largest < 0 || is_taken(match.column)) continue;
-      has_sure_stake_ = has_sure_stake_ || !config::name_key(header[match.column]).ends_with("tokens");
-      if (is_usual || (stake && largest <= largest_in(*stake))) continue;
-      stake = match.column;
-      is_usual = match.is_usual;
-    }
-    if (header.size() == 1 && header.front() == "column_1" && largest_in(0) >= 0) {
-      stake = 0;
-      has_sure_stake_ = true;
-    }
-    const auto amount = config::column_for(header, ColumnRole::amount);
-    if (!stake && amount && largest_in(*amount) >= 0 && config::column_for(header, ColumnRole::staker)) stake = amount;
-  }
-
-  void find_name() {
-    const std::vector<std::string>& header = table_.header();
-    name = config::usual_column_for(header, ColumnRole::name);
-    if (!name) name = config::column_for(header, ColumnRole::staker);
-    const std::optional<std::size_t> ip = config::column_for(header, ColumnRole::ip);
-    has_usual_name_ = name || ip;
-    for (const config::ColumnMatch& match : config::columns_for(header, ColumnRole::name)) {
-      const bool may_name = largest_in(match.column) < 0 || config::name_key(header[match.column]).ends_with("id");
-      if (!name && may_name && !is_taken(match.column)) name = match.column;
-    }
-    for (std::size_t column = 0; column < header.size() && !name; ++column)
-      if (has_addresses_in(column) || (lacks_header() && has_distinct_texts(column))) name = column;
-    if (!name) name = ip;
-    const bool may_be_name = has_sure_stake_ && config::column_for(header, ColumnRole::place) != 0U;
-    if (!name && may_be_name && (has_distinct_texts(0) || config::name_key(header.front()) == "uid")) name = 0;
-  }
-
-  const config::TableReader& table_;
-  std::set<ColumnRole> sure_;  // Name or unit leave no doubt about these.
-  bool has_usual_name_ = false, has_sure_stake_ = false, has_addresses_ = false, is_stake_plausible_ = false;
-};
-
 // Writes the columns into the field "table" of a group, and says what it guessed.
 class MinerProposal {
  public:
-  MinerProposal(const config::TableReader& table, const config::TableFormat& format, config::Value section)
-      : table_(table), format_(format), made_{.table = std::move(section)} {}
+  MinerProposal(WholeTable whole, config::Value section)
+      : whole_(std::move(whole)), table_(whole_.head), made_{.table = std::move(section)} {
+    if (const config::Value* const where = made_.table.find("where")) rows_.where = *where;
+  }
 
   ListedMiners propose(const NodeColumns& columns) {
     if (columns.name) add("name", *columns.name, table_.header()[*columns.name], "");
     if (const config::Value* const place = made_.table.find("place"))
       add("place", table_.column_index(place->string()), config::Value{*place}, "");
+    choose_rows(columns);
     for (const NodeQuantity& quantity : kNodeQuantities)
       if (const auto found = columns.quantities.find(quantity.role); found != columns.quantities.end())
         add_quantity(quantity, found->second, columns.processors);
     if (columns.stake) add_stake(*columns.stake, columns.largest_in(*columns.stake));
     made_.description += unused_columns(table_, used_);
     for (const NodeQuantity& quantity : kNodeQuantities)
-      if (!columns.quantities.contains(quantity.role)) warn_of_texts(quantity.key, quantity.role);
+      if (quantity.role != ColumnRole::speed && !columns.quantities.contains(quantity.role))
+        warn_of_texts(quantity.key, quantity.role);
     if (!columns.stake) warn_of_texts("stake", ColumnRole::stake);
-    if (columns.name) warn_of_repeated_names(*columns.name);
+    warn_of_left_out_columns(whole_, used_, columns.speeds);
+    check_names(columns);
     warn_of_speed_of_one_processor(columns);
     tell_of_guesses(columns);
     return std::move(made_);
@@ -301,6 +57,41 @@ class MinerProposal {
     made_.table.set(key, value);
     used_.insert(column);
     made_.description += fmt::format("  {:<10} {}{}\n", key, printable(config::to_json(value)), remark);
+  }
+
+  void choose_rows(const NodeColumns& columns) {
+    if (columns.counts) {
+      const MachineCounts cells{whole_, *columns.counts};
+      if (cells.first_above_one && !cells.first_unread) counts_ = columns.counts;
+    }
+    if (lists_machines_repeatedly(columns)) {
+      rows_.distinct = table_.header()[*columns.name];
+      add("distinct", *columns.name, *rows_.distinct, "; a machine that has several rows is read once");
+    }
+    if (counts_) {
+      rows_.count_column = table_.header()[*counts_];
+      add("count_column", *counts_, *rows_.count_column, "; each row stands for so many machines");
+    }
+  }
+
+  // Rows that differ are measurements or delegations, and equal rows of a kind of machine are several machines.
+  [[nodiscard]] bool lists_machines_repeatedly(const NodeColumns& columns) const {
+    if (!columns.name) return false;
+    if (!column_of_partitions(table_) && (counts_ || !names_machines(table_, *columns.name))) return false;
+    if (config::has_listed_word(table_.header()[*columns.name], "type model class")) return false;
+    std::set<std::size_t> values = used_;
+    for (const auto& [role, column] : columns.quantities) values.insert(column);
+    for (const auto& column : {columns.stake, counts_})
+      if (column) values.insert(*column);
+    return repeats_machines(whole_, *columns.name, values);
+  }
+
+  // The first column may have the names, even if they repeat too often to be taken for names.
+  void check_names(const NodeColumns& columns) const {
+    if (columns.name) warn_of_ranges(table_, *columns.name, counts_);
+    if (counts_) return;
+    const bool may_name = columns.has_processors && !used_.contains(0) && columns.has_texts(0);
+    if (columns.name || may_name) warn_of_repeated_names(columns.name.value_or(0));
   }
 
   void tell_of_guesses(const NodeColumns& columns) {
@@ -323,23 +114,21 @@ class MinerProposal {
       warn_of_input(table_.path(), fmt::format(R"(only some machines have "{}", so the speeds ignore these; to count )"
                                                R"(them, add a column "speed", with cells such as "30 Tflop/s")",
                                                name_of(*columns.gpus_of_some)));
-    if (!columns.stake) return;
-    if (columns.is_stake_guessed)
+    if (columns.stake && columns.is_stake_guessed)
       made_.description += fmt::format("It is a guess that \"{}\" has stakes.\n", name_of(*columns.stake));
     const auto& rows = table_.sample();
     for (std::size_t column = 0; column < table_.header().size(); ++column)
-      if (has_word_of(table_.header()[column], {"status", "jailed", "delinquent"}) &&
+      if ((config::has_listed_word(table_.header()[column], "status jailed delinquent") ||
+           table_.header()[column] == "STATE") &&
           std::ranges::any_of(rows, [&](const auto& row) { return row[column] != rows[0][column]; }))
         made_.description += fmt::format(
             "The rows differ in \"{}\", and all of them count; \"where\" chooses among them.\n", name_of(column));
   }
 
   void warn_of_repeated_names(std::size_t column) const {
-    const config::CsvColumn::Options options = options_of(column);
-    config::TableReader all{table_.path(), {.text = {.format = format_, .column = options.column}}};
-    const std::size_t name = all.column_index(options.column);
+    config::TableReader all = whole_.open();
     experiment::RepeatedNames repeated;
-    for (config::RowFilter rows{all, options.where}; rows.next();) repeated.add(all.text(name));
+    for (config::RowFilter rows{all, rows_}; rows.next();) repeated.add(all.text(column));
     repeated.warn(table_.path());
   }
 
@@ -348,11 +137,11 @@ class MinerProposal {
     const auto speed = columns.quantities.find(ColumnRole::speed);
     if (speed == columns.quantities.end() || columns.processors) return;
     const std::string& name = table_.header()[speed->second];
-    const bool is_of_gpu = has_word_of(name, {"gpu", "card", "accelerator", "chip"});
-    if (!is_of_gpu && !has_word_of(name, {"core", "cpu", "vcpu", "thread", "socket", "processor"})) return;
-    if (has_word_of(name, {"total", "sum", "all", "node", "machine", "host"})) return;
+    const bool is_of_gpu = config::has_listed_word(name, "gpu card accelerator chip");
+    if (!is_of_gpu && !config::has_listed_word(name, "core cpu vcpu thread socket processor")) return;
+    if (config::has_listed_word(name, "total sum all node machine host")) return;
     const auto count = columns.count_of(is_of_gpu ? ColumnRole::gpus : ColumnRole::cores);
-    if (count ? columns.largest_in(*count) <= 1 : !has_word_of(name, {"per"})) return;
+    if (count ? columns.largest_in(*count) <= 1 : !config::has_listed_word(name, "per")) return;
     warn_of_input(table_.path(),
                   fmt::format(R"("{}" seems to be the speed of one processor, but is taken for that of the whole )"
                               R"(machine; add a column with its product with {}, and name that under "speed")",
@@ -366,13 +155,22 @@ class MinerProposal {
                                                table_.header()[*column], key));
   }
 
+  [[nodiscard]] bool has_unanswered_pings(std::size_t column) const {
+    config::TableReader all = whole_.open();
+    const config::UnansweredPings unanswered{all, column};
+    while (all.next())
+      if (unanswered.is_in_row()) return true;
+    return false;
+  }
+
   [[nodiscard]] config::CsvColumn::Options options_of(std::size_t column) const {
-    const config::Value* const where = made_.table.find("where");
     return {.path = config::InputFile{table_.path(), table_.path()},
             .column = table_.header()[column],
             .values = nullptr,
-            .format = format_,
-            .where = where != nullptr ? std::optional{*where} : std::nullopt};
+            .format = whole_.request.format,
+            .where = rows_.where,
+            .distinct = rows_.distinct,
+            .count_column = rows_.count_column};
   }
 
   // Reads the whole column as a run does, which names its gaps and refuses its bad cells.
@@ -397,14 +195,15 @@ class MinerProposal {
     const config::QuantityCells cells{table_, column, dimension};
     config::CsvColumn::Options options = options_of(column);
     std::string_view remark;
-    if (cells.sample_lacks_unit()) {
-      const bool is_of_shadow =
-          format_.list == "nodes" && options.column.starts_with("bandwidth") && quantity.role != ColumnRole::bandwidth;
+    if (column == processors) {  // tell_of_guesses() warns of it.
+      options.unit = config::name_key(options.column) == "cpumilli" ? "Mflop/s" : "Gflop/s";
+      remark = "; the unit is a guess";
+    } else if (cells.sample_lacks_unit()) {
+      const bool is_of_shadow = whole_.request.format.list == "nodes" && options.column.starts_with("bandwidth") &&
+                                quantity.role != ColumnRole::bandwidth;
       if (is_of_shadow) {
         options.unit = "KiB/s";
-      } else if (column == processors) {  // tell_of_guesses() warns of it.
-        options.unit = config::name_key(options.column) == "cpumilli" ? "Mflop/s" : "Gflop/s";
-      } else if (const auto unit = unit_of_other_cells(table_, format_, column, dimension)) {
+      } else if (const auto unit = unit_of_other_cells(table_, whole_.request.format, column, dimension)) {
         options.unit = unit;
       } else {
         options.unit = guess_unit(table_.path(), fmt::format(R"(column "{}")", config::shown_text(options.column)),
@@ -414,6 +213,7 @@ class MinerProposal {
     }
     const bool is_latency = quantity.role == ColumnRole::latency;
     if (is_latency && config::is_name_of_round_trip(options.column)) options.round_trip = true;
+    if (is_latency && has_unanswered_pings(column)) options.missing = "median";
     const config::FieldOptions cell{.dimension = dimension,
                                     .range = is_latency ? config::at_least(0) : config::above(0)};
     add(quantity.key, column, checked_column(options, cell, quantity.key, "median"), remark);
@@ -430,10 +230,12 @@ class MinerProposal {
     made_.has_stake = true;
   }
 
+  WholeTable whole_;
   const config::TableReader& table_;
-  const config::TableFormat& format_;
   ListedMiners made_;
   std::set<std::size_t> used_;
+  config::RowChoice rows_;
+  std::optional<std::size_t> counts_;  // the column of rows_.count_column
 };
 
 config::Value::Array regions_in_column(const InspectOptions& options, std::size_t column) {
@@ -462,21 +264,25 @@ KindFit fit_of_nodes(const config::TableReader& table) {
 
 ListedMiners propose_miners(const config::TableReader& table, const config::TableFormat& format,
                             config::Value section) {
-  return MinerProposal{table, format, std::move(section)}.propose(NodeColumns{table});
+  return MinerProposal{{table, {.format = format}}, std::move(section)}.propose(NodeColumns{table});
 }
 
 Inspection propose_nodes(const InspectOptions& options) {
   const config::TableReader table = open_rows(options, "node");
+  const WholeTable whole{table, {.format = options.format, .column = options.column}};
   const NodeColumns columns{table, options.column};
-  if (!columns.stake && columns.quantities.empty())
+  const bool lists_machines = columns.has_processors || columns.counts || names_of_sinfo(table);
+  if (!columns.stake && columns.quantities.empty() && !lists_machines) {
+    warn_of_left_out_columns(whole, {}, columns.speeds);
     ask_for_column(table, options, "nodes",
                    "has no column of numbers that is called stake, speed, cores, latency, bandwidth, upload or "
                    "download, so it needs one for the stakes");
+  }
   config::Value section = section_of_file(options.file, options.format);
   const auto place = config::column_for(table.header(), ColumnRole::place);
   const config::Value::Array regions = place ? regions_in_column(options, *place) : config::Value::Array{};
   if (!regions.empty()) section.set("place", table.header()[*place]);
-  const ListedMiners miners = MinerProposal{table, options.format, std::move(section)}.propose(columns);
+  const ListedMiners miners = MinerProposal{whole, std::move(section)}.propose(columns);
   std::string text = fmt::format("{}: a list of nodes\n{}", printable(options.file), miners.description);
   std::string network = R"("star")";
   if (!regions.empty()) {

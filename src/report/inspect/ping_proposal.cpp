@@ -71,6 +71,14 @@ std::vector<std::size_t> columns_of_texts(const config::TableReader& table) {
   return texts;
 }
 
+bool is_named_like_end(const std::string& name) {
+  return config::has_listed_word(name, "client server local remote source src target destination dest dst probe");
+}
+
+bool are_named_like_ends(const config::TableReader& table, config::EndColumns ends) {
+  return is_named_like_end(table.header()[ends.from]) && is_named_like_end(table.header()[ends.to]);
+}
+
 // These columns, if they have places in common or are both named like ends.
 std::optional<config::EndColumns> likely_ends(const config::TableReader& table) {
   const std::vector<std::size_t> texts = columns_of_texts(table);
@@ -81,20 +89,14 @@ std::optional<config::EndColumns> likely_ends(const config::TableReader& table) 
   const auto reaches_source = [&](const auto& row) {
     return row[ends.to] != row[ends.from] && sources.contains(row[ends.to]);
   };
-  const auto is_named_like_end = [&](std::size_t column) {
-    constexpr std::string_view kEnds = "client server local remote source src target destination dest dst probe";
-    return std::ranges::any_of(config::words_of_name(table.header()[column]), [&](const std::string& word) {
-      return std::ranges::count(config::listed_keys(kEnds), config::name_key(word)) > 0;
-    });
-  };
-  const bool fit = std::ranges::any_of(table.sample(), reaches_source) ||
-                   (is_named_like_end(ends.from) && is_named_like_end(ends.to));
+  const bool fit = std::ranges::any_of(table.sample(), reaches_source) || are_named_like_ends(table, ends);
   return fit ? std::optional{ends} : std::nullopt;
 }
 
 // Without names, the ends are the first two columns, unless these have times or number the rows.
 config::EndColumns ends_of_pairs(const config::TableReader& table) {
   if (const auto ends = named_ends(table)) return *ends;
+  if (const auto ends = likely_ends(table); ends && fit_of_measured_pairs(table) != KindFit::none) return *ends;
   const bool has_times = holds_times(table, 0) || holds_times(table, 1);
   if (!has_times && has_values(table, 0) == has_values(table, 1)) return {0, 1};
   const std::vector<std::size_t> texts = columns_of_texts(table);
@@ -128,6 +130,32 @@ struct PairColumns {
   std::optional<std::size_t> times, rates;
   bool is_round_trip = false;
 };
+
+// Whether a name or a unit says that a network was measured. Any table may have a "time", a "speed" or a "median".
+bool measures_network(const config::TableReader& table, const PairColumns& columns) {
+  const auto has_unit = [&](std::size_t column, config::Dimension dimension) {
+    return !config::QuantityCells{table, column, dimension}.sample_lacks_unit();
+  };
+  if (columns.rates && has_unit(*columns.rates, config::Dimension::bandwidth)) return true;
+  if (columns.rates && speaks_of_bandwidth(table.header()[*columns.rates])) return true;
+  if (!columns.times) return false;
+  const std::string& name = table.header()[*columns.times];
+  if (config::is_name_of_round_trip(name) || config::has_listed_word(name, "latency ms")) return true;
+  return name.starts_with("column_") && has_unit(*columns.times, config::Dimension::duration);
+}
+
+// Answers such as yes, no and unknown are few, and often the same in both columns. No place is measured from itself.
+bool look_like_places(const config::TableReader& table, config::EndColumns ends) {
+  std::set<std::string> texts;
+  std::size_t loops = 0;
+  for (const auto& row : table.sample()) {
+    texts.insert({config::name_key(row[ends.from]), config::name_key(row[ends.to])});
+    if (row[ends.from] == row[ends.to]) ++loops;
+  }
+  for (const std::string_view answer : config::listed_keys("yes true y positive"))
+    if (texts.contains(std::string{answer})) return false;
+  return texts.size() > 2 || loops == 0;
+}
 
 // The latencies or the bandwidths of a file.
 class MeasuredValues {
@@ -262,6 +290,7 @@ std::vector<MeasuredValues> values_of_pairs(const config::TableReader& table, co
 bool has_pairs_in_rows(const config::TableReader& table, const config::TableFormat& format) {
   if (config::end_columns(table.header())) return true;
   if (table.header().size() < 3 || looks_like_matrix(table, format)) return false;
+  if (fit_of_measured_pairs(table) != KindFit::none) return true;
   return table.header().size() == 3 || holds_times(table, 0) || !has_values(table, 1);
 }
 
@@ -295,12 +324,14 @@ bool looks_like_matrix(const config::TableReader& table, const config::TableForm
   return network::matrix_layout(table, format).is_evident || network::corrected_matrix_format(table, format);
 }
 
-bool looks_like_measured_pairs(const config::TableReader& table) {
-  std::optional<config::EndColumns> ends = named_ends(table);
-  if (!ends) ends = likely_ends(table);
-  if (!ends) return false;
+// Two columns of any table may share a value, so that alone makes the kind only possible.
+KindFit fit_of_measured_pairs(const config::TableReader& table) {
+  const std::optional<config::EndColumns> named = named_ends(table), ends = named ? named : likely_ends(table);
+  if (!ends) return KindFit::none;
   const PairColumns columns{table, *ends};
-  return columns.times || columns.rates;
+  if (!columns.times && !columns.rates) return KindFit::none;
+  if (named || are_named_like_ends(table, *ends)) return KindFit::likely;
+  return measures_network(table, columns) && look_like_places(table, *ends) ? KindFit::likely : KindFit::possible;
 }
 
 // Cables join few of all pairs, and have a capacity. Pings join many, and have a round trip.

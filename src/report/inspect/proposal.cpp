@@ -12,6 +12,7 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/dates.hpp"
 #include "config/table/json_table.hpp"
+#include "config/table/split_time.hpp"
 #include "config/table/written_number.hpp"
 #include "core/printable.hpp"
 #include "core/shell_words.hpp"
@@ -222,13 +223,15 @@ std::optional<std::size_t> column_with_units(const config::TableReader& table, c
 
 std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used) {
   using enum config::Dimension;
-  std::set<std::optional<std::size_t>> units;
-  for (const std::size_t column : used)
+  std::set<std::optional<std::size_t>> companions;
+  for (const std::size_t column : used) {
     for (const config::Dimension dimension : {duration, bandwidth, speed})
-      units.insert(config::column_of_units(table, column, dimension));
+      companions.insert(config::column_of_units(table, column, dimension));
+    if (const auto halves = config::split_time_of(table, column)) companions.insert({halves->day, halves->clock});
+  }
   std::string names;
   for (std::size_t column = 0; column < table.header().size(); ++column)
-    if (!used.contains(column) && !units.contains(column) && !table.is_empty_column(column))
+    if (!used.contains(column) && !companions.contains(column) && !table.is_empty_column(column))
       names += (names.empty() ? "" : ", ") + printable(table.header()[column]);
   return names.empty() ? "" : fmt::format("Not used: {}.\n", names);
 }

@@ -53,8 +53,8 @@ enum class LinksAre : std::uint8_t { cables, paths };
 [[nodiscard]] KindFit fit_of_nodes(const config::TableReader& table);
 /// Whether a list of nodes has other columns that could be a label and features.
 [[nodiscard]] bool nodes_may_be_data(const config::TableReader& table);
-/// Whether each row has two places and a measurement, as in a log of pings.
-[[nodiscard]] bool looks_like_measured_pairs(const config::TableReader& table);
+/// How well each row fits two places and a measurement, as in a log of pings.
+[[nodiscard]] KindFit fit_of_measured_pairs(const config::TableReader& table);
 /// Whether rows and columns have the same names, or the values form a square with a distinct diagonal.
 [[nodiscard]] bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format);
 /// Whether the columns that a topology takes for the ends of its links have times.
@@ -113,7 +113,7 @@ inline constexpr double kLeastDate_s = 3.15e8;  ///< ten years
 /// The only column whose cells have units of this dimension, such as "100 mbps".
 [[nodiscard]] std::optional<std::size_t> column_with_units(const config::TableReader& table,
                                                            config::Dimension dimension);
-/// A line that lists the other columns; empty if there are none.
+/// A line that lists the other columns; empty if there are none. A date is used if its time of day is.
 [[nodiscard]] std::string unused_columns(const config::TableReader& table, const std::set<std::size_t>& used);
 
 inline constexpr double kNoLimit_bps = 1e15;

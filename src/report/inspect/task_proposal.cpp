@@ -8,6 +8,7 @@
 #include "config/table/column_roles.hpp"
 #include "config/table/log_formats.hpp"
 #include "config/table/slurm_rows.hpp"
+#include "config/table/split_time.hpp"
 #include "config/table/task_times.hpp"
 #include "core/printable.hpp"
 #include "report/inspect/proposal.hpp"
@@ -84,7 +85,7 @@ class TaskColumns {
 
   [[nodiscard]] Column instants_for(ColumnRole role) const {
     const Column column = config::column_for(table_.header(), role);
-    return column && first_instant(*column) ? column : std::nullopt;
+    return column && (first_instant(*column) || config::split_time_of(table_, *column)) ? column : std::nullopt;
   }
 
   [[nodiscard]] std::vector<std::size_t> columns_of_log(std::string_view config::LogFormat::*list) const {

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "report/inspect/inventory.hpp"
+
+#include "stakemine/config/table_units.hpp"
+#include "stakemine/core/digest.hpp"
+#include "stakemine/core/input_notes.hpp"
+
+#include "config/table/processor_count.hpp"
+#include "config/table/quantity_cells.hpp"
+#include "config/table/row_filter.hpp"
+#include "config/table/written_number.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include <fmt/core.h>
+
+namespace stakemine::report {
+namespace {
+
+using config::ColumnRole;
+
+// Slurm writes "(null)" for a machine without GPUs. A word in a column of cores is a gap, but one under GPUs is a
+// model.
+bool says_no_processors(const std::string& cell, ColumnRole role) {
+  if (role == ColumnRole::cores) return cell.find_first_of("0123456789") == std::string::npos;
+  return config::is_gap(cell) || std::ranges::count(config::listed_keys("none null no"), config::name_key(cell)) > 0;
+}
+
+// "2x Xeon" counts sockets and no cores, and "2x16" may be two GPUs with 16 GB.
+std::optional<double> processors_in_cell(const std::string& cell, ColumnRole role) {
+  using enum config::ProcessorCount::Form;
+  const std::optional<config::ProcessorCount> read = config::read_processor_count(cell);
+  if (!read || read->count < 0 || read->form == (role == ColumnRole::cores ? model : product)) return std::nullopt;
+  return read->count;
+}
+
+std::string first_filled_cell(const config::TableReader& table, std::size_t column) {
+  for (const auto& row : table.sample())
+    if (!config::is_gap(row[column])) return row[column];
+  return {};
+}
+
+std::string first_cell_without_speed(const config::TableReader& table, std::size_t column) {
+  for (const auto& row : table.sample()) {
+    const config::WrittenNumber number = config::read_written_number(row[column]);
+    const bool has_legal_unit = number.unit.empty() || config::in_base_unit(1, number.unit, config::Dimension::speed);
+    if (!config::is_gap(row[column]) && !(number.exists() && has_legal_unit)) return row[column];
+  }
+  return {};
+}
+
+class LeftOutColumns {
+ public:
+  LeftOutColumns(const config::TableReader& table, std::set<std::size_t> used)
+      : table_(table), settled_(std::move(used)) {}
+
+  void check_counts(const WholeTable& whole) {
+    for (const config::ColumnMatch& match : columns_of_counts(table_)) {
+      if (settled_.contains(match.column)) continue;
+      const MachineCounts counts{whole, match.column};
+      if (counts.first_unread) {
+        warn(match.column, "number", *counts.first_unread, "is no count; write a whole number in each cell");
+      } else if (counts.first_above_one) {
+        warn(match.column, "number", *counts.first_above_one,
+             R"(is not known to count machines; if it does, name the column under "count_column" in "table")");
+      }
+    }
+  }
+
+  void check_speeds() {
+    for (const config::ColumnMatch& match : config::columns_for(table_.header(), ColumnRole::speed))
+      warn(match.column, "speed", first_cell_without_speed(table_, match.column),
+           R"(is no speed; write cells such as "30 Tflop/s")");
+  }
+
+  void check_processors(ColumnRole role) {
+    const bool is_of_cores = role == ColumnRole::cores;
+    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role)) {
+      const SampledProcessors cells{table_, match.column, role};
+      if (!cells.first_unread && !is_of_cores) continue;  // Machines without GPUs have a warning of their own.
+      warn(match.column, "speed", cells.first_unread.value_or(first_filled_cell(table_, match.column)),
+           is_of_cores ? R"(is no number of cores; write cells such as "16" or "2x8")"
+                       : R"(is no number of GPUs; write cells such as "8" or "8x A100")");
+    }
+  }
+
+  // Such as "gpu_model" and "clock_ghz".
+  void check_other_hardware() {
+    for (std::size_t column = 0; column < table_.header().size(); ++column) {
+      const std::string& name = table_.header()[column];
+      const bool is_of_processors = config::has_listed_word(
+          name, "cpu cpus vcpu vcpus gpu gpus core cores processor processors accelerator sockets threads ghz mhz");
+      const bool is_of_use =
+          config::has_listed_word(name, "used usage free idle load util utilization temp price cost");
+      const auto& rows = table_.sample();
+      const bool varies = std::ranges::any_of(rows, [&](const auto& row) { return row[column] != rows[0][column]; });
+      if (is_of_processors && !is_of_use && varies)
+        warn(column, "speed", first_filled_cell(table_, column),
+             R"(gives no speed; add a column "speed", with cells such as "30 Tflop/s")");
+    }
+  }
+
+ private:
+  void warn(std::size_t column, std::string_view decided, const std::string& cell, std::string_view cause) {
+    if (!settled_.insert(column).second) return;
+    warn_of_input(table_.path(),
+                  fmt::format(R"(column "{}" may decide the {} of the machines, but is not used: its cell "{}" {})",
+                              config::shown_text(table_.header()[column]), decided, config::shown_text(cell), cause));
+  }
+
+  const config::TableReader& table_;
+  std::set<std::size_t> settled_;  // These columns are used, or have a warning.
+};
+
+}  // namespace
+
+SampledProcessors::SampledProcessors(const config::TableReader& table, std::size_t column, ColumnRole role) {
+  for (const auto& row : table.sample()) {
+    const std::optional<double> count = processors_in_cell(row[column], role);
+    if (count > 0.0) {
+      ++counted;
+    } else if (count || says_no_processors(row[column], role)) {
+      ++empty;
+    } else if (!first_unread) {
+      first_unread = row[column];
+    }
+  }
+}
+
+// `squeue` has a NODELIST too, but lists jobs.
+std::optional<std::size_t> names_of_sinfo(const config::TableReader& table) {
+  const std::vector<std::string>& header = table.header();
+  if (config::column_for(header, ColumnRole::task)) return std::nullopt;
+  for (const std::string_view name : {"HOSTNAMES", "NODELIST"})
+    if (const auto found = std::ranges::find(header, name); found != header.end())
+      return static_cast<std::size_t>(found - header.begin());
+  return std::nullopt;
+}
+
+bool names_machines(const config::TableReader& table, std::size_t column) {
+  const std::string& name = table.header()[column];
+  return config::has_listed_word(name, "host hostname hostnames node nodename nodelist machine server sn") &&
+         !config::has_listed_word(name, "type model class group pool");
+}
+
+std::optional<std::size_t> column_of_partitions(const config::TableReader& table) {
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (config::has_listed_word(table.header()[column], "partition partitions queue queues queuename")) return column;
+  return std::nullopt;
+}
+
+bool repeats_only_partitions(const config::TableReader& table, std::size_t names) {
+  const std::optional<std::size_t> partitions = column_of_partitions(table);
+  std::map<std::string, std::vector<std::string>> first_rows;
+  for (std::vector<std::string> row : table.sample()) {
+    if (partitions) row[*partitions].clear();
+    if (first_rows.try_emplace(row[names], row).first->second != row) return false;
+  }
+  return true;
+}
+
+bool repeats_machines(const WholeTable& table, std::size_t names, const std::set<std::size_t>& columns) {
+  config::TableReader all = table.open();
+  std::unordered_map<std::uint64_t, std::uint64_t> cells_by_name;  // Hashes need less memory than the texts.
+  bool has_repeats = false;
+  while (all.next()) {
+    if (all.text(names).empty()) continue;
+    std::string cells;
+    for (const std::size_t column : columns) cells.append(all.text(column)).push_back('\n');
+    const auto [first, is_new] = cells_by_name.try_emplace(hash_text(all.text(names)), hash_text(cells));
+    if (first->second != hash_text(cells)) return false;
+    has_repeats = has_repeats || !is_new;
+  }
+  return has_repeats;
+}
+
+MachineCounts::MachineCounts(const WholeTable& table, std::size_t column) {
+  config::TableReader all = table.open();
+  while (!first_unread && all.next()) {
+    if (all.is_named_total()) continue;
+    const std::optional<double> count = config::count_in_cell(all, column);
+    if (!count) first_unread = all.text(column);
+    if (count > 1.0 && !first_above_one) first_above_one = all.text(column);
+  }
+}
+
+// A nested key such as "disks.count" counts something else.
+std::vector<config::ColumnMatch> columns_of_counts(const config::TableReader& table) {
+  std::vector<config::ColumnMatch> matches = config::columns_for(table.header(), ColumnRole::node_count);
+  std::erase_if(matches, [&](const config::ColumnMatch& match) {
+    return table.header()[match.column].ends_with(".count") || table.is_empty_column(match.column);
+  });
+  return matches;
+}
+
+void warn_of_left_out_columns(const WholeTable& table, const std::set<std::size_t>& used, SpeedsFrom speeds) {
+  LeftOutColumns columns{table.head, used};
+  columns.check_counts(table);
+  // A column matters only if it would have come before the one that is used.
+  if (speeds < SpeedsFrom::speeds) columns.check_speeds();
+  if (speeds < SpeedsFrom::gpus) columns.check_processors(ColumnRole::gpus);
+  if (speeds < SpeedsFrom::cores) {
+    columns.check_processors(ColumnRole::cores);
+    columns.check_other_hardware();
+  }
+}
+
+void warn_of_ranges(const config::TableReader& table, std::size_t names, std::optional<std::size_t> counts) {
+  const auto has_range = [&](const auto& row) {
+    const std::string& name = row[names];
+    const std::size_t open = name.find('['), close = name.find_first_not_of("0123456789,-", open + 1);
+    const bool has_brackets = open != std::string::npos && close != std::string::npos && name[close] == ']';
+    return has_brackets && name.find_first_of(",-", open) < close;
+  };
+  const auto row = std::ranges::find_if(table.sample(), has_range);
+  if (row == table.sample().end() || (counts && !column_of_partitions(table))) return;
+  warn_of_input(table.path(),
+                fmt::format(R"(column "{}" has ranges such as "{}", {}; list each machine in a row of its own, as )"
+                            "`sinfo -N -l` does",
+                            config::shown_text(table.header()[names]), config::shown_text((*row)[names]),
+                            counts ? "so a machine in several partitions may count several times"
+                                   : "but each row becomes one miner"));
+}
+
+}  // namespace stakemine::report
