@@ -140,6 +140,10 @@ class DatesBesideTimes(Case):
         self.assertEqual(config["stop_when"], f"virtual_time_s > {2 * 86400}")
         self.assertIn("Not used: repair", said)
 
+    def test_dates_that_cannot_be_read_get_a_warning(self):
+        config, _ = self.run_file("date,time,node,event\n46082,10:00:00,a,down\n46084,11:00:00,a,up\n")
+        self.assertIn('read without column "date", which has cells such as "46082"', " ".join(config["warnings"]))
+
     def test_tasks(self):
         for text in (
             "job,date,start,end\nx,2026-03-02,08:00:00,08:01:00\ny,2026-03-01,23:30:00,00:30:00\n",

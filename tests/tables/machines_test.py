@@ -90,6 +90,10 @@ class Counts(MachineCase):
                     self.assertIn("each row stands for so many machines", said)
                     self.assertNotIn("rows have only", said)
 
+    def test_the_columns_may_have_any_order_and_a_count_may_be_0(self):
+        self.run_file("cores,count,type\n4,1,small\n8,0,retired\n96,1,large\n")
+        self.assertEqual(self.gflops(), [4, 96])
+
     def test_the_run_equals_that_of_a_row_for_each_machine(self):
         kinds = [("a", 3, 5, 2, "east"), ("b", 1, 7, 9, "west"), ("a", 2, 1, 4, "west")]
         header = "type,count,stake,tflops,region\n"

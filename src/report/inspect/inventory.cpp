@@ -64,8 +64,8 @@ class LeftOutColumns {
       const MachineCounts counts{whole, match.column};
       if (counts.first_unread) {
         warn(match.column, "number", *counts.first_unread, "is no count; write a whole number in each cell");
-      } else if (counts.first_above_one) {
-        warn(match.column, "number", *counts.first_above_one,
+      } else if (counts.first_other_than_one) {
+        warn(match.column, "number", *counts.first_other_than_one,
              R"(is not known to count machines; if it does, name the column under "count_column" in "table")");
       }
     }
@@ -184,7 +184,7 @@ MachineCounts::MachineCounts(const WholeTable& table, std::size_t column) {
     if (all.is_named_total()) continue;
     const std::optional<double> count = config::count_in_cell(all, column);
     if (!count) first_unread = all.text(column);
-    if (count > 1.0 && !first_above_one) first_above_one = all.text(column);
+    if (count && *count != 1 && !first_other_than_one) first_other_than_one = all.text(column);
   }
 }
 

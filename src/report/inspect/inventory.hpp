@@ -49,7 +49,7 @@ struct SampledProcessors {
 struct MachineCounts {
   MachineCounts(const WholeTable& table, std::size_t column);
 
-  std::optional<std::string> first_above_one, first_unread;  ///< cells
+  std::optional<std::string> first_other_than_one, first_unread;  ///< cells
 };
 
 /// The columns that may have such counts, the most likely one first.

@@ -54,7 +54,10 @@ bool NodeColumns::is_inventory() const {
 
 KindFit NodeColumns::fit() const {
   if (is_inventory() || (has_processors && name && has_distinct_texts(*name))) return KindFit::likely;
-  if (counts && has_texts(0) && (has_processors || sure_.contains(ColumnRole::speed))) return KindFit::likely;
+  // An inventory of kinds of machines names each kind in some column.
+  const bool counts_hardware = counts && (has_processors || sure_.contains(ColumnRole::speed));
+  for (std::size_t column = 0; counts_hardware && column < table_.header().size(); ++column)
+    if (has_texts(column)) return KindFit::likely;
   return has_processors || has_sure_stake_ || !sure_.empty() ? KindFit::possible : KindFit::none;
 }
 

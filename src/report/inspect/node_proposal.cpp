@@ -62,7 +62,7 @@ class MinerProposal {
   void choose_rows(const NodeColumns& columns) {
     if (columns.counts) {
       const MachineCounts cells{whole_, *columns.counts};
-      if (cells.first_above_one && !cells.first_unread) counts_ = columns.counts;
+      if (cells.first_other_than_one && !cells.first_unread) counts_ = columns.counts;
     }
     if (lists_machines_repeatedly(columns)) {
       rows_.distinct = table_.header()[*columns.name];

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Proposes a run that lasts as long as a trace of outages.
 #include "stakemine/config/json.hpp"
+#include "stakemine/core/input_notes.hpp"
 #include "stakemine/report/wording.hpp"
 
+#include "config/table/column_roles.hpp"
+#include "config/table/split_time.hpp"
 #include "core/printable.hpp"
 #include "network/outage/trace_table.hpp"
 #include "report/inspect/proposal.hpp"
@@ -59,6 +62,20 @@ double step_for(double length_s) {
   return std::ceil(least_s / power) * power;
 }
 
+// Such as the serial numbers of a spreadsheet's days.
+void warn_of_unread_dates(const config::TableReader& table, std::size_t times) {
+  if (table.sample().empty() || config::split_time_of(table, times)) return;
+  const std::vector<std::string>& first = table.sample().front();
+  if (first[times].find(':') > 2) return;  // It is no time of day.
+  for (std::size_t column = 0; column < table.header().size(); ++column)
+    if (column != times && config::has_listed_word(table.header()[column], "date day"))
+      warn_of_input(table.path(),
+                    fmt::format(R"(the times in "{}" are read without column "{}", which has cells such as "{}"; if )"
+                                R"(it has their dates, call it "date", and write them like 2024-03-31)",
+                                config::shown_text(table.header()[times]), config::shown_text(table.header()[column]),
+                                config::shown_text(first[column])));
+}
+
 }  // namespace
 
 Inspection propose_trace(const InspectOptions& options) {
@@ -68,6 +85,7 @@ Inspection propose_trace(const InspectOptions& options) {
                                       .format = options.format,
                                       .renumber = true,
                                       .shift_times = true};
+  warn_of_unread_dates(table, columns.time);
   network::Trace trace = network::read_trace(file);
   if (trace.rows == 0) throw UserError(fmt::format("{}: has no rows; expected outages or events", options.file));
   config::Value section = section_of_file(options.file, options.format,
