@@ -16,6 +16,7 @@
 #include <oneapi/tbb/info.h>
 #include <oneapi/tbb/parallel_for.h>
 #include <oneapi/tbb/partitioner.h>
+#include <oneapi/tbb/task.h>
 #include <oneapi/tbb/task_arena.h>
 #include <oneapi/tbb/task_group.h>
 
@@ -92,13 +93,9 @@ class SharedThreads {
     return needed > of_host ? needed : 0;
   }
 
-  // A caller that does not help may itself be a worker. It occupies that worker while it waits, so its pool needs a
-  // second one.
   static std::size_t kept_limit(const Demand& demand, std::size_t highest) {
-    constexpr std::size_t kLimitOfTwoWorkers = 3;
     const std::size_t total = demand.of_helped_pools + demand.of_other_pools;
-    if (total == 0) return highest > 1 ? highest : 0;
-    return demand.of_other_pools > 0 ? std::max(total, kLimitOfTwoWorkers) : total;
+    return total == 0 && highest > 1 ? highest : total;
   }
 
   static void set_limit() {
@@ -126,6 +123,32 @@ bool keeps_limit_of_workers() {
   return SharedThreads::keeps_limit;
 }
 
+namespace {
+
+std::atomic<unsigned> waiting_tasks{0};
+
+// Asking for the context of a thread that oneTBB does not know would make an arena for it.
+bool is_in_task() {
+  return oneapi::tbb::this_task_arena::current_thread_index() != oneapi::tbb::task_arena::not_initialized &&
+         oneapi::tbb::task::current_context() != nullptr;
+}
+
+// oneTBB keeps as many workers awake as all arenas ask for. A worker that waits for a run counts among them, even if
+// its own arena asks for none. A pool without a helping caller then needs one more, or it may get none.
+unsigned spare_workers(Pool::Callers callers) {
+  return callers == Pool::Callers::stay_outside && waiting_tasks > 0 ? 1 : 0;
+}
+
+}  // namespace
+
+WaitingCaller::WaitingCaller() : is_in_task_(is_in_task()) {
+  if (is_in_task_) ++waiting_tasks;
+}
+
+WaitingCaller::~WaitingCaller() {
+  if (is_in_task_) --waiting_tasks;
+}
+
 struct Pool::Arena {
   Arena(unsigned threads, Callers callers)
       : threads_of_process(threads, callers),
@@ -135,7 +158,8 @@ struct Pool::Arena {
   oneapi::tbb::task_arena arena;
 };
 
-Pool::Pool(unsigned threads, Callers callers) : arena_(std::make_unique<Arena>(threads, callers)) {}
+Pool::Pool(unsigned threads, Callers callers)
+    : arena_(std::make_unique<Arena>(threads + spare_workers(callers), callers)) {}
 
 Pool::~Pool() = default;
 

@@ -101,6 +101,7 @@ void on_coordinators_thread(const std::function<void()>& coordinate) {
     coordinate();
     return;
   }
+  const WaitingCaller waiting;
   std::exception_ptr failure;
   start_thread([&, abandoned = Interruptible::flag(), caller = thread_of_run()] {
     role_of_thread().waiting_thread = caller;

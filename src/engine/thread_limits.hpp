@@ -58,6 +58,19 @@ void keep_limit_of_workers();
 /// Calls keep_limit_of_workers() if the system has no room for a worker on each core beside work on `threads` threads.
 void keep_limit_if_scarce(unsigned threads);
 
+/// While it lives, the calling thread may wait for runs on other threads. If the caller is inside a task of oneTBB, the
+/// pools of the wall clock make up for the worker that it may occupy.
+class WaitingCaller {
+ public:
+  WaitingCaller();
+  WaitingCaller(const WaitingCaller&) = delete;
+  WaitingCaller& operator=(const WaitingCaller&) = delete;
+  ~WaitingCaller();
+
+ private:
+  bool is_in_task_;
+};
+
 /// While it lives, "one thread per core" means at most `threads` to the calling thread. A value of 0 sets no limit.
 class DefaultThreads {
  public:

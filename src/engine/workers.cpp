@@ -75,6 +75,7 @@ bool run_jobs(std::uint64_t count, unsigned threads, const std::stop_token& stop
     constexpr unsigned kSmallTeam = 4;  // The checks for data races need so many threads.
     auto size = static_cast<unsigned>(std::min<std::uint64_t>(threads, count));
     if (size > kSmallTeam) size = std::max(kSmallTeam, affordable_threads(size));
+    const WaitingCaller waiting;
     std::vector<std::jthread> team;
     try {
       while (team.size() + 1 < size) team.push_back(start_thread([&jobs] { jobs.work(); }));

@@ -8,6 +8,7 @@
 
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -19,6 +20,7 @@
 #include <oneapi/tbb/global_control.h>
 #include <oneapi/tbb/parallel_for.h>
 #include <oneapi/tbb/partitioner.h>
+#include <oneapi/tbb/task_arena.h>
 
 namespace stakemine::study::host_program_test {
 namespace {
@@ -100,6 +102,28 @@ TEST_P(HostProgram, RunsStudiesInItsParallelFor) {
   const auto run = [&](std::size_t index) { complete[index] = study.run(paths[index], 1); };
   oneapi::tbb::parallel_for(std::size_t{0}, kStudies, run, oneapi::tbb::simple_partitioner{});
   for (const std::uint64_t runs : complete) EXPECT_EQ(runs, OneNetwork::kSeeds);
+}
+
+// oneTBB wakes workers by the demand of all arenas. The host's idle arena has none, but its waiting worker still
+// counts.
+TEST_P(HostProgram, WaitsInItsOnlyBusyWorker) {
+  const Limit with_workers{Limit::max_allowed_parallelism, 4};
+  const OneNetwork study{GetParam()};
+  const std::thread::id main_thread = std::this_thread::get_id();
+  std::atomic<bool> has_worker{false};
+  std::uint64_t runs = 0;
+  const auto part = [&](int) {
+    if (std::this_thread::get_id() == main_thread) {
+      while (!has_worker) std::this_thread::yield();
+      return;
+    }
+    if (has_worker.exchange(true)) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds{50});  // The main thread finds no more work meanwhile.
+    runs = experiment::simulate(network_of(GetParam(), 1)).summary.rounds == 2 ? 1 : 0;
+    runs += study.run(test::ScratchPath{}, 1) + study.run(test::ScratchPath{}, 2);
+  };
+  oneapi::tbb::task_arena{2}.execute([&] { oneapi::tbb::parallel_for(0, 2, part, oneapi::tbb::simple_partitioner{}); });
+  EXPECT_EQ(runs, 1 + 2 * OneNetwork::kSeeds);
 }
 
 TEST_P(HostProgram, RunsItsParallelForBesideStudies) {

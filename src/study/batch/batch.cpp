@@ -201,6 +201,7 @@ bool run_batch(const RunBatch& batch, const BatchLimits& limits) try {
   if (batch.count == 0) return true;
   if (has_shared_queue()) return join_shared_queue(batch);
   if (!ranks_of_study().is_connected()) return false;
+  const engine::WaitingCaller waiting;
   const BatchLimits allowed{engine::affordable_threads(limits.threads), limits.memory_bytes, limits.stop};
   if (ranks_of_study().is_first()) {
     FirstRank{batch, allowed, StudyRanks::current()}.run();
