@@ -247,14 +247,26 @@ std::size_t most_gaps_in_line(const ByteSource& text) {
   return gaps;
 }
 
+// Says which gaps of a line separate fields.
+struct GapSeparators {
+  std::size_t least_width, most_in_line, in_line = 0;
+
+  void begin_line() { in_line = 0; }
+  // A tab for a gap that separates, and else a space.
+  char next(std::size_t width) {
+    ++in_line;
+    return width >= least_width && in_line <= most_in_line ? '\t' : ' ';
+  }
+};
+
 }  // namespace
 
 std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& request, std::size_t least_gap) {
   TextInMemory converted{text.path(), request.memory_bytes};
   std::string piece(std::size_t{1} << 16, '\0'), out;
   bool is_in_quotes = false, is_at_line_begin = true;
-  const std::size_t most_gaps = most_gaps_in_line(text);
-  std::size_t gap = 0, gaps = 0;
+  GapSeparators separators{least_gap, most_gaps_in_line(text)};
+  std::size_t gap = 0;
   for (std::uint64_t offset = 0;;) {
     const std::size_t count = text.read(offset, piece);
     if (count == 0) return converted.take();
@@ -266,11 +278,8 @@ std::string with_tabs_for_spaces(const ByteSource& text, const TextRequest& requ
         continue;
       }
       const bool ends_line = byte == '\n' || byte == '\r';
-      if (gap > 0 && !is_at_line_begin && !ends_line) {
-        ++gaps;
-        out += gap < least_gap || gaps > most_gaps ? ' ' : '\t';
-      }
-      if (ends_line) gaps = 0;
+      if (is_at_line_begin) separators.begin_line();
+      if (gap > 0 && !is_at_line_begin && !ends_line) out += separators.next(gap);
       out += byte;
       is_in_quotes = !ends_line && is_in_quotes != (byte == '"');
       is_at_line_begin = ends_line;

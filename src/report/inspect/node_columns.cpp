@@ -169,23 +169,25 @@ void NodeColumns::judge_bare_speed() {
 // An inventory of a cluster counts processors. GPUs count only if all machines have some. Cores may have gaps.
 void NodeColumns::find_processors() {
   for (const ColumnRole role : {ColumnRole::gpus, ColumnRole::cores})
-    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role)) {
-      const SampledProcessors cells{table_, match.column, role};
-      if (is_taken(match.column)) continue;
-      const bool is_beside_hosts = match.is_usual && name && names_machines(table_, *name);
-      if (is_beside_hosts && cells.first_unread) has_processors = true;
-      if (cells.counted == 0) continue;
-      const bool is_of_some = role == ColumnRole::gpus && cells.empty > 0;
-      if (is_of_some && !cells.first_unread) gpus_of_some = match.column;
-      if (is_of_some) continue;
-      has_processors = has_processors || 2 * cells.counted + cells.empty > table_.sample().size();
-      if (has_processors && !name && has_distinct_texts(0) && !holds_times(table_, 0) && match.column > 0) name = 0;
-      if (cells.first_unread) continue;
-      processors = match.column;
-      quantities[ColumnRole::speed] = match.column;
-      speeds = role == ColumnRole::gpus ? SpeedsFrom::gpus : SpeedsFrom::cores;
-      return;
-    }
+    for (const config::ColumnMatch& match : config::columns_for(table_.header(), role))
+      if (!processors && !is_taken(match.column)) try_processors(match, role);
+}
+
+void NodeColumns::try_processors(const config::ColumnMatch& match, ColumnRole role) {
+  const SampledProcessors cells{table_, match.column, role};
+  const bool is_beside_hosts = match.is_usual && name && names_machines(table_, *name);
+  if (is_beside_hosts && cells.first_unread) has_processors = true;
+  if (cells.counted == 0) return;
+  if (role == ColumnRole::gpus && cells.empty > 0) {
+    if (!cells.first_unread) gpus_of_some = match.column;
+    return;
+  }
+  if (2 * cells.counted + cells.empty > table_.sample().size()) has_processors = true;
+  if (has_processors && !name && match.column > 0 && has_distinct_texts(0) && !holds_times(table_, 0)) name = 0;
+  if (cells.first_unread) return;
+  processors = match.column;
+  quantities[ColumnRole::speed] = match.column;
+  speeds = role == ColumnRole::gpus ? SpeedsFrom::gpus : SpeedsFrom::cores;
 }
 
 // Beside the name of one host or one validator, a "count" may be that of its pings or of its delegators.

@@ -74,6 +74,7 @@ class NodeColumns {
   void find_by_units();
   void judge_bare_speed();
   void find_processors();
+  void try_processors(const config::ColumnMatch& match, config::ColumnRole role);
   void find_counts();
   void guess_stake();
   void find_stake();
