@@ -13,7 +13,7 @@
 namespace stakemine::config {
 namespace {
 
-std::optional<double> whole_number_in(std::string_view text) {
+std::optional<double> count_in_digits(std::string_view text) {
   if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos) return std::nullopt;
   return read_written_number(text).with_point;
 }
@@ -31,7 +31,7 @@ std::optional<double> number_of_processors(std::string_view text) {
 std::optional<double> gpus_of_slurm(std::string_view text) {
   if (!text.starts_with("gpu:") || text.find("gpu:", 1) != std::string_view::npos) return std::nullopt;
   text = text.substr(0, text.find_first_of("(,"));
-  return whole_number_in(text.substr(text.rfind(':') + 1));
+  return count_in_digits(text.substr(text.rfind(':') + 1));
 }
 
 // The parts of a text between its signs of multiplication. The "x" of "Xeon", "RTX" or "5950X" is no such sign.
@@ -42,7 +42,7 @@ std::vector<std::string_view> factors_of(std::string_view text) {
   const auto length_of_sign = [&](std::size_t place) -> std::size_t {
     constexpr std::string_view kTimes = "×";
     if (text.substr(place).starts_with(kTimes)) return kTimes.size();
-    const bool follows_count = place <= 2 && whole_number_in(trimmed(text.substr(0, place)));
+    const bool follows_count = place <= 2 && count_in_digits(trimmed(text.substr(0, place)));
     const bool is_x = text[place] == 'x' || (text[place] == 'X' && follows_count && !is_letter(place + 1));
     return text[place] == '*' || (is_x && !is_letter(place - 1)) ? 1 : 0;
   };
@@ -66,9 +66,9 @@ std::optional<ProcessorCount> read_processor_count(std::string_view text) {
   if (const auto count = gpus_of_slurm(text)) return ProcessorCount{*count, model};
   const std::vector<std::string_view> factors = factors_of(text);
   if (factors.size() != 2 || text.find('+') != std::string_view::npos) return std::nullopt;
-  const std::optional<double> first = whole_number_in(factors[0]);
+  const std::optional<double> first = count_in_digits(factors[0]);
   if (const auto each = number_of_processors(factors[1]); first && each) return ProcessorCount{*first * *each, product};
-  const std::optional<double> count = first ? first : whole_number_in(factors[1]);
+  const std::optional<double> count = first ? first : count_in_digits(factors[1]);
   return count ? std::optional{ProcessorCount{*count, model}} : std::nullopt;
 }
 
