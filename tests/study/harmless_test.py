@@ -163,7 +163,9 @@ class Lines(Case):
         task = {"type": "timing", "parameters": 1000, "step_time": "2 s"}
         miners = [{"count": 4}, {"count": 4, "speed": "0.5 Gflop/s"}]
         said = self.scale({"rounds": 2, "task": task, "miners": miners, "protocol": {"deadline": "3 s"}}, "8")
-        self.assertEqual(self.cards()["Gain"], f"{(8 / 4.04) / (4 / 3):.2f}×", said)
+        round_s = self.summary(self.decision())["round_s"]
+        self.assertAlmostEqual(round_s, 4.04, places=2)
+        self.assertEqual(self.cards()["Gain"], f"{(8 / round_s) / (4 / 3):.2f}×", said)
         self.assertRegex(said, r"slower than as written.*In return: 1\.\d+× the useful work in a second; lost work 0 % instead of 50")
 
     def test_weak_scaling_states_the_throughput(self):
