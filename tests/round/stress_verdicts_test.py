@@ -171,6 +171,13 @@ class StressVerdicts(unittest.TestCase):
         network = self.network(faults={"churn": churn}, protocol={"deadline": "10 s", "notice_leave": True})
         self.assertNotIn("violated", self.said("stress", network, "--chaos", "1", "--messages", "50"))
 
+    def test_miners_may_all_leave_before_the_first_plan(self):
+        churn = [{"type": "lifetime", "mean": "5 s", "effect": "leave"}]
+        network = self.network(faults={"churn": churn}, protocol={"deadline": "10 s"}, runtime={"delay_scale": 1e-9})
+        said = self.said("stress", network, "--duration", "0.2")
+        self.assertNotIn("violated", said)
+        self.assertNotIn("held for 0 messages", said)
+
     def test_a_test_ends_although_all_miners_are_gone_for_good(self):
         for rounds, lifetime, buffer in ((100, "5 s", 2), (1, "2 s", 5)):
             network = self.network(

@@ -91,7 +91,7 @@ std::string stress_verdict(const StressReport& report) {
   if (!broken.empty()) return say("The engine failed. These invariants were violated: {}.", join_clauses(broken, "; ")).text;
   if (!report.failed_limits.empty()) return verdict_on_limit(report);
   const std::string end = early_end_of_test(report);
-  if (checked == 0) return join_clauses({end, "Nothing was checked."}, " ").text;
+  if (checked == 0 || (messages == 0 && end.empty())) return join_clauses({end, "Nothing was checked."}, " ").text;
   return fmt::format("{} {} held for {}{}.", end.empty() ? "The engine passed:" : end, plural(checked, "invariant"), plural(messages, counted_event(report)),
                      std::ranges::any_of(report.cells, fell_behind) ? ", but the load fell behind" : "");
 }

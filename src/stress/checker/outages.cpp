@@ -64,9 +64,11 @@ void check_notice(const CheckedRun& run, const Assignment& work, const LawCheck&
 
 // A round that sends nothing has waited for a miner in vain.
 void check_empty_round(const CheckedRun& run, const CheckedRound& round, const LawCheck& law) {
+  // On the wall clock, miners can leave between the start of a round and its plan.
+  const double planned_s = run.is_simulated ? round.began_s : round.virtual_time_s;
   for (std::uint32_t miner = 0; miner < run.population.size(); ++miner)
     if (always_may_work(run, miner))
-      law.expect_between(run.outages[miner].away.end_s(round.began_s), kNoTime, kNoTime,
+      law.expect_between(run.outages[miner].away.end_s(planned_s), kNoTime, kNoTime,
                          "work waits for the first miner that comes", {round.number, miner});
 }
 
