@@ -70,6 +70,9 @@ TEST(SimulatedAnswer, SaysWhatAnAsynchronousRoundIs) {
   EXPECT_THAT(printed_run(R"("task": "synthetic", "miners": [{"count": 10}],
       "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 3}})"),
               HasSubstr("(asynchronous, 3 updates)"));
+  EXPECT_THAT(printed_run(R"("task": "synthetic", "miners": [{"count": 10}],
+      "protocol": {"mode": "asynchronous", "asynchronous": {"buffer": 3}, "verification": "majority"})"),
+              HasSubstr("(asynchronous, 3 accepted updates)"));
   const auto attacked = [](const std::string& buffer) {
     return printed_run(R"("task": {"type": "learning", "data": "make_classification"},
         "miners": [{"count": 8}, {"behavior": "sign_flip"}],

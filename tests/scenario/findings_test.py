@@ -373,7 +373,7 @@ class Runs(Commands):
     def test_cards_are_findings(self):
         self.command("run", THREE_SPEEDS | {"protocol": {"deadline": "2.6 s"}})
         cards = {one["topic"]: one["clause"] for one in self.findings if one["rank"] == "card"}
-        self.assertEqual(cards, {"time of a round": "2.6 s", "lost work": "5.0 %"})
+        self.assertEqual(cards, {"time of a round": "2.6 s", "lost work": "5.0 %", "pay/unpaid_share": "5.0 %"})
 
     def test_derived_numbers_follow_from_their_places(self):
         for name, formulas in (("stake-mine-demo", 1), ("networks/gonka", 1), ("private-clinics", 2)):

@@ -36,6 +36,13 @@ Clause note_of_epsilon(const JudgedRun& run) {
   return has_groups ? say("{}; more for a group of rows", note) : note;
 }
 
+// The copies for checks arrive too, but they fill no buffer.
+std::string updates_of_round(const JudgedRun& run) {
+  const auto& accepted = run.result.totals["accepted_results"];
+  if (accepted.rounds > 0) return plural(static_cast<std::uint64_t>(accepted.maximum), "accepted update");
+  return plural(static_cast<std::uint64_t>(run.result.totals["results"].maximum), "update");
+}
+
 // Says what a key figure must be read with.
 Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   const experiment::Judgement& judgement = run.judgement;
@@ -46,7 +53,7 @@ Clause note_of_key_figure(const JudgedRun& run, const std::string& path) {
   if (path == "privacy/group_epsilon") return say("for up to {} rows", run.at("privacy/group_rows"));
   if (path == "privacy/epsilon") return note_of_epsilon(run);
   if (path == "round_s") {
-    if (run.is_asynchronous()) return "asynchronous, " + plural(static_cast<std::uint64_t>(run.result.totals["results"].maximum), "update");
+    if (run.is_asynchronous()) return "asynchronous, " + updates_of_round(run);
     const Clause longest = run.at("longest_round_s");
     return longest.empty() || longest.text == run.at(path).text ? "" : say("longest {}", longest);
   }
