@@ -423,7 +423,7 @@ class Scale(Case):
         miners = [{"count": 30, "background": 0.5}, {"count": 10, "speed": "1 kflop/s"}]
         text, advice = self.scale(miners=miners, protocol={"quorum": 0.5})
         self.assertGreater(advice["lost_share"], 0.1)
-        self.assertRegex(text, r"50.0 % computing .* 1 no background load 40 [\d.]+× 10.1 s 50.0 % [^→]")
+        self.assertRegex(text, r"50.0 % 25.0 % computing .* 1 no background load 40 [\d.]+× 10.1 s 50.0 % [^→]")
 
     def test_the_nodes_links_get_no_blame_for_the_border_of_a_region(self):
         regions = [{"name": "a", "count": 20}, {"name": "b", "count": 20, "uplink": "10 Mbit/s"}]

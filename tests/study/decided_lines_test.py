@@ -134,7 +134,7 @@ class Lines(Case):
         lost = self.table("curve")[0]["lost work"]
         self.assertIn(f"{reason}: at 60 nodes, the lost work falls from {lost} to 0 %.", said)
         self.assertIn(f"{reason}. ", self.flat(PARTITION, "240", "--repetitions=1"))
-        self.assertNotIn("no time in these runs", self.flat(PARTITION, "60", "--repetitions=1"))
+        self.assertRegex(self.flat(PARTITION, "60", "--repetitions=1"), f"In return: .*lost work 0 % instead of {lost}")
         self.assertNotIn("no time in these runs", self.flat(FLEET, "20", "--repetitions=1"))
 
     def test_the_verdict_above_the_best_design_so_far_is_on_the_config_as_written(self):
@@ -250,7 +250,7 @@ class Files(Case):
             self.scale(STAR, nodes, "--repetitions=1", start="--resume")
             self.assertIn(f"your version is now decision.old-{number}.json", self.notes)
             self.assertEqual(self.text(f"out/decision.old-{number}.json"), f"{own}\n{number}")
-            self.assertEqual(len(list(self.folder.glob("out/*.old-*"))), number)
+            self.assertEqual(len(list(self.folder.glob("out/decision.old-*"))), number)
             self.assertEqual(self.read("out/decision.json")["miners"][0]["count"], self.decided()["nodes"])
 
     def test_resume_keeps_a_decision_of_the_user_and_names_other_changed_files(self):

@@ -158,6 +158,15 @@ class Lines(Case):
         self.assertIn("It is slower than as written, by 30.", said)
         self.assertIn("In return: missed ratings 0 % instead of 100 %; unpaid miners 0 % instead of 100 %.", said)
 
+    def test_a_small_group_without_work_is_named(self):
+        miners = [{"count": 15}, {"name": "old", "count": 1, "speed": "10 Mflop/s"}]
+        said = self.scale({"rounds": 2, "task": {**SHARDS, "shards": 45}, "miners": miners}, "16")
+        self.assertIn("The group `old` gets no work.", said)
+
+    def test_silent_validators_are_no_model_for_the_others(self):
+        said = self.scale({**RATED, "validators": [*RATED["validators"], SILENT]}, "16")
+        self.assertNotIn("evaluation_time=0", said)
+
     def test_the_gain_is_that_of_the_useful_work(self):
         # As written, half of the miners miss the deadline: 4 shards count in 3 s. Without it, 8 shards count in 4.04 s.
         task = {"type": "timing", "parameters": 1000, "step_time": "2 s"}

@@ -160,8 +160,8 @@ class Scaling(LongRunCase):
         options = [list(one["set"]) for one in self.read("out/advice.json")]
         self.assertGreater(options.index(["/protocol/quorum"]), 0)
         # Five short rounds lose 2 % of the work, but in the long run a miner is down for 5 of 65 minutes.
-        deadline = self.read("out/advice.json")[options.index(["/protocol/deadline"])]
-        self.assertAlmostEqual(deadline["long_run_lost_share"], 5 / 65, delta=0.015)
+        quorum = self.read("out/advice.json")[options.index(["/protocol/quorum"])]
+        self.assertAlmostEqual(quorum["long_run_lost_share"], 5 / 65, delta=0.015)
 
     def test_an_unconfirmed_option_gets_longer_runs_too(self) -> None:
         network = {

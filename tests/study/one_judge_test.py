@@ -92,7 +92,9 @@ class SameQuestions(StudyCase):
             self.assertNotIn("No margin", text)
             self.assertIn("No margin", self.text(f"{study}/findings.json"))
         for seeds in (1, 5):
-            self.assertEqual(self.advice(20, DEADLINE, f"--repetitions={seeds}")["set"][DEADLINE], "15s")
+            self.call("scale", "network.json", "--nodes=20", f"--repetitions={seeds}", "--out=scale", "--force")
+            fitted = {DEADLINE: "18s", "/protocol/reassign": 8}  # 1.5 times a round without faults
+            self.assertIn(fitted, [one["set"] for one in self.read("scale/advice.json")])
 
     def test_stragglers_in_every_run_are_no_rare_fault(self) -> None:
         slowdown = {"type": "share_of_rounds", "share": 0.4, "factor": 6}

@@ -93,6 +93,15 @@ class Rows(Case):
         self.assertLessEqual({"/protocol/reassign", "/protocol/asynchronous/longest_retry"}, set(self.decided()["set"]), self.said)
         self.assertLess(self.decided()["lost_share"], 0.03)
 
+    def test_a_long_asynchronous_deadline_is_fitted(self):
+        # A miner that crashes is missed for the whole deadline, although its shard takes 2 s and its outage 10 s.
+        protocol = {"mode": "asynchronous", "asynchronous": {"buffer": 4}, "deadline": "1 h"}
+        self.scale({"rounds": 200, "task": {"type": "synthetic", "shards_per_miner": 1, "shard_time": "2 s"},
+                    "miners": [{"count": 8}], "protocol": protocol,
+                    "faults": {"churn": [{"type": "exponential", "up": "1 min", "down": "10 s"}]}}, "--nodes=8")
+        self.assertIn(self.decided()["set"].get("/protocol/deadline"), ("3.1s", "8.2s", "20s"), self.said)
+        self.assertLess(self.decided()["time_s"], 2)  # Without faults, four of eight miners deliver in a second.
+
     def test_unequal_trainers_are_offered_matched_steps(self):
         task = {"type": "timing", "parameters": 1000, "step_time": "1 s", "local_steps": 100}
         miners = [{"count": 1}, {"count": 3, "speed": "0.2 Gflop/s"}]

@@ -105,7 +105,8 @@ Clause throughput_of_line(const ScaleReport& report, const DecisionLine& line) {
   if (!is_ranked_by_throughput(report)) return {};
   Clause text = say("Its throughput is {}", throughput_words(report, line.throughput));
   if (const study::CurvePoint* const smaller = next_smaller_size(*report.search.decision, line))
-    text += say(", {} that of {}", factor_text(line.throughput / smaller->throughput), plural(smaller->nodes, "node"));
+    text += say(", {} that of {}{}", factor_text(line.throughput / smaller->throughput), plural(smaller->nodes, "node"),
+                line.design.set.empty() ? "" : " with the same changes");
   return text += ".";
 }
 

@@ -60,9 +60,19 @@ Clause loss_of_line(const DecisionLine& line) {
              shards == work ? "" : ", in " + shards + " of the shards");
 }
 
+// A group without results may also have lost its work, so a small one is named only if nothing is lost.
+Clause idle_miners_of(const DecisionLine& line) {
+  constexpr double kManyIdle = 0.25;
+  if (line.idle_share >= kManyIdle)
+    return say("{} of the miners are idle{}.", format_percent(line.idle_share),
+               line.idle_group.empty() ? "" : ", among them the whole group `" + line.idle_group + "`");
+  const bool is_left_out = line.idle_share > 0 && !line.idle_group.empty() && line.design.lost_share == 0;
+  return is_left_out ? say("The group `{}` gets no work.", line.idle_group) : Clause{};
+}
+
 // These facts qualify the promise, so they stand also where the config as written is no better.
 std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine& line) {
-  constexpr double kManyIdle = 0.25, kMuchPay = 0.05, kLeastShown = 1e-9;
+  constexpr double kMuchPay = 0.05, kLeastShown = 1e-9;
   std::vector<Clause> notes;
   if (line.design.lost_share > 0 || line.long_run_loss) notes.push_back(loss_of_line(line));
   if (line.missed_ratings > 0)
@@ -71,9 +81,7 @@ std::vector<Clause> facts_of_line(const ScaleReport& report, const DecisionLine&
   // A wrong shard may be partly right, so the wrong share adds to the error rate only if it is larger.
   if (line.wrong_share > (line.error_rate > kLeastShown ? line.error_rate + study::kLeastDifference : kLeastShown))
     notes.push_back(say("{} of the delivered work is wrong or unused.", format_percent(line.wrong_share)));
-  if (line.idle_share >= kManyIdle)
-    notes.push_back(say("{} of the miners are idle{}.", format_percent(line.idle_share),
-                        line.idle_group.empty() ? "" : ", among them the whole group `" + line.idle_group + "`"));
+  notes.push_back(idle_miners_of(line));
   if (line.pay_moved.after > std::max(kMuchPay, line.pay_moved.before + study::kLeastDifference))
     notes.push_back(say("{} of the pay does not follow stake.", format_percent(line.pay_moved.after)));
   notes.push_back(effect_of_tcp(report, line));

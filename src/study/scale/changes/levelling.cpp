@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/changes/levelling.hpp"
 
+#include "stakemine/consensus/rater.hpp"
+
 #include <algorithm>
 #include <map>
 
@@ -17,6 +19,13 @@ bool can_be_levelled(const Peer& peer) {
   const bool is_diagonal = path.size() >= 2 && path.back() == path[path.size() - 2];
   return peer.list_weight > 0 && !is_diagonal &&
          (kind == Kind::rises || kind == Kind::falls || kind == Kind::catches_up || kind == Kind::becomes);
+}
+
+// Validators that evaluate nothing need no time for it, which is no level that the others could reach.
+bool is_of_idle_validators(const Peer& peer, const experiment::ExperimentConfig& config) {
+  const std::vector<std::string>& path = peer.change.path;
+  if (path.front() != "validators" || path.back() != "evaluation_time") return false;
+  return !config.validators.at(std::stoul(path[1])).behavior.make()->evaluates();
 }
 
 // The value of the elements that leave this field out. Absent if they have no limit.
@@ -76,7 +85,7 @@ Levellings levellings_of(const experiment::ExperimentConfig& config, double most
   std::map<const config::FieldOptions*, std::size_t> places;
   std::vector<SameField> fields;
   for (const Peer& peer : peers) {
-    if (!can_be_levelled(peer)) continue;
+    if (!can_be_levelled(peer) || is_of_idle_validators(peer, config)) continue;
     const auto [place, is_new] = places.try_emplace(peer.change.field, fields.size());
     if (is_new) fields.emplace_back();
     fields[place->second].push_back(&peer);

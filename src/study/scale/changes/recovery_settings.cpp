@@ -6,6 +6,7 @@
 #include "study/scale/changes/setting_values.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include <fmt/core.h>
@@ -21,6 +22,19 @@ const config::FieldOptions& lost_work_field() {
 }
 
 constexpr std::string_view kLongEnough = "long enough";
+constexpr double kUsualRounds = 4;
+constexpr std::array kRoundsOfDeadline{1.5, kUsualRounds, 10.0};
+
+std::string name_of_deadline(double rounds) {
+  return fmt::format("{} rounds", rounds);
+}
+
+// Returns the multiple of a calm round to which the design has fitted its deadline.
+std::optional<double> rounds_of_deadline(const Draft& draft) {
+  for (const double rounds : kRoundsOfDeadline)
+    if (draft.chosen("deadline") == name_of_deadline(rounds)) return rounds;
+  return std::nullopt;
+}
 
 Change time_limit_in_rounds(std::string_view pointer, double rounds) {
   static const config::FieldOptions kLimit{.dimension = config::Dimension::duration,
@@ -32,6 +46,30 @@ SettingValues values_of_written_limit(const Draft& draft, std::string_view point
   const Change& reliefs = draft.size().reliefs;
   const auto limit = std::ranges::find(reliefs, config::pointer_tokens(pointer), &FieldChange::path);
   return limit == reliefs.end() ? SettingValues{} : time_limit_values(draft, *limit);
+}
+
+const config::FieldOptions& wait_for_validators() {
+  static const config::FieldOptions kField{.dimension = config::Dimension::duration,
+                                           .relief = config::falls("time limits")};
+  return kField;
+}
+
+// Returns no values unless the config has this limit. A fitted value comes first, so that it wins a tie.
+SettingValues fitted_and_longer_values(const Draft& draft, std::string_view pointer, const config::FieldOptions& field,
+                                       FittedTo fitted_to) {
+  const SettingValues longer = values_of_written_limit(draft, pointer);
+  if (longer.empty()) return {};
+  SettingValues values;
+  double steps = 1;
+  for (const double multiple : {kRatingDeadlineMultiple, 4.0}) {
+    values.push_back({.name = fmt::format("fitted, {} times", multiple),
+                      .change = {{.path = config::pointer_tokens(pointer), .field = &field, .target = multiple}},
+                      .steps = steps,
+                      .fitted_to = fitted_to});
+    steps += 0.25;
+  }
+  values.insert(values.end(), longer.begin(), longer.end());
+  return values;
 }
 
 NamedValues retries_under_faults(const Draft& draft) {
@@ -71,20 +109,21 @@ SettingValues time_limit_values(const Draft& draft, FieldChange limit) {
 // Under a long deadline, retries only add further waits. A shorter deadline alone leaves the work lost. The two are the
 // default under faults, because a rare crash may be in none of the runs.
 SettingValues deadline_values(const Draft& draft) {
-  constexpr double kUsualRounds = 4;
   const experiment::ExperimentConfig& config = draft.written();
-  SettingValues values = values_of_written_limit(draft, "/protocol/deadline");
-  if (config.protocol.is_asynchronous()) return values;  // Such a round does not tell how long a miner works.
-  if (!values.empty() && values.back().name == kLongEnough) values.back().companions = {{{"retries", "8"}}};
   const bool has_faults = config.faults.can_lose();
+  SettingValues values = values_of_written_limit(draft, "/protocol/deadline");
+  // An asynchronous round waits for no miner, so a deadline only decides how soon lost work is noticed.
+  if (config.protocol.is_asynchronous() && !(has_faults && config.protocol.deadline_s)) return values;
+  if (!values.empty() && values.back().name == kLongEnough) values.back().companions = {{{"retries", "8"}}};
   if (!has_faults) values.push_back(no_deadline(draft));
   // A new deadline without retries drops work, as a quorum does.
   const bool may_drop_work = !config.protocol.deadline_s && !(draft.has_shards() && draft.chosen("retries") == "8");
-  double steps = has_faults && !config.protocol.has_heartbeats() ? -1 : 1;
-  for (const double rounds : {1.5, kUsualRounds, 10.0}) {
-    values.push_back({.name = fmt::format("{} rounds", rounds),
+  const bool is_protection = has_faults && !config.protocol.is_asynchronous();
+  double steps = is_protection && !config.protocol.has_heartbeats() ? -1 : 1;
+  for (const double rounds : kRoundsOfDeadline) {
+    values.push_back({.name = name_of_deadline(rounds),
                       .change = time_limit_in_rounds("/protocol/deadline", rounds),
-                      .is_default = has_faults && rounds == kUsualRounds,
+                      .is_default = is_protection && rounds == kUsualRounds,
                       .role = may_drop_work ? DesignRole::trade_off : DesignRole::setting,
                       .steps = steps,
                       .companions = {{{"retries", "8"}}},
@@ -100,14 +139,15 @@ SettingValues retry_values(const Draft& draft) {
   const bool has_faults = config.faults.can_lose();
   if (!draft.has_shards() || !(draft.has_deadline() || (notices_leave && has_faults))) return {};
   const std::uint64_t written = config.protocol.reassign;
-  const bool is_protection = has_faults && written == 0;  // Further retries must show their gain.
+  // The first retries are a protection. Further ones must save some work, but they cost almost nothing.
+  const double steps_under_faults = written == 0 ? -0.5 : 0.1;
   return {{.name = "0",
            .change = set_field<std::uint64_t>(lost_work_field(), "/protocol/reassign", written, 0),
            .is_default = !has_faults},
           {.name = "8",
            .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
            .is_default = has_faults,
-           .steps = is_protection ? -0.5 : 1}};
+           .steps = has_faults ? steps_under_faults : 1}};
 }
 
 // An asynchronous assignment that is sent again gets twice the time. Without a bound, a miner that returns from a long
@@ -121,17 +161,19 @@ SettingValues longest_retry_values(const Draft& draft) {
   if (!config.protocol.is_asynchronous() || !config.protocol.deadline_s || !config.faults.can_lose()) return values;
   const config::Value* const changed = draft.changed("/protocol/deadline");
   const double deadline_s = changed != nullptr ? config::number_in_base_unit(*changed) : *config.protocol.deadline_s;
+  const std::optional<double> rounds = rounds_of_deadline(draft);
   double steps = 1;
   for (const int deadlines : {4, 1}) {
     const FieldChange bound{.path = config::pointer_tokens(kPointer),
                             .field = &kBound,
                             .current = INFINITY,
-                            .target = deadlines * deadline_s};
+                            .target = deadlines * rounds.value_or(deadline_s)};
     values.push_back({.name = fmt::format("{} deadlines", deadlines),
                       .change = {bound},
                       .is_default = deadlines == 4,
                       .steps = steps,
-                      .companions = {{{"retries", "8"}}}});
+                      .companions = {{{"retries", "8"}}},
+                      .fitted_to = rounds ? FittedTo::round : FittedTo::nothing});
     steps += 0.25;
   }
   return values;
@@ -200,24 +242,19 @@ SettingValues wait_values(const Draft& draft) {
   return values;
 }
 
-// Each epoch waits for a silent validator until this deadline. A fitted value comes first, so that it wins a tie.
+// Each epoch waits for a silent validator until this deadline.
 SettingValues rating_deadline_values(const Draft& draft) {
   static const config::FieldOptions kLimit{.dimension = config::Dimension::duration,
                                            .relief = config::falls(kRatingDeadlineLimit)};
-  constexpr std::string_view kPointer = "/consensus/rating_deadline";
-  const SettingValues longer = values_of_written_limit(draft, kPointer);
-  if (longer.empty()) return {};
-  SettingValues values;
-  double steps = 1;
-  for (const double multiple : {kRatingDeadlineMultiple, 4.0}) {
-    values.push_back({.name = fmt::format("{} times the ratings", multiple),
-                      .change = {{.path = config::pointer_tokens(kPointer), .field = &kLimit, .target = multiple}},
-                      .steps = steps,
-                      .fitted_to = FittedTo::ratings});
-    steps += 0.25;
-  }
-  values.insert(values.end(), longer.begin(), longer.end());
-  return values;
+  return fitted_and_longer_values(draft, "/consensus/rating_deadline", kLimit, FittedTo::validators);
+}
+
+SettingValues vote_timeout_values(const Draft& draft) {
+  return fitted_and_longer_values(draft, "/consensus/quorum/timeout", wait_for_validators(), FittedTo::validators);
+}
+
+SettingValues leader_timeout_values(const Draft& draft) {
+  return fitted_and_longer_values(draft, "/consensus/quorum/leader/timeout", wait_for_validators(), FittedTo::silence);
 }
 
 // A quorum would drop the longest of unequal shards in every round.

@@ -43,6 +43,8 @@ inline constexpr std::string_view kLargeChunksLimit = "large chunks";
 inline constexpr std::string_view kRatingDeadlineLimit = "the wait for missing ratings";
 inline constexpr double kRatingDeadlineMultiple = 1.5;  ///< that of the shortest fitted value
 [[nodiscard]] SettingValues rating_deadline_values(const Draft& draft);
+[[nodiscard]] SettingValues vote_timeout_values(const Draft& draft);
+[[nodiscard]] SettingValues leader_timeout_values(const Draft& draft);
 [[nodiscard]] SettingValues quorum_values(const Draft& draft);
 /// Lists longer values of a written time limit. Only a fitted value may be shorter, because the shortest limit that
 /// loses nothing in the model would lose work in a real network.

@@ -12,8 +12,9 @@
 namespace stakemine::study {
 namespace {
 
-constexpr std::array kTimeLimitsWithRow{"/protocol/deadline", "/exchange/wait", "/consensus/rating_deadline",
-                                        "/protocol/asynchronous/longest_retry"};
+constexpr std::array kTimeLimitsWithRow{"/protocol/deadline",         "/exchange/wait",
+                                        "/consensus/rating_deadline", "/protocol/asynchronous/longest_retry",
+                                        "/consensus/quorum/timeout",  "/consensus/quorum/leader/timeout"};
 
 // A row sees the values of the rows above it.
 const std::vector<Setting>& setting_table() {
@@ -41,6 +42,8 @@ const std::vector<Setting>& setting_table() {
       {"longest retry", longest_retry_values},
       {"wait", wait_values},
       {"rating deadline", rating_deadline_values},
+      {"vote timeout", vote_timeout_values},
+      {"leader timeout", leader_timeout_values},
       {"shared links", shared_link_values},
       {"compression", compression_values},
       {"quorum", quorum_values},

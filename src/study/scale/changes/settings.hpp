@@ -38,7 +38,8 @@ using NamedValues = std::vector<NamedValue>;
 enum class FittedTo : std::uint8_t {
   nothing,
   round,
-  ratings,  ///< the time that the validators which answer need for an epoch
+  silence,     ///< a sixth of a round
+  validators,  ///< the time that those which answer need for the ratings and votes of an epoch
 };
 
 struct SettingValue {

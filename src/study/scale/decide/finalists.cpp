@@ -182,6 +182,14 @@ bool is_as_written(const AppliedDesign& applied) {
   return applied.change.empty();
 }
 
+// A queue or a tree may fit into the memory only as a miniature, so further hardware also races without both.
+bool is_plain_star(const AppliedDesign& applied) {
+  const auto changes_exchange = [](const AppliedDesign::Entry& entry) {
+    return entry.setting == "exchange" && !entry.value.change.empty();
+  };
+  return !applied.has_queue && std::ranges::none_of(applied.entries, changes_exchange);
+}
+
 // The standard designs are added to each start, at the listed sizes and at that of the climbs' best design.
 std::vector<StandardBase> bases_among_sizes(Designs& designs, const std::vector<Screened>& ranked) {
   const std::span<const std::uint64_t> listed = designs.evaluator().study().sizes();
@@ -209,6 +217,7 @@ std::vector<Screened> finalists_of(Designs& designs, const std::vector<ClimbResu
   field.add(ends_of(climbs));
   field.add(best_where(designs, ranked, is_as_written));
   field.add(best_where(designs, ranked, &AppliedDesign::has_queue));
+  if (role == DesignRole::hardware) field.add(best_where(designs, ranked, is_plain_star));
   field.add(standard_designs(designs, bases, role));
   return field.best_first();
 }

@@ -55,8 +55,9 @@ const AppliedDesign& Designs::applied(const ScaleDesign& design) {
 std::optional<double> Designs::time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity) {
   constexpr double kSilencesOfRound = 6;  // With heartbeats, a deadline limits only a silence.
   const AppliedDesign& values = applied(design);
-  if (fitted_to == FittedTo::ratings) return evaluator_.time_of_ratings_s(design.nodes, values.change);
-  const double share_of_round = values.has_heartbeats ? 1 / kSilencesOfRound : 1;
+  if (fitted_to == FittedTo::validators) return evaluator_.time_of_validators_s(design.nodes, values.change);
+  const bool limits_silence = fitted_to == FittedTo::silence || values.has_heartbeats;
+  const double share_of_round = limits_silence ? 1 / kSilencesOfRound : 1;
   return evaluator_.time_of_work_s(design.nodes, values.change, share_of_round, fidelity);
 }
 

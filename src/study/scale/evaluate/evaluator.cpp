@@ -3,7 +3,6 @@
 
 #include "stakemine/adversary/behavior.hpp"
 #include "stakemine/consensus/consensus_rule.hpp"
-#include "stakemine/core/assert.hpp"
 
 #include "study/runs/random_draws.hpp"
 
@@ -230,6 +229,12 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
   for (std::size_t group = 0; group < groups.size(); ++group)
     if (!groups[group].slowdown.make()->keeps_speed())
       set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
+  // A lazy validator answers at once, but only one that rates can be lazy.
+  const char* const answering = study_.base().consensus.make()->ratings() ? "lazy" : "honest";
+  const auto& validators = study_.base().validators;
+  for (std::size_t group = 0; group < validators.size(); ++group)
+    if (validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent)
+      set.push_back({{"validators", std::to_string(group), "behavior"}, answering});
   return set;
 }
 
@@ -239,12 +244,14 @@ double Evaluator::shortest_wait_s(std::uint64_t nodes, const Probe& calm) const 
   return std::max(2 * calm.round_trip_s, all_messages_s);
 }
 
-// A single round is illegal if an epoch has several.
+// A single round is illegal if an epoch has several. Only a synchronous round tells how long the slowest miner works.
 std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
                                                 Fidelity fidelity) {
   for (const std::uint64_t rounds : {std::uint64_t{1}, study_.base().rounds}) {
-    const std::optional<Probe> calm =
-        probes_.run({nodes, 0, made_calm(change, rounds), Hardware::as_described, fidelity});
+    std::vector<config::Override> set = made_calm(change, rounds);
+    if (study_.base().protocol.is_asynchronous())
+      set.insert(set.end(), {{{"protocol", "mode"}, "synchronous"}, {{"protocol", "asynchronous"}, config::Value{}}});
+    const std::optional<Probe> calm = probes_.run({nodes, 0, set, Hardware::as_described, fidelity});
     if (!calm) continue;
     const double round_s = calm->round_s.value_or(kNoDeadlineS);
     if (round_s >= kNoDeadlineS) return std::nullopt;
@@ -253,16 +260,10 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
   return std::nullopt;
 }
 
-// A silent validator is replaced by a lazy one, which answers at once. Votes on the aggregates add to the time.
-std::optional<double> Evaluator::time_of_ratings_s(std::uint64_t nodes, const Change& change) {
-  const experiment::ExperimentConfig& config = study_.base();
-  const std::optional<consensus::RatingOptions> ratings = config.consensus.make()->ratings();
-  STAKEMINE_ASSERT(ratings.has_value(), "only validators that rate have a deadline for ratings");
-  std::vector<config::Override> set = made_calm(change, ratings->rounds_per_epoch);
-  set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
-  for (std::size_t group = 0; group < config.validators.size(); ++group)
-    if (config.validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent)
-      set.push_back({{"validators", std::to_string(group), "behavior"}, "lazy"});
+std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const Change& change) {
+  const std::optional<consensus::RatingOptions> ratings = study_.base().consensus.make()->ratings();
+  std::vector<config::Override> set = made_calm(change, ratings ? ratings->rounds_per_epoch : 1);
+  if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
   const std::optional<Probe> calm = probes_.run({nodes, 0, set});
   if (!calm || calm->missed_ratings > 0) return std::nullopt;
   const double epoch_s = calm->wait_s("wait_votes_s") * calm->rounds.value_or(1);

@@ -5,7 +5,7 @@
 /// | ------------------------- | --------- | ----------------------------- | -------------------------------------- |
 /// | first_run()               | as asked  | the first                     | as asked                               |
 /// | time_of_work_s()          | as asked  | the first                     | one                                    |
-/// | time_of_ratings_s()       | real      | the first                     | one epoch                              |
+/// | time_of_validators_s()    | real      | the first                     | one epoch                              |
 /// | screen()                  | miniature | the first two                 | Length::screening                      |
 /// | is_vetoed(): wrong work   | miniature | 24 that only vetoes use       | Length::screening                      |
 /// | depends_on_order()        | miniature | the same                      | Length::screening                      |
@@ -89,8 +89,8 @@ class Evaluator {
   /// It is never less than two round trips, or than the coordinator's time for one message of each miner.
   [[nodiscard]] std::optional<double> time_of_work_s(std::uint64_t nodes, const Change& change, double share_of_round,
                                                      Fidelity fidelity);
-  /// Does the same for the time in which all validators but the silent ones rate an epoch.
-  [[nodiscard]] std::optional<double> time_of_ratings_s(std::uint64_t nodes, const Change& change);
+  /// Does the same for the time in which all validators but the silent ones rate and vote in an epoch.
+  [[nodiscard]] std::optional<double> time_of_validators_s(std::uint64_t nodes, const Change& change);
   /// Returns null if this network has no longer run.
   [[nodiscard]] std::shared_ptr<const LongRun> longer_runs(std::uint64_t nodes, const Change& change);
 

@@ -86,7 +86,7 @@ Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const
   const auto ratings = config.consensus ? config.consensus.make()->ratings() : std::nullopt;
   if (!ratings || !ratings->deadline) return {};
   const double written_s = seconds(*ratings->deadline);
-  const std::optional<double> needed_s = comparison.evaluator().time_of_ratings_s(comparison.nodes(), {});
+  const std::optional<double> needed_s = comparison.evaluator().time_of_validators_s(comparison.nodes(), {});
   if (!needed_s) return {};
   const double fitted_s = with_digits(kRatingDeadlineMultiple * *needed_s, 2);
   const double waited_s = comparison.base().wait_s("wait_votes_s") * static_cast<double>(ratings->rounds_per_epoch);
