@@ -90,6 +90,25 @@ class LinksInJson(Case):
             self.run_config(config)
             self.assertEqual(self.summary()["round_s"], expected)
 
+    def test_each_link_may_have_a_key(self):
+        self.run_file(json.dumps(LINKS), name="lab.json")
+        expected = self.summary()["round_s"]
+        keyed = {f"l{i}": link for i, link in enumerate(LINKS)}
+        sites = [{"name": name} for name in "abc"]
+        for document in (
+            {"links": keyed},
+            {"topology": {"cables": keyed}},
+            {"sites": sites, "links": keyed},
+            {"sites": {name: {"racks": 2} for name in "abc"}, "edges": keyed},
+        ):
+            with self.subTest(keys=list(document)):
+                config, said = self.run_file(json.dumps(document), name="lab.json")
+                self.assertEqual(self.summary()["round_s"], expected)
+                self.assertEqual("other lists are not" in str(config), "sites" in document)
+                self.assertNotIn("is read as the table", said)
+        Path("lab.json").write_text(json.dumps({"sites": sites, "cables": keyed}))
+        self.assertIn("--format list=cables", self.inspect("lab.json")[1])
+
     def test_each_line_may_have_a_link(self):
         self.assertIn("3 nodes and 2 links", self.run_file("\n".join(map(json.dumps, LINKS)), name="lab.jsonl")[1])
 

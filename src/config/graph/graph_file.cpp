@@ -143,6 +143,24 @@ std::optional<std::string> key_of_plain_links(const Value& document) {
   return std::nullopt;
 }
 
+void find_keyed_links(const Value& value, const std::string& name, std::vector<std::string>& names) {
+  if (!value.is_object() || name.size() > kLongestJsonName) return;
+  if (has_keyed_links(value)) {
+    names.push_back(name);
+    return;
+  }
+  for (const Entry& entry : value.object())
+    find_keyed_links(entry.value, name.empty() ? entry.key : name + "." + entry.key, names);
+}
+
+// The name of the only object that has a link under each key. Nothing if the document has a list of links.
+std::optional<std::string> name_of_keyed_links(const Value& document) {
+  if (is_node_link(document) || has_table_of_links(document)) return std::nullopt;
+  std::vector<std::string> names;
+  find_keyed_links(document, "", names);
+  return names.size() == 1 ? std::optional{names.front()} : std::nullopt;
+}
+
 // Nothing for JSON Lines, which only the reader of tables understands.
 std::optional<Value> single_document(const std::string& text, const std::string& path) {
   const std::size_t end = text.find_first_of("\r\n"), next = text.find_first_not_of("\r\n", end);
@@ -239,11 +257,12 @@ void read_node_link(const Value& document, GraphFile& graph) {
 
 namespace {
 
-// An object that is no node-link JSON is read as a table, if it has a list of links.
+// An object that is no node-link JSON is read as a table, if it has links in a list or under keys.
 void read_json_object(const std::string& text, TableFormat format, GraphFile& graph) {
   if (const std::optional<Value> document = single_document(text, graph.path)) {
     format.list = key_of_plain_links(*document);
-    if (is_node_link(*document) || !has_table_of_links(*document)) {
+    if (!format.list) format.list = name_of_keyed_links(*document);
+    if (!format.list && (is_node_link(*document) || !has_table_of_links(*document))) {
       read_node_link(*document, graph);
       return;
     }
@@ -313,8 +332,12 @@ std::optional<std::string> links_among_lists(const std::string& path, const Tabl
   if (!document_head(*file.bytes).starts_with('{')) return std::nullopt;
   try {
     const Value document = parse_json(document_text(*open_text_file(path, {.format = format}).bytes), path);
-    if (std::ranges::count_if(document.object(), is_list_of_objects, &Entry::value) < 2) return std::nullopt;
-    return key_of_plain_links(document);
+    if (std::ranges::count_if(document.object(), is_list_of_objects, &Entry::value) >= 2)
+      if (auto key = key_of_plain_links(document)) return key;
+    const auto is_table = [](const Value& part) { return is_list_of_objects(part) || has_keyed_rows(part); };
+    if (std::ranges::count_if(document.object(), is_table, &Entry::value) < 2) return std::nullopt;
+    const std::optional<std::string> name = name_of_keyed_links(document);
+    return name == "links" || name == "edges" ? name : std::nullopt;
   } catch (const UserError&) {
     return std::nullopt;  // The reader of the table will say why.
   }

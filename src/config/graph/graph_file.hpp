@@ -54,7 +54,7 @@ struct GraphFile {
 [[nodiscard]] bool looks_like_edge_list(const TableReader& table);
 /// The format, which also says that a table of pairs has no header if its first line is a pair.
 [[nodiscard]] TableFormat format_of_pairs(const std::string& path, TableFormat format);
-/// The key "links" or "edges" of a JSON object that has further lists of objects, but is no node-link JSON.
+/// The key "links" or "edges" of a JSON object that has further tables of objects, but is no node-link JSON.
 [[nodiscard]] std::optional<std::string> links_among_lists(const std::string& path, const TableFormat& format);
 
 /// Gives a repeated name the end " (2)", " (3)" and so on.

@@ -133,6 +133,14 @@ bool has_sections(const Value& value) {
   return true;
 }
 
+bool has_keyed_links(const Value& value) {
+  if (!has_keyed_rows(value)) return false;
+  const std::vector<std::string> keys = keys_of_cells(value.object().front().value);
+  if (!end_columns(keys)) return false;
+  const bool is_matrix = value.find(keys.front()) != nullptr;  // Its keys may be "node1" and "node2".
+  return !is_matrix && !has_sections(value);
+}
+
 std::size_t entries_of(const Value& part) {
   return part.is_array() ? part.array().size() : part.object().size();
 }

@@ -22,6 +22,8 @@ namespace stakemine::config {
 [[nodiscard]] bool has_rows(const Value& value);
 /// Rows have a key in common. The sections of a document, such as "meta" and "data", have none.
 [[nodiscard]] bool has_sections(const Value& value);
+/// Whether each key of an object has a link with two ends, such as "from" and "to".
+[[nodiscard]] bool has_keyed_links(const Value& value);
 /// The size of a list or an object.
 [[nodiscard]] std::size_t entries_of(const Value& part);
 

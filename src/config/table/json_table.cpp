@@ -315,8 +315,8 @@ class JsonTables {
     return ProposedList{.name = name, .is_guess = wrapped_.size() > 1 || may_be_detail};
   }
 
-  // The largest other part that may have been meant: a table that it wraps, one with more entries, or a list beside an
-  // object.
+  // The largest other part that may have been meant: a table that it wraps, one with more entries, a list beside an
+  // object, or links.
   [[nodiscard]] std::optional<std::string> rival_of(const std::string& name) const {
     if (!wrapped_.empty()) return largest_part(wrapped_).first;
     const Value& chosen = *parts_.at(name);
@@ -327,7 +327,8 @@ class JsonTables {
       const bool is_inside = name.empty() || other.starts_with(name + '.');
       const bool is_around = other.empty() || name.starts_with(other + '.');
       if (is_around || (is_inside && covers_inner_parts) || entries_of(*part) <= most) continue;
-      if (entries_of(*part) <= entries_of(chosen) && (chosen.is_array() || part->is_object())) continue;
+      const bool is_minor = entries_of(*part) <= entries_of(chosen) && (chosen.is_array() || part->is_object());
+      if (other == name || (is_minor && !has_keyed_links(*part))) continue;
       rival = other;
       most = entries_of(*part);
     }
