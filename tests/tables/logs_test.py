@@ -145,6 +145,20 @@ class DatesBesideTimes(Case):
             with self.subTest(split[:30]):
                 self.assert_same_run(split, whole)
 
+    def test_outages_of_hosts_are_recognised(self):
+        whole = "host,down,up\na,2026-03-01 23:00,2026-03-02 01:00\nb,2026-03-20 08:00,2026-03-20 17:30\n"
+        for ends in ("down,up", "start_time,end_time"):
+            with self.subTest(ends):
+                split = f"host,date,{ends}\na,2026-03-01,23:00,01:00\nb,2026-03-20,08:00,17:30\n"
+                self.assertIn("churn", self.assert_same_run(split, whole)["faults"])
+
+    def test_other_periods_are_no_outages(self):
+        for header in ("name,date,start,end", "job,date,start,end", "client,date,start,end", "host,date,up,down"):
+            with self.subTest(header):
+                Path("a.csv").write_text(header + "\n" + "".join(f"n{i % 3},2026-03-1{i},08:00,1{i % 2}:00\n" for i in range(9)))
+                self.assertNotIn("taken for a trace", self.inspect("a.csv")[1])
+        self.assertIn("taken for a list of nodes", self.run_file("host,down,up\na,50,100\nb,20,40\n")[1])
+
     def test_times_that_are_not_shifted_count_from_the_first_midnight(self):
         digests = set()
         for text in ("miner,down_from,up_at\n0,2,86405\n", "date,time,miner,event\n2026-03-01,00:00:02,0,down\n2026-03-02,00:00:05,0,up\n"):

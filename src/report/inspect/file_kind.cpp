@@ -11,6 +11,7 @@
 #include "core/shell_words.hpp"
 #include "network/outage/trace_table.hpp"
 #include "network/outage/trace_words.hpp"
+#include "report/inspect/inventory.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>
@@ -54,18 +55,38 @@ std::size_t width_of(const config::TableReader& table) {
   return width;
 }
 
+// An "up" with dates is no bandwidth. Times of day do not show which end is first, so "down" must come before "up".
+bool has_uploads(const config::TableReader& table, const network::TraceColumns& columns) {
+  const std::optional<std::size_t> upload = config::column_for(table.header(), config::ColumnRole::upload);
+  if (!upload) return false;
+  if (upload != columns.time && upload != columns.up_at) return true;
+  if (config::split_time_of(table, *upload)) return columns.up_at < columns.time;
+  const auto has_date = [&](const auto& row) { return config::seconds_of_date(row[*upload]).has_value(); };
+  return std::ranges::none_of(table.sample(), has_date);
+}
+
+// Whether the table has only a name, a start and an end. Beside machines, their dates may have columns of their own.
+bool has_only_periods(const config::TableReader& table, const network::TraceColumns& columns) {
+  if (columns.period != network::TraceColumns::Period::outage) return false;
+  std::set<std::size_t> used{columns.miner, columns.time, columns.up_at};
+  for (const std::size_t column : {columns.time, columns.up_at})
+    if (const auto split = config::split_time_of(table, column); split && names_machines(table, columns.miner))
+      used.insert({split->day, split->clock});
+  return used.size() == table.header().size();
+}
+
 // Logs of jobs also have a "start" and an "end", and lists of nodes an "up" and a "down".
 bool looks_like_periods(const config::TableReader& table, const network::TraceColumns& columns) {
   using enum config::ColumnRole;
   const std::vector<std::string>& header = table.header();
   const auto has = [&](config::ColumnRole role) { return config::column_for(header, role).has_value(); };
   if (has(down_from) && has(up_at)) return true;
-  if (has(label) || has(task) || has(upload)) return false;
+  if (has(label) || has(task) || has_uploads(table, columns)) return false;
   const std::string& path = table.path();
   if (network::speaks_of_faults(path.substr(path.rfind('/') + 1))) return true;
   if (config::name_key(header[columns.miner]) == "id" && header.size() > 3) return false;
   return !columns.is_named_plainly || std::ranges::any_of(header, network::speaks_of_faults) ||
-         (header.size() == 3 && columns.period == network::TraceColumns::Period::outage);
+         has_only_periods(table, columns);
 }
 
 // A label may also be "up" or "down".
