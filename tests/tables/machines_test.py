@@ -64,6 +64,11 @@ class RepeatedMachines(MachineCase):
             self.run_table(text, speed={"column": speed, "unit": "Gflop/s"})
             self.assertEqual(self.summary()["miners"], miners)
 
+    def test_a_numbered_host_is_no_total(self):
+        for last, is_total in (("gpu01", False), ("cluster", True)):
+            _, said = self.run_file(f"host,cores\ncn01,32\ncn02,32\ncn03,64\n{last},128\n")
+            self.assertEqual("looks like a total" in said, is_total)
+
     def test_where_comes_before_distinct(self):
         said = self.run_table(SINFO, name="NODELIST", distinct="NODELIST", where={"PARTITION": ["long", "debug"]})
         self.assertEqual(self.miners("name", str), ["n01", "n03", "n02"])

@@ -20,6 +20,13 @@
 namespace stakemine::config {
 namespace {
 
+// Such as "gpu01" and "node-7".
+bool is_numbered_name(std::string_view name) {
+  const std::size_t last_of_stem = name.find_last_not_of("0123456789");
+  const bool ends_with_number = last_of_stem != std::string_view::npos && last_of_stem + 1 < name.size();
+  return ends_with_number && name.front() >= 'a' && name.front() <= 'z' && name.find(' ') == std::string_view::npos;
+}
+
 // The starts and the ends of tasks.
 class TaskPeriods {
  public:
@@ -99,6 +106,7 @@ class QuantityReader {
     last_name_.clear();
     for (std::size_t column = 0; column < column_ && last_name_.empty(); ++column) last_name_ = table_.text(column);
     if (values_.size() == 1) has_names_ = !last_name_.empty();
+    has_numbered_names_ = has_numbered_names_ && is_numbered_name(last_name_);
   }
 
   // NaN for a gap.
@@ -136,6 +144,7 @@ class QuantityReader {
     const std::string key = name_key(last_name_);
     const bool is_named = total_line_ != 0 || key.starts_with("total") || key.ends_with("total") ||
                           (has_names_ && last_name_.empty() && values_.size() >= kLeastUnnamed);
+    if (has_numbered_names_ && !is_named) return;  // The last row names a machine, as all others do.
     if (is_sum && is_named && (values_.size() > 2 || total_line_ != 0)) {
       values_.pop_back();
       note_total(last_line_);
@@ -205,6 +214,7 @@ class QuantityReader {
   // Lines of the last value, of that value if its row is named like a total, and of an empty line after it; or 0.
   std::uint64_t last_line_ = 0, total_line_ = 0, empty_line_ = 0;
   bool lacks_unit_ = false, has_names_ = false;
+  bool has_numbered_names_ = true;  // of all rows so far
 };
 
 }  // namespace
