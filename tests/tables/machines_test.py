@@ -165,6 +165,9 @@ class LeftOutColumns(MachineCase):
             ("host,cores,gpus", "a,4,2 b,8,4xA100+2xV100", "gpus", "speed", "4xA100+2xV100"),
             ("host,cores,speed", "a,4,fast b,8,slow", "speed", "speed", "fast"),
             ("host,stake,gpu_model", "a,1,A100 b,2,T4", "gpu_model", "speed", "A100"),
+            ("host,cores,nic", "a,4,10Gbps b,8,2x25GbE c,8,fast", "nic", "bandwidth", "2x25GbE"),
+            ("host,cores,bandwidth", "a,4,1-10Gbps b,8,5-25Gbps", "bandwidth", "bandwidth", "1-10Gbps"),
+            ("host,cores,eth0,ib0", "a,4,1Gbps,56Gbps b,8,10Gbps,100Gbps", "ib0", "bandwidth", "56Gbps"),
             ("type,count,cores", "a,4,2 b,2-3,8", "count", "number", "2-3"),
             ("type,idle_nodes,cores", "a,1,2 b,3,8", "idle_nodes", "number", "3"),
             ("validator,stake,count", "a,5,1 b,3,70", "count", "number", "70"),
@@ -178,10 +181,16 @@ class LeftOutColumns(MachineCase):
                 self.assertEqual(sum(warning in one for one in self.summary()["warnings"]), 1)
                 self.assertEqual(self.summary()["miners"], len(rows.split()))
 
+    def test_a_bandwidth_among_words_gets_one(self):
+        for cell in ("Up to 10 Gbps", "Up to 12.5 Gigabit"):
+            config, _ = self.run_file(f"host,cores,Network\na,4,{cell}\nb,8,{cell}\nc,64,25 Gbps\n")
+            self.assertIn(f'its cell "{cell}" is no bandwidth', " ".join(config["warnings"]))
+
     def test_columns_that_would_change_nothing_get_none(self):
         for text in (
             "host,nodes,stake\na,1,5\nb,1,3\n",
             "host,cores,cpu,gpus\na,4,Xeon 6148,0\nb,8,EPYC 7763,0\n",
+            "host,cores,network,disk,size\na,4,10.0.0.0/24,500 MB/s,16 GiB\nb,8,mainnet,2 GB/s,32 GB\n",
             "host,tflops,gpu\na,4,A100\nb,8,H100\n",
         ):
             self.assertNotIn("may decide", self.run_file(text)[1])

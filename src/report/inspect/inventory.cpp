@@ -44,13 +44,26 @@ std::string first_filled_cell(const config::TableReader& table, std::size_t colu
   return {};
 }
 
-std::string first_cell_without_speed(const config::TableReader& table, std::size_t column) {
+std::string first_unread_cell(const config::TableReader& table, std::size_t column, config::Dimension dimension) {
   for (const auto& row : table.sample()) {
     const config::WrittenNumber number = config::read_written_number(row[column]);
-    const bool has_legal_unit = number.unit.empty() || config::in_base_unit(1, number.unit, config::Dimension::speed);
+    const bool has_legal_unit = number.unit.empty() || config::in_base_unit(1, number.unit, dimension);
     if (!config::is_gap(row[column]) && !(number.exists() && has_legal_unit)) return row[column];
   }
   return {};
+}
+
+// Such as "Up to 10 Gbps" and "2x25GbE".
+bool mentions_bandwidth(std::string_view cell) {
+  constexpr std::string_view kDigits = "0123456789";
+  while (cell.find_first_of(kDigits) != std::string_view::npos) {
+    cell.remove_prefix(cell.find_first_of(kDigits));
+    cell.remove_prefix(std::min(cell.find_first_not_of("0123456789 "), cell.size()));
+    const std::string_view unit = cell.substr(0, cell.find_first_of(" ,;()"));
+    if (config::in_base_unit(1, unit, config::Dimension::bandwidth)) return true;
+    if (std::ranges::count(config::listed_keys("gbe gige gigabit megabit"), config::name_key(unit)) > 0) return true;
+  }
+  return false;
 }
 
 class LeftOutColumns {
@@ -73,7 +86,7 @@ class LeftOutColumns {
 
   void check_speeds() {
     for (const config::ColumnMatch& match : config::columns_for(table_.header(), ColumnRole::speed))
-      warn(match.column, "speed", first_cell_without_speed(table_, match.column),
+      warn(match.column, "speed", first_unread_cell(table_, match.column, config::Dimension::speed),
            R"(is no speed; write cells such as "30 Tflop/s")");
   }
 
@@ -86,6 +99,24 @@ class LeftOutColumns {
            is_of_cores ? R"(is no number of cores; write cells such as "16" or "2x8")"
                        : R"(is no number of GPUs; write cells such as "8" or "8x A100")");
     }
+  }
+
+  // Returns the columns that mention bandwidths.
+  std::set<std::size_t> check_bandwidths() {
+    std::set<std::size_t> found;
+    for (std::size_t column = 0; column < table_.header().size(); ++column) {
+      const auto has_bandwidth = [&](const auto& row) { return mentions_bandwidth(row[column]); };
+      if (!may_be_about_link(table_.header()[column]) || std::ranges::none_of(table_.sample(), has_bandwidth)) continue;
+      found.insert(column);
+      const std::string unread = first_unread_cell(table_, column, config::Dimension::bandwidth);
+      if (unread.empty()) {
+        warn(column, "bandwidth", first_filled_cell(table_, column),
+             R"(is not known to be that of the link; if it is, name the column under "bandwidth" in "table")");
+      } else {
+        warn(column, "bandwidth", unread, R"(is no bandwidth; write cells such as "10 Gbit/s")");
+      }
+    }
+    return found;
   }
 
   // Such as "gpu_model" and "clock_ghz".
@@ -207,6 +238,14 @@ void warn_of_left_out_columns(const WholeTable& table, const std::set<std::size_
     columns.check_processors(ColumnRole::cores);
     columns.check_other_hardware();
   }
+}
+
+bool may_be_about_link(const std::string& name) {
+  return !config::has_listed_word(name, "memory mem ram disk storage read write used usage traffic");
+}
+
+std::set<std::size_t> warn_of_left_out_bandwidths(const config::TableReader& table, const std::set<std::size_t>& used) {
+  return LeftOutColumns{table, used}.check_bandwidths();
 }
 
 void warn_of_ranges(const config::TableReader& table, std::size_t names, std::optional<std::size_t> counts) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a list of nodes says about the number and the speed of its machines.
+/// What a list of nodes says about the number, the speed and the bandwidth of its machines.
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"
@@ -61,6 +61,11 @@ enum class SpeedsFrom : std::uint8_t { nothing, cores, gpus, speeds };
 /// Warns of each column that is not used, although it may decide the number or the speed of the machines, and shows its
 /// first cell that could not be read.
 void warn_of_left_out_columns(const WholeTable& table, const std::set<std::size_t>& used, SpeedsFrom speeds);
+/// False for names such as "disk" and "traffic", whose cells have the units of a bandwidth too.
+[[nodiscard]] bool may_be_about_link(const std::string& name);
+/// Warns of each column that is not used, although its cells mention bandwidths, as "Up to 10 Gbps" does.
+/// \returns all columns with such cells.
+std::set<std::size_t> warn_of_left_out_bandwidths(const config::TableReader& table, const std::set<std::size_t>& used);
 /// Warns if names such as "node[01-08]" may stand for another number of machines than the config has.
 void warn_of_ranges(const config::TableReader& table, std::size_t names, std::optional<std::size_t> counts);
 

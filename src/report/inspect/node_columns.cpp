@@ -138,9 +138,7 @@ void NodeColumns::find_by_units() {
         (role == ColumnRole::latency && !lacks_header()))
       continue;
     const std::optional<std::size_t> column = column_with_units(table_, config::dimension_of(role));
-    if (!column || is_taken(*column) ||
-        config::has_listed_word(table_.header()[*column], "memory mem ram disk storage read write used usage traffic"))
-      continue;
+    if (!column || is_taken(*column) || !may_be_about_link(table_.header()[*column])) continue;
     quantities[role] = *column;
     sure_.insert(role);
   }

@@ -41,6 +41,7 @@ class MinerProposal {
         add_quantity(quantity, found->second, columns.processors);
     if (columns.stake) add_stake(*columns.stake, columns.largest_in(*columns.stake));
     made_.description += unused_columns(table_, used_);
+    if (!made_.has_bandwidth) warned_ = warn_of_left_out_bandwidths(table_, used_);
     for (const NodeQuantity& quantity : kNodeQuantities)
       if (quantity.role != ColumnRole::speed && !columns.quantities.contains(quantity.role))
         warn_of_texts(quantity.key, quantity.role);
@@ -150,7 +151,8 @@ class MinerProposal {
   }
 
   void warn_of_texts(std::string_view key, ColumnRole role) {
-    if (const auto column = config::usual_column_for(table_.header(), role); column && !used_.contains(*column))
+    const std::optional<std::size_t> column = config::usual_column_for(table_.header(), role);
+    if (column && !used_.contains(*column) && !warned_.contains(*column))
       warn_of_input(table_.path(), fmt::format(R"(most cells of "{}" are empty or no {}, so it is not used)",
                                                table_.header()[*column], key));
   }
@@ -233,7 +235,7 @@ class MinerProposal {
   WholeTable whole_;
   const config::TableReader& table_;
   ListedMiners made_;
-  std::set<std::size_t> used_;
+  std::set<std::size_t> used_, warned_;  // columns
   config::RowChoice rows_;
   std::optional<std::size_t> counts_;  // the column of rows_.count_column
 };
