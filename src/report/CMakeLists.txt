@@ -51,6 +51,7 @@ stakemine_module(NAME report
     inspect/node_columns.cpp
     inspect/node_proposal.cpp
     inspect/ping_proposal.cpp
+    inspect/ping_summary.cpp
     inspect/proposal.cpp
     inspect/task_proposal.cpp
     inspect/topology_proposal.cpp

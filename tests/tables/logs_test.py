@@ -201,6 +201,22 @@ class HostsThatNeverAnswered(Case):
         del config["miners"][0]["table"]["latency"]["missing"]
         self.assertIn("never answered, so these count as the nearest: line 4", self.run_config(config).stderr)
 
+    def test_the_average_among_statistics_of_pings_is_the_round_trip(self):
+        rows = "near,10,10,0,9,20,32\ndead,10,0,100,0,0,0\nfar,10,9,10,70,200,295\n"
+        for header in ("host,sent,received,loss_pct,min_ms,avg_ms,max_ms\n", "Host,Snt,Recv,Loss%,Best,Avg,Wrst\n"):
+            for options in ((), ("--as=nodes",), ("--as=pings",)):
+                with self.subTest(header=header, options=options):
+                    _, said = self.run_file(header + rows, *options)
+                    self.assertEqual(self.miners("latency_s")[::2], [0.01, 0.1])
+                    self.assertIn("has no value in line 3", said)
+        self.run_file("host,loss,avg_ms\nnear,0,20\nfar,10,200\n", "--as=pings")
+        self.assertEqual(self.miners("latency_s"), [0.01, 0.1])
+
+    def test_other_statistics_are_neither_round_trips_nor_regions(self):
+        Path("a.csv").write_text("name,loss,avg,epochs\n" + "".join(f"m{i},0.{i},{i % 7},{i % 2}\n" for i in range(40)))
+        self.assertIn("taken for data", self.inspect("a.csv")[1])
+        self.assertIn("its columns are statistics", self.command("inspect", "a.csv", "--as=pings", status=2).stderr)
+
     def test_they_are_no_regions(self):
         rows = "Oslo,Lima,200,0\nOslo,Pune,0,100\nOslo,Rome,40,0\n"
         config, said = self.run_file("from,to,rtt_ms,loss\n" + rows)

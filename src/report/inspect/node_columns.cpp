@@ -2,6 +2,7 @@
 #include "report/inspect/node_columns.hpp"
 
 #include "config/table/quantity_cells.hpp"
+#include "report/inspect/ping_summary.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -19,6 +20,7 @@ constexpr std::size_t kMostGuessedColumns = 100;
 NodeColumns::NodeColumns(const config::TableReader& table, const std::string& stakes) : table_(table) {
   if (!stakes.empty()) stake = table.column_index(stakes);
   for (const NodeQuantity& quantity : kNodeQuantities) find_quantity(quantity.role);
+  find_average_pings();
   find_by_units();
   judge_bare_speed();
   if (!stake) find_stake();
@@ -128,6 +130,14 @@ void NodeColumns::find_quantity(ColumnRole role) {
     if (!cells.sample_lacks_unit() || (match.is_usual && !is_plain_word)) sure_.insert(role);
     return;
   }
+}
+
+void NodeColumns::find_average_pings() {
+  if (quantities.contains(ColumnRole::latency)) return;
+  const std::optional<std::size_t> column = column_of_average_pings(table_);
+  if (!column || is_taken(*column)) return;
+  quantities[ColumnRole::latency] = *column;
+  sure_.insert(ColumnRole::latency);
 }
 
 // Cells such as "100 mbps" tell their quantity. A time with a name may be anything, such as an uptime.

@@ -71,6 +71,7 @@ class NodeColumns {
   [[nodiscard]] bool has_addresses_in(std::size_t column) const;
   [[nodiscard]] bool is_taken(std::size_t column) const;
   void find_quantity(config::ColumnRole role);
+  void find_average_pings();
   void find_by_units();
   void judge_bare_speed();
   void find_processors();

@@ -11,6 +11,7 @@
 #include "experiment/config/repeated_names.hpp"
 #include "report/inspect/inventory.hpp"
 #include "report/inspect/node_columns.hpp"
+#include "report/inspect/ping_summary.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>
@@ -157,6 +158,10 @@ class MinerProposal {
                                                table_.header()[*column], key));
   }
 
+  [[nodiscard]] bool has_round_trips(std::size_t column) const {
+    return config::is_name_of_round_trip(table_.header()[column]) || column == column_of_average_pings(table_);
+  }
+
   [[nodiscard]] bool has_unanswered_pings(std::size_t column) const {
     config::TableReader all = whole_.open();
     const config::UnansweredPings unanswered{all, column};
@@ -214,7 +219,7 @@ class MinerProposal {
       remark = is_of_shadow ? "; the unit is that of Shadow" : "; the unit is a guess";
     }
     const bool is_latency = quantity.role == ColumnRole::latency;
-    if (is_latency && config::is_name_of_round_trip(options.column)) options.round_trip = true;
+    if (is_latency && has_round_trips(column)) options.round_trip = true;
     if (is_latency && has_unanswered_pings(column)) options.missing = "median";
     const config::FieldOptions cell{.dimension = dimension,
                                     .range = is_latency ? config::at_least(0) : config::above(0)};

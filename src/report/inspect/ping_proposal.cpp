@@ -13,6 +13,8 @@
 #include "core/printable.hpp"
 #include "network/readers/matrix_layout.hpp"
 #include "network/readers/pair_table.hpp"
+#include "report/inspect/node_columns.hpp"
+#include "report/inspect/ping_summary.hpp"
 #include "report/inspect/proposal.hpp"
 
 #include <algorithm>
@@ -294,6 +296,20 @@ bool has_pairs_in_rows(const config::TableReader& table, const config::TableForm
   return table.header().size() == 3 || holds_times(table, 0) || !has_values(table, 1);
 }
 
+bool has_statistics_of_hosts(const config::TableReader& table, const config::TableFormat& format) {
+  if (!has_statistics_as_columns(table) || config::end_columns(table.header())) return false;
+  if (looks_like_matrix(table, format)) return false;
+  return columns_of_texts(table).size() < 2 || !has_pairs_in_rows(table, format);
+}
+
+// Pings from one place, with a row for each host, are a list of nodes.
+Inspection propose_pinged_hosts(const config::TableReader& table, const InspectOptions& options) {
+  if (NodeColumns{table}.quantities.contains(config::ColumnRole::latency)) return propose_nodes(options);
+  throw UserError(fmt::format(R"({}: its columns are statistics, and no places; expected a matrix, or the columns )"
+                              R"("from", "to" and "rtt_ms"; if each row is one host, call its round trip "rtt_ms")",
+                              options.file));
+}
+
 // The coordinator's region, and the regions with which it has a value.
 struct ChosenRegions {
   ChosenRegions(const network::PairTable& values, const std::string& path) {
@@ -374,6 +390,8 @@ Inspection propose_pings(const InspectOptions& options) {
       has_pairs_in_rows(head, options.format) ||
       (!options.column.empty() && head.header().size() > 2 && !looks_like_matrix(head, options.format));
   if (!has_pairs && !options.column.empty()) throw UserError("--column: all columns of a matrix are used; remove it");
+  if (options.column.empty() && has_statistics_of_hosts(head, options.format))
+    return propose_pinged_hosts(head, options);
   const config::TableFormat format =
       has_pairs ? config::format_of_pairs(options.file, options.format)
                 : network::corrected_matrix_format(head, options.format).value_or(options.format);
