@@ -139,15 +139,15 @@ SettingValues retry_values(const Draft& draft) {
   const bool has_faults = config.faults.can_lose();
   if (!draft.has_shards() || !(draft.has_deadline() || (notices_leave && has_faults))) return {};
   const std::uint64_t written = config.protocol.reassign;
-  // The first retries are a protection. Further ones must save some work, but they cost almost nothing.
-  const double steps_under_faults = written == 0 ? -0.5 : 0.1;
+  // If the written retries lose no work, further ones must show their gain.
+  const bool is_protection = has_faults && (written == 0 || draft.size().run.loss > 0);
   return {{.name = "0",
            .change = set_field<std::uint64_t>(lost_work_field(), "/protocol/reassign", written, 0),
            .is_default = !has_faults},
           {.name = "8",
            .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
            .is_default = has_faults,
-           .steps = has_faults ? steps_under_faults : 1}};
+           .steps = is_protection ? -0.5 : 1}};
 }
 
 // An asynchronous assignment that is sent again gets twice the time. Without a bound, a miner that returns from a long

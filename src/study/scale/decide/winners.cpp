@@ -70,7 +70,7 @@ std::optional<Screened> without_change(Designs& designs, const Screened& winner,
   const bool is_protection = entry.value.steps < 0;
   const bool tests_protection = is_protection && entry.value.fitted_to == FittedTo::round &&
                                 has_shown_cost_of_faults(designs, winner, with_change);
-  with_change.price = std::pow(kPriceOfStep, tests_protection ? 1 : std::min(entry.value.steps, 1.0));
+  with_change.price = std::pow(kPriceOfStep, is_protection && !tests_protection ? entry.value.steps : 1);
   if (tests_protection) with_change.seeds_of_lap = as_written.seeds_of_lap = kSeedsOfLap;
 
   const Scorer& scorer = designs.evaluator().scorer();

@@ -18,6 +18,10 @@ constexpr double kMessagesOfScreening = 2e4, kMessagesOfRace = 1e5;
 constexpr std::uint64_t kDistantSeeds = 10'000;
 constexpr double kNoDeadlineS = 1e7;
 
+std::optional<consensus::RatingOptions> ratings_of(const experiment::ExperimentConfig& config) {
+  return config.consensus ? config.consensus.make()->ratings() : std::nullopt;
+}
+
 // Returns how many rounds or seeds of so many messages fit.
 std::uint64_t count_within(double most_messages, double messages, std::uint64_t fewest, std::uint64_t most) {
   const double fitting = std::min(static_cast<double>(most), most_messages / std::max(1.0, messages));
@@ -230,7 +234,7 @@ std::vector<config::Override> Evaluator::made_calm(Change change, std::uint64_t 
     if (!groups[group].slowdown.make()->keeps_speed())
       set.push_back({{"miners", std::to_string(group), "slowdown"}, "none"});
   // A lazy validator answers at once, but only one that rates can be lazy.
-  const char* const answering = study_.base().consensus.make()->ratings() ? "lazy" : "honest";
+  const char* const answering = ratings_of(study_.base()) ? "lazy" : "honest";
   const auto& validators = study_.base().validators;
   for (std::size_t group = 0; group < validators.size(); ++group)
     if (validators[group].behavior.make()->voting() == consensus::VotingBehavior::silent)
@@ -261,7 +265,7 @@ std::optional<double> Evaluator::time_of_work_s(std::uint64_t nodes, const Chang
 }
 
 std::optional<double> Evaluator::time_of_validators_s(std::uint64_t nodes, const Change& change) {
-  const std::optional<consensus::RatingOptions> ratings = study_.base().consensus.make()->ratings();
+  const std::optional<consensus::RatingOptions> ratings = ratings_of(study_.base());
   std::vector<config::Override> set = made_calm(change, ratings ? ratings->rounds_per_epoch : 1);
   if (ratings) set.push_back({{"consensus", "rating_deadline"}, kNoDeadlineS});
   const std::optional<Probe> calm = probes_.run({nodes, 0, set});
