@@ -133,6 +133,14 @@ class Ratings(Case):
             self.assertRegex(answer, r"^[^;(]*20 s", goal)
 
 
+class Fallback(Case):
+    def test_a_size_that_diverges_under_one_seed_leaves_the_decision_to_another(self):
+        self.folder.mkdir(exist_ok=True)
+        _, network, _ = draw_shipped(Judge(Program(PROGRAM, self.folder)), 1, 3)
+        self.assertIn("No decision", self.scale(network, "24"))
+        self.assertIn("Decision: 12 nodes", self.scale(network, "12,24"))
+
+
 class OrderOfGroups(Case):
     def test_the_decision_keeps_its_promise_and_its_wrong_work_with_the_groups_reversed(self):
         batch = {"type": "timing", "parameters": "125M", "number_size": "fp16", "step_work": "4 Pflop", "shards": 512}

@@ -49,7 +49,7 @@ std::string time_as_written(const ScaleReport& report, const study::CurvePoint& 
 Clause why_undecided(const ScaleReport& report, const study::Decision& decision) {
   if (decision.misses_all_ratings)
     return "at no size does a rating arrive, even with a longer `rating_deadline`, so the consensus pays no miner";
-  if (!report.target) return "no size or setting that was tried does useful work";
+  if (!report.target) return "no size or setting that was tried does useful work under every seed";
   return say("no size or setting that was tried reaches {} in {}", target_words(report),
              plural(decision.most_rounds, "round"));
 }

@@ -120,12 +120,16 @@ Winner winner_of(Designs& designs, const RaceResult& result) {
   return promised(designs, with_fewest_changes(designs, *result.best, result.rounds));
 }
 
-// A failed run may leave no winner. The config as written needs no evidence.
-Winner decision_of(Designs& designs, const RaceResult& result, const std::vector<Screened>& finalists) {
+// A run that fails or diverges may leave no winner. The listed sizes as written need no evidence, so the best one whose
+// runs all succeed takes its place.
+Winner decision_of(Designs& designs, const RaceResult& result) {
   Winner winner = winner_of(designs, result);
-  for (const Screened& finalist : finalists)
-    if (std::isinf(winner.cost) && designs.applied(finalist.design).change.empty())
-      winner = promised(designs, finalist.design);
+  if (std::isfinite(winner.cost)) return winner;
+  std::vector<Screened> sizes = map_together(designs.evaluator().study().sizes(),
+                                             [&](std::uint64_t nodes) { return designs.screen(ScaleDesign{nodes}); });
+  std::ranges::stable_sort(sizes, {}, &Screened::score);
+  for (const Screened& size : sizes)
+    if (std::isinf(winner.cost) && std::isfinite(size.score)) winner = promised(designs, size.design);
   return winner;
 }
 
@@ -181,7 +185,7 @@ Winners choose_winners(Designs& designs) {
   const RaceResult own_race = race_of(designs, finalists.own);
   Winner own, hardware, trade_off;
   together({[&] {
-              own = decision_of(designs, own_race, finalists.own);
+              own = decision_of(designs, own_race);
               if (const std::optional<ScaleDesign> changed = best_trade_off(designs, own))
                 trade_off = promised(designs, *changed);
             },
