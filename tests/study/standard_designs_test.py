@@ -49,6 +49,16 @@ class RareThings(Case):
             self.scale(CRASHES, *LARGE, f"--seed={seed}")
             self.assertLess(self.replayed_s(), 25, self.said)
 
+    def test_written_retries_do_not_cost_the_fitted_deadline(self):
+        stake = {"type": "lognormal", "median": 5, "sigma": 1}
+        miners = [{"count": 10, "stake": 50, "bandwidth": "1 Gbit/s", "cores": 32, "speed": "2 Gflop/s"},
+                  {"count": 90, "cores": 4, "stake": stake}]
+        task = {"type": "synthetic", "shards": 1000, "shard_time": "30 s", "shard_size": "100 kB", "result_size": "100 kB"}
+        crashes = {"churn": [{"type": "exponential", "up": "11000 h", "down": "40 min"}]}
+        self.scale({"rounds": 5, "task": task, "miners": miners, "faults": crashes,
+                    "protocol": {"deadline": "160 min", "reassign": 1}}, "--nodes=100")
+        self.assertIn("/protocol/deadline", self.decided()["set"], self.said)
+
     def test_settings_that_gain_only_together(self):
         stake = {"type": "lognormal", "median": 5, "sigma": 1}
         miners = [{"count": 1, "stake": 50, "speed": "10 Gflop/s", "bandwidth": "1 Gbit/s"},

@@ -139,15 +139,17 @@ SettingValues retry_values(const Draft& draft) {
   const bool has_faults = config.faults.can_lose();
   if (!draft.has_shards() || !(draft.has_deadline() || (notices_leave && has_faults))) return {};
   const std::uint64_t written = config.protocol.reassign;
-  // If the written retries lose no work, further ones must show their gain.
+  // If the written retries lose no work, the winner gives further ones back. Until then they are free, or their price
+  // would count against the fitted deadline that they come with.
   const bool is_protection = has_faults && (written == 0 || draft.size().run.loss > 0);
+  const double steps_without_need = has_faults ? 0 : 1;
   return {{.name = "0",
            .change = set_field<std::uint64_t>(lost_work_field(), "/protocol/reassign", written, 0),
            .is_default = !has_faults},
           {.name = "8",
            .change = set_field(lost_work_field(), "/protocol/reassign", written, std::max(written, kRetries)),
            .is_default = has_faults,
-           .steps = is_protection ? -0.5 : 1}};
+           .steps = is_protection ? -0.5 : steps_without_need}};
 }
 
 // An asynchronous assignment that is sent again gets twice the time. Without a bound, a miner that returns from a long
