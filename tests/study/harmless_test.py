@@ -172,7 +172,9 @@ class Lines(Case):
         self.assertIn("The group `old` gets no work.", said)
 
     def test_silent_validators_are_no_model_for_the_others(self):
-        said = self.scale({**RATED, "validators": [*RATED["validators"], SILENT]}, "16")
+        validators = [{"count": 4, "evaluation_time": "200 ms"}, SILENT]
+        consensus = {"type": "yuma", "rounds_per_epoch": 1, "rating_deadline": "120 s"}
+        said = self.scale(RATED | {"task": SHARDS, "validators": validators, "consensus": consensus}, "16,48")
         self.assertNotIn("evaluation_time=0", said)
 
     def test_the_gain_is_that_of_the_useful_work(self):
