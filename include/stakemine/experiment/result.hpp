@@ -450,7 +450,7 @@ struct Summary {
   std::vector<std::string> warning_kinds{};     ///< the RunNote::kind of each of the `warnings`
   /// The share of the assigned work without an accepted update. Absent before 0.14.0.
   std::optional<double> lost_work_share{};
-  /// Of an asynchronous run: the lost shards that are not in `work_total`. Absent before 0.15.0.
+  /// Counts the lost shards of an asynchronous run that `work_total` lacks. It is absent before 0.15.0.
   std::optional<double> work_given_up{};
 };
 

@@ -35,7 +35,7 @@ class TaskPeriods {
         starts_(table, start, Dimension::duration, options.unit),
         split_(SplitPeriod::open(table, start, end, options.format.value_or(TableFormat{}))) {}
 
-  // Of the current row.
+  // Returns the time between the start and the end in the current row.
   [[nodiscard]] double length_s(QuantityCells& ends) {
     if (!split_) return ends.instant() - starts_.instant();
     const double start_s = split_->start.read(table_);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// What a list of nodes says about the number, the speed and the bandwidth of its machines.
+/// Reads what a list of nodes says about the number, the speed and the bandwidth of its machines.
 #pragma once
 
 #include "stakemine/config/table_reader.hpp"

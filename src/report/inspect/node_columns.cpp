@@ -231,7 +231,7 @@ void NodeColumns::guess_stake() {
   is_stake_guessed = stake.has_value();
 }
 
-// Of several columns without a usual name, the largest is taken: the others are parts of it, shares or ranks.
+// If no column has a usual name, this takes the largest one. The others are parts of it, shares or ranks.
 void NodeColumns::find_stake() {
   const std::vector<std::string>& header = table_.header();
   bool is_usual = false;

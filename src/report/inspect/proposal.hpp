@@ -53,7 +53,7 @@ enum class LinksAre : std::uint8_t { cables, paths };
 [[nodiscard]] KindFit fit_of_nodes(const config::TableReader& table);
 /// Whether a list of nodes has other columns that could be a label and features.
 [[nodiscard]] bool nodes_may_be_data(const config::TableReader& table);
-/// How well each row fits two places and a measurement, as in a log of pings.
+/// Returns how well each row fits two places and a measurement, as in a log of pings.
 [[nodiscard]] KindFit fit_of_measured_pairs(const config::TableReader& table);
 /// Whether rows and columns have the same names, or the values form a square with a distinct diagonal.
 [[nodiscard]] bool looks_like_matrix(const config::TableReader& table, const config::TableFormat& format);

@@ -139,8 +139,8 @@ SettingValues retry_values(const Draft& draft) {
   const bool has_faults = config.faults.can_lose();
   if (!draft.has_shards() || !(draft.has_deadline() || (notices_leave && has_faults))) return {};
   const std::uint64_t written = config.protocol.reassign;
-  // If the written retries lose no work, the winner gives further ones back. Until then they are free, or their price
-  // would count against the fitted deadline that they come with.
+  // More retries are a protection if the config has none, or loses work with those that it has. Otherwise they add no
+  // penalty, because a fitted deadline always comes with them. The winner drops them again if they gain nothing.
   const bool is_protection = has_faults && (written == 0 || draft.size().run.loss > 0);
   const double steps_without_need = has_faults ? 0 : 1;
   return {{.name = "0",
