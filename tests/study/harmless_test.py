@@ -54,6 +54,15 @@ class TimeLimits(Case):
         slower = self.summary(self.decision(), "--set=/miners/0/background=0.2", "--rounds=30")
         self.assertLess(slower["lost_share"], 0.1, self.said)
 
+    def test_the_wait_of_a_tree_survives_slower_machines(self):
+        batch = {"type": "timing", "parameters": "1M", "step_time": "1 s"}
+        self.scale({"rounds": 4, "task": batch, "miners": [{"count": 20}], "faults": CRASH,
+                    "protocol": {"deadline": "10 min"}, "exchange": {"type": "tree", "aggregators": 2},
+                    "aggregation": "coordinate_median"}, "20")
+        self.assertIn("/exchange/wait", self.decided()["set"], self.said)
+        slower = self.summary(self.decision(), "--set=/miners/0/background=0.25", "--set=/faults={}")
+        self.assertEqual(slower["lost_share"], 0, self.said)
+
     def test_the_timeout_of_retransmissions_is_not_shortened(self):
         faults = {"loss": {"rate": "5 %", "retransmit": {"timeout": "1 s"}}}
         self.scale({"rounds": 6, "task": SHARDS, "miners": [{"count": 12}], "faults": faults,
@@ -89,6 +98,28 @@ class TimeLimits(Case):
         self.assertIn("Bottleneck at 16 nodes: the wait for missing ratings", self.said)
         slower = self.summary(decision, "--set=/validators/0/evaluation_time=1.25s")
         self.assertEqual((slower["consensus"]["missed_ratings"], slower["pay"]["unpaid_share"]), (0, 0))
+
+    def scale_votes(self, keys, has_ratings, **network):
+        """The keys of the votes stand in `quorum` beside ratings, and otherwise in `consensus` itself."""
+        rule = {"consensus": {"type": "quorum"} | keys}
+        if has_ratings:
+            rule = {"consensus": {"type": "yuma", "rating_deadline": "1 s", "quorum": keys}, "incentives": RATED["incentives"]}
+        validators = [{"count": 3, "latency": "100 ms"}, SILENT]
+        self.scale({"rounds": 8, "task": SHARDS, "miners": [{"count": 16}], "validators": validators} | rule | network, "16")
+        slower = self.summary(self.decision(), "--set=/validators/0/latency=200ms", "--set=/miners/0/background=0.2")
+        self.assertEqual(slower["quorum"]["uncommitted"], 0, self.said)
+        self.assertLess(slower["round_s"], 20, self.said)  # As written, it takes over a minute.
+
+    def test_the_wait_for_a_silent_leader_is_fitted(self):
+        for has_ratings in False, True:
+            self.scale_votes({"timeout": "1 s", "leader": {"timeout": "5 min"}}, has_ratings)
+            self.assertIn("the longest wait for a leader", self.said)
+
+    def test_the_wait_for_lost_votes_is_fitted(self):
+        for has_ratings in False, True:
+            self.scale_votes({"timeout": "5 min", "attempts": 10}, has_ratings, faults={"loss": {"rate": "5 %"}},
+                             protocol={"deadline": "10 s"})
+            self.assertIn("the longest wait for votes", self.said)
 
 
 class Ratings(Case):

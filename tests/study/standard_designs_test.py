@@ -49,6 +49,16 @@ class RareThings(Case):
             self.scale(CRASHES, *LARGE, f"--seed={seed}")
             self.assertLess(self.replayed_s(), 25, self.said)
 
+    def test_a_written_tree_gives_way_to_a_queue(self):
+        self.scale(CRASHES | {"exchange": {"type": "tree", "aggregators": 4}}, *LARGE)
+        self.assertLess(self.replayed_s(), 25, self.said)
+
+    def test_a_tree_stays_if_the_hub_is_slower(self):
+        network = EQUAL | {"task": TASK | {"result_size": "10 MB"}, "network": {"hub": {"bandwidth": "100 Mbit/s"}},
+                           "exchange": {"type": "tree", "aggregators": 4}}
+        self.scale(network, *LARGE)
+        self.assertEqual(self.read("out/decision.json")["exchange"]["type"], "tree", self.said)
+
     def test_written_retries_do_not_cost_the_fitted_deadline(self):
         stake = {"type": "lognormal", "median": 5, "sigma": 1}
         miners = [{"count": 10, "stake": 50, "bandwidth": "1 Gbit/s", "cores": 32, "speed": "2 Gflop/s"},

@@ -143,6 +143,12 @@ DesignRole role_of_other_exchange(const experiment::ExperimentConfig& config) {
   return trains_model(config) && !config.privacy ? DesignRole::setting : DesignRole::trade_off;
 }
 
+// The hub may replace a tree for any task, because the results reach the coordinator in both.
+DesignRole role_of_hub(const experiment::ExperimentConfig& config) {
+  if (config.exchange.is_tree() && !config.privacy) return DesignRole::setting;
+  return role_of_other_exchange(config);
+}
+
 // A sum passes the link of each miner twice, and half of these links have at least the median latency.
 double least_time_in_ring(const experiment::ExperimentConfig& config) {
   double latency_s = INFINITY;
@@ -204,7 +210,7 @@ SettingValues exchange_values(const Draft& draft) {
   values.push_back({.name = "hub",
                     .change = other_exchange(draft, config.exchange.is_direct() ? kHubForRing : kHub, "hub"),
                     .is_default = true,
-                    .role = role_of_other_exchange(config),
+                    .role = role_of_hub(config),
                     .companions = {{}, {{"queue", "guided"}, {"backups", "4"}, {"heartbeats", "on"}}},
                     .group = "hub"});
   add_direct_exchanges(draft, values);

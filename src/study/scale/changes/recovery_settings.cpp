@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the settings against faults and late work: retries, retransmission, pieces, time limits and a quorum.
 #include "stakemine/config/changes.hpp"
+#include "stakemine/consensus/consensus_rule.hpp"
 
 #include "config/value_like.hpp"
 #include "study/scale/changes/setting_values.hpp"
@@ -23,7 +24,7 @@ const config::FieldOptions& lost_work_field() {
 
 constexpr std::string_view kLongEnough = "long enough";
 constexpr double kUsualRounds = 4;
-constexpr std::array kRoundsOfDeadline{1.5, kUsualRounds, 10.0};
+constexpr std::array kRoundsOfDeadline{kMinFittedMultiple, kUsualRounds, 10.0};
 
 std::string name_of_deadline(double rounds) {
   return fmt::format("{} rounds", rounds);
@@ -54,6 +55,12 @@ const config::FieldOptions& wait_for_validators() {
   return kField;
 }
 
+// A rule that rates has the keys of its votes in an object of their own.
+std::string pointer_of_votes(const experiment::ExperimentConfig& config) {
+  const bool has_ratings = config.consensus && config.consensus.make()->ratings();
+  return has_ratings ? "/consensus/quorum" : "/consensus";
+}
+
 // Returns no values unless the config has this limit. A fitted value comes first, so that it wins a tie.
 SettingValues fitted_and_longer_values(const Draft& draft, std::string_view pointer, const config::FieldOptions& field,
                                        FittedTo fitted_to) {
@@ -61,7 +68,7 @@ SettingValues fitted_and_longer_values(const Draft& draft, std::string_view poin
   if (longer.empty()) return {};
   SettingValues values;
   double steps = 1;
-  for (const double multiple : {kRatingDeadlineMultiple, 4.0}) {
+  for (const double multiple : {kMinFittedMultiple, 4.0}) {
     values.push_back({.name = fmt::format("fitted, {} times", multiple),
                       .change = {{.path = config::pointer_tokens(pointer), .field = &field, .target = multiple}},
                       .steps = steps,
@@ -239,8 +246,9 @@ SettingValues wait_values(const Draft& draft) {
   if (!draft.has_tree()) return {};
   SettingValues values = values_of_written_limit(draft, "/exchange/wait");
   if (draft.written().faults.can_lose())
-    values.push_back(
-        {.name = "fitted", .change = time_limit_in_rounds("/exchange/wait", 1.2), .fitted_to = FittedTo::round});
+    values.push_back({.name = "fitted",
+                      .change = time_limit_in_rounds("/exchange/wait", kMinFittedMultiple),
+                      .fitted_to = FittedTo::round});
   return values;
 }
 
@@ -252,11 +260,13 @@ SettingValues rating_deadline_values(const Draft& draft) {
 }
 
 SettingValues vote_timeout_values(const Draft& draft) {
-  return fitted_and_longer_values(draft, "/consensus/quorum/timeout", wait_for_validators(), FittedTo::validators);
+  const std::string pointer = pointer_of_votes(draft.written()) + "/timeout";
+  return fitted_and_longer_values(draft, pointer, wait_for_validators(), FittedTo::validators);
 }
 
 SettingValues leader_timeout_values(const Draft& draft) {
-  return fitted_and_longer_values(draft, "/consensus/quorum/leader/timeout", wait_for_validators(), FittedTo::silence);
+  const std::string pointer = pointer_of_votes(draft.written()) + "/leader/timeout";
+  return fitted_and_longer_values(draft, pointer, wait_for_validators(), FittedTo::silence);
 }
 
 // A quorum would drop the longest of unequal shards in every round.

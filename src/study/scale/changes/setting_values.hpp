@@ -41,7 +41,8 @@ inline constexpr std::string_view kLargeChunksLimit = "large chunks";
 [[nodiscard]] SettingValues retransmission_values(const Draft& draft);
 [[nodiscard]] SettingValues wait_values(const Draft& draft);
 inline constexpr std::string_view kRatingDeadlineLimit = "the wait for missing ratings";
-inline constexpr double kRatingDeadlineMultiple = 1.5;  ///< that of the shortest fitted value
+/// Every fitted time limit is at least this multiple of the time that is needed without faults.
+inline constexpr double kMinFittedMultiple = 1.5;
 [[nodiscard]] SettingValues rating_deadline_values(const Draft& draft);
 [[nodiscard]] SettingValues vote_timeout_values(const Draft& draft);
 [[nodiscard]] SettingValues leader_timeout_values(const Draft& draft);

@@ -14,7 +14,8 @@ namespace {
 
 constexpr std::array kTimeLimitsWithRow{"/protocol/deadline",         "/exchange/wait",
                                         "/consensus/rating_deadline", "/protocol/asynchronous/longest_retry",
-                                        "/consensus/quorum/timeout",  "/consensus/quorum/leader/timeout"};
+                                        "/consensus/quorum/timeout",  "/consensus/quorum/leader/timeout",
+                                        "/consensus/timeout",         "/consensus/leader/timeout"};
 
 // A row sees the values of the rows above it.
 const std::vector<Setting>& setting_table() {

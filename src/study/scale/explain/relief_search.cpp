@@ -88,7 +88,7 @@ Change shorter_rating_deadline(const experiment::ExperimentConfig& config, const
   const double written_s = seconds(*ratings->deadline);
   const std::optional<double> needed_s = comparison.evaluator().time_of_validators_s(comparison.nodes(), {});
   if (!needed_s) return {};
-  const double fitted_s = with_digits(kRatingDeadlineMultiple * *needed_s, 2);
+  const double fitted_s = with_digits(kMinFittedMultiple * *needed_s, 2);
   const double waited_s = comparison.base().wait_s("wait_votes_s") * static_cast<double>(ratings->rounds_per_epoch);
   if (fitted_s >= std::min(written_s, waited_s)) return {};
   return set_fields(kFitted, {{"/consensus/rating_deadline", quantity_word(fitted_s, config::Dimension::duration)}});
