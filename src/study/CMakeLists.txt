@@ -15,10 +15,10 @@ stakemine_module(NAME study
           scale/changes/change.cpp scale/changes/exchange_settings.cpp scale/changes/graph_changes.cpp
           scale/changes/levelling.cpp scale/changes/queue_settings.cpp scale/changes/recovery_settings.cpp
           scale/changes/scaled_values.cpp scale/changes/setting_menu.cpp scale/changes/settings.cpp
-          scale/changes/split_settings.cpp
+          scale/changes/split_settings.cpp scale/changes/time_limit_settings.cpp
           scale/evaluate/comparison.cpp scale/evaluate/confirmation.cpp scale/evaluate/designs.cpp
           scale/evaluate/evaluator.cpp scale/evaluate/miniature.cpp
-          scale/evaluate/probes.cpp scale/evaluate/vetoes.cpp
+          scale/evaluate/probes.cpp scale/evaluate/screening.cpp scale/evaluate/vetoes.cpp
           scale/explain/bottlenecks.cpp
           scale/explain/curve_checks.cpp scale/explain/relief_search.cpp scale/explain/remedies.cpp
           scale/explain/size_search.cpp

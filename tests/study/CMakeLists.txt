@@ -2,7 +2,7 @@
 stakemine_test(NAME study_test
   SOURCES cell_summary_test.cpp journal_test.cpp limits_test.cpp scale_test.cpp sweep_test.cpp
           limit_search_test.cpp relief_test.cpp tree_advice_test.cpp tree_runs_test.cpp judge_test.cpp
-          figure_estimate_test.cpp miniature_test.cpp race_of_designs_test.cpp
+          figure_estimate_test.cpp miniature_test.cpp race_of_designs_test.cpp climb_test.cpp
   LIBRARIES stakemine::study fmt::fmt)
 # Whole studies on several threads, by themselves: ThreadSanitizer watches these.
 stakemine_test(NAME study_threads_test SOURCES batch_test.cpp study_test.cpp together_test.cpp host_program_test.cpp

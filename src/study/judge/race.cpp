@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/judge/race.hpp"
 
+#include "stakemine/core/assert.hpp"
+
 #include "study/batch/together.hpp"
 #include "study/judge/figure_estimate.hpp"
 
@@ -15,29 +17,34 @@ struct Racer {
   std::vector<Probe> runs{};
 };
 
-double score_of_racer(const Racer& racer, const Scorer& scorer) {
-  return racer.entrant->price * scorer.cost(racer.runs);
+double penalised_time_of(const Racer& racer, const Scorer& scorer) {
+  return racer.entrant->required_gain * scorer.effective_time(racer.runs);
 }
 
-// Returns for each seed the logarithm of the factor by which the rival scores worse than the leader.
-std::vector<double> gaps_between(const Racer& rival, const Racer& leader, const Scorer& scorer) {
+// A run without useful work gets a huge but finite time, so that differences remain numbers.
+double logarithm_of_time(const Racer& racer, std::size_t seed, const Scorer& scorer) {
   constexpr double kFailure = 1e99;
-  const auto logarithm = [&](const Racer& racer, std::size_t seed) {
-    return std::log(racer.entrant->price * std::min(kFailure, scorer.cost({&racer.runs[seed], 1})));
-  };
+  const double effective_time = std::min(kFailure, scorer.effective_time({&racer.runs[seed], 1}));
+  return std::log(racer.entrant->required_gain * effective_time);
+}
+
+// Returns for each seed the logarithm of the factor by which the rival is worse than the leader.
+std::vector<double> gaps_between(const Racer& rival, const Racer& leader, const Scorer& scorer) {
+  const std::size_t seeds = std::min(rival.runs.size(), leader.runs.size());
+  STAKEMINE_ASSERT(seeds > 0, "only designs with runs are compared");
   std::vector<double> gaps;
-  for (std::size_t seed = 0; seed < std::min(rival.runs.size(), leader.runs.size()); ++seed)
-    gaps.push_back(logarithm(rival, seed) - logarithm(leader, seed));
+  for (std::size_t seed = 0; seed < seeds; ++seed)
+    gaps.push_back(logarithm_of_time(rival, seed, scorer) - logarithm_of_time(leader, seed, scorer));
   return gaps;
 }
 
-// A rival needs further seeds as long as it may be better than the leader by the price of two changed settings. One
-// seed gives no interval, so it drops only a rival that is far behind.
+// A rival needs further seeds as long as it may beat the leader by the required gain of two changed settings. One seed
+// gives no interval, so it drops only a rival that is far behind.
 bool may_overtake(const Racer& rival, const Racer& leader, const Scorer& scorer) {
   const std::vector<double> gaps = gaps_between(rival, leader, scorer);
   const std::optional<statistics::Interval> gap = statistics::student_interval(gaps);
   if (!gap) return gaps.front() < std::log(kGainOfFurtherLine);
-  return gap->low < -2 * std::log(kPriceOfStep);
+  return gap->low < -2 * std::log(kGainPerChange);
 }
 
 std::uint64_t seeds_of_next_lap(std::span<const Racer> racers) {
@@ -51,16 +58,17 @@ std::uint64_t seeds_of_next_lap(std::span<const Racer> racers) {
 std::optional<std::size_t> race(std::span<const Entrant> field, const Scorer& scorer) {
   constexpr std::uint64_t kMaxLaps = 4;
   constexpr std::uint64_t kMaxSeeds = kMaxLaps * kSeedsOfLap;
-  const auto score = [&](const Racer& racer) { return score_of_racer(racer, scorer); };
+  const auto penalised_time = [&](const Racer& racer) { return penalised_time_of(racer, scorer); };
   std::vector<Racer> racers;
   for (const Entrant& entrant : field) racers.push_back({&entrant});
-  for (std::uint64_t lap = 1, seeds = 0;; ++lap) {
+  std::uint64_t seeds = 0;
+  for (std::uint64_t lap = 1;; ++lap) {
     seeds = std::min(kMaxSeeds, seeds + seeds_of_next_lap(racers));
     for_each_together(racers, [&](Racer& racer) { racer.runs = racer.entrant->run(seeds); });
-    std::erase_if(racers, [&](const Racer& racer) { return std::isinf(score(racer)); });
+    std::erase_if(racers, [&](const Racer& racer) { return std::isinf(penalised_time(racer)); });
     if (racers.empty()) return std::nullopt;
 
-    const Racer leader = std::ranges::min(racers, {}, score);
+    const Racer leader = std::ranges::min(racers, {}, penalised_time);
     const bool has_met_faults = has_observed_faults(leader.runs);
     const auto is_beaten = [&](const Racer& racer) {
       return racer.entrant != leader.entrant && !may_overtake(racer, leader, scorer);
@@ -78,8 +86,9 @@ bool has_observed_faults(std::span<const Probe> runs) {
 }
 
 bool has_lost_screening(const Entrant& rival, const Entrant& favourite, const Scorer& scorer) {
-  const double real_cost = scorer.cost(favourite.run(favourite.seeds_of_lap));
-  const double luck = std::max(1.0, real_cost / scorer.cost(favourite.screened));
+  // The favourite was lucky in the search by the factor by which it is slower under new seeds.
+  const double time_in_race = scorer.effective_time(favourite.run(favourite.seeds_of_lap));
+  const double luck = std::max(1.0, time_in_race / scorer.effective_time(favourite.screened));
   const std::vector<double> gaps = gaps_between({&rival, rival.screened}, {&favourite, favourite.screened}, scorer);
   return std::ranges::min(gaps) >= std::log(luck);
 }

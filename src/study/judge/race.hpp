@@ -21,14 +21,14 @@ inline constexpr std::uint64_t kSeedsOfLap = 3;
 using SeedRuns = std::function<std::vector<Probe>(std::uint64_t seeds)>;
 
 struct Entrant {
-  double price = 1;             ///< the factor that turns its cost into its score
+  double required_gain = 1;     ///< as in score.hpp
   std::vector<Probe> screened;  ///< under the seeds of the search
   SeedRuns run;
   /// The seeds of a lap that the budget allows it, at least 1. A lap has the fewest among those who are still racing.
   std::uint64_t seeds_of_lap = kSeedsOfLap;
 };
 
-/// Returns the index of the winner; nothing if no entrant has a finite score. The earlier entrant wins a tie.
+/// Returns the index of the winner; nothing if no entrant has a finite effective time. The earlier entrant wins a tie.
 [[nodiscard]] std::optional<std::size_t> race(std::span<const Entrant> field, const Scorer& scorer);
 
 /// False if a random fault of the config has struck none of these runs.

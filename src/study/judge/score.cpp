@@ -16,44 +16,57 @@ Scorer::Scorer(const ScaleStudy& study)
       quorum_(study.base().protocol.quorum.value_or(1 / (1 + study.base().protocol.over_provisioning))),
       loses_otherwise_(study.base().protocol.deadline_s || study.base().faults.can_lose()) {}
 
-// A quorum counts miners or stake, so it may drop any share of the shards.
+// Returns the share of the work that the user wants to arrive. It is below 1 only under a quorum.
 double Scorer::wanted_share(const Probe& run) const {
   if (quorum_ == 1) return 1;
-  const double asked = quorum_ < 1 ? quorum_ : quorum_ / std::max(quorum_, run.participants.value_or(0));
-  return std::max(1 - run.missing_share(), loses_otherwise_ ? asked : 0);
+  // A quorum counts miners or stake, so it may drop any share of the shards. If nothing else drops work, all that is
+  // missing was dropped on purpose.
+  const double arrived_share = 1 - run.missing_share();
+  if (!loses_otherwise_) return std::max(arrived_share, 0.0);
+  const bool is_count = quorum_ > 1;
+  if (!is_count) return std::max(arrived_share, quorum_);
+  const double participants = std::max(quorum_, run.participants.value_or(0));
+  return std::max(arrived_share, quorum_ / participants);
 }
 
-// The time per useful work already contains one of the ten powers.
+// Returns the factor by which unwanted losses lengthen the effective time. It has one power less than kLossWeight,
+// because the time per useful work already contains one.
 double Scorer::weight_of_loss(std::span<const Probe> runs) const {
   const double wanted = mean_of_runs(runs, [this](const Probe& run) { return wanted_share(run); });
-  return std::pow(std::max(1.0, wanted / mean_of_runs(runs, &Probe::useful_share)), kLossWeight - 1);
+  const double useful = mean_of_runs(runs, &Probe::useful_share);
+  return std::pow(std::max(1.0, wanted / useful), kLossWeight - 1);
 }
 
 double Scorer::time_s(std::span<const Probe> runs) const {
   if (!has_target_) return mean_of_runs(runs, &Probe::round_s);
   const double successes = mean_of_runs(runs, [](const Probe& run) { return run.time_to_target_s ? 1.0 : 0.0; });
-  return successes > 0 ? mean_of_runs(runs, &Probe::time_s) / successes : INFINITY;
+  if (successes == 0) return INFINITY;
+  return mean_of_runs(runs, &Probe::time_s) / successes;
 }
 
-double Scorer::cost(std::span<const Probe> runs) const {
+double Scorer::effective_time(std::span<const Probe> runs) const {
   const double rated_share = mean_of_runs(runs, &Probe::rated_share);
   if (rated_share <= 0) return INFINITY;
   if (has_target_) return time_s(runs) / std::pow(rated_share, kLossWeight);
   const double work = mean_of_runs(runs, &Probe::rated_work);
-  if (work <= 0 || std::ranges::count(runs, experiment::Outcome::diverged, &Probe::outcome) > 0) return INFINITY;
+  const bool has_diverged = std::ranges::count(runs, experiment::Outcome::diverged, &Probe::outcome) > 0;
+  if (work <= 0 || has_diverged) return INFINITY;
   return time_s(runs) / work * weight_of_loss(runs);
 }
 
+// At best, the same machines lose nothing and have a parallel efficiency of 1.
 double Scorer::most_gain(std::span<const Probe> runs) const {
+  if (std::isinf(effective_time(runs))) return INFINITY;
   // Lost updates may cost any number of further rounds to a target.
-  if (std::isinf(cost(runs)) || (has_target_ && mean_of_runs(runs, &Probe::loss) > 0)) return INFINITY;
+  if (has_target_ && mean_of_runs(runs, &Probe::loss) > 0) return INFINITY;
   const double efficiency = std::ranges::min(runs, {}, &Probe::parallel_efficiency).parallel_efficiency.value_or(0);
-  return efficiency > 0 ? weight_of_loss(runs) / mean_of_runs(runs, &Probe::rated_share) / efficiency : INFINITY;
+  if (efficiency > 0) return weight_of_loss(runs) / mean_of_runs(runs, &Probe::rated_share) / efficiency;
+  return INFINITY;
 }
 
 double Scorer::time_without_loss(std::span<const Probe> runs) const {
-  if (has_target_ || std::isinf(cost(runs))) return INFINITY;
-  return cost(runs) * mean_of_runs(runs, &Probe::rated_work) / mean_of_runs(runs, &Probe::useful_share);
+  if (has_target_ || std::isinf(effective_time(runs))) return INFINITY;
+  return effective_time(runs) * mean_of_runs(runs, &Probe::rated_work) / mean_of_runs(runs, &Probe::useful_share);
 }
 
 bool Scorer::learns_less(std::span<const Probe> before, std::span<const Probe> after) const {
@@ -62,17 +75,22 @@ bool Scorer::learns_less(std::span<const Probe> before, std::span<const Probe> a
 }
 
 double wrong_share_of(const Probe& run) {
-  return run.loss < 1 ? std::max(0.0, 1 - run.useful_share / (1 - run.loss)) : 0;
+  const double delivered_share = 1 - run.loss;
+  if (delivered_share > 0) return std::max(0.0, 1 - run.useful_share / delivered_share);
+  return 0;
 }
 
-// A network that delivers nothing has no wrong share to compare with.
 std::vector<double> added_wrong_shares(std::span<const ProbePair> pairs) {
   std::vector<double> added;
-  for (const auto& [before, after] : pairs)
-    added.push_back(before.loss < 1 ? wrong_share_of(after) - wrong_share_of(before) : 0);
+  for (const auto& [before, after] : pairs) {
+    // A network that delivers nothing has no wrong share to compare with.
+    const bool has_delivered = before.loss < 1;
+    added.push_back(has_delivered ? wrong_share_of(after) - wrong_share_of(before) : 0);
+  }
   return added;
 }
 
+// Narrow the two-sided interval to a one-sided one.
 // The one-sided quantile of Student's t for 23 degrees of freedom is 1.714, and the two-sided one is 2.069.
 bool has_more_wrong_work(std::span<const ProbePair> pairs) {
   constexpr double kOneSided = 1.714 / 2.069;
@@ -80,7 +98,8 @@ bool has_more_wrong_work(std::span<const ProbePair> pairs) {
   const std::optional<statistics::Interval> interval = statistics::student_interval(added);
   if (!interval) return false;
   const double mean = statistics::mean(added);
-  return mean - kOneSided * (mean - interval->low) > kToleratedWrongShare;
+  const double lower_bound = mean - kOneSided * (mean - interval->low);
+  return lower_bound > kToleratedWrongShare;
 }
 
 double mean_of_runs(std::span<const Probe> runs, const std::function<std::optional<double>(const Probe&)>& figure) {

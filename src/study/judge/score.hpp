@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// The one score by which `scale` compares sizes and settings. Lower is better.
+/// Defines the numbers by which `scale` compares sizes and settings. None of them is money.
+///
+/// - The *effective time* of a design is its time for a unit of useful work, made longer for the work that it loses.
+/// - Its *required gain* is the factor that it must gain to be worth its changes and its nodes.
+/// - Its *penalised time* is the product of the two. The design with the shortest penalised time wins.
 #pragma once
 
 #include "study/judge/advice_check.hpp"
@@ -9,8 +13,8 @@
 namespace stakemine::study {
 
 /// Each changed setting must gain this factor, and so must ten times the nodes.
-inline constexpr double kPriceOfStep = 1.04;
-/// A further line of the answer must score this many times better than the decision.
+inline constexpr double kGainPerChange = 1.04;
+/// A further line of the answer must gain this factor over the decision.
 inline constexpr double kGainOfFurtherLine = 1.25;
 
 class Scorer {
@@ -18,17 +22,18 @@ class Scorer {
   explicit Scorer(const ScaleStudy& study);
 
   /// Returns the time per assigned work, divided by the tenth power of the useful share. Losing 1 % of the work thus
-  /// costs about 10 %, unless the user's quorum drops it. Missed ratings are lost work. With a target, the cost is
-  /// time_s(), and only missed ratings add to it. The cost is infinite without runs, useful work or a success.
-  [[nodiscard]] double cost(std::span<const Probe> runs) const;
+  /// adds about 10 %, unless the user's quorum drops it. Missed ratings are lost work. With a target, the result is
+  /// time_s(), and only missed ratings add to it. It is infinite without runs, useful work or a success.
+  [[nodiscard]] double effective_time(std::span<const Probe> runs) const;
   /// Returns the mean time of a round. With a target, it returns the total time over the successes.
   [[nodiscard]] double time_s(std::span<const Probe> runs) const;
-  /// Returns the largest factor by which the same machines could lower that cost. It is infinite if it is unknown.
+  /// Returns the largest factor by which the same machines could shorten the effective time. It is infinite if it is
+  /// unknown.
   [[nodiscard]] double most_gain(std::span<const Probe> runs) const;
-  /// Returns the round time that has the same cost if nothing is lost. It is infinite if it is unknown.
+  /// Returns the round time that has the same effective time if nothing is lost. It is infinite if it is unknown.
   [[nodiscard]] double time_without_loss(std::span<const Probe> runs) const;
 
-  /// Whether a change gives a worse model. A target measures the quality itself. The runs are paired by their places.
+  /// Whether a change gives a worse model. A target measures the quality itself. The runs are paired by their indices.
   [[nodiscard]] bool learns_less(std::span<const Probe> before, std::span<const Probe> after) const;
 
   [[nodiscard]] bool has_target() const { return has_target_; }
@@ -58,7 +63,7 @@ inline constexpr std::uint64_t kSeedsOfVeto = 24;
 /// Returns the mean of a figure over some runs; 0 without any.
 [[nodiscard]] double mean_of_runs(std::span<const Probe> runs,
                                   const std::function<std::optional<double>(const Probe&)>& figure);
-/// Pairs two lists of runs by their places, as far as both reach.
+/// Pairs two lists of runs by their indices, as far as both reach.
 [[nodiscard]] std::vector<ProbePair> paired_runs(std::span<const Probe> before, std::span<const Probe> after);
 
 }  // namespace stakemine::study

@@ -89,17 +89,17 @@ void add_new_trees(const Draft& draft, SettingValues& values) {
   const std::string link = quantity_word(link_of_new_aggregators(draft.size()), config::Dimension::bandwidth);
   const Change tree = other_exchange(draft, is_hub ? kForHub : kForRing, "tree") + tree_shape("bandwidth", link) +
                       miners_in_turn(config);
-  const auto add = [&](const char* name, const Change& shape, double steps) {
+  const auto add = [&](const char* name, const Change& shape, double counted_changes) {
     values.push_back({.name = name,
                       .change = tree + shape,
                       .role = DesignRole::hardware,
-                      .steps = steps,
-                      .companions = {{{"queue", "none"}}}});
+                      .counted_changes = counted_changes,
+                      .companions = {{{Setting::queue, "none"}}}});
     if (is_hub) values.back().relieves = {name_of(Limit::hub), name_of(Limit::messages), name_of(Limit::links)};
   };
   // Further levels need many more machines, so they must gain as much as a further line of the answer.
   add("deep tree", tree_shape("fan_in", std::max<std::uint64_t>(2, near_power_of_nodes(draft, 0.25))),
-      1 + std::log(kGainOfFurtherLine) / std::log(kPriceOfStep));
+      1 + std::log(kGainOfFurtherLine) / std::log(kGainPerChange));
   // A tree sends one sum for each aggregator across the border of a region, so one aggregator there sends least.
   if (!config.network.make()->places().empty()) add("smallest tree", tree_shape("aggregators", 1), 1);
   add("small tree", tree_shape("aggregators", near_power_of_nodes(draft, 1.0 / 3)), 1.5);
@@ -110,12 +110,12 @@ void add_new_trees(const Draft& draft, SettingValues& values) {
 void add_tree_shapes(const Draft& draft, const network::TreeOptions& tree, SettingValues& values) {
   const std::uint64_t nodes = draft.written().miner_count();
   const std::uint64_t lowest = tree.aggregators.value_or((nodes - 1) / tree.fan_in.value_or(nodes) + 1);
-  const auto add = [&](std::string name, Change shape, bool needs_more, double steps) {
+  const auto add = [&](std::string name, Change shape, bool needs_more, double counted_changes) {
     const std::string group = shape.front().path.back();
     values.push_back({.name = std::move(name),
                       .change = std::move(shape),
                       .role = needs_more ? DesignRole::hardware : DesignRole::setting,
-                      .steps = steps,
+                      .counted_changes = counted_changes,
                       .group = group});
   };
   for (const int sixths : {2, 3, 4}) {
@@ -179,16 +179,16 @@ void add_direct_exchanges(const Draft& draft, SettingValues& values) {
                       .role = role_of_other_exchange(config),
                       .group = name});
     if (!is_direct) values.back().relieves = {name_of(Limit::hub)};
-    if (draft.has_shards() && type == "all_reduce") values.back().companions.push_back({{"sums", "on"}});
+    if (draft.has_shards() && type == "all_reduce") values.back().companions.push_back({{Setting::sums, "on"}});
   };
   add("ring", "all_reduce", "");
   // As a trade-off, the ring stands for all direct exchanges.
   if (role_of_other_exchange(config) != DesignRole::setting && !is_direct) {
-    values.back().least_s_of_miner = least_time_in_ring(config);
+    values.back().min_s_per_miner = least_time_in_ring(config);
     return;
   }
-  add("all to all", "all_reduce", "all_to_all");
-  values.back().steps = 1.5;
+  add(kAllToAll, "all_reduce", "all_to_all");
+  values.back().counted_changes = 1.5;
   if (config.exchange.selects_numbers()) add("gathering ring", "all_gather", "ring");  // Such updates have no sums.
 }
 
@@ -207,12 +207,13 @@ SettingValues exchange_values(const Draft& draft) {
   if (!config.aggregation.make()->is_weighted_mean() || config.exchange.is_gossip() ||
       !config.exchange.pattern.info().is_built_in)
     return values;
-  values.push_back({.name = "hub",
-                    .change = other_exchange(draft, config.exchange.is_direct() ? kHubForRing : kHub, "hub"),
-                    .is_default = true,
-                    .role = role_of_hub(config),
-                    .companions = {{}, {{"queue", "guided"}, {"backups", "4"}, {"heartbeats", "on"}}},
-                    .group = "hub"});
+  values.push_back(
+      {.name = kHubExchange,
+       .change = other_exchange(draft, config.exchange.is_direct() ? kHubForRing : kHub, "hub"),
+       .is_default = true,
+       .role = role_of_hub(config),
+       .companions = {{}, {{Setting::queue, "guided"}, {Setting::backups, "4"}, {Setting::heartbeats, "on"}}},
+       .group = "hub"});
   add_direct_exchanges(draft, values);
   if (tree == nullptr) add_new_trees(draft, values);
   return values;
@@ -230,7 +231,7 @@ SettingValues server_values(FieldChange parts) {
     values.push_back({.name = fmt::format("{} times", factor),
                       .change = {parts},
                       .role = DesignRole::hardware,
-                      .steps = 1 + static_cast<double>(values.size()) / 2,
+                      .counted_changes = 1 + static_cast<double>(values.size()) / 2,
                       .relieves = {parts.limit()}});
   }
   return values;
@@ -238,11 +239,11 @@ SettingValues server_values(FieldChange parts) {
 
 // Makes the shared links that limit the config as written ten times as fast, or all of them.
 SettingValues shared_link_values(const Draft& draft) {
-  const auto faster = [](const char* name, const Change& fields, double steps) {
+  const auto faster = [](const char* name, const Change& fields, double counted_changes) {
     return SettingValue{.name = name,
                         .change = within_factor(shared_links_among(fields), kLargestPurchase),
                         .role = DesignRole::hardware,
-                        .steps = steps};
+                        .counted_changes = counted_changes};
   };
   return {faster("limiting", draft.size().limiting.shared_links, 1), faster("all", draft.size().reliefs, 1.5)};
 }
@@ -273,7 +274,7 @@ SettingValues compression_values(const Draft& draft) {
     values.push_back({.name = fmt::format("{} bits", bits),
                       .change = std::move(change),
                       .role = has_target ? DesignRole::setting : DesignRole::trade_off,
-                      .steps = 1 + static_cast<double>(values.size()) / 2,
+                      .counted_changes = 1 + static_cast<double>(values.size()) / 2,
                       .relieves = {name_of(Limit::hub), name_of(Limit::links), "the aggregators' links"}});
   }
   return values;

@@ -69,8 +69,8 @@ std::vector<std::string_view> limits_of_overhead() {
 
 // Without heartbeats, a long chunk would miss a deadline that is short enough to notice a crash.
 NamedValues with_protection(const Draft& draft, NamedValues values) {
-  values.push_back({"heartbeats", "on"});
-  if (draft.written().faults.can_lose()) values.push_back({"retries", "8"});
+  values.push_back({Setting::heartbeats, "on"});
+  if (draft.written().faults.can_lose()) values.push_back({Setting::retries, "8"});
   return values;
 }
 
@@ -87,37 +87,40 @@ Change other_queue(const Draft& draft, QueueOrder order, const config::FieldOpti
   change = change + (queue.sizes_chunks ? tuning<std::uint64_t>("chunk", rules.chunk, 1) : without_factor(draft));
   if (queue.is_shared) change = change + tuning("steal", rules.steal, true);
   // Probes have no effect beside heartbeats.
-  const bool has_heartbeats = draft.chosen("heartbeats").empty() ? rules.heartbeat : draft.chosen("heartbeats") == "on";
+  const bool has_heartbeats =
+      draft.chosen(Setting::heartbeats).empty() ? rules.heartbeat : draft.chosen(Setting::heartbeats) == "on";
   if (is_written && queue.probes_by_default && !has_heartbeats) change = change + tuning("probe", rules.probe, true);
   return change;
 }
 
 SettingValue guided_queue(const Draft& draft) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", kMismatchLimit)};
-  const NamedValues usual = with_protection(draft, {{"backups", "4"}});
+  const NamedValues usual = with_protection(draft, {{Setting::backups, "4"}});
   SettingValue guided{.name = "guided",
                       .change = other_queue(draft, QueueOrder::guided, kQueue),
                       .role = role_of_chunks(draft),
                       .companions = {usual}};
-  for (const NamedValue& more : NamedValues{{"factor", "1"}, {"prefetch", "1"}, {"sums", "on"}})
+  for (const NamedValue& more : NamedValues{{Setting::factor, "1"}, {Setting::prefetch, "1"}, {Setting::sums, "on"}})
     guided.companions.emplace_back(usual).push_back(more);
   // The first chunks of a fast miner are large, and a slow miner takes very long to check one of them whole.
-  if (draft.written().protocol.verification) guided.companions.emplace_back(usual).push_back({"pieces", "on"});
+  if (draft.written().protocol.verification)
+    guided.companions.emplace_back(usual).push_back({Setting::pieces, kWithPieces});
   return guided;
 }
 
 SettingValue queue_of_fixed_chunks(const Draft& draft, const char* name, QueueOrder order) {
   static const config::FieldOptions kQueue{.relief = config::becomes("", "the division of the work")};
   const auto with_chunk = [&](const char* chunk) {
-    return with_protection(draft, {{"chunk", chunk}, {"pieces", "off"}});
+    return with_protection(draft, {{Setting::chunk, chunk}, {Setting::pieces, "off"}});
   };
   SettingValue queue{.name = name,
                      .change = other_queue(draft, order, kQueue),
                      .companions = {with_chunk("4 turns"), with_chunk("32 turns")},
                      .relieves = limits_of_imbalance(),
-                     .group = "chunk"};
+                     .group = Setting::chunk};
   // A single chunk differs from a plain assignment mainly by its backups.
-  if (order == QueueOrder::by_stake) queue.companions.emplace_back(with_chunk("1 turn")).push_back({"backups", "4"});
+  if (order == QueueOrder::by_stake)
+    queue.companions.emplace_back(with_chunk("1 turn")).push_back({Setting::backups, "4"});
   if (has_single_chunks(draft.written())) queue.companions.emplace_back();
   return queue;
 }
@@ -237,8 +240,10 @@ SettingValues backup_values(const Draft& draft) {
   const auto slows_down = [](const experiment::MinerGroup& group) { return !group.slowdown.make()->keeps_speed(); };
   const std::uint64_t written = written_rules(draft).backups;
   SettingValues values = counts_of(draft, "backups", written, {"slow miners", "faults"});
-  if (!values.empty() && written == 0 && std::ranges::any_of(draft.written().miners, slows_down))
-    values.back().steps = -0.5;
+  if (!values.empty() && written == 0 && std::ranges::any_of(draft.written().miners, slows_down)) {
+    values.back().is_protection = true;
+    values.back().counted_changes = 0.5;
+  }
   return values;
 }
 

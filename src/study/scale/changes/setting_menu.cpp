@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/changes/setting_menu.hpp"
 
+#include "stakemine/core/assert.hpp"
+
 #include "study/judge/score.hpp"
 #include "study/scale/changes/setting_values.hpp"
 
@@ -16,101 +18,129 @@ ScaleDesign with_values(ScaleDesign design, const NamedValues& values) {
   return design;
 }
 
+// A design that does not name the setting has the written value, which is the one that changes nothing.
 bool has_value(const ScaleDesign& design, const AppliedDesign::Entry& entry) {
-  const auto own = design.values.find(entry.setting);
-  return own != design.values.end() ? own->second == entry.value.name : entry.value.change.empty();
+  const auto chosen = design.values.find(entry.setting);
+  if (chosen == design.values.end()) return entry.value.change.empty();
+  return chosen->second == entry.value.name;
+}
+
+// Returns the value that the design has chosen in this row; nothing if it has chosen none, or if that does not apply.
+std::optional<SettingValue> chosen_value(const SettingRow& row, const Draft& draft) {
+  const std::string_view name = draft.chosen(row.setting);
+  if (name.empty()) return std::nullopt;
+  SettingValues values = row.values(draft);
+  const auto value = std::ranges::find(values, name, &SettingValue::name);
+  if (value != values.end()) return std::move(*value);
+  STAKEMINE_ASSERT(values.empty() || row.list == ValueList::varying, "a design names a value that its setting has");
+  return std::nullopt;
 }
 
 }  // namespace
 
 const AppliedDesign& SettingMenu::apply(const ScaleDesign& design) {
-  const auto [place, is_new] = applied_.try_emplace(design);
-  AppliedDesign& applied = place->second;
+  const auto [cached, is_new] = applied_.try_emplace(design);
+  AppliedDesign& applied = cached->second;
   if (!is_new) return applied;
+
   Draft draft{size_, design};
-  for (const Setting& setting : settings_) {
-    if (draft.chosen(setting.name).empty()) continue;
-    SettingValues values = setting.values(draft);
-    const auto value = std::ranges::find(values, draft.chosen(setting.name), &SettingValue::name);
-    if (value == values.end()) continue;
+  for (const SettingRow& row : rows_) {
+    std::optional<SettingValue> value = chosen_value(row, draft);
+    if (!value) continue;
     draft.add(value->change);
     applied.change = std::move(applied.change) + value->change;
     if (!value->change.empty()) applied.role = std::max(applied.role, value->role);
-    applied.entries.push_back({setting.name, std::move(*value)});
+    applied.entries.push_back({row.setting, std::move(*value)});
   }
   applied.text = text_of_changes(overrides_of(applied.change));
   applied.has_queue = draft.queue().has_value();
   applied.has_heartbeats = applied.has_queue && draft.queue()->heartbeat;
-  applied.needed_budget = applied.change.empty() ? 0 : needed_budget(draft);
+  if (!applied.change.empty()) applied.needed_budget = needed_budget(draft);
   return applied;
 }
 
 bool SettingMenu::is_legal(const ScaleDesign& design) {
   const AppliedDesign& applied = apply(design);
-  const auto [place, is_new] = is_legal_.try_emplace(applied.text);
-  if (is_new) place->second = study::is_legal(size_.config, applied.change);
-  return place->second;
+  const auto [cached, is_new] = is_legal_.try_emplace(applied.text);
+  if (is_new) cached->second = study::is_legal(size_.config, applied.change);
+  return cached->second;
 }
 
 std::optional<ScaleDesign> SettingMenu::with(const ScaleDesign& design, NamedValues values) {
-  for (; !values.empty(); values.pop_back())
-    if (ScaleDesign changed = with_values(design, values); is_legal(changed)) return changed;
+  while (!values.empty()) {
+    ScaleDesign changed = with_values(design, values);
+    if (is_legal(changed)) return changed;
+    values.pop_back();
+  }
   return std::nullopt;
 }
 
 std::vector<AppliedDesign::Entry> SettingMenu::all_values(const ScaleDesign& design) const {
   std::vector<AppliedDesign::Entry> entries;
   Draft draft{size_, design};
-  for (const Setting& setting : settings_)
-    for (SettingValue& value : setting.values(draft)) {
-      if (value.name == draft.chosen(setting.name)) draft.add(value.change);
-      entries.push_back({setting.name, std::move(value)});
+  for (const SettingRow& row : rows_) {
+    for (SettingValue& value : row.values(draft)) {
+      const bool is_chosen = value.name == draft.chosen(row.setting);
+      if (is_chosen) draft.add(value.change);  // The rows below must see it.
+      entries.push_back({row.setting, std::move(value)});
     }
+  }
   return entries;
 }
 
 std::vector<Neighbour> SettingMenu::neighbours(const ScaleDesign& design) {
   std::vector<Neighbour> found;
-  std::set<std::string> known{apply(design).text};
+  std::set<std::string> known_configs{apply(design).text};
   for (const AppliedDesign::Entry& entry : all_values(design)) {
     if (has_value(design, entry)) continue;
     const auto& [setting, value] = entry;
-    for (NamedValues step : value.companions) {
-      step.insert(step.begin(), {setting, value.name});
-      if (const std::optional<ScaleDesign> other = with(design, step); other && known.insert(apply(*other).text).second)
-        found.push_back({*other, step, value.group.empty() ? setting : value.group, value.least_s_of_miner});
+    for (const NamedValues& companions : value.companions) {
+      NamedValues step{{setting, value.name}};
+      step.insert(step.end(), companions.begin(), companions.end());
+      const std::optional<ScaleDesign> changed = with(design, step);
+      if (!changed) continue;
+      const bool is_new = known_configs.insert(apply(*changed).text).second;
+      if (is_new) found.push_back({*changed, step, value.group.value_or(setting), value.min_s_per_miner});
     }
   }
   return found;
 }
 
-// Some defaults are only legal together, such as the hub and no sums.
+// Set all defaults at once, because some are only legal together, such as the hub and no sums.
 ScaleDesign SettingMenu::with_defaults(const ScaleDesign& design) {
   NamedValues defaults;
-  for (const auto& [setting, value] : all_values(design))
-    if (value.is_default && value.role == DesignRole::setting && !value.change.empty() &&
-        !design.values.contains(setting))
-      defaults.push_back({setting, value.name});
+  for (const auto& [setting, value] : all_values(design)) {
+    const bool keeps_job = value.role == DesignRole::setting;
+    const bool is_open = !design.values.contains(setting) && !value.change.empty();
+    if (value.is_default && keeps_job && is_open) defaults.push_back({setting, value.name});
+  }
   return with(design, defaults).value_or(design);
 }
 
+// Keep the last such value of each setting, because a row lists its most expensive hardware last.
 NamedValues SettingMenu::most_hardware(const ScaleDesign& design) const {
   NamedValues most;
   for (const auto& [setting, value] : all_values(design)) {
     if (value.role != DesignRole::hardware || value.change.empty()) continue;
-    if (!most.empty() && most.back().setting == setting) most.pop_back();
+    const bool has_cheaper_value = !most.empty() && most.back().setting == setting;
+    if (has_cheaper_value) most.pop_back();
     most.push_back({setting, value.name});
   }
   return most;
 }
 
-double SettingMenu::price(const ScaleDesign& design, const ScaleDesign& start) {
-  double steps = std::log10(static_cast<double>(design.nodes));
+double SettingMenu::required_gain(const ScaleDesign& design, const ScaleDesign& start) {
+  double changes = std::log10(static_cast<double>(design.nodes));  // Ten times the nodes count as one change.
   for (const AppliedDesign::Entry& entry : apply(design).entries) {
-    const bool is_protection = entry.value.steps < 0;  // It is welcome from every start.
-    if (is_protection ? !entry.value.change.empty() : !has_value(start, entry)) steps += entry.value.steps;
+    const SettingValue& value = entry.value;
+    if (value.is_protection) {
+      // Reward an added protection, even if the start has it too.
+      if (!value.change.empty()) changes -= value.counted_changes;
+    } else if (!has_value(start, entry)) {
+      changes += value.counted_changes;
+    }
   }
-  return std::pow(kPriceOfStep, steps);
+  return std::pow(kGainPerChange, changes);
 }
 
 }  // namespace stakemine::study

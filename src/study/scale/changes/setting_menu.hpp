@@ -14,31 +14,33 @@ namespace stakemine::study {
 /// Holds what a design makes of the config as written.
 struct AppliedDesign {
   struct Entry {
-    std::string setting;
+    SettingKey setting;
     SettingValue value;
   };
   std::vector<Entry> entries{};  ///< the design's values that apply, in the order of the table
   Change change{};               ///< its fitted time limits are still multiples of a round
   std::string text{};            ///< is equal for designs that give equal configs
   DesignRole role = DesignRole::setting;
-  bool has_queue = false, has_heartbeats = false;
+  bool has_queue = false;
+  bool has_heartbeats = false;
   double needed_budget = 0;  ///< of a study that can afford to simulate it
 };
 
 /// Holds a design that differs from another one in one setting, and in the companions of its value.
 struct Neighbour {
   ScaleDesign design;
-  NamedValues step;   ///< the values that differ, the main one first
-  std::string group;  ///< of the main value
-  double least_s_of_miner = 0;
+  NamedValues step;            ///< the values that differ, the main one first
+  AdviceGroup group;           ///< of the main value
+  double min_s_per_miner = 0;  ///< of the main value
 };
 
 class SettingMenu {
  public:
-  explicit SettingMenu(WrittenSize size) : size_(std::move(size)), settings_(settings_of(size_)) {}
+  explicit SettingMenu(WrittenSize size) : size_(std::move(size)), rows_(settings_of(size_)) {}
   SettingMenu(const SettingMenu&) = delete;
   SettingMenu& operator=(const SettingMenu&) = delete;
 
+  /// Asserts that each value is in the list of its setting, wherever that applies and has a ValueList::fixed.
   [[nodiscard]] const AppliedDesign& apply(const ScaleDesign& design);
   [[nodiscard]] bool is_legal(const ScaleDesign& design);
   /// Sets these values, but leaves out the last ones until the config is legal. Returns nothing if not even the first
@@ -52,16 +54,16 @@ class SettingMenu {
   /// Returns the most expensive value of each setting that adds hardware.
   [[nodiscard]] NamedValues most_hardware(const ScaleDesign& design) const;
 
-  /// Returns the factor that turns the cost of a design into its score. It grows with the nodes, and with each setting
-  /// that differs from the start of the climb.
-  [[nodiscard]] double price(const ScaleDesign& design, const ScaleDesign& start);
+  /// Returns the gain that a design must bring to be worth its nodes, and the settings in which it differs from the
+  /// start of the climb.
+  [[nodiscard]] double required_gain(const ScaleDesign& design, const ScaleDesign& start);
 
  private:
   /// Returns all values of all settings, as they are in this design.
   [[nodiscard]] std::vector<AppliedDesign::Entry> all_values(const ScaleDesign& design) const;
 
   WrittenSize size_;
-  std::vector<Setting> settings_;  // They refer to `size_`.
+  std::vector<SettingRow> rows_;  // They refer to `size_`.
   std::map<ScaleDesign, AppliedDesign> applied_;
   std::map<std::string, bool> is_legal_;  // by AppliedDesign::text
 };

@@ -32,21 +32,23 @@ inline constexpr std::string_view kLargeChunksLimit = "large chunks";
 [[nodiscard]] double needed_budget(const Draft& draft);
 
 // recovery_settings.cpp
-[[nodiscard]] SettingValues deadline_values(const Draft& draft);
 [[nodiscard]] SettingValues retry_values(const Draft& draft);
-[[nodiscard]] SettingValues longest_retry_values(const Draft& draft);
 [[nodiscard]] SettingValues heartbeat_values(const Draft& draft);
 [[nodiscard]] SettingValues probe_values(const Draft& draft);
 [[nodiscard]] SettingValues piece_values(const Draft& draft);
 [[nodiscard]] SettingValues retransmission_values(const Draft& draft);
-[[nodiscard]] SettingValues wait_values(const Draft& draft);
-inline constexpr std::string_view kRatingDeadlineLimit = "the wait for missing ratings";
+[[nodiscard]] SettingValues quorum_values(const Draft& draft);
+
+// time_limit_settings.cpp
 /// Every fitted time limit is at least this multiple of the time that is needed without faults.
 inline constexpr double kMinFittedMultiple = 1.5;
+inline constexpr std::string_view kRatingDeadlineLimit = "the wait for missing ratings";
+[[nodiscard]] SettingValues deadline_values(const Draft& draft);
+[[nodiscard]] SettingValues longest_retry_values(const Draft& draft);
+[[nodiscard]] SettingValues wait_values(const Draft& draft);
 [[nodiscard]] SettingValues rating_deadline_values(const Draft& draft);
 [[nodiscard]] SettingValues vote_timeout_values(const Draft& draft);
 [[nodiscard]] SettingValues leader_timeout_values(const Draft& draft);
-[[nodiscard]] SettingValues quorum_values(const Draft& draft);
 /// Lists longer values of a written time limit. Only a fitted value may be shorter, because the shortest limit that
 /// loses nothing in the model would lose work in a real network.
 [[nodiscard]] SettingValues time_limit_values(const Draft& draft, FieldChange limit);

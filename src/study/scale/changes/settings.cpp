@@ -18,72 +18,84 @@ constexpr std::array kTimeLimitsWithRow{"/protocol/deadline",         "/exchange
                                         "/consensus/timeout",         "/consensus/leader/timeout"};
 
 // A row sees the values of the rows above it.
-const std::vector<Setting>& setting_table() {
-  static const std::vector<Setting> kTable{
-      {"shards", shard_values},
-      {"weighting", weighting_values},
-      {"rounding", rounding_values},
-      {"matched steps", matched_step_values},
-      {"queue", queue_values},
-      {"chunk", chunk_values},
-      {"factor", factor_values},
-      {"stealing", stealing_values},
-      {"prefetch", prefetch_values},
-      {"backups", backup_values},
-      {"per core", per_core_values},
-      {"exchange", exchange_values},
-      {"tree order", tree_order_values},
-      {"sums", sum_values},
-      {"retransmission", retransmission_values},
-      {"deadline", deadline_values},
-      {"heartbeats", heartbeat_values},
-      {"probe", probe_values},
-      {"pieces", piece_values},
-      {"retries", retry_values},
-      {"longest retry", longest_retry_values},
-      {"wait", wait_values},
-      {"rating deadline", rating_deadline_values},
-      {"vote timeout", vote_timeout_values},
-      {"leader timeout", leader_timeout_values},
-      {"shared links", shared_link_values},
-      {"compression", compression_values},
-      {"quorum", quorum_values},
+const std::vector<SettingRow>& setting_table() {
+  static const std::vector<SettingRow> kTable{
+      {Setting::shards, shard_values, ValueList::varying},
+      {Setting::weighting, weighting_values},
+      {Setting::rounding, rounding_values},
+      {Setting::matched_steps, matched_step_values},
+      {Setting::queue, queue_values},
+      {Setting::chunk, chunk_values},
+      {Setting::factor, factor_values},
+      {Setting::stealing, stealing_values},
+      {Setting::prefetch, prefetch_values},
+      {Setting::backups, backup_values},
+      {Setting::per_core, per_core_values},
+      {Setting::exchange, exchange_values, ValueList::varying},
+      {Setting::tree_order, tree_order_values},
+      {Setting::sums, sum_values},
+      {Setting::retransmission, retransmission_values},
+      {Setting::deadline, deadline_values, ValueList::varying},
+      {Setting::heartbeats, heartbeat_values},
+      {Setting::probe, probe_values},
+      {Setting::pieces, piece_values, ValueList::varying},
+      {Setting::retries, retry_values},
+      {Setting::longest_retry, longest_retry_values, ValueList::varying},
+      {Setting::wait, wait_values, ValueList::varying},
+      {Setting::rating_deadline, rating_deadline_values, ValueList::varying},
+      {Setting::vote_timeout, vote_timeout_values, ValueList::varying},
+      {Setting::leader_timeout, leader_timeout_values, ValueList::varying},
+      {Setting::shared_links, shared_link_values},
+      {Setting::compression, compression_values},
+      {Setting::quorum, quorum_values},
   };
   return kTable;
 }
 
-// A field whose description names a relief that costs nothing, such as TCP's window, needs no row in the table.
+// Lists the values of a field whose description names a relief that costs nothing, such as TCP's window. Such a field
+// needs no row in the table.
 SettingValues described_values(const FieldChange& field) {
   using enum config::Relief::Kind;
-  if (advice_kind_of({&field, 1}) != AdviceKind::design || field.limit() == name_of(Limit::stake)) return {};
+  const bool costs_nothing = advice_kind_of({&field, 1}) == AdviceKind::design;
+  if (!costs_nothing || field.limit() == name_of(Limit::stake)) return {};
   if (field.kind() == becomes) return {{"relieved", {field}}};
   if (field.kind() != rises && field.kind() != falls) return {};
   return {{"10 times", moderated({field}, 10)},
-          {.name = "1000 times", .change = moderated({field}, 1000), .steps = 1.5}};
+          {.name = "1000 times", .change = moderated({field}, 1000), .counted_changes = 1.5}};
 }
 
-Setting constant_setting(std::string name, SettingValues values) {
-  return {std::move(name), [kept = std::move(values)](const Draft&) { return kept; }};
+// Returns a row whose values are the same in every design.
+SettingRow constant_row(SettingKey setting, SettingValues values) {
+  return {std::move(setting), [kept = std::move(values)](const Draft&) { return kept; }};
+}
+
+bool is_time_limit_without_row(const FieldChange& field) {
+  if (field.kind() != config::Relief::Kind::shortens) return false;
+  return std::ranges::count(kTimeLimitsWithRow, config::pointer_of(field.path)) == 0;
 }
 
 }  // namespace
 
-std::vector<Setting> settings_of(const WrittenSize& size) {
-  std::vector<Setting> settings = setting_table();
-  for (const FieldChange& parts : multipliers_of(size.config))
-    settings.insert(std::ranges::find(settings, "exchange", &Setting::name),
-                    constant_setting(config::pointer_of(parts.path), server_values(parts)));
+std::vector<SettingRow> settings_of(const WrittenSize& size) {
+  std::vector<SettingRow> rows = setting_table();
+  for (const FieldChange& parts : multipliers_of(size.config)) {
+    const SettingKey setting = SettingKey::of_field(config::pointer_of(parts.path));
+    const auto exchange = std::ranges::find(rows, SettingKey{Setting::exchange}, &SettingRow::setting);
+    rows.insert(exchange, constant_row(setting, server_values(parts)));
+  }
   for (const FieldChange& field : size.reliefs) {
-    const std::string name = config::pointer_of(field.path);
-    if (field.kind() == config::Relief::Kind::shortens && std::ranges::count(kTimeLimitsWithRow, name) == 0)
-      settings.push_back({name, [&field](const Draft& draft) { return time_limit_values(draft, field); }});
-    if (SettingValues values = described_values(field); !values.empty())
-      settings.push_back(constant_setting(name, std::move(values)));
+    const SettingKey setting = SettingKey::of_field(config::pointer_of(field.path));
+    if (is_time_limit_without_row(field)) {
+      const auto longer_values = [&field](const Draft& draft) { return time_limit_values(draft, field); };
+      rows.push_back({setting, longer_values, ValueList::varying});
+    }
+    SettingValues values = described_values(field);
+    if (!values.empty()) rows.push_back(constant_row(setting, std::move(values)));
   }
   const Change levelling = levellings_of(size.config, kLargestPurchase).to_typical;
-  settings.push_back(
-      constant_setting("levelling", {{.name = "typical", .change = levelling, .role = DesignRole::levelling}}));
-  return settings;
+  const SettingValue typical{.name = "typical", .change = levelling, .role = DesignRole::levelling};
+  rows.push_back(constant_row(Setting::levelling, {typical}));
+  return rows;
 }
 
 void Draft::add(const Change& change) {
@@ -91,9 +103,10 @@ void Draft::add(const Change& change) {
   set_.insert(set_.end(), set.begin(), set.end());
 }
 
-std::string_view Draft::chosen(const std::string& setting) const {
+std::string_view Draft::chosen(const SettingKey& setting) const {
   const auto found = design_->values.find(setting);
-  return found == design_->values.end() ? std::string_view{} : found->second;
+  if (found == design_->values.end()) return {};
+  return found->second;
 }
 
 const config::Value* Draft::changed(std::string_view pointer) const {
@@ -109,12 +122,13 @@ bool Draft::has_shards() const {
 double Draft::shards() const {
   if (const config::Value* const each = changed("/task/shards_per_miner"))
     return each->number() * static_cast<double>(written().miner_count());
-  const config::Value* const all = changed("/task/shards");
-  return all != nullptr ? all->number() : size_->run.shards;
+  if (const config::Value* const all = changed("/task/shards")) return all->number();
+  return size_->run.shards;
 }
 
 std::optional<protocol::DispatchConfig> Draft::queue() const {
-  if (changed("/protocol/dispatch") != nullptr) return std::nullopt;
+  const bool is_removed = changed("/protocol/dispatch") != nullptr;
+  if (is_removed) return std::nullopt;
   std::optional<protocol::DispatchConfig> rules = written().protocol.dispatch;
   if (const config::Value* const order = changed("/protocol/dispatch/queue")) {
     rules = rules.value_or(protocol::DispatchConfig{});
@@ -130,29 +144,33 @@ std::optional<protocol::DispatchConfig> Draft::queue() const {
 }
 
 bool Draft::has_deadline() const {
-  const config::Value* const deadline = changed("/protocol/deadline");
-  return deadline != nullptr ? !deadline->is_null() : written().protocol.deadline_s.has_value();
+  if (const config::Value* const deadline = changed("/protocol/deadline")) return !deadline->is_null();
+  return written().protocol.deadline_s.has_value();
 }
 
 bool Draft::has_tree() const {
-  const config::Value* const type = changed("/exchange/type");
-  return type != nullptr ? type->string() == "tree" : written().exchange.is_tree();
+  if (const config::Value* const type = changed("/exchange/type")) return type->string() == "tree";
+  return written().exchange.is_tree();
 }
 
 Change set_fields(const config::FieldOptions& field,
                   std::initializer_list<std::pair<std::string_view, config::Value>> values) {
   Change change;
   for (const auto& [pointer, value] : values) {
-    FieldChange& one = change.emplace_back(FieldChange{.path = config::pointer_tokens(pointer), .field = &field});
-    one.set.push_back({one.path, value});
+    FieldChange changed{.path = config::pointer_tokens(pointer), .field = &field};
+    changed.set.push_back({changed.path, value});
+    change.push_back(std::move(changed));
   }
   return change;
 }
 
 Change operator+(Change change, const Change& addition) {
-  const std::size_t own = change.size();
-  for (const FieldChange& field : addition)
-    if (std::ranges::count(std::span{change}.first(own), field.path, &FieldChange::path) == 0) change.push_back(field);
+  const std::size_t first_size = change.size();
+  for (const FieldChange& field : addition) {
+    const std::span<const FieldChange> first = std::span{change}.first(first_size);
+    const bool is_set = std::ranges::count(first, field.path, &FieldChange::path) > 0;
+    if (!is_set) change.push_back(field);
+  }
   return change;
 }
 

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /// Lists the settings among which `scale` decides. Each is a row of one table (settings.cpp), with a list of values
 /// that does not depend on the value in the user's config. A value may be a rule, so that chunks, deadlines and
-/// aggregators follow the size. A *design* is a size with a value for some settings.
+/// aggregators follow the size.
 ///
-/// To add a setting, write a function that lists its values, give it a row in the table, and add a case to
-/// tests/study/starts_test.py. The words for its fields belong in report/answer/change_names.cpp.
+/// To add a setting, give it an enumerator (scale_design.hpp), write a function that lists its values, give it a row in
+/// the table, and add a case to tests/study/starts_test.py. The words for its fields belong in
+/// report/answer/change_names.cpp.
 #pragma once
 
 #include "stakemine/study/limits.hpp"
 
 #include "study/runs/scale_record.hpp"
 #include "study/scale/changes/change.hpp"
+#include "study/scale/changes/scale_design.hpp"
 
 #include <functional>
 #include <initializer_list>
-#include <map>
+#include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 namespace stakemine::study {
@@ -28,12 +31,6 @@ enum class DesignRole : std::uint8_t {
   levelling,  ///< it brings the weakest machines or links to the level of the typical one
 };
 
-/// Names a value of a setting.
-struct NamedValue {
-  std::string setting, value;
-};
-using NamedValues = std::vector<NamedValue>;
-
 /// Says which time of a run without faults and stragglers a time limit is a multiple of.
 enum class FittedTo : std::uint8_t {
   nothing,
@@ -42,31 +39,28 @@ enum class FittedTo : std::uint8_t {
   validators,  ///< the time that those which answer need for the ratings and votes of an epoch
 };
 
+/// The advice lists one change for each group of values. A group is a whole setting, or has a name.
+using AdviceGroup = std::variant<SettingKey, std::string>;
+
 struct SettingValue {
   std::string name;  ///< is the same at every size
   Change change;     ///< is empty if the config as written has this value
   bool is_default = false;
   DesignRole role = DesignRole::setting;
-  /// A change must gain kPriceOfStep to this power. It is negative for a protection that is the default under faults.
-  double steps = 1;
+  /// The value counts as so many changes, each of which must gain kGainPerChange.
+  double counted_changes = 1;
+  /// A protection helps against faults that may be in none of the runs. So it need not gain anything: a design without
+  /// it must be better by its `counted_changes`.
+  bool is_protection = false;
   /// The value is tried once with each of these lists of further values, because some settings only gain together.
   /// The last values of a list are left out if the config is illegal with them.
   std::vector<NamedValues> companions{{}};
   std::vector<std::string_view> relieves{};  ///< the limits that may explain its gain, besides that of its fields
-  std::string group{};  ///< the advice lists one change for each setting, or for each such group of its values
-  FittedTo fitted_to = FittedTo::nothing;  ///< its first field is then a time limit, whose target is a multiple
-  double least_s_of_miner = 0;             ///< a round with this value takes at least so long for each miner with work
+  std::optional<AdviceGroup> group{};        ///< absent: that of its setting
+  FittedTo fitted_to = FittedTo::nothing;    ///< its first field is then a time limit, whose target is a multiple
+  double min_s_per_miner = 0;  ///< a round with this value takes at least so long for each miner with work
 };
 using SettingValues = std::vector<SettingValue>;
-
-struct ScaleDesign {
-  std::uint64_t nodes = 0;
-  /// The names of the values, by setting. The other settings are as written. A value that does not apply, such as a
-  /// prefetch without a queue, has no effect until it does.
-  std::map<std::string, std::string> values{};
-
-  auto operator<=>(const ScaleDesign&) const = default;
-};
 
 /// Holds the changes that runs of the largest size have shown to be needed.
 struct LimitingFields {
@@ -92,7 +86,7 @@ class Draft {
   [[nodiscard]] const WrittenSize& size() const { return *size_; }
   [[nodiscard]] const experiment::ExperimentConfig& written() const { return size_->config; }
   /// Returns the name of the design's value of any setting; empty if that is as written.
-  [[nodiscard]] std::string_view chosen(const std::string& setting) const;
+  [[nodiscard]] std::string_view chosen(const SettingKey& setting) const;
   /// Returns the value that a row above has given to this field; null if none has.
   [[nodiscard]] const config::Value* changed(std::string_view pointer) const;
 
@@ -110,13 +104,19 @@ class Draft {
   std::vector<config::Override> set_;
 };
 
-struct Setting {
-  std::string name;
+enum class ValueList : std::uint8_t {
+  fixed,    ///< wherever the setting applies, it has all its values
+  varying,  ///< some values exist only for some sizes or designs
+};
+
+struct SettingRow {
+  SettingKey setting;
   /// Returns no values if the setting does not apply.
   std::function<SettingValues(const Draft&)> values;
+  ValueList list = ValueList::fixed;
 };
 /// Returns the table, with further rows for the fields of this config that name a relief which costs nothing.
-[[nodiscard]] std::vector<Setting> settings_of(const WrittenSize& size);
+[[nodiscard]] std::vector<SettingRow> settings_of(const WrittenSize& size);
 
 /// Returns a change that sets these JSON pointers together. \param field gives its limit and caution, and is static.
 [[nodiscard]] Change set_fields(const config::FieldOptions& field,

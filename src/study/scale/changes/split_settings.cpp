@@ -14,6 +14,7 @@
 #include "tasks/draw_lengths.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include <fmt/core.h>
@@ -133,19 +134,23 @@ SettingValues shards_of_batch(const ExperimentConfig& config) {
                           "The coordinator then hands out the data, and the batch must have so many micro-batches.")};
   static const config::FieldOptions kFewer{
       .relief = config::becomes("", "large messages", "The smallest miners then get no work.")};
+  constexpr std::array kShardsPerMiner{std::pair{kManyShards, 20.0}, std::pair{"4 per miner", 4.0},
+                                       std::pair{"1 per miner", 1.0}, std::pair{"0.25 per miner", 0.25},
+                                       std::pair{"0.05 per miner", 0.05}};
   const std::optional<std::uint64_t> written = timing_of(config)->shards;
   SettingValues values;
-  for (const double per_miner : {20.0, 4.0, 1.0, 0.25, 0.05}) {
+  for (const auto& [name, per_miner] : kShardsPerMiner) {
     const double shards = round_shards(config, per_miner);
     if (written && shards >= static_cast<double>(*written)) continue;
     SettingValue& value = values.emplace_back(
-        SettingValue{.name = fmt::format("{} per miner", per_miner),
+        SettingValue{.name = name,
                      .change = batch_in_shards(config, shards, written ? kFewer : kFirst),
                      .role = has_single_chunks(config) ? DesignRole::trade_off : DesignRole::setting,
-                     .steps = 1 + static_cast<double>(values.size()) / 4,
-                     .companions = {{{"rounding", "D'Hondt"}}}});
+                     .counted_changes = 1 + static_cast<double>(values.size()) / 4,
+                     .companions = {{{Setting::rounding, "D'Hondt"}}}});
     if (written) value.relieves = {name_of(Limit::hub), name_of(Limit::links)};
-    if (!written && values.size() == 1) value.companions.push_back({{"rounding", "D'Hondt"}, {"weighting", "speed"}});
+    if (!written && values.size() == 1)
+      value.companions.push_back({{Setting::rounding, "D'Hondt"}, {Setting::weighting, "speed"}});
   }
   return values;
 }
@@ -197,16 +202,16 @@ SettingValues shard_values(const Draft& draft) {
   if (timing != nullptr && (timing->shards || timing->scaling == tasks::Scaling::strong))
     values = shards_of_batch(config);
   if (!is_unevenly_divided(config, draft.size().run)) return values;
-  double steps = 1;
+  double counted_changes = 1;
   for (const std::uint64_t parts : {10U, 100U, 1000U}) {
     // A queue would send a message for each of the finer shards.
     values.push_back({.name = fmt::format("{} times finer", parts),
                       .change = finer_shards(config, parts),
                       .role = DesignRole::trade_off,
-                      .steps = steps,
-                      .companions = {{{"queue", "none"}}},
+                      .counted_changes = counted_changes,
+                      .companions = {{{Setting::queue, "none"}}},
                       .group = "finer shards"});
-    steps += 0.5;
+    counted_changes += 0.5;
   }
   return values;
 }
@@ -215,7 +220,7 @@ SettingValues weighting_values(const Draft& draft) {
   static const config::FieldOptions kByStake{.relief = config::becomes("", kMismatchLimit)};
   const stake::AllocationConfig allocation = draft.written().allocation_or_default();
   if (!draft.has_shards() || !allocation.weighting.info().is_built_in) return {};
-  const std::vector<NamedValues> roundings{{}, {{"rounding", "D'Hondt"}}};
+  const std::vector<NamedValues> roundings{{}, {{Setting::rounding, "D'Hondt"}}};
   // If the miners are equally fast, the last two are equal, and the earlier one wins.
   SettingValues values{{.name = "stake", .change = other_weighting(allocation, kByStake, "stake"), .is_default = true},
                        {.name = "equal", .change = equal_work(allocation), .companions = roundings},

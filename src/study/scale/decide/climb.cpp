@@ -3,6 +3,9 @@
 
 #include "stakemine/core/assert.hpp"
 
+#include "study/batch/together.hpp"
+#include "study/runs/changes.hpp"
+
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -10,46 +13,60 @@
 namespace stakemine::study {
 namespace {
 
-// Halves the gaps on both sides of a size, on a logarithmic scale.
+// Returns the sizes that halve the gaps to the next smaller and the next larger size, on a logarithmic scale.
 std::vector<std::uint64_t> middles_around(std::uint64_t nodes, const std::set<std::uint64_t>& sizes) {
-  constexpr double kLeastGap = 2;  // The curve is flat at its peak, so a nearer size is just as good.
+  constexpr double kMinGap = 2;  // The curve is flat at its peak, so a nearer size is just as good.
+  const auto centre = sizes.find(nodes);
+  STAKEMINE_ASSERT(centre != sizes.end(), "the best size has been tried");
   std::vector<std::uint64_t> middles;
-  const auto own = sizes.find(nodes), end = std::ranges::next(own, 2, sizes.end());
-  for (auto below = std::ranges::prev(own, 1, sizes.begin()); std::next(below) != end; ++below) {
-    const auto low = static_cast<double>(*below), high = static_cast<double>(*std::next(below));
+  const auto add_middle = [&](std::uint64_t smaller, std::uint64_t larger) {
+    const auto low = static_cast<double>(smaller);
+    const auto high = static_cast<double>(larger);
     const auto middle = static_cast<std::uint64_t>(std::round(with_digits(std::sqrt(low * high), 2)));
-    if (high >= kLeastGap * low && !sizes.contains(middle)) middles.push_back(middle);
-  }
+    if (high >= kMinGap * low && !sizes.contains(middle)) middles.push_back(middle);
+  };
+  if (centre != sizes.begin()) add_middle(*std::prev(centre), nodes);
+  if (std::next(centre) != sizes.end()) add_middle(nodes, *std::next(centre));
   return middles;
+}
+
+// Returns the design with one setting as the start has it.
+ScaleDesign with_value_of_start(ScaleDesign design, const SettingKey& setting, const ScaleDesign& start) {
+  design.values.erase(setting);
+  if (start.values.contains(setting)) design.values.emplace(setting, start.values.at(setting));
+  return design;
 }
 
 }  // namespace
 
 Screened Climb::from(const ScaleDesign& first) {
-  Screened best = designs_.screen(first, start_);
-  // The neighbours of a vetoed design only need to beat the config as written.
-  if (vetoes_ == Vetoes::obeyed && designs_.is_vetoed(first)) {
-    best.score = std::max(best.score, designs_.screen({first.nodes}).score);
-  } else if (std::isfinite(best.score)) {
+  Screened best = screening_.screen(first, start_);
+  if (vetoes_ == Vetoes::obeyed && screening_.is_vetoed(first)) {
+    // The neighbours of a vetoed design only need to beat the config as written.
+    const Screened written = screening_.screen({first.nodes});
+    best.penalised_time = std::max(best.penalised_time, written.penalised_time);
+  } else if (best.is_usable()) {
     seen_.push_back(best);
   }
-  for (ScaleDesign before; before != best.design;) {
-    before = best.design;
-    const double score = best.score;
-    best = at_best_size(without_idle_values(with_best_values(best)));
-    if (best.design != before) STAKEMINE_ASSERT(best.score < score, "each step of a climb improves its score");
+  for (;;) {
+    Screened next = with_best_values(best);
+    next = without_idle_values(std::move(next));
+    next = at_best_size(next);
+    if (next.design == best.design) return next;
+    STAKEMINE_ASSERT(next.penalised_time < best.penalised_time, "each step of a climb is an improvement");
+    best = std::move(next);
   }
-  return best;
 }
 
 Screened Climb::best_of(Screened best, std::vector<Screened> others) {
-  std::erase_if(others, [this](const Screened& one) {
-    return std::isinf(one.score) || designs_.applied(one.design).role > role_;
+  std::erase_if(others, [this](const Screened& other) {
+    return !other.is_usable() || screening_.applied(other.design).role > role_;
   });
-  std::ranges::stable_sort(others, {}, &Screened::score);
+  // Sort first, so that the dear test for a veto runs only until one design passes it.
+  std::ranges::stable_sort(others, {}, &Screened::penalised_time);
   for (const Screened& other : others) {
-    if (other.score < best.score) {
-      if (vetoes_ == Vetoes::obeyed && designs_.is_vetoed(other.design)) continue;
+    if (other.penalised_time < best.penalised_time) {
+      if (vetoes_ == Vetoes::obeyed && screening_.is_vetoed(other.design)) continue;
       best = other;
     }
     seen_.push_back(other);
@@ -58,53 +75,61 @@ Screened Climb::best_of(Screened best, std::vector<Screened> others) {
 }
 
 Screened Climb::best_of(const Screened& best, const std::vector<ScaleDesign>& others) {
-  return best_of(best, map_together(others, [this](const ScaleDesign& one) { return designs_.screen(one, start_); }));
+  const auto screen = [this](const ScaleDesign& design) { return screening_.screen(design, start_); };
+  return best_of(best, map_together(others, screen));
 }
 
-// All values are first tried side by side. The best of each other setting that gains is then added to the best of all.
 Screened Climb::with_best_values(const Screened& from) {
-  const std::vector<ScreenedNeighbour> tried = designs_.screen_neighbours(from, start_, {DesignRole::setting, role_});
+  // Try all values side by side, and take the best of all.
+  const std::vector<ScreenedNeighbour> tried = screening_.screen_neighbours(from, start_, {DesignRole::setting, role_});
   std::vector<Screened> results;
-  for (const ScreenedNeighbour& one : tried) results.push_back(one.result);
+  for (const auto& [neighbour, result] : tried) results.push_back(result);
   Screened best = best_of(from, std::move(results));
-  std::set<std::string> settings;
+
+  // Then try to add to it the best value of each setting that has gained alone.
+  std::set<SettingKey> added_settings;
   for (const auto& [neighbour, result] : tried) {
-    if (result.score >= from.score || !settings.insert(neighbour.step.front().setting).second) continue;
-    if (const std::optional<ScaleDesign> both = designs_.menu(from.design.nodes)->with(best.design, neighbour.step))
-      best = best_of(best, std::vector{*both});
+    if (result.penalised_time >= from.penalised_time) continue;
+    const bool is_best_of_setting = added_settings.insert(neighbour.step.front().setting).second;
+    if (!is_best_of_setting) continue;
+    const std::optional<ScaleDesign> both = screening_.menu(from.design.nodes)->with(best.design, neighbour.step);
+    if (both) best = best_of(best, std::vector{*both});
   }
   return best;
 }
 
+// Puts single settings back to those of the start, as long as that is better.
 Screened Climb::without_idle_values(Screened from) {
-  for (ScaleDesign before; before != from.design && std::isfinite(from.score);) {
-    before = from.design;
-    std::vector<ScaleDesign> fewer;
-    for (const auto& [setting, value] : designs_.applied(before).entries) {
-      ScaleDesign rest = before;
-      rest.values.erase(setting);
-      if (const auto first = start_.values.find(setting); first != start_.values.end()) rest.values.insert(*first);
-      if (rest != before) fewer.push_back(std::move(rest));
+  while (std::isfinite(from.penalised_time)) {
+    const ScaleDesign before = from.design;
+    std::vector<ScaleDesign> simpler;
+    for (const AppliedDesign::Entry& entry : screening_.applied(before).entries) {
+      ScaleDesign design = with_value_of_start(before, entry.setting, start_);
+      if (design != before) simpler.push_back(std::move(design));
     }
-    from = best_of(from, fewer);
+    from = best_of(from, simpler);
+    if (from.design == before) break;
   }
   return from;
 }
 
-// A size that is twice as slow even at full efficiency needs no run: the price of its nodes cannot make up for that.
+// Tries the settings at all listed sizes, and then halves the gaps around the best size.
 Screened Climb::at_best_size(const Screened& from) {
-  constexpr double kMostGainOfFewerNodes = 2;
-  const std::span<const std::uint64_t> listed = designs_.evaluator().study().sizes();
+  constexpr double kMaxGainOfFewerNodes = 2;
   Screened best = from;
-  std::set<std::uint64_t> sizes{from.design.nodes};
-  for (std::vector next(listed.begin(), listed.end()); !next.empty();) {
-    sizes.insert(next.begin(), next.end());
-    best = best_of(best, map_together(next, [&](std::uint64_t nodes) {
-                     if (designs_.least_cost(nodes) > kMostGainOfFewerNodes * best.cost) return Screened{};
-                     return designs_.screen(resized(from.design, nodes), start_);
-                   }));
-    if (std::isinf(best.score)) break;
-    next = middles_around(best.design.nodes, sizes);
+  const auto screen_size = [&](std::uint64_t nodes) {
+    // Skip a size that is twice as slow even at full efficiency. Its fewer nodes cannot make up for that.
+    if (screening_.min_effective_time(nodes) > kMaxGainOfFewerNodes * best.effective_time) return Screened{};
+    return screening_.screen(resized(from.design, nodes), start_);
+  };
+  const std::span<const std::uint64_t> listed = screening_.study().sizes();
+  std::vector<std::uint64_t> next_sizes(listed.begin(), listed.end());
+  std::set<std::uint64_t> tried_sizes{from.design.nodes};
+  while (!next_sizes.empty()) {
+    tried_sizes.insert(next_sizes.begin(), next_sizes.end());
+    best = best_of(best, map_together(next_sizes, screen_size));
+    if (std::isinf(best.penalised_time)) break;
+    next_sizes = middles_around(best.design.nodes, tried_sizes);
   }
   return best;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// Searches sizes and settings by hill climbing from one start. Its scores count the settings that differ from that
-/// start, so a climb from the defaults is the same whatever the user has written.
+/// Searches sizes and settings by hill climbing from one start. It counts the settings that differ from that start as
+/// changes, so a climb from the defaults is the same whatever the user has written.
 #pragma once
 
-#include "study/scale/evaluate/designs.hpp"
+#include "study/scale/evaluate/screening.hpp"
 
 #include <vector>
 
@@ -14,8 +14,8 @@ class Climb {
   enum class Vetoes : std::uint8_t { ignored, obeyed };
 
   /// \param role of the designs that it may take.
-  Climb(Designs& designs, ScaleDesign start, DesignRole role, Vetoes vetoes)
-      : designs_(designs), start_(std::move(start)), role_(role), vetoes_(vetoes) {}
+  Climb(Screening& screening, ScaleDesign start, DesignRole role, Vetoes vetoes)
+      : screening_(screening), start_(std::move(start)), role_(role), vetoes_(vetoes) {}
 
   /// Takes the best values, and then the best size, until nothing changes. Returns the design at which it ends.
   Screened from(const ScaleDesign& first);
@@ -23,14 +23,14 @@ class Climb {
   [[nodiscard]] const std::vector<Screened>& seen() const { return seen_; }
 
  private:
-  /// Returns the best of these. The earlier one wins a tie.
+  /// Returns the best of these that the climb may take, and adds the others to seen(). The earlier one wins a tie.
   [[nodiscard]] Screened best_of(Screened best, std::vector<Screened> others);
   [[nodiscard]] Screened best_of(const Screened& best, const std::vector<ScaleDesign>& others);
   [[nodiscard]] Screened with_best_values(const Screened& from);
   [[nodiscard]] Screened without_idle_values(Screened from);
   [[nodiscard]] Screened at_best_size(const Screened& from);
 
-  Designs& designs_;
+  Screening& screening_;
   ScaleDesign start_;
   DesignRole role_;
   Vetoes vetoes_;

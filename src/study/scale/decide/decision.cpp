@@ -45,7 +45,7 @@ class DecisionSearch {
 
   DecisionWithAdvice run() {
     const Winners winners = choose_winners(designs_);
-    const Winner &own = winners.own, &hardware = winners.hardware, &trade_off = winners.trade_off;
+    const Winner &own = winners.decision, &hardware = winners.hardware, &trade_off = winners.trade_off;
     evaluator_.progress().begin(SearchStage::advice);
     DecisionWithAdvice found;
     Decision& decision = found.decision;
@@ -146,7 +146,7 @@ class DecisionSearch {
   }
 
   std::optional<DecisionLine> line_of(const Winner& winner) {
-    if (std::isinf(winner.cost)) return std::nullopt;
+    if (!winner.exists()) return std::nullopt;
     const Promise& promise = winner.promise;
     const std::vector<Probe>& runs = promise.runs;
     DecisionLine line{.design = design_of(promise),

@@ -38,7 +38,7 @@ std::vector<HarmAgainstSize> harms_against_other_sizes(Designs& designs, const P
   std::vector<std::vector<Probe>> runs_of_sizes;
   for (const std::uint64_t nodes : designs.evaluator().study().sizes()) {
     std::vector<Probe> runs = runs_as_written(designs, nodes);
-    if (nodes == promise.nodes || std::isinf(designs.evaluator().scorer().cost(runs))) continue;
+    if (nodes == promise.nodes || std::isinf(designs.evaluator().scorer().effective_time(runs))) continue;
     sizes.push_back(nodes);
     runs_of_sizes.push_back(std::move(runs));
   }

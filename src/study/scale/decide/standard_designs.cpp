@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decide/standard_designs.hpp"
 
+#include "study/batch/together.hpp"
 #include "study/scale/decide/starts.hpp"
 
 #include <algorithm>
@@ -9,51 +10,61 @@
 namespace stakemine::study {
 namespace {
 
-ScaleDesign with_protection(Designs& designs, const ScaleDesign& design) {
-  if (!designs.evaluator().study().base().faults.can_lose()) return design;
-  return designs.menu(design.nodes)->with(design, {{"retries", "8"}, {"deadline", "1.5 rounds"}}).value_or(design);
+ScaleDesign with_protection(Screening& screening, const ScaleDesign& design) {
+  if (!screening.study().base().faults.can_lose()) return design;
+  const NamedValues protection{{Setting::retries, "8"}, {Setting::deadline, kShortestFitted}};
+  return screening.menu(design.nodes)->with(design, protection).value_or(design);
 }
 
-// A winner gives back the settings that it does not need. So a standard design pays for three of them at most, or a
-// slower rival with fewer changes could beat it by their price alone.
-Screened screen_on_base(Designs& designs, const NamedValues& values, const StandardBase& base, DesignRole role) {
-  constexpr double kMaxSteps = 3;
-  SettingMenu* const menu = designs.menu(base.design.nodes);
+Screened screen_on_base(Screening& screening, const NamedValues& values, const StandardBase& base, DesignRole role) {
+  constexpr double kMaxCountedChanges = 3;
+  SettingMenu* const menu = screening.menu(base.design.nodes);
   if (menu == nullptr) return {};
-  const ScaleDesign protected_base = with_protection(designs, base.design);
+  const ScaleDesign protected_base = with_protection(screening, base.design);
   const std::optional<ScaleDesign> design = menu->with(protected_base, values);
   if (!design || menu->apply(*design).role != role) return {};
-  Screened result = designs.screen(*design, base.start);
-  const double max_price = menu->price(protected_base, base.start) * std::pow(kPriceOfStep, kMaxSteps);
-  result.score = std::min(result.score, result.cost * max_price) * price_of_start(base.start);
+  Screened result = screening.screen(*design, base.start);
+
+  // Count at most three of its changes, because a winner gives back the settings that it does not need. Otherwise a
+  // slower rival could win only because it has fewer changes.
+  const double gain_of_base = menu->required_gain(protected_base, base.start);
+  const double max_required_gain = gain_of_base * std::pow(kGainPerChange, kMaxCountedChanges);
+  result.penalised_time = std::min(result.penalised_time, result.effective_time * max_required_gain);
+  result.penalised_time *= required_gain_of_start(base.start);
   return result;
 }
 
-Screened on_best_base(Designs& designs, const NamedValues& values, std::span<const StandardBase> bases,
+Screened on_best_base(Screening& screening, const NamedValues& values, std::span<const StandardBase> bases,
                       DesignRole role) {
+  if (bases.empty()) return {};
   const std::vector<Screened> results =
-      map_together(bases, [&](const StandardBase& base) { return screen_on_base(designs, values, base, role); });
-  return results.empty() ? Screened{} : std::ranges::min(results, {}, &Screened::score);
+      map_together(bases, [&](const StandardBase& base) { return screen_on_base(screening, values, base, role); });
+  return std::ranges::min(results, {}, &Screened::penalised_time);
 }
 
-Screened work_by_speed(Designs& designs, std::span<const StandardBase> bases, DesignRole role) {
-  NamedValues values{{"weighting", "speed"}, {"queue", "none"}, {"rounding", "D'Hondt"}};
-  Screened best = on_best_base(designs, values, bases, role);
-  if (std::isinf(best.score) || !designs.depends_on_order(best.design)) return best;
-  values.pop_back();
-  return on_best_base(designs, values, bases, role);
+Screened work_by_speed(Screening& screening, std::span<const StandardBase> bases, DesignRole role) {
+  const NamedValues by_speed{{Setting::weighting, "speed"}, {Setting::queue, "none"}};
+  NamedValues with_dhondt = by_speed;
+  with_dhondt.push_back({Setting::rounding, "D'Hondt"});
+  Screened best = on_best_base(screening, with_dhondt, bases, role);
+  if (best.is_usable() && screening.depends_on_order(best.design))
+    return on_best_base(screening, by_speed, bases, role);
+  return best;
 }
 
-Screened guided_with_backups(Designs& designs, std::span<const StandardBase> bases, DesignRole role) {
-  const NamedValues values{
-      {"queue", "guided"}, {"weighting", "speed"}, {"prefetch", "1"}, {"backups", "4"}, {"heartbeats", "on"}};
-  return on_best_base(designs, values, bases, role);
+Screened guided_with_backups(Screening& screening, std::span<const StandardBase> bases, DesignRole role) {
+  const NamedValues values{{Setting::queue, "guided"},
+                           {Setting::weighting, "speed"},
+                           {Setting::prefetch, "1"},
+                           {Setting::backups, "4"},
+                           {Setting::heartbeats, "on"}};
+  return on_best_base(screening, values, bases, role);
 }
 
 }  // namespace
 
-std::vector<Screened> standard_designs(Designs& designs, std::span<const StandardBase> bases, DesignRole role) {
-  return {work_by_speed(designs, bases, role), guided_with_backups(designs, bases, role)};
+std::vector<Screened> standard_designs(Screening& screening, std::span<const StandardBase> bases, DesignRole role) {
+  return {work_by_speed(screening, bases, role), guided_with_backups(screening, bases, role)};
 }
 
 }  // namespace stakemine::study

@@ -9,7 +9,7 @@
 /// Under faults, both have a fitted deadline and retries.
 #pragma once
 
-#include "study/scale/evaluate/designs.hpp"
+#include "study/scale/evaluate/screening.hpp"
 
 #include <span>
 #include <vector>
@@ -19,12 +19,12 @@ namespace stakemine::study {
 /// Holds a design to which the standard settings are added.
 struct StandardBase {
   ScaleDesign design;
-  ScaleDesign start;  ///< against which its changes are priced
+  ScaleDesign start;  ///< against which its changes are counted
 };
 
-/// Returns each standard design on the base where it screens best. Its score is infinite if no base makes it legal with
+/// Returns each standard design on the base where it screens best. It is not usable if no base makes it legal with
 /// this role, or if the budget cannot pay for it.
-[[nodiscard]] std::vector<Screened> standard_designs(Designs& designs, std::span<const StandardBase> bases,
+[[nodiscard]] std::vector<Screened> standard_designs(Screening& screening, std::span<const StandardBase> bases,
                                                      DesignRole role);
 
 }  // namespace stakemine::study

@@ -1,25 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "study/scale/decide/starts.hpp"
 
+#include "stakemine/core/assert.hpp"
+
 #include <cmath>
 #include <set>
 
 namespace stakemine::study {
 
-std::vector<ScaleDesign> starts_of(Designs& designs) {
-  const ScaleDesign written{designs.evaluator().largest()};
-  SettingMenu& menu = *designs.menu(written.nodes);
-  std::vector<ScaleDesign> all{written, menu.with_defaults(written)};
-  if (designs.evaluator().study().base().task.make()->miners_hold_data())
-    if (const auto sharded = menu.with(all.back(), {{"shards", "20 per miner"}, {"rounding", "D'Hondt"}}))
-      all.push_back(menu.with_defaults(*sharded));
-  std::set<std::string> known;
-  std::erase_if(all, [&](const ScaleDesign& start) { return !known.insert(menu.apply(start).text).second; });
-  return all;
+std::vector<ScaleDesign> starts_of(Screening& screening) {
+  const ScaleDesign written{screening.largest()};
+  SettingMenu* const menu = screening.menu(written.nodes);
+  STAKEMINE_ASSERT(menu != nullptr, "the largest size has a result");
+  const ScaleDesign defaults = menu->with_defaults(written);
+  std::vector<ScaleDesign> starts{written, defaults};
+  if (screening.study().base().task.make()->miners_hold_data()) {
+    const std::optional<ScaleDesign> sharded =
+        menu->with(defaults, {{Setting::shards, kManyShards}, {Setting::rounding, "D'Hondt"}});
+    if (sharded) starts.push_back(menu->with_defaults(*sharded));
+  }
+
+  std::vector<ScaleDesign> distinct;
+  std::set<std::string> known_configs;
+  for (const ScaleDesign& start : starts) {
+    const bool is_new = known_configs.insert(menu->apply(start).text).second;
+    if (is_new) distinct.push_back(start);
+  }
+  return distinct;
 }
 
-double price_of_start(const ScaleDesign& start) {
-  return start.values.empty() ? 1 : std::pow(kPriceOfStep, 1.25);
+double required_gain_of_start(const ScaleDesign& start) {
+  constexpr double kChangesOfOtherStart = 1.25;
+  const bool is_written = start.values.empty();
+  return is_written ? 1 : std::pow(kGainPerChange, kChangesOfOtherStart);
 }
 
 }  // namespace stakemine::study

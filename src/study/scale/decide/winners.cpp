@@ -22,7 +22,8 @@ std::uint64_t rounds_of_race(Designs& designs, std::span<const Screened> field) 
   return designs.evaluator().rounds_of_race(changes);
 }
 
-Entrant entrant_of(Designs& designs, const Screened& finalist, double price, std::uint64_t rounds) {
+Entrant entrant_of(Designs& designs, const Screened& finalist, double required_gain, std::uint64_t rounds) {
+  STAKEMINE_ASSERT(!finalist.runs.empty(), "a finalist has been screened");
   const auto run = [&designs, design = finalist.design, rounds](std::uint64_t seeds) {
     const std::optional<Change> change = designs.change_of(design);
     if (!change) return std::vector<Probe>{};
@@ -31,67 +32,74 @@ Entrant entrant_of(Designs& designs, const Screened& finalist, double price, std
     return runs;
   };
   const double messages = static_cast<double>(rounds) * finalist.runs.front().messages;
-  return {price, finalist.runs, run, designs.evaluator().seeds_of_lap(messages)};
+  return {required_gain, finalist.runs, run, designs.evaluator().seeds_of_lap(messages)};
 }
 
-// Only a winner is tested for a veto.
+// Tests only the winner for a veto. If it has one, the race is repeated without it.
 std::optional<Screened> race_among(Designs& designs, std::vector<Screened> field, std::uint64_t rounds) {
   for (;;) {
     std::vector<Entrant> entrants;
     for (const Screened& finalist : field)
-      entrants.push_back(entrant_of(designs, finalist, finalist.score / finalist.cost, rounds));
-    const std::optional<std::size_t> index = race(entrants, designs.evaluator().scorer());
-    if (!index) return std::nullopt;
-    if (!designs.is_vetoed(field[*index].design)) return field[*index];
-    field.erase(field.begin() + static_cast<std::ptrdiff_t>(*index));
+      entrants.push_back(entrant_of(designs, finalist, finalist.required_gain(), rounds));
+    const std::optional<std::size_t> winner = race(entrants, designs.scorer());
+    if (!winner) return std::nullopt;
+    if (!designs.is_vetoed(field[*winner].design)) return field[*winner];
+    field.erase(field.begin() + static_cast<std::ptrdiff_t>(*winner));
   }
 }
 
-// The race of a large network has few seeds, so its faults must be frequent enough to strike each run of the miniature.
-bool has_shown_cost_of_faults(Designs& designs, const Screened& winner, const Entrant& entrant) {
+// Whether faults have struck the first lap of the winner. The race of a large network has few seeds, so there they must
+// also be frequent enough to strike each run of the miniature.
+bool has_shown_effect_of_faults(Designs& designs, const Screened& winner, const Entrant& entrant) {
   const auto is_struck = [](const Probe& run) { return has_observed_faults({&run, 1}); };
-  if (designs.evaluator().has_miniature(winner.design.nodes) && !std::ranges::all_of(winner.runs, is_struck))
-    return false;
+  const bool is_large_network = designs.evaluator().has_miniature(winner.design.nodes);
+  if (is_large_network && !std::ranges::all_of(winner.runs, is_struck)) return false;
   return has_observed_faults(entrant.run(kSeedsOfLap));
 }
 
-// Returns the winner with one setting as written, if that scores no worse. A fitted deadline is the default only as
-// long as no runs have shown what the faults cost.
+// Returns the winner with one setting as written, if that wins a race against the winner itself.
 std::optional<Screened> without_change(Designs& designs, const Screened& winner, const AppliedDesign::Entry& entry,
                                        std::uint64_t rounds) {
   ScaleDesign design = winner.design;
   design.values.erase(entry.setting);
   if (designs.applied(design).role != designs.applied(winner.design).role) return std::nullopt;
-  Screened rest = designs.screen(design);
-  if (std::isinf(rest.cost)) return std::nullopt;
+  Screened simpler = designs.screen(design);
+  if (!simpler.is_usable()) return std::nullopt;
 
-  Entrant with_change = entrant_of(designs, winner, 1, rounds);
-  Entrant as_written = entrant_of(designs, rest, 1, rounds);
-  const bool is_protection = entry.value.steps < 0;
-  const bool tests_protection = is_protection && entry.value.fitted_to == FittedTo::round &&
-                                has_shown_cost_of_faults(designs, winner, with_change);
-  with_change.price = std::pow(kPriceOfStep, is_protection && !tests_protection ? entry.value.steps : 1);
-  if (tests_protection) with_change.seeds_of_lap = as_written.seeds_of_lap = kSeedsOfLap;
+  // The change must bring its gain, unless it is a protection. A fitted deadline loses this right once runs have shown
+  // the effect of the faults.
+  Entrant with_change = entrant_of(designs, winner, kGainPerChange, rounds);
+  Entrant as_written = entrant_of(designs, simpler, 1, rounds);
+  const SettingValue& value = entry.value;
+  const bool is_fitted_protection = value.is_protection && value.fitted_to == FittedTo::round;
+  if (is_fitted_protection && has_shown_effect_of_faults(designs, winner, with_change)) {
+    with_change.seeds_of_lap = kSeedsOfLap;
+    as_written.seeds_of_lap = kSeedsOfLap;
+  } else if (value.is_protection) {
+    with_change.required_gain = std::pow(kGainPerChange, -value.counted_changes);
+  }
 
-  const Scorer& scorer = designs.evaluator().scorer();
-  if (has_lost_screening(as_written, with_change, scorer)) return std::nullopt;
-  const bool scores_better = race(std::array{with_change, as_written}, scorer) == 1U;
-  if (!scores_better || designs.is_vetoed(design)) return std::nullopt;
-  return rest;
+  if (has_lost_screening(as_written, with_change, designs.scorer())) return std::nullopt;
+  const bool simpler_wins = race(std::array{with_change, as_written}, designs.scorer()) == 1U;
+  if (!simpler_wins || designs.is_vetoed(design)) return std::nullopt;
+  return simpler;
 }
 
-// The settings that depend on others are later in the table, so they go first.
+// Puts settings back to their written values until each remaining one is needed. It begins at the end of the table,
+// where the settings are that depend on others.
 ScaleDesign with_fewest_changes(Designs& designs, Screened winner, std::uint64_t rounds) {
-  for (ScaleDesign before; before != winner.design;) {
-    before = winner.design;
+  for (;;) {
+    const ScaleDesign before = winner.design;
     for (const AppliedDesign::Entry& entry : std::views::reverse(designs.applied(before).entries)) {
       if (entry.value.change.empty()) continue;
-      if (std::optional<Screened> rest = without_change(designs, winner, entry, rounds)) winner = std::move(*rest);
+      std::optional<Screened> simpler = without_change(designs, winner, entry, rounds);
+      if (simpler) winner = std::move(*simpler);
     }
+    if (winner.design == before) return winner.design;
   }
-  return winner.design;
 }
 
+// Measures the promise of a design. If the design can be the decision, the progress shows it as the best one.
 Winner promised(Designs& designs, const ScaleDesign& design) {
   Evaluator& evaluator = designs.evaluator();
   const std::optional<Change> change = designs.change_of(design);
@@ -99,8 +107,8 @@ Winner promised(Designs& designs, const ScaleDesign& design) {
   const bool is_decision = designs.applied(design).role == DesignRole::setting;
   if (is_decision) evaluator.progress().begin(SearchStage::promise);
   Winner winner{design, evaluator.promise(design.nodes, *change)};
-  winner.cost = evaluator.scorer().cost(winner.promise.runs);
-  if (is_decision && std::isfinite(winner.cost) && evaluator.has_all_runs())
+  winner.effective_time = designs.scorer().effective_time(winner.promise.runs);
+  if (is_decision && winner.exists() && evaluator.has_all_runs())
     evaluator.progress().offer(0, design_of_runs(evaluator, design.nodes, winner.promise.change, winner.promise.runs));
   return winner;
 }
@@ -121,54 +129,73 @@ Winner winner_of(Designs& designs, const RaceResult& result) {
 }
 
 // A run that fails or diverges may leave no winner. The listed sizes as written need no evidence, so the best one whose
-// runs all succeed takes its place.
+// runs all succeed is then the decision.
 Winner decision_of(Designs& designs, const RaceResult& result) {
   Winner winner = winner_of(designs, result);
-  if (std::isfinite(winner.cost)) return winner;
-  std::vector<Screened> sizes = map_together(designs.evaluator().study().sizes(),
-                                             [&](std::uint64_t nodes) { return designs.screen(ScaleDesign{nodes}); });
-  std::ranges::stable_sort(sizes, {}, &Screened::score);
-  for (const Screened& size : sizes)
-    if (std::isinf(winner.cost) && std::isfinite(size.score)) winner = promised(designs, size.design);
+  if (winner.exists()) return winner;
+  const auto screen_as_written = [&](std::uint64_t nodes) { return designs.screen(ScaleDesign{nodes}); };
+  std::vector<Screened> sizes = map_together(designs.study().sizes(), screen_as_written);
+  std::ranges::stable_sort(sizes, {}, &Screened::penalised_time);
+  for (const Screened& size : sizes) {
+    if (size.is_usable()) winner = promised(designs, size.design);
+    if (winner.exists()) break;
+  }
   return winner;
 }
 
-double cost_in_first_lap(Designs& designs, const Screened& finalist, std::uint64_t rounds) {
+double time_in_first_lap(Designs& designs, const Screened& finalist, std::uint64_t rounds) {
   const Entrant entrant = entrant_of(designs, finalist, 1, rounds);
-  return designs.evaluator().scorer().cost(entrant.run(entrant.seeds_of_lap));
+  return designs.scorer().effective_time(entrant.run(entrant.seeds_of_lap));
 }
 
-// The line with more hardware is printed only if it gains enough. Its race is not worth finishing if no entrant comes
-// near that gain in the first lap.
-Winner winner_with_hardware(Designs& designs, const std::vector<Screened>& finalists, const RaceResult& own) {
+// The line with more hardware is printed only if it gains enough. So its race is given up if no entrant comes near that
+// gain in the first lap.
+Winner winner_with_hardware(Designs& designs, const std::vector<Screened>& finalists, const RaceResult& of_settings) {
   if (finalists.empty()) return {};
-  if (own.best) {
+  if (of_settings.best) {
     const std::uint64_t rounds = rounds_of_race(designs, finalists);
-    const std::vector<double> costs =
-        map_together(finalists, [&](const Screened& finalist) { return cost_in_first_lap(designs, finalist, rounds); });
-    const double gain = cost_in_first_lap(designs, *own.best, own.rounds) / std::ranges::min(costs);
-    if (kPriceOfStep * gain < kGainOfFurtherLine) return {};
+    const std::vector<double> times =
+        map_together(finalists, [&](const Screened& finalist) { return time_in_first_lap(designs, finalist, rounds); });
+    const double gain = time_in_first_lap(designs, *of_settings.best, of_settings.rounds) / std::ranges::min(times);
+    if (kGainPerChange * gain < kGainOfFurtherLine) return {};
   }
   return winner_of(designs, race_of(designs, finalists));
+}
+
+// Drops the hardware that has shown less than half of the gain that its line needs, on a logarithmic scale. New seeds
+// may add to a gain, but hardly that much.
+void drop_weak_hardware(Finalists& finalists) {
+  if (finalists.settings.empty()) return;
+  const double time_without = finalists.settings.front().effective_time;
+  std::erase_if(finalists.hardware, [&](const Screened& finalist) {
+    return std::sqrt(kGainOfFurtherLine) * finalist.effective_time > time_without;
+  });
 }
 
 }  // namespace
 
 std::optional<ScaleDesign> best_trade_off(Designs& designs, const Winner& winner) {
-  if (std::isinf(winner.cost)) return std::nullopt;
-  const std::uint64_t largest = designs.evaluator().largest();
-  const double wanted_cost = designs.screen(winner.design).cost / kGainOfFurtherLine;
-  std::vector<Screened> good;
-  for (const ScaleDesign& first : std::set{winner.design, resized(winner.design, largest), ScaleDesign{largest}}) {
-    const Screened from = designs.screen(first);
-    if (std::isinf(from.cost)) continue;
-    for (const ScreenedNeighbour& one :
-         designs.screen_neighbours(from, {}, {DesignRole::trade_off, DesignRole::levelling}, from.cost / wanted_cost))
-      if (one.result.cost < wanted_cost) good.push_back(one.result);
+  if (!winner.exists()) return std::nullopt;
+  // Collect the trade-offs that gain enough, beside the winner, its settings at the largest size, and that size as
+  // written.
+  const double wanted_time = designs.screen(winner.design).effective_time / kGainOfFurtherLine;
+  const std::set bases{winner.design, resized(winner.design, designs.largest()), ScaleDesign{designs.largest()}};
+  const RoleRange roles{DesignRole::trade_off, DesignRole::levelling};
+  std::vector<Screened> candidates;
+  for (const ScaleDesign& design : bases) {
+    const Screened base = designs.screen(design);
+    if (!base.is_usable()) continue;
+    const double min_gain = base.effective_time / wanted_time;
+    for (const auto& [neighbour, result] : designs.screen_neighbours(base, {}, roles, min_gain))
+      if (result.effective_time < wanted_time) candidates.push_back(result);
   }
-  std::ranges::stable_sort(good, {}, &Screened::score);
-  for (const Screened& one : good)
-    if (!designs.is_vetoed(one.design)) return with_fewest_changes(designs, one, rounds_of_race(designs, {&one, 1}));
+
+  // Take the best one that has no veto.
+  std::ranges::stable_sort(candidates, {}, &Screened::penalised_time);
+  for (const Screened& candidate : candidates) {
+    if (designs.is_vetoed(candidate.design)) continue;
+    return with_fewest_changes(designs, candidate, rounds_of_race(designs, {&candidate, 1}));
+  }
   return std::nullopt;
 }
 
@@ -176,26 +203,29 @@ Winners choose_winners(Designs& designs) {
   SearchProgress& progress = designs.evaluator().progress();
   progress.begin(SearchStage::climb);
   Finalists finalists = find_finalists(designs);
+  drop_weak_hardware(finalists);
   progress.begin(SearchStage::race);
-  // New seeds may add to a gain, but hardly half of it on a logarithmic scale.
-  const auto gains_little = [&](const Screened& one) {
-    return std::sqrt(kGainOfFurtherLine) * one.cost > finalists.own.front().cost;
+  const RaceResult race_of_settings = race_of(designs, finalists.settings);
+
+  Winners winners;
+  const auto choose_decision_and_trade_off = [&] {
+    winners.decision = decision_of(designs, race_of_settings);
+    const std::optional<ScaleDesign> trade_off = best_trade_off(designs, winners.decision);
+    if (trade_off) winners.trade_off = promised(designs, *trade_off);
   };
-  if (!finalists.own.empty()) std::erase_if(finalists.hardware, gains_little);
-  const RaceResult own_race = race_of(designs, finalists.own);
-  Winner own, hardware, trade_off;
-  together({[&] {
-              own = decision_of(designs, own_race);
-              if (const std::optional<ScaleDesign> changed = best_trade_off(designs, own))
-                trade_off = promised(designs, *changed);
-            },
-            [&] { hardware = winner_with_hardware(designs, finalists.hardware, own_race); }});
-  for (Winner* const further : {&hardware, &trade_off})
-    if (kGainOfFurtherLine * further->cost > own.cost) *further = {};
-  if (std::isfinite(own.cost))
-    STAKEMINE_ASSERT(designs.applied(own.design).role == DesignRole::setting,
+  const auto choose_hardware = [&] {
+    winners.hardware = winner_with_hardware(designs, finalists.hardware, race_of_settings);
+  };
+  together({choose_decision_and_trade_off, choose_hardware});
+
+  for (Winner* const further : {&winners.hardware, &winners.trade_off}) {
+    const bool gains_little = kGainOfFurtherLine * further->effective_time > winners.decision.effective_time;
+    if (gains_little) *further = {};
+  }
+  if (winners.decision.exists())
+    STAKEMINE_ASSERT(designs.applied(winners.decision.design).role == DesignRole::setting,
                      "the decision keeps the machines and the job");
-  return {own, hardware, trade_off};
+  return winners;
 }
 
 }  // namespace stakemine::study

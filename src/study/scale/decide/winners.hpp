@@ -5,6 +5,7 @@
 
 #include "study/scale/evaluate/designs.hpp"
 
+#include <cmath>
 #include <optional>
 
 namespace stakemine::study {
@@ -12,12 +13,16 @@ namespace stakemine::study {
 struct Winner {
   ScaleDesign design{};
   Promise promise{};
-  double cost = INFINITY;  ///< is infinite if there is no winner
+  double effective_time = INFINITY;  ///< of the promise
+
+  [[nodiscard]] bool exists() const { return std::isfinite(effective_time); }
 };
 
 /// Holds a winner for each line of the answer.
 struct Winners {
-  Winner own, hardware, trade_off;
+  Winner decision;
+  Winner hardware;
+  Winner trade_off;
 };
 
 [[nodiscard]] Winners choose_winners(Designs& designs);

@@ -145,7 +145,7 @@ Promise Evaluator::promise(std::uint64_t nodes, Change change) {
   promise.ruling = test.decide([&](SeedRange seeds) -> std::optional<Sample> {
     promise.extent.seeds = seeds;
     promise.runs = run(nodes, promise.change, promise.extent);
-    if (std::isinf(scorer_.cost(promise.runs))) return std::nullopt;
+    if (std::isinf(scorer_.effective_time(promise.runs))) return std::nullopt;
     return sample_of_promise(promise, scorer_);
   });
   if (promise.ruling == Ruling::untested) return {};

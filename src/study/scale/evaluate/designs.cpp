@@ -9,17 +9,20 @@
 namespace stakemine::study {
 namespace {
 
-// Returns the changes that do not merely add fields to another one of the same size.
+// Whether `larger` sets all fields of `smaller` and some more, at the same size.
+bool adds_fields_to(const Untried& larger, const Untried& smaller) {
+  if (larger.nodes != smaller.nodes || larger.set.size() <= smaller.set.size()) return false;
+  return std::ranges::all_of(smaller.set, [&](const config::Override& field) {
+    return std::ranges::count(larger.set, field.path, &config::Override::path) > 0;
+  });
+}
+
+// Returns the changes that do not merely add fields to another one.
 std::vector<Untried> simplest_untried(const std::vector<Untried>& all) {
   std::vector<Untried> simplest;
-  for (const Untried& one : all) {
-    const auto is_part = [&](const config::Override& field) {
-      return std::ranges::count(one.set, field.path, &config::Override::path) > 0;
-    };
-    const auto is_within = [&](const Untried& other) {
-      return other.nodes == one.nodes && other.set.size() < one.set.size() && std::ranges::all_of(other.set, is_part);
-    };
-    if (std::ranges::none_of(all, is_within)) simplest.push_back(one);
+  for (const Untried& change : all) {
+    const auto is_simpler = [&](const Untried& other) { return adds_fields_to(change, other); };
+    if (std::ranges::none_of(all, is_simpler)) simplest.push_back(change);
   }
   return simplest;
 }
@@ -27,31 +30,28 @@ std::vector<Untried> simplest_untried(const std::vector<Untried>& all) {
 // Returns the part of a change that decides how many messages a round has.
 Change cause_of_messages(const AppliedDesign& applied) {
   Change cause;
-  for (const auto& [setting, value] : applied.entries)
-    if (setting == "queue" || setting == "chunk" || value.name == "all to all") cause = cause + value.change;
+  for (const auto& [setting, value] : applied.entries) {
+    const bool adds_messages = setting == Setting::queue || setting == Setting::chunk || value.name == kAllToAll;
+    if (adds_messages) cause = cause + value.change;
+  }
   return cause.empty() ? applied.change : cause;
 }
 
 }  // namespace
 
 SettingMenu* Designs::menu(std::uint64_t nodes) {
-  if (!menus_.contains(nodes)) {
-    const bool has_run = evaluator_.has_miniature(nodes) && std::ranges::count(evaluator_.study().sizes(), nodes) > 0;
-    const std::optional<Probe> base = evaluator_.first_run(nodes, {}, has_run ? Length::own : Length::screening);
-    if (!base) return nullptr;
-    experiment::ExperimentConfig config = base_of_size(evaluator_.study(), nodes);
-    Change reliefs = reliefs_of(config);
-    menus_.try_emplace(
-        nodes, WrittenSize{std::move(config), *base, std::move(reliefs), limiting_, evaluator_.scorer().has_target()});
-  }
+  if (menus_.contains(nodes)) return &menus_.at(nodes);
+  // The settings need a run as written. For a large listed size, take that of the curve, which exists already.
+  const bool uses_curve = evaluator_.has_miniature(nodes) && std::ranges::count(study().sizes(), nodes) > 0;
+  const std::optional<Probe> run = evaluator_.first_run(nodes, {}, uses_curve ? Length::own : Length::screening);
+  if (!run) return nullptr;
+  experiment::ExperimentConfig config = base_of_size(study(), nodes);
+  Change reliefs = reliefs_of(config);
+  menus_.try_emplace(nodes, WrittenSize{std::move(config), *run, std::move(reliefs), limiting_, scorer().has_target()});
   return &menus_.at(nodes);
 }
 
-const AppliedDesign& Designs::applied(const ScaleDesign& design) {
-  STAKEMINE_ASSERT(menu(design.nodes) != nullptr, "only a size with a result has designs");
-  return menu(design.nodes)->apply(design);
-}
-
+// Returns the time of which a fitted limit is a multiple.
 std::optional<double> Designs::time_to_fit_s(const ScaleDesign& design, FittedTo fitted_to, Fidelity fidelity) {
   constexpr double kSilencesOfRound = 6;  // With heartbeats, a deadline limits only a silence.
   const AppliedDesign& values = applied(design);
@@ -61,97 +61,81 @@ std::optional<double> Designs::time_to_fit_s(const ScaleDesign& design, FittedTo
   return evaluator_.time_of_work_s(design.nodes, values.change, share_of_round, fidelity);
 }
 
-std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fidelity) {
-  if (menu(design.nodes) == nullptr || !menu(design.nodes)->is_legal(design)) return std::nullopt;
+// Designs whose messages have the same cause share one entry, which has the largest budget that one of them needs.
+void Designs::note_too_slow(const ScaleDesign& design) {
   const AppliedDesign& values = applied(design);
+  const std::vector<config::Override> cause = overrides_of(cause_of_messages(values));
+  Untried& untried = too_slow_[{design.nodes, text_of_changes(cause)}];
+  untried = {design.nodes, cause, std::max(untried.needed_budget, values.needed_budget)};
+}
+
+std::optional<Change> Designs::change_of(const ScaleDesign& design, Fidelity fidelity) {
+  SettingMenu* const settings = menu(design.nodes);
+  if (settings == nullptr || !settings->is_legal(design)) return std::nullopt;
+  const AppliedDesign& values = settings->apply(design);
   if (values.needed_budget > evaluator_.budget().total()) {
-    const std::vector<config::Override> cause = overrides_of(cause_of_messages(values));
-    Untried& untried = too_slow_[{design.nodes, text_of_changes(cause)}];
-    untried = {design.nodes, cause, std::max(untried.needed_budget, values.needed_budget)};
+    note_too_slow(design);
     return std::nullopt;
   }
+  // Turn each fitted time limit from a multiple into seconds.
   Change change = values.change;
   for (const auto& [setting, value] : values.entries) {
     if (value.fitted_to == FittedTo::nothing) continue;
     const std::optional<double> time_s = time_to_fit_s(design, value.fitted_to, fidelity);
     if (!time_s) return std::nullopt;
-    FieldChange& limit = *std::ranges::find(change, value.change.front().path, &FieldChange::path);
-    limit.target = with_digits(limit.target * *time_s, 2);
+    const auto limit = std::ranges::find(change, value.change.front().path, &FieldChange::path);
+    STAKEMINE_ASSERT(limit != change.end(), "the change of a design has the fields of all its values");
+    limit->target = with_digits(limit->target * *time_s, 2);
   }
   return change;
 }
 
-Screened Designs::screen(const ScaleDesign& design, const ScaleDesign& start) {
+std::vector<Probe> Designs::short_runs(const ScaleDesign& design) {
   const std::optional<Change> change = change_of(design, Fidelity::miniature);
-  if (!change) return {design};
+  if (!change) return {};
   std::vector<Probe> runs = evaluator_.screen(design.nodes, *change);
   if (!evaluator_.has_miniature(design.nodes)) offer(design, runs);
-  const double cost = evaluator_.scorer().cost(runs);
-  return {design, std::move(runs), cost, cost * menu(design.nodes)->price(design, start)};
+  return runs;
 }
 
 void Designs::offer(const ScaleDesign& design, std::span<const Probe> runs) {
-  if (runs.empty() || menu(design.nodes) == nullptr || applied(design).role != DesignRole::setting) return;
-  const Change& fields = applied(design).change;
-  const bool may_be_vetoed = evaluator_.may_veto(fields) || mean_of_runs(runs, wrong_share_of) > kToleratedWrongShare;
-  if (may_be_vetoed && !fields.empty()) return;
-  if (const std::optional<Change> change = change_of(design))
-    evaluator_.progress().offer(evaluator_.scorer().cost(runs) * menu(design.nodes)->price(design, {}),
-                                design_of_runs(evaluator_, design.nodes, *change, runs));
+  if (runs.empty() || menu(design.nodes) == nullptr) return;
+  const AppliedDesign& values = applied(design);
+  if (values.role != DesignRole::setting) return;
+  const bool has_wrong_work = mean_of_runs(runs, wrong_share_of) > kToleratedWrongShare;
+  const bool may_be_vetoed = !values.change.empty() && (has_wrong_work || evaluator_.may_veto(values.change));
+  if (may_be_vetoed) return;
+  const std::optional<Change> change = change_of(design);
+  if (!change) return;
+  const double penalised_time = scorer().effective_time(runs) * menu(design.nodes)->required_gain(design, {});
+  evaluator_.progress().offer(penalised_time, design_of_runs(evaluator_, design.nodes, *change, runs));
 }
 
 Screened Designs::under_first_seed(const ScaleDesign& design, const ScaleDesign& start) {
   const std::optional<Change> change = change_of(design, Fidelity::miniature);
-  const std::optional<Probe> run =
-      change ? evaluator_.first_run(design.nodes, *change, Length::screening, Fidelity::miniature) : std::nullopt;
+  if (!change) return {design};
+  const std::optional<Probe> run = evaluator_.first_run(design.nodes, *change, Length::screening, Fidelity::miniature);
   if (!run) return {design};
-  const double cost = evaluator_.scorer().cost({&*run, 1});
-  return {design, {*run}, cost, cost * menu(design.nodes)->price(design, start)};
+  return with_times(design, {*run}, start);
 }
 
-// A design that gains without its price stays, because one crash or straggler can hide a part of its gain.
-std::vector<Neighbour> Designs::worth_second_seed(const ScaleDesign& from, const ScaleDesign& start,
-                                                  const std::vector<Neighbour>& neighbours) {
-  const Screened before = under_first_seed(from, start);
-  const std::vector<Screened> after =
-      map_together(neighbours, [&](const Neighbour& one) { return under_first_seed(one.design, start); });
+// If runs are dear, only the neighbours that gain under the first seed get a second one.
+std::vector<Neighbour> Designs::worth_screening(const Screened& from, const ScaleDesign& start,
+                                                std::vector<Neighbour> neighbours) {
+  if (!evaluator_.has_dear_runs() || from.runs.empty()) return neighbours;
+  const Screened before = under_first_seed(from.design, start);
+  const auto gains = [&](const Screened& after) {
+    if (after.runs.empty()) return false;
+    if (!before.is_usable() || after.penalised_time < before.penalised_time) return true;
+    // Keep a design that gains less than is required too, because one crash or straggler can hide a part of its gain.
+    return compare(before.runs.front(), after.runs.front()).gain >= kLeastGain;
+  };
+  const std::vector<Screened> results =
+      map_together(neighbours, [&](const Neighbour& neighbour) { return under_first_seed(neighbour.design, start); });
   std::vector<Neighbour> kept;
-  for (std::size_t place = 0; place < after.size(); ++place) {
-    const Screened& one = after[place];
-    if (one.runs.empty()) continue;
-    if (std::isinf(before.score) || one.score < before.score ||
-        compare(before.runs.front(), one.runs.front()).gain >= kLeastGain)
-      kept.push_back(neighbours[place]);
-  }
+  for (std::size_t index = 0; index < results.size(); ++index)
+    if (gains(results[index])) kept.push_back(std::move(neighbours[index]));
   return kept;
-}
-
-std::vector<ScreenedNeighbour> Designs::screen_neighbours(const Screened& from, const ScaleDesign& start,
-                                                          std::pair<DesignRole, DesignRole> roles, double least_gain) {
-  SettingMenu* const all = menu(from.design.nodes);
-  if (all == nullptr) return {};
-  const double longest_round_s = evaluator_.scorer().time_without_loss(from.runs) / least_gain;
-  const double miners = mean_of_runs(from.runs, &Probe::participants);
-  std::vector<Neighbour> neighbours = all->neighbours(from.design);
-  std::erase_if(neighbours, [&](const Neighbour& neighbour) {
-    const DesignRole role = all->apply(neighbour.design).role;
-    const bool is_slow_ring = neighbour.least_s_of_miner * (miners - 1) > longest_round_s;
-    return role < roles.first || role > roles.second || is_slow_ring;
-  });
-  if (evaluator_.has_dear_runs() && !from.runs.empty()) neighbours = worth_second_seed(from.design, start, neighbours);
-  std::vector<ScreenedNeighbour> tried = map_together(neighbours, [&](const Neighbour& one) {
-    return ScreenedNeighbour{one, screen(one.design, start)};
-  });
-  std::erase_if(tried, [](const ScreenedNeighbour& one) { return one.result.runs.empty(); });
-  std::ranges::stable_sort(tried, {}, [](const ScreenedNeighbour& one) { return one.result.score; });
-  return tried;
-}
-
-// Settings may also change the number of rounds to a target.
-double Designs::least_cost(std::uint64_t nodes) {
-  const Scorer& scorer = evaluator_.scorer();
-  const Screened written = scorer.has_target() ? Screened{} : screen({nodes});
-  return std::isinf(written.cost) ? 0 : written.cost / scorer.most_gain(written.runs);
 }
 
 bool Designs::is_vetoed(const ScaleDesign& design) {
@@ -165,8 +149,9 @@ bool Designs::depends_on_order(const ScaleDesign& design) {
 }
 
 void Designs::name_untried(Decision& decision) const {
-  for (const auto& one : too_slow_) decision.too_slow.push_back(one.second);
-  decision.too_slow = simplest_untried(decision.too_slow);
+  std::vector<Untried> too_slow;
+  for (const auto& [key, untried] : too_slow_) too_slow.push_back(untried);
+  decision.too_slow = simplest_untried(too_slow);
   decision.too_large = simplest_untried(evaluator_.too_large());
 }
 

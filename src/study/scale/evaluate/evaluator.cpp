@@ -107,7 +107,7 @@ double Evaluator::messages_of_round(std::uint64_t nodes, const Change& change) {
 std::uint64_t Evaluator::fewest_rounds(std::uint64_t nodes, const Change& change, std::uint64_t affordable) {
   constexpr double kSameCost = 1.05;
   const auto cost = [&](std::uint64_t rounds) {
-    return scorer_.cost(run(nodes, change, {{0, kSearchSeeds}, rounds, Fidelity::miniature}));
+    return scorer_.effective_time(run(nodes, change, {{0, kSearchSeeds}, rounds, Fidelity::miniature}));
   };
   if (study_.base().prices || study_.base().faults.any()) return std::max(affordable, whole_rounds_);
   std::uint64_t rounds = affordable;

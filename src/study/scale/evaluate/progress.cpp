@@ -15,9 +15,9 @@ void SearchProgress::begin(SearchStage stage) {
 }
 
 // The text decides a tie, so that the order of the offers does not.
-void SearchProgress::offer(double score, DecidedDesign design) {
-  std::pair rank{score, text_of_changes(design.set)};
-  if (std::isinf(score) || rank >= rank_) return;
+void SearchProgress::offer(double penalised_time, DecidedDesign design) {
+  std::pair rank{penalised_time, text_of_changes(design.set)};
+  if (std::isinf(penalised_time) || rank >= rank_) return;
   rank_ = std::move(rank);
   best_ = std::move(design);
 }

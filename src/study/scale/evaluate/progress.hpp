@@ -24,8 +24,8 @@ class SearchProgress {
   /// Ignores a stage that has passed.
   void begin(SearchStage stage);
   void count_run() { ++runs_of_stage_; }
-  /// Keeps the design with the lowest score. \param design has run at its real size, and needs no veto.
-  void offer(double score, DecidedDesign design);
+  /// Keeps the design with the shortest penalised time. \param design has run at its real size, and needs no veto.
+  void offer(double penalised_time, DecidedDesign design);
 
   [[nodiscard]] SearchStage stage() const { return stage_; }
   /// Returns an estimate of the finished part, in [0, 1). It passes one half only in the last stage, because that stage

@@ -56,13 +56,13 @@ bool Evaluator::depends_on_order(std::uint64_t nodes, const Change& change) {
 bool Evaluator::differs_when_reversed(std::uint64_t nodes, const Change& change) {
   constexpr double kFailure = 1e99;
   const auto logarithm_of_cost = [&](const Probe& run) {
-    return std::log(std::min(kFailure, scorer_.cost({&run, 1})));
+    return std::log(std::min(kFailure, scorer_.effective_time({&run, 1})));
   };
   for (const std::uint64_t seeds : {kFirstLook, kSeedsOfVeto}) {
     const auto runs = map_together(std::array{GroupOrder::as_written, GroupOrder::reversed}, [&](GroupOrder order) {
       return try_seeds(nodes, change, {seeds_of_veto(seeds), rounds(Length::screening), Fidelity::miniature, order});
     });
-    Differences costs{std::log(kPriceOfStep)};
+    Differences costs{std::log(kGainPerChange)};
     Differences wrong_shares{kToleratedWrongShare};
     for (std::size_t seed = 0; seed < seeds; ++seed) {
       const std::optional<Probe>& written = runs[0][seed];
@@ -82,7 +82,7 @@ bool Evaluator::harms_model(std::uint64_t nodes, const Change& change) {
     const auto runs = map_together(std::array{Change{}, change}, [&](const Change& one) {
       return run(nodes, one, {seeds, whole_rounds_});
     });
-    return std::isinf(scorer_.cost(runs[1])) || scorer_.learns_less(runs[0], runs[1]);
+    return std::isinf(scorer_.effective_time(runs[1])) || scorer_.learns_less(runs[0], runs[1]);
   };
   return trains_model_ && (is_worse({0, kSearchSeeds}) || (!change.empty() && is_worse(seeds_of_race(kSeedsOfLap))));
 }

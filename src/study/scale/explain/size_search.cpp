@@ -81,7 +81,7 @@ std::vector<ProposedChange> levellings_and_purchases(const experiment::Experimen
 // trade-off only if it is the best of all.
 std::vector<ProposedChange> single_settings(Designs& designs, std::uint64_t nodes) {
   std::vector<ProposedChange> changes;
-  std::map<std::string, std::set<DesignRole>> roles_by_group;
+  std::map<AdviceGroup, std::set<DesignRole>> roles_by_group;
   for (const auto& [neighbour, result] :
        designs.screen_neighbours(designs.screen({nodes}), {}, {DesignRole::setting, DesignRole::trade_off})) {
     const DesignRole role = designs.applied(result.design).role;
@@ -165,7 +165,7 @@ SizeAdvice advise_size(Designs& designs, std::uint64_t nodes) {
     std::optional<Remedy> remedy = remedy_of_change(change, config, comparison, Evidence::longer_runs);
     if (!remedy) return std::pair{Rank{}, remedy};
     const std::optional<Probe> first = evaluator.first_run(nodes, change_of_overrides(remedy->set), Length::own);
-    const double cost = first ? evaluator.scorer().cost({&*first, 1}) : INFINITY;
+    const double cost = first ? evaluator.scorer().effective_time({&*first, 1}) : INFINITY;
     return std::pair{Rank{!remedy->check->is_confirmed, grows_job(change.moderate), cost}, remedy};
   });
   std::ranges::stable_sort(ranked, {}, [](const auto& one) { return one.first; });
